@@ -11,7 +11,7 @@ const eventsMax = 10_000
 export class FaultEvents {
   readonly #tool: 'chaos' | 'lab'
   readonly #events: ClusterEvent[] = []
-  readonly #lasting = new Map<EventId, { readonly fault: Fault; readonly node: number }>()
+  readonly #activeFaults = new Map<EventId, { readonly fault: Fault; readonly node: number }>()
   #count = 0
 
   constructor(tool: 'chaos' | 'lab') {
@@ -24,11 +24,11 @@ export class FaultEvents {
 
   readonly add = (action: Action, node: number): void => {
     const id = `${this.#tool}.${++this.#count}`
-    const ended = [...this.#lasting].filter(
+    const ended = [...this.#activeFaults].filter(
       ([, each]) => each.node === node && remedyOf(each.fault) === action,
     )
-    for (const [faultId] of ended) this.#lasting.delete(faultId)
-    if (isFault(action)) this.#lasting.set(id, { fault: action, node })
+    for (const [faultId] of ended) this.#activeFaults.delete(faultId)
+    if (isFault(action)) this.#activeFaults.set(id, { fault: action, node })
     this.#events.push({
       v: 1,
       id,

@@ -4,62 +4,64 @@
  */
 const faultTable = {
   /** Kills the process with SIGKILL. */
-  kill: { remedy: 'start', by: 'signal' },
+  kill: { remedy: 'start', mechanism: 'signal' },
   /** Controlled shutdown: the node transfers leadership and exits. */
-  stop: { remedy: 'start', by: 'signal' },
+  stop: { remedy: 'start', mechanism: 'signal' },
   /** Suspends the process. Its connections stay open. */
-  pause: { remedy: 'resume', by: 'signal' },
+  pause: { remedy: 'resume', mechanism: 'signal' },
   /** Partitions the node from the other nodes. Clients can still reach it. */
-  cut: { remedy: 'reconnect', by: 'proxy' },
+  cut: { remedy: 'reconnect', mechanism: 'proxy' },
   /** Partitions the node from both the other nodes and the clients. */
-  unplug: { remedy: 'reconnect', by: 'proxy' },
+  unplug: { remedy: 'reconnect', mechanism: 'proxy' },
   /** One-way partition: blocks traffic from the node to the other nodes. */
-  mute: { remedy: 'reconnect', by: 'proxy' },
+  mute: { remedy: 'reconnect', mechanism: 'proxy' },
   /** One-way partition: blocks traffic from the other nodes to the node. */
-  deafen: { remedy: 'reconnect', by: 'proxy' },
+  deafen: { remedy: 'reconnect', mechanism: 'proxy' },
   /** Adds latency between the node and its peers and clients. */
-  'slow-links': { remedy: 'reconnect', by: 'proxy' },
+  'slow-links': { remedy: 'reconnect', mechanism: 'proxy' },
   /** Adds latency to every operation that waits for the disk. */
-  'slow-disk': { remedy: 'repair-disk', by: 'route' },
+  'slow-disk': { remedy: 'repair-disk', mechanism: 'route' },
   /** Simulates a full disk, starting with a partial write. The node must keep running. */
-  'fill-disk': { remedy: 'repair-disk', by: 'route' },
+  'fill-disk': { remedy: 'repair-disk', mechanism: 'route' },
   /** Simulates power loss: the node dies and loses data that was not fsynced. */
-  'cut-power': { remedy: 'start', by: 'route' },
+  'cut-power': { remedy: 'start', mechanism: 'route' },
   /** Deletes partition directories. This fault and those below require a stopped node. */
-  'remove-partitions': { remedy: 'start', by: 'files' },
+  'remove-partitions': { remedy: 'start', mechanism: 'files' },
   /** Truncates segments to zero bytes. */
-  'empty-segments': { remedy: 'start', by: 'files' },
+  'empty-segments': { remedy: 'start', mechanism: 'files' },
   /** Truncates segments at a random position. */
-  'shorten-segments': { remedy: 'start', by: 'files' },
+  'shorten-segments': { remedy: 'start', mechanism: 'files' },
   /** Overwrites one page of each chosen segment with zeros. */
-  'zero-pages': { remedy: 'start', by: 'files' },
+  'zero-pages': { remedy: 'start', mechanism: 'files' },
   /** Truncates `partition.metadata` files to zero bytes. */
-  'empty-topic-ids': { remedy: 'start', by: 'files' },
+  'empty-topic-ids': { remedy: 'start', mechanism: 'files' },
   /** Deletes the quorum directory and keeps the partitions. */
-  'remove-quorum': { remedy: 'start', by: 'files' },
+  'remove-quorum': { remedy: 'start', mechanism: 'files' },
   /** Deletes all of the node's data. */
-  'new-disk': { remedy: 'start', by: 'files' },
+  'new-disk': { remedy: 'start', mechanism: 'files' },
   /** Restores everything except the quorum directory from the node's backup. */
-  'restore-data': { remedy: 'start', by: 'files' },
+  'restore-data': { remedy: 'start', mechanism: 'files' },
   /** Restores only the quorum directory from the node's backup. */
-  'restore-quorum': { remedy: 'start', by: 'files' },
+  'restore-quorum': { remedy: 'start', mechanism: 'files' },
 } as const
 
 export type Fault = keyof typeof faultTable
 export type Remedy = (typeof faultTable)[Fault]['remedy']
-type Means = (typeof faultTable)[Fault]['by']
+type FaultMechanism = (typeof faultTable)[Fault]['mechanism']
 /** A fault that deletes or corrupts files. */
-export type Harm = { [F in Fault]: (typeof faultTable)[F]['by'] extends 'files' ? F : never }[Fault]
+export type Harm = {
+  [F in Fault]: (typeof faultTable)[F]['mechanism'] extends 'files' ? F : never
+}[Fault]
 export type Action = Fault | Remedy | 'back-up'
 
 export const faults = Object.keys(faultTable) as readonly Fault[]
-export const isFault = (word: string): word is Fault => Object.hasOwn(faultTable, word)
+export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
 export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
-export const meansOf = (fault: Fault): Means => faultTable[fault].by
-export const isHarm = (word: string): word is Harm => isFault(word) && meansOf(word) === 'files'
+export const meansOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
+export const isHarm = (name: string): name is Harm => isFault(name) && meansOf(name) === 'files'
 export const harms: readonly Harm[] = faults.filter(isHarm)
 /** These faults require an earlier `back-up` of the node. */
-export const restores: readonly Harm[] = ['restore-data', 'restore-quorum']
+export const restoreFaults: readonly Harm[] = ['restore-data', 'restore-quorum']
 
 /** A node with `test.faults=true` serves these routes. */
 export const routes = {

@@ -25,8 +25,8 @@ export class HistoryFile {
   readonly path: string
   readonly #file: number
   readonly #startedMs = performance.now()
-  #waiting: string[] = []
-  #waitingBytes = 0
+  #bufferedLines: string[] = []
+  #bufferedBytes = 0
   #nextOp = 1
 
   constructor(path: string) {
@@ -40,15 +40,15 @@ export class HistoryFile {
 
   /** Milliseconds since the start of the history. */
   get now(): number {
-    return this.timeOf(performance.now())
+    return this.toHistoryTime(performance.now())
   }
 
   /** Converts a `performance.now()` value to history time. */
-  timeOf(ms: number): number {
+  toHistoryTime(ms: number): number {
     return Math.round((ms - this.#startedMs) * 1000) / 1000
   }
 
-  /** Returns the operation ID to pass to `acknowledged` or `unknown`. */
+  /** Returns the operation ID to pass to `recordAcknowledged` or `recordUnknown`. */
   beginSend(
     send: Pick<
       Send,
@@ -83,12 +83,12 @@ export class HistoryFile {
     return op
   }
 
-  acknowledged(op: number, offset: number): void {
+  recordAcknowledged(op: number, offset: number): void {
     const offsetField = offset < 0 ? {} : { offset }
     this.#write({ f: 'send', type: 'ok', op, time: this.now, ...offsetField })
   }
 
-  unknown(op: number, error: string): void {
+  recordUnknown(op: number, error: string): void {
     this.#write({ f: 'send', type: 'info', op, time: this.now, error })
   }
 
@@ -129,11 +129,11 @@ export class HistoryFile {
     this.#write({ f: 'offset-fetch', invoked, time, ...rest })
   }
 
-  drained(drained: Drained): void {
-    this.#write({ f: 'drained', ...drained })
+  drained(recordDrained: Drained): void {
+    this.#write({ f: 'drained', ...recordDrained })
   }
 
-  stableEnd(end: StableEnd): void {
+  recordLastStableOffset(end: StableEnd): void {
     this.#write({ f: 'stable-end', ...end })
   }
 
@@ -152,8 +152,8 @@ export class HistoryFile {
     this.#write({ f: 'read-to-end', partition, stream })
   }
 
-  fault(what: string, node: number, harms: boolean): void {
-    this.#write({ f: 'fault', time: this.now, what, node, harms })
+  fault(action: string, node: number, isInjection: boolean): void {
+    this.#write({ f: 'fault', time: this.now, what: action, node, harms: isInjection })
     // Flush so that the file shows the last fault even if the run hangs.
     this.flush()
   }
@@ -164,15 +164,15 @@ export class HistoryFile {
 
   #write(line: Readonly<Record<string, unknown>>): void {
     const text = `${JSON.stringify(line)}\n`
-    this.#waiting.push(text)
-    this.#waitingBytes += text.length
-    if (this.#waitingBytes >= bufferBytesMax) this.flush()
+    this.#bufferedLines.push(text)
+    this.#bufferedBytes += text.length
+    if (this.#bufferedBytes >= bufferBytesMax) this.flush()
   }
 
   flush(): void {
-    const bytes = Buffer.from(this.#waiting.join(''))
-    this.#waiting = []
-    this.#waitingBytes = 0
+    const bytes = Buffer.from(this.#bufferedLines.join(''))
+    this.#bufferedLines = []
+    this.#bufferedBytes = 0
     for (let at = 0; at < bytes.length;) at += writeSync(this.#file, bytes, at)
   }
 
@@ -185,7 +185,7 @@ export class HistoryFile {
 /**
  * Decodes a file in chunks, detecting its encoding. A history can exceed the maximum string length.
  */
-async function* textOf(path: string): AsyncGenerator<string> {
+async function* readTextChunks(path: string): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
   for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>) {
     decoder ??= new TextDecoder(encodingOf(bytes))
@@ -197,21 +197,21 @@ async function* textOf(path: string): AsyncGenerator<string> {
 export async function readHistory(path: string): Promise<History> {
   const history = new History()
   const reader = new HistoryReader(history)
-  let number = 0
-  let broken: string | null = null
+  let lineNumber = 0
+  let parseError: string | null = null
   try {
     for await (const line of createInterface({
-      input: Readable.from(textOf(path)),
+      input: Readable.from(readTextChunks(path)),
       crlfDelay: Infinity,
     })) {
-      if (broken !== null) throw new UsageError(broken)
-      number++
+      if (parseError !== null) throw new UsageError(parseError)
+      lineNumber++
       try {
         reader.parseLine(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
-        broken = `${path}:${number}: ${error.message}. See docs/reference/history-format.md for the format.`
-        if (line.endsWith('}')) throw new UsageError(broken)
+        parseError = `${path}:${lineNumber}: ${error.message}. See docs/reference/history-format.md for the format.`
+        if (line.endsWith('}')) throw new UsageError(parseError)
       }
     }
   } catch (error) {

@@ -1,4 +1,4 @@
-import { statusPauseMs, until } from '@trimaran/local-cluster/processes/wait-until'
+import { statusPollIntervalMs, until } from '@trimaran/local-cluster/processes/wait-until'
 import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
@@ -14,11 +14,11 @@ export class Nemesis {
   /** The faults that the target supports. */
   readonly can: ReadonlySet<Fault>
   readonly #target: Target
-  readonly #report: (what: Action, node: number) => void
+  readonly #report: (action: Action, node: number) => void
   readonly #faults = new Map<number, Set<Fault>>()
   readonly #backedUp = new Set<number>()
 
-  constructor(target: Target, report: (what: Action, node: number) => void) {
+  constructor(target: Target, report: (action: Action, node: number) => void) {
     this.#target = target
     this.#report = report
     this.nodes = target.nodes
@@ -67,19 +67,22 @@ export class Nemesis {
 
   /** Waits until the partition has a leader. */
   leader(partition: number): Promise<number> {
-    return this.#elected(`partition ${partition} has a leader`, ({ leaders }) => leaders[partition])
+    return this.#awaitElection(
+      `partition ${partition} has a leader`,
+      ({ leaders }) => leaders[partition],
+    )
   }
 
   controller(): Promise<number> {
-    return this.#elected('there is an active controller', ({ controller }) => controller)
+    return this.#awaitElection('there is an active controller', ({ controller }) => controller)
   }
 
-  #elected(what: string, pick: (view: Leaders) => number | undefined): Promise<number> {
+  #awaitElection(action: string, pick: (view: Leaders) => number | undefined): Promise<number> {
     const poll = async (): Promise<number | null> => {
       const node = pick(await this.view()) ?? -1
       return node < 0 ? null : node
     }
-    return until(what, poll, this.#target.electionTimeoutMs, statusPauseMs)
+    return until(action, poll, this.#target.electionTimeoutMs, statusPollIntervalMs)
   }
 
   /**
@@ -120,10 +123,10 @@ export class Nemesis {
    */
   async revertAll(): Promise<void> {
     for (const remedy of remedyOrder) {
-      const inNeed = [...this.#faults].filter(([, faults]) =>
+      const affectedNodes = [...this.#faults].filter(([, faults]) =>
         [...faults].some(fault => remedyOf(fault) === remedy),
       )
-      await Promise.all(inNeed.map(([node]) => this.revert(remedy, node)))
+      await Promise.all(affectedNodes.map(([node]) => this.revert(remedy, node)))
     }
   }
 

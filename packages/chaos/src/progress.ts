@@ -19,17 +19,17 @@ export interface ProgressCounters {
 }
 
 /** The clock and counters of the running workload. Times are history times. */
-interface Measured {
+interface ProgressSource {
   readonly nowMs: () => number
-  readonly figures: () => ProgressCounters
+  readonly counters: () => ProgressCounters
 }
 
 export const columnsMax = 80
-const showEveryMs = 1000
+const statusIntervalMs = 1000
 const timeColumns = 8
 
 /** Each phrase completes "waiting for node 1 to". */
-const outcomes: Partial<Record<Action, string>> = {
+const awaitedStates: Partial<Record<Action, string>> = {
   kill: 'exit',
   stop: 'stop',
   start: 'start',
@@ -47,8 +47,8 @@ export class Progress {
   readonly #screen: Screen
   /** Waits nest and overlap. The latest one is shown. */
   readonly #waits = new Set<{ text: string }>()
-  readonly #timer = setInterval(() => this.#show(), showEveryMs).unref()
-  #measured: Measured | null = null
+  readonly #timer = setInterval(() => this.#show(), statusIntervalMs).unref()
+  #source: ProgressSource | null = null
   #leaders: readonly number[] = []
 
   constructor(screen: Screen) {
@@ -60,8 +60,8 @@ export class Progress {
   }
 
   /** Adds the elapsed time and counters to subsequent lines. Pass null to remove them. */
-  measure(measured: Measured | null): void {
-    this.#measured = measured
+  setSource(source: ProgressSource | null): void {
+    this.#source = source
   }
 
   /** Shows "waiting for `awaited`" while `work` runs. `work` can update the text. */
@@ -83,15 +83,17 @@ export class Progress {
   }
 
   /** Reports a fault or a remedy that is about to happen. */
-  action(what: Action, node: number): void {
-    const led = this.#leaders.filter(leader => leader === node).length
-    const role = `, the leader of ${led} of ${count(this.#leaders.length, 'partition')}`
-    this.event(`${what} node ${node}${isFault(what) && !isHarm(what) && led > 0 ? role : ''}`)
+  action(action: Action, node: number): void {
+    const ledCount = this.#leaders.filter(leader => leader === node).length
+    const role = `, the leader of ${ledCount} of ${count(this.#leaders.length, 'partition')}`
+    this.event(
+      `${action} node ${node}${isFault(action) && !isHarm(action) && ledCount > 0 ? role : ''}`,
+    )
   }
 
   /** Reports that a round is over. */
   healed(): void {
-    const acknowledged = this.#measured?.figures().acknowledged ?? 0
+    const acknowledged = this.#source?.counters().acknowledged ?? 0
     this.event(`all replicas are in sync again; ${count(acknowledged, 'record')} acknowledged`)
   }
 
@@ -102,7 +104,7 @@ export class Progress {
       can: target.can,
       electionTimeoutMs: target.electionTimeoutMs,
       act: (action, node) => {
-        const outcome = outcomes[action]
+        const outcome = awaitedStates[action]
         const awaited =
           outcome === undefined ? `${action} of node ${node}` : `node ${node} to ${outcome}`
         return this.waitFor(awaited, () => target.act(action, node))
@@ -117,23 +119,24 @@ export class Progress {
   }
 
   #time(): string {
-    const nowMs = this.#measured?.nowMs()
+    const nowMs = this.#source?.nowMs()
     return `${(nowMs === undefined ? '' : `${(nowMs / 1000).toFixed(1)} s`).padStart(timeColumns)}  `
   }
 
   #show(): void {
     const wait = [...this.#waits].at(-1)
     if (wait === undefined) return
-    const facts = this.#facts()
-    const lineOf = (): string => this.#time() + [...facts, `waiting for ${wait.text}`].join(' · ')
-    while (facts.length > 0 && lineOf().length > columnsMax) facts.pop()
-    this.#screen.show(lineOf())
+    const items = this.#statusItems()
+    const formatLine = (): string =>
+      this.#time() + [...items, `waiting for ${wait.text}`].join(' · ')
+    while (items.length > 0 && formatLine().length > columnsMax) items.pop()
+    this.#screen.show(formatLine())
   }
 
   /** Ordered by importance, because the last items are dropped when the line is too long. */
-  #facts(): string[] {
-    if (this.#measured === null) return []
-    const { acknowledged, stalled, partitions } = this.#measured.figures()
+  #statusItems(): string[] {
+    if (this.#source === null) return []
+    const { acknowledged, stalled, partitions } = this.#source.counters()
     const leaders = this.#leaders.map(leader => (leader < 0 ? '-' : leader)).join(' ')
     return [
       `${acknowledged.toLocaleString('en-US')} acked`,

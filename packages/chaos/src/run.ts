@@ -38,9 +38,9 @@ const quietPeriodMs = 1000
 /** Faults start after this time even if nothing was acknowledged. The verdict then reports that. */
 const firstAckWaitMaxMs = 10_000
 /** The range of the random pause after each round. */
-const restMsMin = 300
-const restMsMax = 1500
-const viewEveryMs = 1000
+const pauseMsMin = 300
+const pauseMsMax = 1500
+const leaderPollIntervalMs = 1000
 /** A partition that has acknowledged nothing for this long is reported as stalled. */
 const stalledAfterMs = 1000
 
@@ -51,17 +51,17 @@ const stalledAfterMs = 1000
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
   const { file, progress } = options
   let hasInjected = false
-  const nemesis = new Nemesis(progress.watch(options.target), (what, node) => {
+  const nemesis = new Nemesis(progress.watch(options.target), (action, node) => {
     hasInjected = true
-    file.fault(what, node, isFault(what))
-    progress.action(what, node)
-    options.onAction?.(what, node)
+    file.fault(action, node, isFault(action))
+    progress.action(action, node)
+    options.onAction?.(action, node)
   })
   const load = new Load(options)
   const { counters } = load
-  progress.measure({
+  progress.setSource({
     nowMs: () => file.now,
-    figures: () => ({
+    counters: () => ({
       acknowledged: counters.acknowledgedCount,
       partitions: options.partitions,
       stalled: load.isWriting
@@ -69,30 +69,30 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
         : 0,
     }),
   })
-  const rescueAll = (): void => {
+  const restoreAll = (): void => {
     for (const [node, faults] of nemesis.activeFaults)
       options.rescue?.(node, [...faults].map(remedyOf).includes('start'))
   }
-  process.once('exit', rescueAll)
-  const stopViewing = pollLeaders(nemesis)
-  const doubts: string[] = []
+  process.once('exit', restoreAll)
+  const stopPolling = pollLeaders(nemesis)
+  const inconclusiveReasons: string[] = []
   try {
     load.start()
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
-    doubts.push(...(await runRounds(options, nemesis)))
-    if (!hasInjected) doubts.push('no node was struck')
+    inconclusiveReasons.push(...(await runRounds(options, nemesis)))
+    if (!hasInjected) inconclusiveReasons.push('no node was struck')
     progress.event('starting the final read of all partitions')
-    doubts.push(
+    inconclusiveReasons.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
     )
   } catch (error) {
-    doubts.push((error as Error).message)
+    inconclusiveReasons.push((error as Error).message)
   } finally {
-    stopViewing()
+    stopPolling()
     await load.close()
-    progress.measure(null)
+    progress.setSource(null)
   }
-  return doubts
+  return inconclusiveReasons
 }
 
 /**
@@ -100,8 +100,8 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
  * nothing.
  */
 async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Promise<void> {
-  const mayBegin = (): boolean => counters.acknowledgedCount > 0 || signal.aborted
-  await until('a record is acknowledged', mayBegin, firstAckWaitMaxMs).catch(() => {})
+  const canStart = (): boolean => counters.acknowledgedCount > 0 || signal.aborted
+  await until('a record is acknowledged', canStart, firstAckWaitMaxMs).catch(() => {})
 }
 
 /**
@@ -111,19 +111,19 @@ async function runRounds(
   { scenario, seed, durationMs, roundsMin, partitions, signal, progress }: RunOptions,
   nemesis: Nemesis,
 ): Promise<readonly string[]> {
-  const doubts: string[] = []
-  const doubt = (error: unknown): void => {
+  const inconclusiveReasons: string[] = []
+  const recordError = (error: unknown): void => {
     const { name, message } = error as Error
     // An interruption by the user is not an error.
-    if (name !== 'AbortError') doubts.push(message)
+    if (name !== 'AbortError') inconclusiveReasons.push(message)
   }
   const random = new Prng(seed)
   const pause = (ms: number): Promise<void> => sleep(ms, undefined, { signal })
-  const rest = (awaited: string, ms: number): Promise<void> =>
+  const pauseFor = (awaited: string, ms: number): Promise<void> =>
     progress.waitFor(awaited, () => pause(ms))
-  const inRound = (ms: number): Promise<void> => rest(nextStepOf(nemesis), ms)
+  const pauseInRound = (ms: number): Promise<void> => pauseFor(describePause(nemesis), ms)
   try {
-    await rest('the first fault', quietPeriodMs)
+    await pauseFor('the first fault', quietPeriodMs)
     const deadlineMs = performance.now() + durationMs
     const isDue = (round: number, inMs = 0): boolean =>
       round <= roundsMin || performance.now() + inMs < deadlineMs
@@ -132,28 +132,28 @@ async function runRounds(
       // Faults and pauses show their own progress text; any other wait in a round is for an
       // election.
       await progress.waitFor('a leader election', () =>
-        runRound(scenario, nemesis, random.fork(1), partitions, inRound),
+        runRound(scenario, nemesis, random.fork(1), partitions, pauseInRound),
       )
       await nemesis.healed()
       progress.healed()
-      const restMs = random.between(restMsMin, restMsMax)
-      await rest(isDue(round + 1, restMs) ? 'the next fault' : 'the run to end', restMs)
+      const pauseMs = random.between(pauseMsMin, pauseMsMax)
+      await pauseFor(isDue(round + 1, pauseMs) ? 'the next fault' : 'the run to end', pauseMs)
     }
   } catch (error) {
-    doubt(error)
+    recordError(error)
   }
   try {
     await nemesis.revertAll()
     await nemesis.healed()
-    await rest('the run to end', quietPeriodMs)
+    await pauseFor('the run to end', quietPeriodMs)
   } catch (error) {
-    doubt(error)
+    recordError(error)
   }
-  return doubts
+  return inconclusiveReasons
 }
 
 /** Returns the progress text for a pause within a round. */
-function nextStepOf({ activeFaults }: Nemesis): string {
+function describePause({ activeFaults }: Nemesis): string {
   const [node] = activeFaults.keys()
   if (node === undefined) return 'the next fault'
   return activeFaults.size > 1
@@ -189,6 +189,6 @@ function pollLeaders(nemesis: Nemesis): () => void {
     if (isPolling) return
     isPolling = true
     void nemesis.view().finally(() => (isPolling = false))
-  }, viewEveryMs)
+  }, leaderPollIntervalMs)
   return () => clearInterval(timer)
 }

@@ -3,7 +3,7 @@ import { abortedReads } from '../src/history/aborted-read.ts'
 import type { Finder } from '../src/history/anomaly.ts'
 import { lostCommits } from '../src/history/committed-offsets.ts'
 import { duplicates } from '../src/history/duplicate.ts'
-import { endsThatGoBack } from '../src/history/end-offsets.ts'
+import { endOffsetRegressions } from '../src/history/end-offsets.ts'
 import { groupAnomalies } from '../src/history/group-ownership.ts'
 import { findAnomalies } from '../src/history/checks.ts'
 import type { History, OffsetCommit } from '../src/history/history.ts'
@@ -141,9 +141,9 @@ test('only a leader of an older epoch may report an earlier end of a partition',
     { ...told, leaderEpoch: 3, offset: 9, invokedAt: 1, endedAt: 2 },
     { ...told, leaderEpoch: 2, offset: 7, invokedAt: 3, endedAt: 4 },
   )
-  expect(found(endsThatGoBack, history)).toEqual([])
+  expect(found(endOffsetRegressions, history)).toEqual([])
   history.endOffsets.push({ ...told, leaderEpoch: 4, offset: 8, invokedAt: 5, endedAt: 6 })
-  expect(found(endsThatGoBack, history)[0]).toContain('P6')
+  expect(found(endOffsetRegressions, history)[0]).toContain('P6')
 })
 
 test('a partition has one owner per generation, and generations never decrease', () => {

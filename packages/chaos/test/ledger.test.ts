@@ -3,12 +3,12 @@ import { Ledger } from '../src/lab/ledger.ts'
 
 function read(ledger, log) {
   for (let offset = ledger.position; offset < log.length; offset++)
-    ledger.found(log[offset], offset)
-  ledger.reachedEnd()
+    ledger.recordFound(log[offset], offset)
+  ledger.onReachedEnd()
 }
 
 const acknowledge = (ledger, log) =>
-  log.forEach((number, offset) => ledger.acknowledged(number, offset))
+  log.forEach((number, offset) => ledger.recordAcknowledged(number, offset))
 
 test('a record is lost only when another one has been read in its place', () => {
   const ledger = new Ledger()
@@ -30,7 +30,7 @@ test('a record that was read before an unclean election is lost after it', () =>
 
 test('a record that is stored twice is counted, and is not lost', () => {
   const ledger = new Ledger()
-  ledger.acknowledged(1, 1)
+  ledger.recordAcknowledged(1, 1)
   read(ledger, [1, 1])
   expect(ledger.tally).toEqual({ acknowledged: 1, lost: 0, duplicated: 1 })
 })
@@ -49,7 +49,7 @@ test('old losses stay counted, once, when only the newest records are read again
 test('what retention has removed is not lost', () => {
   const ledger = new Ledger()
   acknowledge(ledger, [1, 2, 3])
-  ledger.startsAt(2)
+  ledger.setLogStartOffset(2)
   read(ledger, [1, 2, 3])
   expect(ledger.tally.lost).toBe(0)
 })

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { keyedNumber, keyedRecord, numberOf, plainRecord } from '../src/load/records.ts'
+import { keyedNumber, keyedRecord, parseRecordNumber, plainRecord } from '../src/load/records.ts'
 import { onlyTopic, topicsWithCompaction } from '../src/load/topics.ts'
 import type { OutgoingRecord } from '@trimaran/client'
 
 const numbers = Array.from({ length: 5000 }, (_, at) => at + 1)
 
 const readAs = ({ key, value, headers = [] }: OutgoingRecord, more: object = {}): number =>
-  numberOf({
+  parseRecordNumber({
     topic: 't',
     partition: 0,
     offset: 0,

@@ -65,7 +65,7 @@ test.each([
   ['restore-quorum', 'same, same, same, same, old'],
 ] as const)('%s leaves index, segment, topic id, identity and quorum %s', async (harm, kinds) => {
   const { directory, data, files } = await cluster()
-  await files.harm(harm, 1)
+  await files.applyFault(harm, 1)
   const content = contentOf(data)
   expect(names.map(name => kindOf(content[name])).join(', ')).toBe(kinds)
   expect(fs.readFileSync(join(directory, 'node-1/faults.log'), 'utf8')).toContain(`${harm} data/`)
@@ -74,7 +74,7 @@ test.each([
 test('a restore removes files created after the backup', async () => {
   const { data, files } = await cluster()
   write(data, 'n', ['b-0/partition.metadata', 'a-0/00000000000000000007.log'])
-  await files.harm('restore-data', 1)
+  await files.applyFault('restore-data', 1)
   expect(Object.keys(contentOf(data)).toSorted()).toEqual(names)
 })
 
@@ -86,7 +86,7 @@ test.each(harms)('%s affects neither other nodes nor symlink targets', async har
     fs.symlinkSync(join(other, 'a-0'), join(data, 'linked-0'))
     fs.symlinkSync(join(other, segment), join(data, 'a-0/00000000000000000009.log'))
     const before = contentOf(other)
-    await files.harm(harm, 1)
+    await files.applyFault(harm, 1)
     expect(contentOf(other)).toEqual(before)
   }
 })
@@ -94,8 +94,8 @@ test.each(harms)('%s affects neither other nodes nor symlink targets', async har
 test('a zeroed page is restored, unless the node has already repaired it', async () => {
   const { data, files } = await cluster()
   const whole = contentOf(data)
-  await files.harm('zero-pages', 1)
-  expect(await files.fillHoles()).toBe(true)
+  await files.applyFault('zero-pages', 1)
+  expect(await files.restoreZeroedRanges()).toBe(true)
   expect(contentOf(data)).toEqual(whole)
   for (const deal of [
     path => fs.writeFileSync(path, 'c'.repeat(10_000)),
@@ -103,10 +103,10 @@ test('a zeroed page is restored, unless the node has already repaired it', async
     fs.rmSync,
   ]) {
     write(data, 'n')
-    await files.harm('zero-pages', 1)
+    await files.applyFault('zero-pages', 1)
     deal(join(data, segment))
     const dealtWith = contentOf(data)
-    expect(await files.fillHoles()).toBe(false)
+    expect(await files.restoreZeroedRanges()).toBe(false)
     expect(contentOf(data)).toEqual(dealtWith)
   }
 })
@@ -115,12 +115,12 @@ test('a running node, a missing backup and missing files are errors that change 
   const { directory, data, files } = await cluster()
   const before = contentOf(data)
   fs.rmSync(join(directory, 'node-1/backup'), { recursive: true })
-  await expect(files.harm('restore-data', 1)).rejects.toThrow('Node 1 has no backup')
-  await expect(files.harm('new-disk', 2)).rejects.toThrow('Node 2 has no files for new-disk')
+  await expect(files.applyFault('restore-data', 1)).rejects.toThrow('Node 1 has no backup')
+  await expect(files.applyFault('new-disk', 2)).rejects.toThrow('Node 2 has no files for new-disk')
   const node = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)', data])
   onTestFinished(() => void node.kill())
   writePid(directory, 1, node.pid)
-  await expect(files.harm('new-disk', 1)).rejects.toThrow('Node 1 is running')
+  await expect(files.applyFault('new-disk', 1)).rejects.toThrow('Node 1 is running')
   await expect(files.backUp(1)).rejects.toThrow('Node 1 is running')
   expect(contentOf(data)).toEqual(before)
 })

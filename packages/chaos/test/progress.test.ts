@@ -53,9 +53,9 @@ test('the innermost wait is shown every second, and the outer one again after it
 })
 
 test('faults, remedies and recovery each show what they are waiting for', async () => {
-  progress.measure({
+  progress.setSource({
     nowMs: () => 12_340,
-    figures: () => ({ acknowledged: 1200, stalled: 0, partitions: 6 }),
+    counters: () => ({ acknowledged: 1200, stalled: 0, partitions: 6 }),
   })
   const target = await hangingTarget(6)
   void target.act('start', 2)
@@ -67,9 +67,9 @@ test('faults, remedies and recovery each show what they are waiting for', async 
 })
 
 test('counters are dropped to fit a line in 80 columns, but the wait is always shown', async () => {
-  progress.measure({
+  progress.setSource({
     nowMs: () => 7_200_000,
-    figures: () => ({ acknowledged: 1_999_999, stalled: 100, partitions: 100 }),
+    counters: () => ({ acknowledged: 1_999_999, stalled: 100, partitions: 100 }),
   })
   void (await hangingTarget(100)).healed()
   expect(await nextLine()).toBe('7200.0 s  1,999,999 acked · waiting for node 2 to rejoin ISRs')

@@ -3,7 +3,7 @@ import {
   isFault,
   isHarm,
   remedyOf,
-  restores,
+  restoreFaults,
   type Action,
   type Fault,
 } from '../src/faults.ts'
@@ -32,7 +32,7 @@ export class SimulatedTarget implements Target {
     if (action === 'back-up' || isHarm(action)) {
       if (fault !== 'kill' && fault !== 'stop') throw new Error(`node ${node} is not down`)
       if (action === 'back-up') this.#backedUp.add(node)
-      else if (restores.includes(action) && !this.#backedUp.has(node))
+      else if (restoreFaults.includes(action) && !this.#backedUp.has(node))
         throw new Error(`node ${node} has no backup`)
     } else if (isFault(action)) {
       if (!this.can.has(action)) throw new Error(`there is no ${action} here`)

@@ -17,64 +17,69 @@ const subscribersOf = (members: readonly Subscriber[], topic: string): Subscribe
 
 /** Assigns contiguous ranges of each topic. The first members get the remainder. */
 const range: Assignor = (members, partitions) => {
-  const shares = emptyAssignments(members)
-  for (const [topic, left] of Map.groupBy(partitions, each => each.topic)) {
-    const takers = subscribersOf(members, topic)
-    for (const [at, { memberId }] of takers.entries())
-      shares.get(memberId)?.push(...left.splice(0, Math.ceil(left.length / (takers.length - at))))
+  const assignments = emptyAssignments(members)
+  for (const [topic, unassigned] of Map.groupBy(partitions, each => each.topic)) {
+    const subscribers = subscribersOf(members, topic)
+    for (const [at, { memberId }] of subscribers.entries())
+      assignments
+        .get(memberId)
+        ?.push(...unassigned.splice(0, Math.ceil(unassigned.length / (subscribers.length - at))))
   }
-  return shares
+  return assignments
 }
 
 const roundrobin: Assignor = (members, partitions) => {
-  const shares = emptyAssignments(members)
-  let turn = 0
+  const assignments = emptyAssignments(members)
+  let cursor = 0
   for (const partition of partitions) {
-    while (!members[turn % members.length]?.topics.includes(partition.topic)) turn++
-    shares.get(members[turn++ % members.length]?.memberId ?? '')?.push(partition)
+    while (!members[cursor % members.length]?.topics.includes(partition.topic)) cursor++
+    assignments.get(members[cursor++ % members.length]?.memberId ?? '')?.push(partition)
   }
-  return shares
+  return assignments
 }
 
 /** Members keep their partitions, unless one has at least two more than another eligible member. */
 const sticky: Assignor = (members, partitions) => {
-  const shares = emptyAssignments(members)
-  const shareOf = ({ memberId }: Subscriber): Partition[] => shares.get(memberId) ?? []
+  const assignments = emptyAssignments(members)
+  const assignmentOf = ({ memberId }: Subscriber): Partition[] => assignments.get(memberId) ?? []
   const leastLoaded = (topic: string): Partition[] =>
     subscribersOf(members, topic)
-      .map(shareOf)
-      .reduce((least, share) => (share.length < least.length ? share : least))
-  const free = new Map(partitions.map(each => [nameOf(each), each]))
+      .map(assignmentOf)
+      .reduce((least, assigned) => (assigned.length < least.length ? assigned : least))
+  const unowned = new Map(partitions.map(each => [nameOf(each), each]))
   for (const member of members) {
     for (const each of member.owned)
-      if (member.topics.includes(each.topic) && free.delete(nameOf(each)))
-        shareOf(member).push(each)
+      if (member.topics.includes(each.topic) && unowned.delete(nameOf(each)))
+        assignmentOf(member).push(each)
   }
-  for (const each of free.values()) leastLoaded(each.topic).push(each)
+  for (const each of unowned.values()) leastLoaded(each.topic).push(each)
   for (let hasMoved = true; hasMoved;) {
     hasMoved = false
-    for (const share of shares.values()) {
+    for (const assigned of assignments.values()) {
       // Search from the end, so that newly assigned partitions move before previously owned ones.
-      const at = share.findLastIndex(({ topic }) => leastLoaded(topic).length + 1 < share.length)
-      for (const moved of at < 0 ? [] : share.splice(at, 1)) leastLoaded(moved.topic).push(moved)
+      const at = assigned.findLastIndex(
+        ({ topic }) => leastLoaded(topic).length + 1 < assigned.length,
+      )
+      for (const moved of at < 0 ? [] : assigned.splice(at, 1)) leastLoaded(moved.topic).push(moved)
       hasMoved ||= at >= 0
     }
   }
-  return shares
+  return assignments
 }
 
 /**
  * A moved partition stays unassigned for one rebalance, until its owner has revoked it (KIP-429).
  */
 const cooperativeSticky: Assignor = (members, partitions) => {
-  const shares = sticky(members, partitions)
-  const held = new Set(members.flatMap(({ owned }) => owned.map(nameOf)))
+  const assignments = sticky(members, partitions)
+  const ownedByAny = new Set(members.flatMap(({ owned }) => owned.map(nameOf)))
   for (const { memberId, owned } of members) {
-    const own = new Set(owned.map(nameOf))
-    const mayRead = (each: Partition): boolean => own.has(nameOf(each)) || !held.has(nameOf(each))
-    shares.set(memberId, shares.get(memberId)?.filter(mayRead) ?? [])
+    const ownedByMember = new Set(owned.map(nameOf))
+    const isAssignable = (each: Partition): boolean =>
+      ownedByMember.has(nameOf(each)) || !ownedByAny.has(nameOf(each))
+    assignments.set(memberId, assignments.get(memberId)?.filter(isAssignable) ?? [])
   }
-  return shares
+  return assignments
 }
 
 const assignors = { range, roundrobin, sticky, 'cooperative-sticky': cooperativeSticky }

@@ -50,7 +50,7 @@ interface BatchResult {
 
 const deliveryTimeoutMs = 120_000
 const requestTimeoutMs = 30_000
-const retryPauseMs = 20
+const retryBackoffMs = 20
 const firstDelayReportMs = 2_000
 const delayReportIntervalMs = 10_000
 
@@ -78,7 +78,7 @@ export class BatchSender {
   send(
     partition: number,
     records: readonly OutgoingRecord[],
-    numbers: Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>,
+    producerState: Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>,
   ): Promise<BatchResult> {
     const nowMs = Date.now()
     const batch = encodeBatch({
@@ -90,7 +90,7 @@ export class BatchSender {
       })),
       compression: this.#options.compression ?? 'none',
       isTransactional: this.#options.transactional !== undefined,
-      ...numbers,
+      ...producerState,
     })
     return this.#deliver(partition, batch)
   }
@@ -102,7 +102,7 @@ export class BatchSender {
   async #deliver(partition: number, batch: Uint8Array): Promise<BatchResult> {
     const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
     let error = 'no leader was found'
-    let failedId = -1
+    let lastFailedLeaderId = -1
     let reportMs = performance.now() + firstDelayReportMs
     for (;;) {
       try {
@@ -123,18 +123,18 @@ export class BatchSender {
         reportMs = performance.now() + delayReportIntervalMs
         this.#notifyDelay(partition, error)
       }
-      await sleep(retryPauseMs)
+      await sleep(retryBackoffMs)
       // After two failures with the same leader, prefer other brokers for metadata.
       const leaderId = this.#leaderOf(partition)
-      if (leaderId === failedId) this.#client.doubt(leaderId)
-      failedId = leaderId
-      await this.#refresh()
+      if (leaderId === lastFailedLeaderId) this.#client.doubt(leaderId)
+      lastFailedLeaderId = leaderId
+      await this.#refreshMetadata()
     }
     return { baseOffset: -1, error }
   }
 
   #notifyDelay(partition: number, error: string): void {
-    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
+    const known = this.#topic?.partitions.find(each => each.partitionIndex === partition)
     this.#options.onDelay?.({
       partition,
       error,
@@ -144,7 +144,7 @@ export class BatchSender {
     })
   }
 
-  async #refresh(): Promise<void> {
+  async #refreshMetadata(): Promise<void> {
     try {
       const response = await this.#client.metadata([this.#options.topic])
       if (response.topics[0]?.errorCode === errorCodes.NONE) this.#topic = response.topics[0]
@@ -155,7 +155,7 @@ export class BatchSender {
 
   /** Returns −1 if no leader is known. */
   #leaderOf(partition: number): number {
-    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
+    const known = this.#topic?.partitions.find(each => each.partitionIndex === partition)
     return known?.leaderId ?? -1
   }
 

@@ -41,7 +41,7 @@ const reauthTimeoutMs = 30_000
  * A proxy without a backend closes a connection faster than this; a starting broker holds it
  * longer.
  */
-const heldMinMs = 1000
+const startingBrokerHoldMinMs = 1000
 /**
  * Re-authenticate after this fraction of the session lifetime, leaving time for in-flight requests.
  */
@@ -54,7 +54,7 @@ const reauthIntervalMinMs = 1050
  * From this ApiVersions version on, a throttling broker responds immediately and expects the client
  * to wait. Older brokers delay the response (KIP-219).
  */
-const clientWaitsVersion = 2
+const clientSideThrottleVersion = 2
 
 /**
  * A byte stream to one broker that handles TLS and SASL. It allocates no buffer, promise or timer
@@ -74,7 +74,7 @@ export class Channel {
   #authenticatedAtMs = 0
   #throttledUntilMs = 0
   /** The timer that resumes writing. */
-  #pause: NodeJS.Timeout | null = null
+  #resumeTimer: NodeJS.Timeout | null = null
 
   private constructor(options: ChannelOptions, events: ChannelEvents) {
     this.#options = options
@@ -119,14 +119,12 @@ export class Channel {
     if (onread === undefined)
       socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
     socket.on('error', error =>
-      this.#break(
+      this.#fail(
         tlsAlertErrorOf(this.#name, error) ??
           new ConnectionError(`${this.#name}: ${error.message}`),
       ),
     )
-    socket.on('close', () =>
-      this.#break(new ConnectionError(`${this.#name} closed the connection`)),
-    )
+    socket.on('close', () => this.#fail(new ConnectionError(`${this.#name} closed the connection`)))
     const handshake = this.#startHandshake(timeoutMs)
     if (readBuffer === undefined || security?.sasl !== undefined)
       await this.#requestVersions(handshake)
@@ -146,7 +144,7 @@ export class Channel {
       this.#versions = await handshake.requestVersions()
     } catch (error) {
       if (!(error instanceof ConnectionError) || this.#socket?.destroyed !== true) throw error
-      throw performance.now() - acceptedMs >= heldMinMs
+      throw performance.now() - acceptedMs >= startingBrokerHoldMinMs
         ? new NotServingError(error.message)
         : new ClosedOnConnectError(error.message, this.#options.security?.tls !== undefined)
     }
@@ -170,22 +168,24 @@ export class Channel {
    * request is in flight, so the caller must also call this again when `isIdle` becomes true.
    */
   mayWrite(isIdle: boolean): boolean {
-    if (!this.#isOpen || this.#pause !== null || this.#handshake !== null) return false
+    if (!this.#isOpen || this.#resumeTimer !== null || this.#handshake !== null) return false
     if (this.#reauthAtMs === Infinity && this.#throttledUntilMs === 0) return true
     const nowMs = performance.now()
-    const isDue = nowMs >= this.#reauthAtMs
+    const needsReauth = nowMs >= this.#reauthAtMs
     const waitMs =
-      Math.max(this.#throttledUntilMs, isDue ? this.#authenticatedAtMs + reauthIntervalMinMs : 0) -
-      nowMs
+      Math.max(
+        this.#throttledUntilMs,
+        needsReauth ? this.#authenticatedAtMs + reauthIntervalMinMs : 0,
+      ) - nowMs
     if (waitMs > 0) {
-      this.#pause = setTimeout(() => {
-        this.#pause = null
+      this.#resumeTimer = setTimeout(() => {
+        this.#resumeTimer = null
         this.#events.onWritable()
       }, Math.ceil(waitMs))
       return false
     }
-    if (isDue && isIdle) this.#reauthenticate()
-    return !isDue
+    if (needsReauth && isIdle) this.#reauthenticate()
+    return !needsReauth
   }
 
   #reauthenticate(): void {
@@ -198,28 +198,28 @@ export class Channel {
       },
       (error: Error) => {
         this.#handshake = null
-        this.#break(error)
+        this.#fail(error)
       },
     )
   }
 
   /** Applies the `throttle_time_ms` of a response. */
   throttle(throttleMs: number): void {
-    const versionMax = this.#versions.get(apis.apiVersions.key)?.max ?? clientWaitsVersion
-    if (throttleMs > 0 && versionMax >= clientWaitsVersion)
+    const versionMax = this.#versions.get(apis.apiVersions.key)?.max ?? clientSideThrottleVersion
+    if (throttleMs > 0 && versionMax >= clientSideThrottleVersion)
       this.#throttledUntilMs = Math.max(this.#throttledUntilMs, performance.now() + throttleMs)
   }
 
   /**
-   * Writes all parts in one system call. `onTaken` is called when the kernel has accepted them or
+   * Writes all parts in one system call. `onWritten` is called when the kernel has accepted them or
    * the write has failed.
    */
-  write(parts: readonly Uint8Array[], onTaken?: (error?: Error | null) => void): void {
+  write(parts: readonly Uint8Array[], onWritten?: (error?: Error | null) => void): void {
     const socket = this.#socket as Duplex
     const last = parts.length - 1
     socket.cork()
     for (let at = 0; at < last; at++) socket.write(parts[at] as Uint8Array)
-    socket.write(parts[last] as Uint8Array, onTaken)
+    socket.write(parts[last] as Uint8Array, onWritten)
     socket.uncork()
   }
 
@@ -228,11 +228,11 @@ export class Channel {
       if (this.#handshake !== null) this.#handshake.add(Buffer.from(bytes.subarray(0, end)))
       else if (this.#isOpen) this.#events.onBytes(bytes, end)
     } catch (error) {
-      this.#break(new ConnectionError(`${this.#name}: ${(error as Error).message}`))
+      this.#fail(new ConnectionError(`${this.#name}: ${(error as Error).message}`))
     }
   }
 
-  #break(error: Error): void {
+  #fail(error: Error): void {
     const wasOpen = this.#isOpen
     this.#handshake?.fail(error)
     this.close()
@@ -242,7 +242,7 @@ export class Channel {
   close(): void {
     this.#isOpen = false
     this.#handshake?.fail(new ConnectionError('the client closed the connection'))
-    if (this.#pause !== null) clearTimeout(this.#pause)
+    if (this.#resumeTimer !== null) clearTimeout(this.#resumeTimer)
     this.#socket?.destroy()
   }
 }

@@ -63,13 +63,13 @@ export interface ClientOptions {
   readonly onSilence?: (request: string) => void
 }
 
-const retryPauseMs = 50
+const retryBackoffMs = 50
 const retryTimeoutMs = 30_000
 /** Brokers serve metadata from memory, so one that takes longer is considered unresponsive. */
 const queryTimeoutMs = 3000
 const slowResponseMs = 3000
 /** How long `quickestBroker` waits for a broker before also trying the next one. */
-const headStartMs = 100
+const probeStaggerMs = 100
 const noBrokerReady =
   'No broker is ready yet: a majority of the controllers must be running. If the cluster has other nodes, start them as well.'
 
@@ -109,7 +109,7 @@ export class ClusterClient {
   /** `host:port` of the broker chosen by `quickestBroker`. It is tried first until it fails. */
   #quickest: string | null = null
   #isClosed = false
-  #isLeaving = false
+  #isShuttingDown = false
   #hasReportedSlowResponse = false
   /** Until a broker has responded, a closed connection may indicate a wrong security protocol. */
   #hasResponse = false
@@ -135,20 +135,21 @@ export class ClusterClient {
    * immediately if no broker is reachable.
    */
   leave(): void {
-    this.#isLeaving = true
+    this.#isShuttingDown = true
   }
 
-  async #open(use: ConnectionPurpose, host: string, port: number): Promise<KafkaConnection> {
+  async #open(purpose: ConnectionPurpose, host: string, port: number): Promise<KafkaConnection> {
     // An operation that outlives `close` must not open a connection, which would keep the process
     // alive.
     if (this.#isClosed) throw new ConnectionError('the client was closed')
-    const key = `${use} ${host}:${port}`
+    const key = `${purpose} ${host}:${port}`
     const known = this.#connections.get(key)
     if (known !== undefined) {
       const connection = await known
       if (connection.isOpen) return connection
       // Another request may have reconnected in the meantime. A second connection would leak.
-      if (this.#isClosed || this.#connections.get(key) !== known) return this.#open(use, host, port)
+      if (this.#isClosed || this.#connections.get(key) !== known)
+        return this.#open(purpose, host, port)
     }
     const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
     this.#connections.set(key, opening)
@@ -179,7 +180,7 @@ export class ClusterClient {
         return await this.#open('questions', host, port)
       } catch (error) {
         if (!this.#allowsFailover(error)) throw error
-        this.#suspect(`${host}:${port}`)
+        this.#markSuspect(`${host}:${port}`)
         failures.push(error)
         if (error instanceof ClosedOnConnectError)
           closedEarly = [this.#connectOptions({ host, port }), error]
@@ -235,7 +236,7 @@ export class ClusterClient {
     let broker: KafkaConnection | null = null
     for (const address of this.#candidates()) {
       probes.push(probe(address))
-      broker = await Promise.race([first(), sleep(headStartMs, null, { ref: false })])
+      broker = await Promise.race([first(), sleep(probeStaggerMs, null, { ref: false })])
       if (broker !== null) break
     }
     broker ??= await first()
@@ -266,11 +267,11 @@ export class ClusterClient {
    */
   doubt(broker: number | HostPort): void {
     const address = typeof broker === 'number' ? this.#addresses.get(broker) : broker
-    if (address !== undefined) this.#suspect(`${address.host}:${address.port}`)
+    if (address !== undefined) this.#markSuspect(`${address.host}:${address.port}`)
   }
 
   /** Re-inserts the address, so that the most recent failure is tried last. */
-  #suspect(address: string): void {
+  #markSuspect(address: string): void {
     if (address === this.#quickest) this.#quickest = null
     this.#suspects.delete(address)
     this.#suspects.add(address)
@@ -319,15 +320,15 @@ export class ClusterClient {
     errorCodesOf: (response: Decoded<R>) => readonly number[],
     timeoutMs?: number,
   ): Promise<Decoded<R>> {
-    const isElsewhere = (response: Decoded<R>): boolean =>
+    const isNotController = (response: Decoded<R>): boolean =>
       errorCodesOf(response).includes(errorCodes.NOT_CONTROLLER)
     const response = await this.request(definition, body, timeoutMs)
-    if (!isElsewhere(response)) return response
+    if (!isNotController(response)) return response
     return this.retry(async () => {
       const { controllerId } = await this.metadata([])
       const controller = await this.broker(controllerId)
       const result = await controller.request(definition, body, timeoutMs)
-      if (isElsewhere(result))
+      if (isNotController(result))
         throw new RetriableError(outcomeText(errorCodes.NOT_CONTROLLER), true)
       return result
     })
@@ -347,7 +348,7 @@ export class ClusterClient {
         this.#hasResponse = true
         return response
       } catch (error) {
-        if (error instanceof ConnectionError) this.#suspect(address)
+        if (error instanceof ConnectionError) this.#markSuspect(address)
         if (!broker.isOpen) await this.#throwIfSaslRequired(broker)
         throw error
       }
@@ -371,9 +372,9 @@ export class ClusterClient {
     allowAutoTopicCreation = false,
   ): Promise<Metadata> {
     const response = await this.retry(async () => {
-      const isOfControllers = (await this.anyBroker()).versionOf(apis.metadata) === null
-      const result = isOfControllers
-        ? await this.#controllers(topics)
+      const isControllerEndpoint = (await this.anyBroker()).versionOf(apis.metadata) === null
+      const result = isControllerEndpoint
+        ? await this.#describeControllers(topics)
         : await this.request(
             apis.metadata,
             {
@@ -396,7 +397,7 @@ export class ClusterClient {
    * Kafka controllers do not serve Metadata. DescribeCluster returns their addresses, but no
    * topics.
    */
-  async #controllers(topics: readonly string[] | null): Promise<Metadata> {
+  async #describeControllers(topics: readonly string[] | null): Promise<Metadata> {
     if (topics?.length !== 0)
       throw new ClientError('Controllers do not describe topics.', { kind: 'notABroker' })
     const response = await this.request(
@@ -406,7 +407,10 @@ export class ClusterClient {
     )
     return {
       ...response,
-      brokers: response.brokers.map(({ brokerId, ...place }) => ({ ...place, nodeId: brokerId })),
+      brokers: response.brokers.map(({ brokerId, ...endpoint }) => ({
+        ...endpoint,
+        nodeId: brokerId,
+      })),
       topics: [],
     }
   }
@@ -472,7 +476,7 @@ export class ClusterClient {
           this.#isOutage(error)
         if (!mayRetry || performance.now() > deadlineMs) throw error
         if (this.#isClosed) throw new ConnectionError('the client was closed')
-        await sleep(retryPauseMs)
+        await sleep(retryBackoffMs)
       }
     }
   }
@@ -486,7 +490,7 @@ export class ClusterClient {
       error instanceof ClientError &&
       error.problem.kind === 'unreachable' &&
       this.#addresses.size > 0 &&
-      !this.#isLeaving
+      !this.#isShuttingDown
     )
   }
 

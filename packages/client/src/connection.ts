@@ -29,18 +29,18 @@ export interface ConnectOptions {
   readonly requestTimeoutMs?: number
 }
 
-interface Waiting {
+interface PendingRequest {
   /** Runs before queued requests are sent, because the response may throttle the connection. */
   readonly settle: (frame: Buffer) => void
   readonly fail: (error: Error) => void
   timer: NodeJS.Timeout
 }
 
-interface Outgoing {
+interface QueuedRequest {
   /** Null if the request has no response (acks=0). */
   readonly correlationId: number | null
   readonly parts: readonly Uint8Array[]
-  readonly onTaken?: (error?: Error | null) => void
+  readonly onWritten?: (error?: Error | null) => void
 }
 
 const requestTimeoutMs = 30_000
@@ -55,9 +55,9 @@ export class KafkaConnection {
   readonly #name: string
   readonly #clientId: string
   readonly #requestTimeoutMs: number
-  readonly #waiting = new Map<number, Waiting>()
+  readonly #pending = new Map<number, PendingRequest>()
   /** Requests that are queued until the channel is writable. */
-  readonly #queued: Outgoing[] = []
+  readonly #queued: QueuedRequest[] = []
   readonly #frames = new FrameReader()
   #nextCorrelationId = 1
   /**
@@ -65,7 +65,7 @@ export class KafkaConnection {
    * none is in flight.
    */
   #lastInFlightId: number | null = null
-  #closed: Error | null = null
+  #closeError: Error | null = null
 
   private constructor(options: ConnectOptions) {
     this.host = options.host
@@ -86,7 +86,7 @@ export class KafkaConnection {
   }
 
   get isOpen(): boolean {
-    return this.#closed === null
+    return this.#closeError === null
   }
 
   /** Returns the highest API version that both sides support, or null if there is none. */
@@ -121,7 +121,7 @@ export class KafkaConnection {
     body: Encodable<Q>,
     timeoutMs: number = this.#requestTimeoutMs,
   ): Promise<Decoded<R>> {
-    if (this.#closed !== null) throw this.#closed
+    if (this.#closeError !== null) throw this.#closeError
     const correlationId = this.#nextCorrelationId
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fffffff
     const header = { correlationId, clientId: this.#clientId }
@@ -137,24 +137,27 @@ export class KafkaConnection {
         }
       }
       const timer = setTimeout(() => this.#expire(correlationId, definition, timeoutMs), timeoutMs)
-      this.#waiting.set(correlationId, { settle, fail, timer })
+      this.#pending.set(correlationId, { settle, fail, timer })
       this.#send({ correlationId, parts })
     })
   }
 
   #expire(correlationId: number, definition: Api, timeoutMs: number): void {
-    const waiting = this.#waiting.get(correlationId) as Waiting
+    const pending = this.#pending.get(correlationId) as PendingRequest
     const { throttledUntilMs } = this.#channel
-    const restMs = throttledUntilMs + timeoutMs - performance.now()
-    if (throttledUntilMs > 0 && restMs > 0) {
-      waiting.timer = setTimeout(() => this.#expire(correlationId, definition, timeoutMs), restMs)
+    const remainingMs = throttledUntilMs + timeoutMs - performance.now()
+    if (throttledUntilMs > 0 && remainingMs > 0) {
+      pending.timer = setTimeout(
+        () => this.#expire(correlationId, definition, timeoutMs),
+        remainingMs,
+      )
       return
     }
     const error = new ConnectionError(
       `${this.#name} did not respond to ${definition.name} within ${timeoutMs} ms`,
     )
-    this.#waiting.delete(correlationId)
-    waiting.fail(error)
+    this.#pending.delete(correlationId)
+    pending.fail(error)
     // The request was never sent, so re-authentication is stuck and the connection is unusable.
     if (this.#queued.some(each => each.correlationId === correlationId)) this.#fail(error)
   }
@@ -168,27 +171,29 @@ export class KafkaConnection {
     definition: Api<Q, R>,
     body: Encodable<Q>,
   ): Promise<void> {
-    if (this.#closed !== null) throw this.#closed
+    if (this.#closeError !== null) throw this.#closeError
     const version = this.versionOf(definition)
     if (version === null)
       throw new ConnectionError(`${this.#name} does not support ${definition.name}`)
     const header = { correlationId: 0, clientId: this.#clientId }
     const parts = encodeRequest(definition, version, header, body)
-    const error = await new Promise(onTaken => this.#send({ correlationId: null, parts, onTaken }))
+    const error = await new Promise(onWritten =>
+      this.#send({ correlationId: null, parts, onWritten }),
+    )
     if (error instanceof Error)
-      throw this.#closed ?? new ConnectionError(`${this.#name}: ${error.message}`)
+      throw this.#closeError ?? new ConnectionError(`${this.#name}: ${error.message}`)
   }
 
-  #send(request: Outgoing): void {
+  #send(request: QueuedRequest): void {
     this.#queued.push(request)
     this.#flush()
   }
 
   #flush(): void {
     while (this.#queued.length > 0 && this.#channel.mayWrite(this.#lastInFlightId === null)) {
-      const { correlationId, parts, onTaken } = this.#queued.shift() as Outgoing
+      const { correlationId, parts, onWritten } = this.#queued.shift() as QueuedRequest
       this.#lastInFlightId = correlationId ?? this.#lastInFlightId
-      this.#channel.write(parts, onTaken)
+      this.#channel.write(parts, onWritten)
     }
   }
 
@@ -206,23 +211,23 @@ export class KafkaConnection {
   #handleResponse(frame: Buffer): void {
     const correlationId = frame.readInt32BE(0)
     if (correlationId === this.#lastInFlightId) this.#lastInFlightId = null
-    const waiting = this.#waiting.get(correlationId)
-    if (waiting === undefined) return
-    this.#waiting.delete(correlationId)
-    clearTimeout(waiting.timer)
-    waiting.settle(frame)
+    const pending = this.#pending.get(correlationId)
+    if (pending === undefined) return
+    this.#pending.delete(correlationId)
+    clearTimeout(pending.timer)
+    pending.settle(frame)
   }
 
   #fail(error: Error): void {
-    if (this.#closed !== null) return
-    this.#closed = error
+    if (this.#closeError !== null) return
+    this.#closeError = error
     this.#channel.close()
-    for (const { onTaken } of this.#queued.splice(0)) onTaken?.(error)
-    for (const waiting of this.#waiting.values()) {
-      clearTimeout(waiting.timer)
-      waiting.fail(error)
+    for (const { onWritten } of this.#queued.splice(0)) onWritten?.(error)
+    for (const pending of this.#pending.values()) {
+      clearTimeout(pending.timer)
+      pending.fail(error)
     }
-    this.#waiting.clear()
+    this.#pending.clear()
   }
 
   close(): void {

@@ -5,7 +5,7 @@ import { commitOffsets, fetchCommitted } from './group-member.ts'
 import {
   byTopicId,
   Heartbeats,
-  keyOf,
+  partitionKey,
   resolveAssignment,
   type ResolvedPartition,
   type TopicPartitions,
@@ -83,12 +83,12 @@ export class ConsumerMember {
   ): Promise<AssignedPartition[]> {
     const heartbeats = this.#heartbeats
     const own = (next: readonly ResolvedPartition[]): void => {
-      const kept = new Set(next.map(keyOf))
-      const revoked = this.#owned.filter(each => !kept.has(keyOf(each)))
+      const kept = new Set(next.map(partitionKey))
+      const revoked = this.#owned.filter(each => !kept.has(partitionKey(each)))
       this.#owned = next
-      if (revoked.length > 0) onRevoked(revoked.map(byName))
+      if (revoked.length > 0) onRevoked(revoked.map(toAssignedPartition))
     }
-    if (heartbeats.isMember) await heartbeats.beat()
+    if (heartbeats.isMember) await heartbeats.sendNow()
     if (!heartbeats.isMember) {
       own([])
       // Kafka rejects a new member with an empty subscription.
@@ -96,12 +96,12 @@ export class ConsumerMember {
       await heartbeats.join()
     }
     const { assignment, epoch } = heartbeats
-    const { placed, isComplete } = await resolveAssignment(this.#client, this.#topics, assignment)
-    own(placed)
+    const { resolved, isComplete } = await resolveAssignment(this.#client, this.#topics, assignment)
+    own(resolved)
     this.#applied = isComplete ? assignment : null
     this.#appliedEpoch = epoch
-    await heartbeats.beat()
-    return placed.map(byName)
+    await heartbeats.sendNow()
+    return resolved.map(toAssignedPartition)
   }
 
   /**
@@ -117,9 +117,9 @@ export class ConsumerMember {
     const group = groups.find(({ errorCode }) => errorCode === errorCodes.NONE)
     const self = group?.members.find(({ memberId }) => memberId === this.memberId)
     if (self === undefined || self.memberEpoch !== group?.groupEpoch) return false
-    const owned = new Set(this.#owned.map(keyOf))
+    const owned = new Set(this.#owned.map(partitionKey))
     return self.targetAssignment.topicPartitions.every(({ topicId, partitions }) =>
-      partitions.every(partition => owned.has(keyOf({ topicId, partition }))),
+      partitions.every(partition => owned.has(partitionKey({ topicId, partition }))),
     )
   }
 
@@ -144,7 +144,7 @@ export class ConsumerMember {
       } catch (error) {
         if (!(error instanceof RetriableError) || error.retriable) throw error
         // Send a heartbeat to find out whether the epoch was stale or the member was fenced.
-        await heartbeats.beat()
+        await heartbeats.sendNow()
         if (heartbeats.epoch === member.generationId) throw error
       }
     }
@@ -155,7 +155,7 @@ export class ConsumerMember {
   }
 }
 
-const byName = ({ topic, partition }: ResolvedPartition): AssignedPartition => ({
+const toAssignedPartition = ({ topic, partition }: ResolvedPartition): AssignedPartition => ({
   topic,
   partition,
 })

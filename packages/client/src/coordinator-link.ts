@@ -9,7 +9,7 @@ export interface Identity {
   readonly producerEpoch: number
 }
 
-export const noIdentity: Identity = { producerId: -1, producerEpoch: -1 }
+export const noProducerId: Identity = { producerId: -1, producerEpoch: -1 }
 
 /**
  * Sends requests to the coordinator of one transactional id. The coordinator is cached until a
@@ -38,7 +38,7 @@ export class CoordinatorLink {
       const nodeId = this.#nodeId
       try {
         const response = await request(await client.broker(nodeId), nodeId)
-        if (response.errorCode !== errorCodes.NONE) throw this.#errorOf(response.errorCode)
+        if (response.errorCode !== errorCodes.NONE) throw this.#toError(response.errorCode)
         return response
       } catch (error) {
         // A partitioned coordinator would keep returning itself from FindCoordinator.
@@ -52,7 +52,7 @@ export class CoordinatorLink {
   /**
    * Bumps the producer epoch, which fences the previous producer and aborts its open transaction.
    */
-  async nextIdentity(transactionTimeoutMs: number, previous = noIdentity): Promise<Identity> {
+  async nextIdentity(transactionTimeoutMs: number, previous = noProducerId): Promise<Identity> {
     const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...previous }
     const { producerId, producerEpoch } = await this.request(coordinator =>
       coordinator.request(apis.initProducerId, request),
@@ -60,7 +60,7 @@ export class CoordinatorLink {
     return { producerId, producerEpoch }
   }
 
-  #errorOf(errorCode: number): Error {
+  #toError(errorCode: number): Error {
     const text = `Transactional id "${this.#transactionalId}": ${outcomeText(errorCode)}`
     return errorInfo(errorCode).retriable ? new RetriableError(text, true) : new ClientError(text)
   }

@@ -17,14 +17,14 @@ export const quoted = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text)
 
 /** Validates first, because `Buffer.from` silently skips invalid characters. */
-export function decoded(written: Buffer, encoding: Encoding): Buffer {
-  if (encoding === 'text') return written
-  const text = written.toString().replaceAll(/\s/g, '')
+export function decoded(encodedInput: Buffer, encoding: Encoding): Buffer {
+  if (encoding === 'text') return encodedInput
+  const text = encodedInput.toString().replaceAll(/\s/g, '')
   const digits = encoding === 'hex' ? text.replace(/^0x/i, '') : text.replace(/={1,2}$/, '')
   const isValid =
     encoding === 'hex'
       ? !/[^\da-f]/i.test(digits) && digits.length % 2 === 0
       : !/[^\w+/-]/.test(digits) && digits.length % 4 !== 1
   if (isValid) return Buffer.from(digits, encoding)
-  throw new CliError(`${quoted(written.toString())} is not ${encoding}.`)
+  throw new CliError(`${quoted(encodedInput.toString())} is not ${encoding}.`)
 }

@@ -20,7 +20,7 @@ export interface AbortedTransaction {
 }
 
 /** A control record's key is a 2-byte version followed by a 2-byte type. */
-const markerTypeAt = 2
+const markerTypeOffset = 2
 const abortMarker = 0
 
 /**
@@ -33,19 +33,19 @@ export function fetchedRecords(
   nextOffset: number,
   abortedTransactions: readonly AbortedTransaction[] | null,
 ): { readonly records: FetchedRecord[]; readonly nextOffset: number } {
-  const taken: FetchedRecord[] = []
+  const visible: FetchedRecord[] = []
   let next = nextOffset
   const aborted = new AbortedProducers(abortedTransactions ?? [])
   forEachBatch(records, (header, at) => {
     if (!aborted.wrote(header, records, at) && !header.isControl) {
       const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
       for (const record of decodeBatch(records, at).records) {
-        if (record.offset >= nextOffset) taken.push({ ...record, timestampType, leaderEpoch })
+        if (record.offset >= nextOffset) visible.push({ ...record, timestampType, leaderEpoch })
       }
     }
     next = Math.max(next, header.lastOffset + 1)
   })
-  return { records: taken, nextOffset: next }
+  return { records: visible, nextOffset: next }
 }
 
 /**
@@ -69,27 +69,27 @@ export function skippedOffsets(
 
 /** Identifies the batches of aborted transactions. Call `wrote` for each batch, in offset order. */
 export class AbortedProducers {
-  readonly #ahead: AbortedTransaction[]
+  readonly #upcoming: AbortedTransaction[]
   readonly #open = new Set<number>()
 
   constructor(transactions: readonly AbortedTransaction[]) {
     // Brokers may list them in marker order rather than by first offset.
-    this.#ahead = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
+    this.#upcoming = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 
   wrote(header: BatchHeader, records: Uint8Array, at: number): boolean {
-    for (let next = this.#ahead.at(-1); next !== undefined; next = this.#ahead.at(-1)) {
+    for (let next = this.#upcoming.at(-1); next !== undefined; next = this.#upcoming.at(-1)) {
       if (next.firstOffset > header.lastOffset) break
       this.#open.add(next.producerId)
-      this.#ahead.pop()
+      this.#upcoming.pop()
     }
     if (!header.isTransactional || !this.#open.has(header.producerId)) return false
-    if (header.isControl && isAbort(records, at)) this.#open.delete(header.producerId)
+    if (header.isControl && isAbortMarker(records, at)) this.#open.delete(header.producerId)
     return true
   }
 }
 
-function isAbort(records: Uint8Array, at: number): boolean {
+function isAbortMarker(records: Uint8Array, at: number): boolean {
   const key = decodeBatch(records, at).records[0]?.key ?? null
-  return key !== null && key.length >= 4 && key[markerTypeAt + 1] === abortMarker
+  return key !== null && key.length >= 4 && key[markerTypeOffset + 1] === abortMarker
 }

@@ -31,7 +31,7 @@ export interface MemberTerms {
  */
 export type GroupMemberOptions = MemberTerms
 
-interface Joined {
+interface JoinResult {
   readonly leader: string
   readonly generationId: number
   readonly protocolName: string | null
@@ -43,7 +43,7 @@ interface MemberAssignment {
   readonly assignment: Uint8Array
 }
 
-const flattened = (
+const flattenPartitions = (
   topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
 ): AssignedPartition[] =>
   topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
@@ -62,7 +62,7 @@ export class GroupMember {
   readonly #client: ClusterClient
   readonly #groupId: string
   readonly #topics: readonly string[]
-  readonly #terms: MemberTerms
+  readonly #options: MemberTerms
   #memberId = ''
   #generationId = -1
   #needsRejoin = true
@@ -78,9 +78,9 @@ export class GroupMember {
     client: ClusterClient,
     groupId: string,
     topics: readonly string[],
-    terms: MemberTerms = {},
+    options: MemberTerms = {},
   ) {
-    this.#terms = terms
+    this.#options = options
     this.#client = client
     this.#groupId = groupId
     this.#topics = topics
@@ -144,17 +144,18 @@ export class GroupMember {
         rebalanceTimeoutMs + 5000,
       )
       if (this.#isJoinCancelled) return this.#undoJoin()
-      this.#check(synced.errorCode)
+      this.#throwOnError(synced.errorCode)
       this.#generationId = joined.generationId
       this.#needsRejoin = false
       this.#startHeartbeat()
       if (synced.assignment.length === 0) return []
-      return flattened(decodeConsumerAssignment(synced.assignment).assignedPartitions)
+      return flattenPartitions(decodeConsumerAssignment(synced.assignment).assignedPartitions)
     })
   }
 
-  async #joinOnce(coordinator: KafkaConnection): Promise<Joined> {
-    const { assignors = defaultAssignors, sessionTimeoutMs = defaultSessionTimeoutMs } = this.#terms
+  async #joinOnce(coordinator: KafkaConnection): Promise<JoinResult> {
+    const { assignors = defaultAssignors, sessionTimeoutMs = defaultSessionTimeoutMs } =
+      this.#options
     const metadata = encodeVersioned(consumerProtocolSubscription, 1, {
       topics: this.#topics,
       userData: null,
@@ -176,28 +177,29 @@ export class GroupMember {
       this.#memberId = response.memberId
       throw new RetriableError('the coordinator assigned a member id and requires a rejoin', true)
     }
-    this.#check(response.errorCode)
+    this.#throwOnError(response.errorCode)
     this.#memberId = response.memberId
     return response
   }
 
-  async #assign({ protocolName, members }: Joined): Promise<MemberAssignment[]> {
+  async #assign({ protocolName, members }: JoinResult): Promise<MemberAssignment[]> {
     const name = protocolName ?? ''
     if (!isAssignor(name))
       throw new ClientError(`The group selected the unsupported assignor "${name}".`)
     const subscribers = members.map(({ memberId, metadata }) => {
       const { topics, ownedPartitions } = decodeConsumerSubscription(metadata)
-      return { memberId, topics, owned: flattened(ownedPartitions) }
+      return { memberId, topics, owned: flattenPartitions(ownedPartitions) }
     })
     // Other members may subscribe to topics that do not exist. Those count as zero partitions.
     const { topics } = await this.#client.metadata([
       ...new Set(subscribers.flatMap(each => each.topics)),
     ])
     const counts = new Map(topics.map(topic => [topic.name ?? '', topic.partitions.length]))
-    for (const own of this.#topics)
-      if (!counts.get(own)) counts.set(own, (await this.#client.topic(own)).partitions.length)
-    return [...assign(name, subscribers, counts)].map(([memberId, share]) => {
-      const assignedPartitions = [...Map.groupBy(share, each => each.topic)].map(
+    for (const subscribed of this.#topics)
+      if (!counts.get(subscribed))
+        counts.set(subscribed, (await this.#client.topic(subscribed)).partitions.length)
+    return [...assign(name, subscribers, counts)].map(([memberId, memberPartitions]) => {
+      const assignedPartitions = [...Map.groupBy(memberPartitions, each => each.topic)].map(
         ([topic, group]) => ({ topic, partitions: group.map(each => each.partition) }),
       )
       const assigned = { assignedPartitions, userData: null }
@@ -205,7 +207,7 @@ export class GroupMember {
     })
   }
 
-  #check(errorCode: number): void {
+  #throwOnError(errorCode: number): void {
     if (errorCode === errorCodes.NONE) return
     if (errorCode === errorCodes.UNKNOWN_MEMBER_ID || errorCode === errorCodes.FENCED_INSTANCE_ID)
       this.#memberId = ''
@@ -224,11 +226,11 @@ export class GroupMember {
     if (this.#heartbeat !== null) return
     this.#heartbeat = setInterval(
       () => {
-        this.#beat().catch(() => {
+        this.#sendHeartbeat().catch(() => {
           // The next heartbeat looks up the coordinator again and detects a lost membership.
         })
       },
-      Math.min(heartbeatIntervalMs, (this.#terms.sessionTimeoutMs ?? Infinity) / 3),
+      Math.min(heartbeatIntervalMs, (this.#options.sessionTimeoutMs ?? Infinity) / 3),
     )
     this.#heartbeat.unref()
   }
@@ -238,7 +240,7 @@ export class GroupMember {
     this.#heartbeat = null
   }
 
-  async #beat(): Promise<void> {
+  async #sendHeartbeat(): Promise<void> {
     if (this.#client.isClosed) return this.#stopHeartbeat()
     if (this.#needsRejoin) return
     const coordinator = await this.#client.coordinator(this.#groupId)
@@ -247,7 +249,7 @@ export class GroupMember {
       generationId: this.#generationId,
       memberId: this.#memberId,
     })
-    if (response.errorCode !== errorCodes.NONE) this.#check(response.errorCode)
+    if (response.errorCode !== errorCodes.NONE) this.#throwOnError(response.errorCode)
   }
 
   /** Returns the committed offsets, omitting partitions that have none. */
@@ -316,7 +318,7 @@ export async function fetchCommittedOffsets(
   groupId: string,
   partitions: readonly AssignedPartition[] | null,
 ): Promise<CommittedOffset[]> {
-  const wanted =
+  const requested =
     partitions === null
       ? null
       : [...Map.groupBy(partitions, each => each.topic)].map(([name, group]) => ({
@@ -324,12 +326,15 @@ export async function fetchCommittedOffsets(
           partitionIndexes: group.map(each => each.partition),
         }))
   const names = new Map<string, string>()
-  const metadata = await client.metadata(wanted === null ? null : wanted.map(each => each.name))
+  const metadata = await client.metadata(
+    requested === null ? null : requested.map(each => each.name),
+  )
   for (const topic of metadata.topics) if (topic.name !== null) names.set(topic.topicId, topic.name)
-  const idOf = new Map([...names].map(([id, name]) => [name, id]))
+  const idByName = new Map([...names].map(([id, name]) => [name, id]))
   return client.retry(async () => {
     const coordinator = await client.coordinator(groupId)
-    const topics = wanted?.map(each => ({ ...each, topicId: idOf.get(each.name) ?? '' })) ?? null
+    const topics =
+      requested?.map(each => ({ ...each, topicId: idByName.get(each.name) ?? '' })) ?? null
     const response = await coordinator.request(apis.offsetFetch, {
       groupId,
       topics,
@@ -371,7 +376,7 @@ export async function commitOffsets(
   member: { readonly memberId: string; readonly generationId: number },
 ): Promise<void> {
   const metadata = await client.metadata([...new Set(offsets.map(each => each.topic))])
-  const idOf = new Map(metadata.topics.map(topic => [topic.name, topic.topicId]))
+  const idByName = new Map(metadata.topics.map(topic => [topic.name, topic.topicId]))
   await client.retry(async () => {
     const coordinator = await client.coordinator(groupId)
     const response = await coordinator.request(apis.offsetCommit, {
@@ -380,7 +385,7 @@ export async function commitOffsets(
       memberId: member.memberId,
       topics: [...Map.groupBy(offsets, each => each.topic)].map(([name, group]) => ({
         name,
-        topicId: idOf.get(name) ?? '',
+        topicId: idByName.get(name) ?? '',
         partitions: group.map(({ partition, offset }) => ({
           partitionIndex: partition,
           committedOffset: offset,

@@ -27,11 +27,11 @@ export const softwareOf = (name: string) => ({
 
 /** Returns the highest API version that both sides support, or null if there is none. */
 export function commonVersion(versions: Versions, definition: Api): number | null {
-  const theirs = versions.get(definition.key)
-  const ours = versionRange(definition.versions)
-  if (theirs === undefined) return null
-  const version = Math.min(theirs.max, ours.max)
-  return version >= Math.max(theirs.min, ours.min) ? version : null
+  const brokerRange = versions.get(definition.key)
+  const clientRange = versionRange(definition.versions)
+  if (brokerRange === undefined) return null
+  const version = Math.min(brokerRange.max, clientRange.max)
+  return version >= Math.max(brokerRange.min, clientRange.min) ? version : null
 }
 
 export function decodeResponseFrame<Q extends Struct, R extends Struct>(
@@ -98,8 +98,8 @@ export class Handshake {
     let response = await this.request(apis.apiVersions, 3, software)
     if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
       response = await this.request(apis.apiVersions, 0, software)
-    const served = [...response.apiKeys, ...response.privateApiKeys]
-    return new Map(served.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]))
+    const supported = [...response.apiKeys, ...response.privateApiKeys]
+    return new Map(supported.map(api => [api.apiKey, { min: api.minVersion, max: api.maxVersion }]))
   }
 
   async request<Q extends Struct, R extends Struct>(

@@ -40,7 +40,7 @@ const leaveEpoch = -1
  * The heartbeat delay after a change. It doubles up to the coordinator's interval. Members discover
  * freed partitions only through heartbeats, and changes tend to come in bursts.
  */
-const pauseMsMin = 20
+const intervalMsMin = 20
 
 /** Errors that mean the coordinator has removed the member, which can also happen during a join. */
 const fencingErrors: readonly number[] = [
@@ -59,7 +59,7 @@ export class Heartbeats {
   #state: 'new' | 'outside' | 'member' | 'left' = 'new'
   #epoch = joinEpoch
   #assignment: readonly TopicPartitions[] = []
-  #pauseMs = pauseMsMin
+  #intervalMs = intervalMsMin
   #timer: NodeJS.Timeout | undefined
   /** Serializes heartbeats, since each needs the epoch from the previous response. */
   #last: Promise<void> = Promise.resolve()
@@ -89,7 +89,7 @@ export class Heartbeats {
   }
 
   /** Sends a heartbeat now, unless the member is not in the group. */
-  beat(): Promise<void> {
+  sendNow(): Promise<void> {
     return this.#enqueue(() => this.isMember)
   }
 
@@ -107,14 +107,14 @@ export class Heartbeats {
     }
   }
 
-  #enqueue(isDue: () => boolean): Promise<void> {
+  #enqueue(shouldSend: () => boolean): Promise<void> {
     const attempt = async (): Promise<void> => {
-      if (!isDue()) return
+      if (!shouldSend()) return
       const coordinator = await this.#coordinator()
-      if (!isDue()) return
+      if (!shouldSend()) return
       if (this.#state === 'new') this.#state = 'outside'
       const response = await this.#send(coordinator, this.#epoch)
-      if (isDue()) this.#handleResponse(response)
+      if (shouldSend()) this.#handleResponse(response)
     }
     const done = this.#last.then(() => this.#client.retry(attempt))
     this.#last = done.catch(() => {}).then(() => this.#scheduleHeartbeat())
@@ -135,7 +135,7 @@ export class Heartbeats {
     const { groupId, send } = this.#options
     const response = await send(coordinator, { groupId, memberId: this.memberId, memberEpoch })
     if (errorInfo(response.errorCode).retriable)
-      throw new RetriableError(this.#textOf(response), true)
+      throw new RetriableError(this.#errorText(response), true)
     return response
   }
 
@@ -143,12 +143,15 @@ export class Heartbeats {
     const { errorCode, memberEpoch, heartbeatIntervalMs } = response
     if (errorCode !== errorCodes.NONE) return this.#handleError(response)
     const assignment = response.assignment?.topicPartitions ?? this.#assignment
-    const isOther = signatureOf(assignment) !== signatureOf(this.#assignment)
-    const isChange = isOther || memberEpoch !== this.#epoch
-    this.#pauseMs = Math.min(heartbeatIntervalMs, isChange ? pauseMsMin : 2 * this.#pauseMs)
+    const hasNewAssignment = assignmentKey(assignment) !== assignmentKey(this.#assignment)
+    const hasChanged = hasNewAssignment || memberEpoch !== this.#epoch
+    this.#intervalMs = Math.min(
+      heartbeatIntervalMs,
+      hasChanged ? intervalMsMin : 2 * this.#intervalMs,
+    )
     this.#epoch = memberEpoch
     this.#state = 'member'
-    if (!isOther) return
+    if (!hasNewAssignment) return
     this.#assignment = assignment
     this.#options.onAssignment?.()
   }
@@ -165,12 +168,14 @@ export class Heartbeats {
     this.#epoch = joinEpoch
     this.#assignment = []
     if (isFenced && isMember) return
-    if (isFenced) throw new RetriableError(this.#textOf(response), true)
-    const isOff = response.errorCode === errorCodes.UNSUPPORTED_VERSION
-    throw new ClientError(this.#textOf(response), { kind: isOff ? 'unsupported' : 'refused' })
+    if (isFenced) throw new RetriableError(this.#errorText(response), true)
+    const isUnsupported = response.errorCode === errorCodes.UNSUPPORTED_VERSION
+    throw new ClientError(this.#errorText(response), {
+      kind: isUnsupported ? 'unsupported' : 'refused',
+    })
   }
 
-  #textOf({ errorCode, errorMessage }: HeartbeatResponse): string {
+  #errorText({ errorCode, errorMessage }: HeartbeatResponse): string {
     const { groupId } = this.#options
     return `Group ${groupId}: ${outcomeText(errorCode, errorMessage, { group: groupId })}`
   }
@@ -179,11 +184,11 @@ export class Heartbeats {
     clearTimeout(this.#timer)
     if (!this.isMember || this.#client.isClosed) return
     // Errors are ignored here: the next heartbeat retries, and a rejection clears `isMember`.
-    this.#timer = setTimeout(() => void this.beat().catch(() => {}), this.#pauseMs).unref()
+    this.#timer = setTimeout(() => void this.sendNow().catch(() => {}), this.#intervalMs).unref()
   }
 }
 
-const signatureOf = (assignment: readonly TopicPartitions[]): string =>
+const assignmentKey = (assignment: readonly TopicPartitions[]): string =>
   assignment
     .flatMap(({ topicId, partitions }) => partitions.map(partition => `${topicId} ${partition}`))
     .sort()
@@ -206,13 +211,15 @@ export async function resolveAssignment(
   client: ClusterClient,
   names: readonly string[],
   assignment: readonly TopicPartitions[],
-): Promise<{ readonly placed: ResolvedPartition[]; readonly isComplete: boolean }> {
-  if (assignment.length === 0) return { placed: [], isComplete: true }
-  const wanted = new Map(assignment.map(each => [each.topicId, new Set(each.partitions)]))
+): Promise<{ readonly resolved: ResolvedPartition[]; readonly isComplete: boolean }> {
+  if (assignment.length === 0) return { resolved: [], isComplete: true }
+  const assignedByTopicId = new Map(
+    assignment.map(each => [each.topicId, new Set(each.partitions)]),
+  )
   const { topics } = await client.metadata(names)
-  const placed = topics.flatMap(({ name, topicId, partitions }) =>
+  const resolved = topics.flatMap(({ name, topicId, partitions }) =>
     partitions
-      .filter(({ partitionIndex }) => wanted.get(topicId)?.has(partitionIndex))
+      .filter(({ partitionIndex }) => assignedByTopicId.get(topicId)?.has(partitionIndex))
       .map(each => ({
         topic: name ?? '',
         topicId,
@@ -220,8 +227,8 @@ export async function resolveAssignment(
         leaderId: each.leaderId,
       })),
   )
-  const count = [...wanted.values()].reduce((sum, { size }) => sum + size, 0)
-  return { placed, isComplete: placed.length === count }
+  const count = [...assignedByTopicId.values()].reduce((sum, { size }) => sum + size, 0)
+  return { resolved, isComplete: resolved.length === count }
 }
 
 export const byTopicId = (
@@ -232,5 +239,5 @@ export const byTopicId = (
     partitions: group.map(each => each.partition),
   }))
 
-export const keyOf = (each: Pick<ResolvedPartition, 'topicId' | 'partition'>): string =>
+export const partitionKey = (each: Pick<ResolvedPartition, 'topicId' | 'partition'>): string =>
   `${each.topicId} ${each.partition}`

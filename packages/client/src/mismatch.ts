@@ -19,9 +19,9 @@ import { certificateAdvice, tlsNotEnabledError, openSocket } from './open-socket
 import type { ClientTls } from './security.ts'
 
 const probeTimeoutMs = 1000
-const anyTls: ClientTls = { context: { ca: [] }, verifies: 'nothing' }
+const unverifiedTls: ClientTls = { context: { ca: [] }, verifies: 'nothing' }
 
-const nameOf = ({ host, port }: HostPort): string => `${host}:${port}`
+const formatAddress = ({ host, port }: HostPort): string => `${host}:${port}`
 
 /**
  * Diagnoses a connection that closed before its first response. Returns null if the security
@@ -32,22 +32,23 @@ export async function explainClosedOnConnect(
   { isAfterTlsHandshake }: ClosedOnConnectError,
 ): Promise<ClientError | null> {
   const tls = options.security?.tls
-  const name = nameOf(options)
+  const name = formatAddress(options)
   if (tls === undefined) return (await usesTls(options)) ? tlsRequiredError(name) : null
-  if (!isAfterTlsHandshake && (await failureOf(options)) === null) return tlsNotEnabledError(name)
+  if (!isAfterTlsHandshake && (await probeConnection(options)) === null)
+    return tlsNotEnabledError(name)
   // Node's TLS server sends no alert for an untrusted certificate. With TLS 1.2 it aborts the
   // handshake.
-  const again = await failureOf(options, tls)
-  if (isSecurityError(again)) return again
-  if (!(again instanceof ClosedOnConnectError)) return null
-  if (!again.isAfterTlsHandshake && !(await usesTls(options))) return null
+  const retryError = await probeConnection(options, tls)
+  if (isSecurityError(retryError)) return retryError
+  if (!(retryError instanceof ClosedOnConnectError)) return null
+  if (!retryError.isAfterTlsHandshake && !(await usesTls(options))) return null
   return authenticationError(
     `${name} closed the connection at the end of the TLS handshake, probably because it rejected the client certificate. ${certificateAdvice}`,
   )
 }
 
 const usesTls = (address: HostPort): Promise<boolean> =>
-  openSocket(address, anyTls, probeTimeoutMs).then(
+  openSocket(address, unverifiedTls, probeTimeoutMs).then(
     socket => socket.destroy().destroyed,
     (error: unknown) => isSecurityError(error) && error.problem.kind === 'authentication',
   )
@@ -59,7 +60,7 @@ const connect = (options: ConnectOptions, tls?: ClientTls): Promise<KafkaConnect
     connectTimeoutMs: probeTimeoutMs,
   })
 
-const failureOf = (options: ConnectOptions, tls?: ClientTls): Promise<unknown> =>
+const probeConnection = (options: ConnectOptions, tls?: ClientTls): Promise<unknown> =>
   connect(options, tls).then(
     connection => connection.close() ?? null,
     (error: unknown) => error,
@@ -79,6 +80,6 @@ export async function explainClosed(options: ConnectOptions): Promise<ClientErro
   if (response === undefined || response.errorCode === errorCodes.ILLEGAL_SASL_STATE) return null
   const protocol = tls === undefined ? 'SASL_PLAINTEXT' : 'SASL_SSL'
   return protocolMismatch(
-    `${nameOf(options)} requires SASL authentication. Set security.protocol=${protocol}, sasl.mechanism (enabled: ${printable(response.mechanisms.join(', '))}) and sasl.jaas.config.`,
+    `${formatAddress(options)} requires SASL authentication. Set security.protocol=${protocol}, sasl.mechanism (enabled: ${printable(response.mechanisms.join(', '))}) and sasl.jaas.config.`,
   )
 }

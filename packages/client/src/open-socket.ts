@@ -49,11 +49,11 @@ export function openSocket(
           ...(isIP(host) === 0 && { servername: host }),
         })
   socket.setNoDelay(true)
-  return new Promise((settle, fail) => {
+  return new Promise((resolve, reject) => {
     const abort = (error: Error): void => {
       clearTimeout(timer)
       socket.destroy()
-      fail(error)
+      reject(error)
     }
     const timer = setTimeout(
       () => abort(new ConnectionError(`${name}: connection timed out`)),
@@ -63,17 +63,17 @@ export function openSocket(
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer)
       socket.off('error', abort)
-      settle(socket)
+      resolve(socket)
     })
   }).then(
     () => socket,
     (error: NodeJS.ErrnoException) => {
-      throw error instanceof ConnectionError ? error : failureOf(name, socket, error)
+      throw error instanceof ConnectionError ? error : toConnectError(name, socket, error)
     },
   )
 }
 
-function failureOf(name: string, socket: Socket, error: NodeJS.ErrnoException): Error {
+function toConnectError(name: string, socket: Socket, error: NodeJS.ErrnoException): Error {
   if (error.code === 'ECONNREFUSED') return new ConnectionError(`${name}: connection refused`)
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE')
     return new ClosedOnConnectError(`${name} closed the connection`)
@@ -91,9 +91,9 @@ export const tlsNotEnabledError = (name: string): ClientError =>
 function certificateErrorOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
   const certificate = `The certificate of ${name}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
-    const why = printable(message.replace(/^[^:]*: /, '').trim())
+    const reason = printable(message.replace(/^[^:]*: /, '').trim())
     return new BrokerCertificateError(
-      `${certificate} does not match the host name (${why}). Connect with a name listed in the certificate, or set ssl.endpoint.identification.algorithm to an empty value.`,
+      `${certificate} does not match the host name (${reason}). Connect with a name listed in the certificate, or set ssl.endpoint.identification.algorithm to an empty value.`,
     )
   }
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
@@ -117,11 +117,12 @@ export function tlsAlertErrorOf(name: string, { code }: NodeJS.ErrnoException): 
   const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
     code ?? '',
   )
-  const words = (alert?.[1] ?? alert?.[2])?.toLowerCase().replaceAll('_', ' ')
-  if (words === undefined || words === 'internal error' || words === 'user cancelled') return null
+  const alertText = (alert?.[1] ?? alert?.[2])?.toLowerCase().replaceAll('_', ' ')
+  if (alertText === undefined || alertText === 'internal error' || alertText === 'user cancelled')
+    return null
   return authenticationError(
-    /certificate|unknown ca|access denied/.test(words)
-      ? `${name} requires a trusted client certificate (TLS: ${words}). ${certificateAdvice}`
-      : `The TLS handshake with ${name} failed (${words}). The broker may require a client certificate (ssl.keystore.location), or different ssl.enabled.protocols or ssl.cipher.suites.`,
+    /certificate|unknown ca|access denied/.test(alertText)
+      ? `${name} requires a trusted client certificate (TLS: ${alertText}). ${certificateAdvice}`
+      : `The TLS handshake with ${name} failed (${alertText}). The broker may require a client certificate (ssl.keystore.location), or different ssl.enabled.protocols or ssl.cipher.suites.`,
   )
 }

@@ -12,15 +12,15 @@ export interface Resources {
 /** Returns the Java client's message for an authorization error, or null for other errors. */
 export function denialText(errorCode: number, resources: Resources = {}): string | null {
   const { topic, group, transactionalId } = resources
-  const named = (name: string | null | undefined, words: string): string | null =>
-    typeof name === 'string' ? `Not authorized to access ${words}` : null
+  const notAuthorized = (name: string | null | undefined, resource: string): string | null =>
+    typeof name === 'string' ? `Not authorized to access ${resource}` : null
   switch (errorCode) {
     case errorCodes.TOPIC_AUTHORIZATION_FAILED:
-      return named(topic, `topics: [${topic}]`)
+      return notAuthorized(topic, `topics: [${topic}]`)
     case errorCodes.GROUP_AUTHORIZATION_FAILED:
-      return named(group, `group: ${group}`)
+      return notAuthorized(group, `group: ${group}`)
     case errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED:
-      return named(transactionalId, `transactional id: ${transactionalId}`)
+      return notAuthorized(transactionalId, `transactional id: ${transactionalId}`)
     default:
       return null
   }

@@ -4,8 +4,8 @@
 export function murmur2(key: Uint8Array): number {
   const mix = 0x5bd1e995
   let hash = (0x9747b28c ^ key.length) | 0
-  const whole = key.length & ~3
-  for (let at = 0; at < whole; at += 4) {
+  const alignedLength = key.length & ~3
+  for (let at = 0; at < alignedLength; at += 4) {
     let word =
       (key[at] as number) |
       ((key[at + 1] as number) << 8) |
@@ -17,9 +17,9 @@ export function murmur2(key: Uint8Array): number {
     hash = Math.imul(hash, mix) ^ word
   }
   const rest = key.length & 3
-  if (rest === 3) hash ^= (key[whole + 2] as number) << 16
-  if (rest >= 2) hash ^= (key[whole + 1] as number) << 8
-  if (rest >= 1) hash = Math.imul(hash ^ (key[whole] as number), mix)
+  if (rest === 3) hash ^= (key[alignedLength + 2] as number) << 16
+  if (rest >= 2) hash ^= (key[alignedLength + 1] as number) << 8
+  if (rest >= 1) hash = Math.imul(hash ^ (key[alignedLength] as number), mix)
   hash ^= hash >>> 13
   hash = Math.imul(hash, mix)
   return hash ^ (hash >>> 15)

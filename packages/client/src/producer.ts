@@ -53,7 +53,7 @@ const bufferedBytesMax = 32 * 1024 * 1024
 
 /** The estimated per-record overhead in a batch: varint lengths, deltas and attributes. */
 const recordOverheadBytes = 24
-const sizeOf = ({ key, value, headers = [] }: OutgoingRecord): number =>
+const estimateSize = ({ key, value, headers = [] }: OutgoingRecord): number =>
   headers.reduce(
     (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
     (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes,
@@ -70,7 +70,7 @@ function takeBatch(
   let bytes = 0
   let count = 0
   for (const record of queue.waiting) {
-    const size = sizeOf(record)
+    const size = estimateSize(record)
     if (count > 0 && bytes + size > batchBytes) break
     bytes += size
     count++
@@ -93,7 +93,7 @@ export class Producer {
   #bufferedBytes = 0
   #stickyPartition = -1
   /** Resolves when buffer space is available. It is shared by all blocked sends. */
-  #freed: PromiseWithResolvers<void> | null = null
+  #bufferAvailable: PromiseWithResolvers<void> | null = null
   readonly #flushes = new Set<Flush>()
   #isInCallback = false
   #opened: Promise<void> | null = null
@@ -137,20 +137,20 @@ export class Producer {
     if (this.#isOpening) await this.#opened
     if (this.#failure !== null) throw this.#failure.error
     const queue = this.#queue(partition ?? this.#choosePartition(record))
-    const bytes = sizeOf(record)
+    const bytes = estimateSize(record)
     queue.waiting.push(record)
     queue.accepted++
     queue.waitingBytes += bytes
     this.#bufferedBytes += bytes
-    if (this.#isInCallback) for (const flush of this.#flushes) this.#include(flush, queue)
+    if (this.#isInCallback) for (const flush of this.#flushes) this.#addToFlush(flush, queue)
     if (queue.waitingBytes >= this.#batchBytes) {
-      this.#kick(queue)
+      this.#trySend(queue)
       this.#stickyPartition = -1
     }
     if (this.#bufferedBytes > bufferedBytesMax) {
-      this.#kickAll()
-      this.#freed ??= Promise.withResolvers()
-      await this.#freed.promise
+      this.#trySendAll()
+      this.#bufferAvailable ??= Promise.withResolvers()
+      await this.#bufferAvailable.promise
     }
   }
 
@@ -163,20 +163,20 @@ export class Producer {
     if (this.#failure !== null) throw this.#failure.error
     const flush: Flush = { ...Promise.withResolvers<void>(), targets: new Map() }
     for (const queue of this.#queues.values())
-      if (queue.completed < queue.accepted) this.#include(flush, queue)
+      if (queue.completed < queue.accepted) this.#addToFlush(flush, queue)
     if (flush.targets.size === 0) return
     this.#flushes.add(flush)
     await flush.promise
   }
 
-  #include(flush: Flush, queue: PartitionQueue): void {
+  #addToFlush(flush: Flush, queue: PartitionQueue): void {
     queue.flushUpTo = queue.accepted
     flush.targets.set(queue, queue.accepted)
-    this.#kick(queue)
+    this.#trySend(queue)
   }
 
-  #kickAll(): void {
-    for (const queue of this.#queues.values()) this.#kick(queue)
+  #trySendAll(): void {
+    for (const queue of this.#queues.values()) this.#trySend(queue)
   }
 
   #queue(partition: number): PartitionQueue {
@@ -207,7 +207,7 @@ export class Producer {
     return this.#stickyPartition
   }
 
-  #kick(queue: PartitionQueue): void {
+  #trySend(queue: PartitionQueue): void {
     if (queue.isSending || queue.waiting.length === 0) return
     const { records, bytes } = takeBatch(queue, this.#batchBytes)
     queue.isSending = true
@@ -215,7 +215,7 @@ export class Producer {
       .then(delivery => this.#complete(queue, delivery, bytes))
       .catch((error: unknown) => {
         this.#failure ??= { error }
-        for (const waiter of [this.#freed, ...this.#flushes]) waiter?.reject(error)
+        for (const waiter of [this.#bufferAvailable, ...this.#flushes]) waiter?.reject(error)
       })
   }
 
@@ -228,10 +228,10 @@ export class Producer {
     this.#isInCallback = false
     const isFull = this.#bufferedBytes > bufferedBytesMax
     if (isFull || queue.completed < queue.flushUpTo || queue.waitingBytes >= this.#batchBytes)
-      this.#kick(queue)
+      this.#trySend(queue)
     if (!isFull) {
-      this.#freed?.resolve()
-      this.#freed = null
+      this.#bufferAvailable?.resolve()
+      this.#bufferAvailable = null
     }
     for (const flush of this.#flushes) {
       if (queue.completed >= (flush.targets.get(queue) ?? 0)) flush.targets.delete(queue)

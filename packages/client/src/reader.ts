@@ -30,7 +30,7 @@ export const latest = -1
 const maxWaitMs = 500
 const maxBytes = 8 * 1024 * 1024
 const partitionMaxBytes = 1024 * 1024
-const retryPauseMs = 50
+const retryBackoffMs = 50
 
 /** Looks up offsets by timestamp, which may be `earliest` or `latest`, at the partition leaders. */
 export async function listOffsets(
@@ -48,8 +48,8 @@ export async function listOffsets(
       partitions.filter(partition => !found.has(partition)),
     )) {
       const leader = await client.broker(leaderId)
-      const wanted = group.map(partition => ({ topic, partition }))
-      const results = await requestOffsets(leader, wanted, timestamp, { readCommitted })
+      const requested = group.map(partition => ({ topic, partition }))
+      const results = await requestOffsets(leader, requested, timestamp, { readCommitted })
       for (const { partition, errorCode, offset } of results) {
         if (errorCode === errorCodes.NONE) found.set(partition, offset)
         else if (!errorInfo(errorCode).retriable)
@@ -100,7 +100,7 @@ export class PartitionReader {
   readonly #client: ClusterClient
   readonly #readCommitted: boolean
   readonly #maxWaitMs: number
-  readonly #whenGone: ReaderOptions['whenGone']
+  readonly #resetPolicy: ReaderOptions['whenGone']
   /** Positions whose last fetch returned OFFSET_OUT_OF_RANGE. */
   readonly #outOfRange = new Set<Position>()
   #positions: readonly Position[] = []
@@ -114,7 +114,7 @@ export class PartitionReader {
     this.#client = client
     this.#readCommitted = options.readCommitted
     this.#maxWaitMs = options.maxWaitMs ?? maxWaitMs
-    this.#whenGone = options.whenGone
+    this.#resetPolicy = options.whenGone
   }
 
   assign(positions: readonly Position[]): void {
@@ -143,15 +143,15 @@ export class PartitionReader {
       groups.set(leaderId, [...(groups.get(leaderId) ?? []), position])
     }
     if (groups.size === 0) {
-      await sleep(retryPauseMs)
+      await sleep(retryBackoffMs)
       return []
     }
     // A poll waits for all leaders, so an idle leader must not delay it while another has records.
-    const isBehind = [...groups.values()].flat().some(one => one.nextOffset < one.highWatermark)
-    const rounds = await Promise.all(
+    const isBehind = [...groups.values()].flat().some(each => each.nextOffset < each.highWatermark)
+    const batches = await Promise.all(
       [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)),
     )
-    return rounds.flat()
+    return batches.flat()
   }
 
   async #leaderOf(position: Position): Promise<number | null> {
@@ -162,7 +162,7 @@ export class PartitionReader {
       this.#stale.delete(position.topic)
     }
     const leaderId =
-      metadata.partitions.find(one => one.partitionIndex === position.partition)?.leaderId ?? -1
+      metadata.partitions.find(each => each.partitionIndex === position.partition)?.leaderId ?? -1
     if (leaderId >= 0) return leaderId
     this.#stale.add(position.topic)
     return null
@@ -200,7 +200,7 @@ export class PartitionReader {
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       for (const topic of this.#topics.keys()) this.#stale.add(topic)
-      await sleep(retryPauseMs)
+      await sleep(retryBackoffMs)
       return []
     }
   }
@@ -220,14 +220,14 @@ export class PartitionReader {
       }[]
     }[],
   ): ConsumedRecord[] {
-    const taken: ConsumedRecord[] = []
+    const consumed: ConsumedRecord[] = []
     for (const response of responses) {
       for (const data of response.partitions) {
         const position = positions.find(
-          one =>
-            one.partition === data.partitionIndex &&
-            (one.topic === response.topic ||
-              this.#topics.get(one.topic)?.topicId === response.topicId),
+          each =>
+            each.partition === data.partitionIndex &&
+            (each.topic === response.topic ||
+              this.#topics.get(each.topic)?.topicId === response.topicId),
         )
         if (position === undefined) continue
         if (data.errorCode !== errorCodes.NONE) {
@@ -239,17 +239,17 @@ export class PartitionReader {
         const aborted = this.#readCommitted ? data.abortedTransactions : null
         const { records, nextOffset } = fetchedRecords(data.records, position.nextOffset, aborted)
         for (const record of records) {
-          taken.push({ ...record, topic: position.topic, partition: position.partition })
+          consumed.push({ ...record, topic: position.topic, partition: position.partition })
         }
         position.nextOffset = nextOffset
       }
     }
-    return taken
+    return consumed
   }
 
   async #resetOffset(position: Position): Promise<void> {
     const { topic, partition, nextOffset } = position
-    const offsetOf = async (timestamp: number): Promise<number> => {
+    const listOffset = async (timestamp: number): Promise<number> => {
       const found = await listOffsets(
         this.#client,
         topic,
@@ -259,17 +259,17 @@ export class PartitionReader {
       )
       return found.get(partition) ?? 0
     }
-    const start = await offsetOf(earliest)
+    const start = await listOffset(earliest)
     // An offset below the log start always resets to the log start, regardless of `whenGone`.
     const isDeleted = nextOffset < start
-    const to = isDeleted ? start : await offsetOf(this.#whenGone?.to ?? latest)
-    this.#whenGone?.tell(position, to)
+    const to = isDeleted ? start : await listOffset(this.#resetPolicy?.to ?? latest)
+    this.#resetPolicy?.tell(position, to)
     position.nextOffset = to
     this.#outOfRange.delete(position)
   }
 
   #onError(position: Position, errorCode: number): void {
-    if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE && this.#whenGone !== undefined) {
+    if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE && this.#resetPolicy !== undefined) {
       this.#outOfRange.add(position)
       return
     }

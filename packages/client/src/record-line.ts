@@ -8,11 +8,11 @@ import { bufferOf, type Encoding, type EncodingOptions } from './encodings.ts'
 export function fieldsOf(
   name: 'key' | 'value',
   bytes: Uint8Array | null,
-  wanted: Encoding,
+  preferredEncoding: Encoding,
 ): object {
   if (bytes === null) return { [name]: null }
-  if (wanted === 'text' && isUtf8(bytes)) return { [name]: bufferOf(bytes).toString() }
-  const encoding = wanted === 'text' ? 'base64' : wanted
+  if (preferredEncoding === 'text' && isUtf8(bytes)) return { [name]: bufferOf(bytes).toString() }
+  const encoding = preferredEncoding === 'text' ? 'base64' : preferredEncoding
   return { [name]: bufferOf(bytes).toString(encoding), [`${name}Encoding`]: encoding }
 }
 

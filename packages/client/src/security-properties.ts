@@ -7,7 +7,7 @@ import { resolveClientProperties } from './provider-references.ts'
 import { credentialsOf } from './sasl/sasl-properties.ts'
 import { isSecurityProperty } from './security-keys.ts'
 import type { ClientSecurity } from './security.ts'
-import { tlsOf, type PropertyReader } from './tls-properties.ts'
+import { loadClientTls, type PropertyReader } from './tls-properties.ts'
 
 const badOption = (message: string): ClientError => new ClientError(message, { kind: 'badOption' })
 
@@ -33,7 +33,7 @@ export async function readSecurity(
   }
   try {
     return {
-      ...(usesTls(protocol) && { tls: await tlsOf(reader) }),
+      ...(usesTls(protocol) && { tls: await loadClientTls(reader) }),
       ...(usesSasl(protocol) && { sasl: await credentialsOf(reader) }),
       ...(reader.warnings.length > 0 && { warnings: reader.warnings }),
     }

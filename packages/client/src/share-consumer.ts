@@ -52,7 +52,7 @@ const defaultWaitMs = 500
  */
 const limits = { maxRecords: 2 ** 31 - 1, maxWaitMs: 5000 }
 /** The backoff after a failed fetch, and between metadata refreshes for a leaderless partition. */
-const pauseMs = 50
+const backoffMs = 50
 
 /**
  * A member of a share group (KIP-932), which consumes topics as a queue. Each record that `poll`
@@ -86,7 +86,7 @@ export class ShareConsumer {
   /**
    * The assignment from which `#partitions` was resolved, or null if metadata must be refreshed.
    */
-  #placed: readonly TopicPartitions[] | null = null
+  #resolvedAssignment: readonly TopicPartitions[] | null = null
   #closing: Promise<AcknowledgeFailure[]> | null = null
 
   constructor(options: ShareConsumerOptions) {
@@ -124,14 +124,14 @@ export class ShareConsumer {
    * `waitMs` or once closed.
    */
   async poll(waitMs: number = defaultWaitMs): Promise<AcquiredRecord[]> {
-    const untilMs = performance.now() + waitMs
+    const deadlineMs = performance.now() + waitMs
     try {
       await this.#sendAll(false)
       while (this.#fetched.length === 0 && !this.isClosed) {
         await this.#startFetches()
-        await this.#waitForChange(untilMs)
+        await this.#waitForChange(deadlineMs)
         if (this.#error !== null) throw this.#error
-        if (performance.now() >= untilMs) break
+        if (performance.now() >= deadlineMs) break
       }
     } catch (error) {
       this.#error = null
@@ -154,9 +154,9 @@ export class ShareConsumer {
       throw badOption(
         `The acknowledgement type must be accept, release, reject or renew, not ${type}.`,
       )
-    const [session, at] = origin
+    const [session, topicPartition] = origin
     const { offset } = record
-    session.acknowledge(at, {
+    session.acknowledge(topicPartition, {
       firstOffset: offset,
       lastOffset: offset,
       type: acknowledgeTypes[type],
@@ -218,14 +218,15 @@ export class ShareConsumer {
     const heartbeats = this.#heartbeats
     if (!heartbeats.isMember) await heartbeats.join()
     const { assignment } = heartbeats
-    if (this.#placed !== assignment) {
-      const { placed, isComplete } = await resolveAssignment(
+    if (this.#resolvedAssignment !== assignment) {
+      const { resolved, isComplete } = await resolveAssignment(
         this.#client,
         this.#options.topics,
         assignment,
       )
-      this.#partitions = placed.filter(({ leaderId }) => leaderId >= 0)
-      this.#placed = isComplete && this.#partitions.length === placed.length ? assignment : null
+      this.#partitions = resolved.filter(({ leaderId }) => leaderId >= 0)
+      this.#resolvedAssignment =
+        isComplete && this.#partitions.length === resolved.length ? assignment : null
     }
     for (const [leaderId, partitions] of Map.groupBy(this.#partitions, each => each.leaderId)) {
       if (this.#fetching.has(leaderId) || this.#fetched.length > 0) continue
@@ -240,10 +241,10 @@ export class ShareConsumer {
   }
 
   /** Waits until a fetch ends or the assignment changes. */
-  async #waitForChange(untilMs: number): Promise<void> {
+  async #waitForChange(deadlineMs: number): Promise<void> {
     if (this.#fetched.length > 0 || this.#error !== null || this.isClosed) return
-    const isPlaced = this.#placed === this.#heartbeats.assignment
-    const waitMs = Math.min(isPlaced ? defaultWaitMs : pauseMs, untilMs - performance.now())
+    const isResolved = this.#resolvedAssignment === this.#heartbeats.assignment
+    const waitMs = Math.min(isResolved ? defaultWaitMs : backoffMs, deadlineMs - performance.now())
     const { promise, resolve } = Promise.withResolvers<void>()
     const timer = setTimeout(resolve, Math.max(0, waitMs))
     this.#waitingPolls.add(resolve)
@@ -258,15 +259,15 @@ export class ShareConsumer {
 
   async #fetch(leaderId: number, partitions: readonly ResolvedPartition[]): Promise<void> {
     try {
-      const session = await this.#sessionWith(leaderId)
+      const session = await this.#getOrOpenSession(leaderId)
       // Acknowledge gaps now. The last response may have had only gaps, which hold back the group's
       // start offset.
       await this.#send(session, false)
       if (this.isClosed) return
       const { maxWaitMs = defaultWaitMs, maxRecords } = this.#options
       const fetched = await session.fetch(partitions, maxWaitMs, maxRecords)
-      for (const [at, records] of fetched.acquired) {
-        for (const record of records) this.#origins.set(record, [session, at])
+      for (const [topicPartition, records] of fetched.acquired) {
+        for (const record of records) this.#origins.set(record, [session, topicPartition])
         this.#fetched = this.#fetched.concat(records)
       }
       if (!fetched.isStale) return
@@ -274,11 +275,11 @@ export class ShareConsumer {
       if (!(error instanceof ConnectionError)) throw error
       this.#client.doubt(leaderId)
     }
-    await sleep(pauseMs)
-    this.#placed = null
+    await sleep(backoffMs)
+    this.#resolvedAssignment = null
   }
 
-  async #sessionWith(leaderId: number): Promise<ShareSession> {
+  async #getOrOpenSession(leaderId: number): Promise<ShareSession> {
     const known = this.#sessions.get(leaderId)
     if (known?.isOpen === true) return known
     const member = { groupId: this.#options.groupId, memberId: this.#heartbeats.memberId }

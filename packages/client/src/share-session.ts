@@ -2,7 +2,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { fetchedRecords } from './fetched-records.ts'
-import { byTopicId, keyOf, type ResolvedPartition } from './heartbeats.ts'
+import { byTopicId, partitionKey, type ResolvedPartition } from './heartbeats.ts'
 import { outcomeText } from './outcome.ts'
 import { nameOf } from './partition-name.ts'
 import type { ConsumedRecord } from './reader.ts'
@@ -44,7 +44,7 @@ interface Member {
   readonly memberId: string
 }
 
-const lastEpoch = -1
+const finalEpoch = -1
 const epochMax = 2 ** 31 - 1
 const maxBytes = 8 * 1024 * 1024
 /** Kafka's default of `max.poll.records`. */
@@ -61,7 +61,7 @@ export class ShareSession {
   #isFetching = false
   #partitions: readonly ResolvedPartition[] = []
   /** Acknowledgements that wait for `commit`, by partition and first offset. */
-  #waiting = new Map<string, { at: ResolvedPartition; ranges: Map<number, Acknowledgement> }>()
+  #pendingAcks = new Map<string, { at: ResolvedPartition; ranges: Map<number, Acknowledgement> }>()
   /** Serializes requests, since each increments the session epoch. */
   #last: Promise<unknown> = Promise.resolve()
 
@@ -84,8 +84,8 @@ export class ShareSession {
     maxWaitMs: number,
     maxRecords: number | undefined,
   ): Promise<{ acquired: Map<ResolvedPartition, AcquiredRecord[]>; isStale: boolean }> {
-    const wanted = new Map(partitions.map(each => [keyOf(each), each]))
-    const forgotten = this.#partitions.filter(each => !wanted.has(keyOf(each)))
+    const requested = new Map(partitions.map(each => [partitionKey(each), each]))
+    const forgotten = this.#partitions.filter(each => !requested.has(partitionKey(each)))
     this.#partitions = partitions
     this.#isFetching = true
     const requestedAtMs = performance.now()
@@ -111,16 +111,16 @@ export class ShareSession {
     )
     this.#isFetching = false
     const fetched = { acquired: new Map<ResolvedPartition, AcquiredRecord[]>(), isStale: false }
-    for (const { topicId, partitions: answers } of responses) {
-      for (const { partitionIndex, errorCode, errorMessage, ...data } of answers) {
-        const at = wanted.get(keyOf({ topicId, partition: partitionIndex }))
+    for (const { topicId, partitions: partitionResponses } of responses) {
+      for (const { partitionIndex, errorCode, errorMessage, ...data } of partitionResponses) {
+        const at = requested.get(partitionKey({ topicId, partition: partitionIndex }))
         if (at === undefined) continue
         if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
           throw new ClientError(`${nameOf(at)}: ${outcomeText(errorCode, errorMessage, at)}`)
         fetched.isStale ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
         const sent = fetchedRecords(data.records, 0, null).records
-        const { records, gaps } = acquiredOf(sent, data.acquiredRecords)
+        const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
         for (const gap of gaps) this.acknowledge(at, { ...gap, type: acknowledgeTypes.gap })
         const { topic, partition } = at
         fetched.acquired.set(
@@ -133,9 +133,9 @@ export class ShareSession {
   }
 
   acknowledge(at: ResolvedPartition, acknowledgement: Acknowledgement): void {
-    const waiting = this.#waiting.get(keyOf(at)) ?? { at, ranges: new Map() }
+    const waiting = this.#pendingAcks.get(partitionKey(at)) ?? { at, ranges: new Map() }
     waiting.ranges.set(acknowledgement.firstOffset, acknowledgement)
-    this.#waiting.set(keyOf(at), waiting)
+    this.#pendingAcks.set(partitionKey(at), waiting)
   }
 
   /**
@@ -143,8 +143,8 @@ export class ShareSession {
    * locks.
    */
   async commit(isLast = false): Promise<AcknowledgeFailure[]> {
-    const waiting = [...this.#waiting.values()]
-    this.#waiting = new Map()
+    const waiting = [...this.#pendingAcks.values()]
+    this.#pendingAcks = new Map()
     // A final request would queue behind the fetch. Disconnecting releases the locks just as well.
     if (waiting.length === 0 && isLast && this.#isFetching) this.#connection.close()
     if (waiting.length === 0 && !(isLast && this.isOpen)) return []
@@ -152,7 +152,7 @@ export class ShareSession {
       topicId,
       partitions: group.map(({ at, ranges }) => ({
         partitionIndex: at.partition,
-        acknowledgementBatches: batchesOf(ranges.values()),
+        acknowledgementBatches: toAcknowledgementBatches(ranges.values()),
       })),
     }))
     const isRenewAck = waiting.some(({ ranges }) =>
@@ -170,7 +170,7 @@ export class ShareSession {
       const { responses } = await this.#enqueue(epoch =>
         this.#connection.request(apis.shareAcknowledge, {
           ...this.#member,
-          shareSessionEpoch: isLast ? lastEpoch : epoch,
+          shareSessionEpoch: isLast ? finalEpoch : epoch,
           isRenewAck,
           topics,
         }),
@@ -229,7 +229,7 @@ const isTransient = (errorCode: number): boolean =>
  * Leaders send complete batches. Returns the acquired records in them, and the acquired offsets
  * that have no record.
  */
-export function acquiredOf<Sent extends { readonly offset: number }>(
+export function selectAcquired<Sent extends { readonly offset: number }>(
   sent: readonly Sent[],
   ranges: readonly (Range & { readonly deliveryCount: number })[],
 ): { records: (Sent & { readonly deliveryCount: number })[]; gaps: Range[] } {
@@ -250,7 +250,7 @@ export function acquiredOf<Sent extends { readonly offset: number }>(
 }
 
 /** Returns acknowledgement batches in offset order, merging adjacent ranges of the same type. */
-export function batchesOf(
+export function toAcknowledgementBatches(
   acknowledgements: Iterable<Acknowledgement>,
 ): (Range & { readonly acknowledgeTypes: readonly number[] })[] {
   const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []

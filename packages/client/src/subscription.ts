@@ -78,7 +78,7 @@ export class Subscription {
   /**
    * Shared with the group member and updated in place, so that each rejoin uses the current topics.
    */
-  readonly #names: string[] = []
+  readonly #topicNames: string[] = []
   readonly #uncommitted = new Map<string, NextOffset>()
   /**
    * Per partition, the offset of the last record returned and the fetch position after it, until
@@ -91,7 +91,7 @@ export class Subscription {
    * The partitions that existed at the start. Partitions added later are read from the earliest
    * offset, so that no records are missed.
    */
-  #known: ReadonlySet<string> | null = null
+  #initialPartitions: ReadonlySet<string> | null = null
   #mustAssign = false
   #refreshAtMs = 0
   #lastCommitMs = performance.now()
@@ -103,8 +103,8 @@ export class Subscription {
     if (groupId !== null) {
       this.#member =
         member?.protocol === 'consumer'
-          ? new ConsumerMember(client, groupId, this.#names, member.remoteAssignor)
-          : new GroupMember(client, groupId, this.#names, member)
+          ? new ConsumerMember(client, groupId, this.#topicNames, member.remoteAssignor)
+          : new GroupMember(client, groupId, this.#topicNames, member)
     }
     const whenGone = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
     const mayReset = startAt !== 'none'
@@ -158,15 +158,15 @@ export class Subscription {
     const { positions } = this.#reader
     const before = positions.map(({ nextOffset }) => nextOffset)
     const records = await this.#reader.poll(waitMs)
-    const ends = records.filter(
+    const lastRecords = records.filter(
       ({ topic, partition }, at) =>
         records[at + 1]?.partition !== partition || records[at + 1]?.topic !== topic,
     )
-    const lasts = new Map(ends.map(record => [nameOf(record), record.offset]))
+    const lastOffsets = new Map(lastRecords.map(record => [nameOf(record), record.offset]))
     for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
       if (next === before[at]) continue
       const name = partitionName(topic, partition)
-      const last = lasts.get(name) ?? this.#unfinished.get(name)?.last
+      const last = lastOffsets.get(name) ?? this.#unfinished.get(name)?.last
       if (last === undefined) this.#uncommitted.set(name, { topic, partition, offset: next })
       else this.#unfinished.set(name, { last, next })
     }
@@ -204,14 +204,18 @@ export class Subscription {
 
   async #refreshTopics(): Promise<void> {
     this.#topics = await this.#options.findTopics()
-    const shape = this.#topics.map(({ name, partitions }) => `${name}:${partitions.length}`)
+    const partitionCounts = this.#topics.map(
+      ({ name, partitions }) => `${name}:${partitions.length}`,
+    )
     const present = partitionsOf(this.#topics).map(nameOf)
-    this.#known = new Set(present.filter(name => this.#known?.has(name) !== false))
+    this.#initialPartitions = new Set(
+      present.filter(name => this.#initialPartitions?.has(name) !== false),
+    )
     this.#refreshAtMs =
-      performance.now() + (shape.length === 0 ? emptyRefreshMs : metadataRefreshMs)
-    if (shape.join() === this.#topicSignature) return
-    this.#topicSignature = shape.join()
-    this.#names.splice(0, Infinity, ...this.#topics.map(({ name }) => name ?? ''))
+      performance.now() + (partitionCounts.length === 0 ? emptyRefreshMs : metadataRefreshMs)
+    if (partitionCounts.join() === this.#topicSignature) return
+    this.#topicSignature = partitionCounts.join()
+    this.#topicNames.splice(0, Infinity, ...this.#topics.map(({ name }) => name ?? ''))
     this.#mustAssign = true
   }
 
@@ -238,11 +242,12 @@ export class Subscription {
     try {
       return await member.join(revoked => this.#revoke(revoked))
     } catch (error) {
-      const { groupId, member: terms } = this.#options
+      const { groupId, member: groupOptions } = this.#options
       const isUnsupported = error instanceof ClientError && error.problem.kind === 'unsupported'
-      if (!isUnsupported || groupId === null || terms?.onUnsupported === undefined) throw error
-      terms.onUnsupported(error.message)
-      this.#member = new GroupMember(this.#client, groupId, this.#names, terms)
+      if (!isUnsupported || groupId === null || groupOptions?.onUnsupported === undefined)
+        throw error
+      groupOptions.onUnsupported(error.message)
+      this.#member = new GroupMember(this.#client, groupId, this.#topicNames, groupOptions)
       return this.#join()
     }
   }
@@ -258,14 +263,16 @@ export class Subscription {
   async #positionsFor(added: readonly AssignedPartition[]): Promise<readonly Position[]> {
     if (added.length === 0) return []
     const committed = (await this.#member?.committed(added)) ?? new Map<string, number>()
-    const starts = await this.#startsOf(added.filter(each => !committed.has(nameOf(each))))
+    const starts = await this.#resetOffsets(added.filter(each => !committed.has(nameOf(each))))
     return added.map(each => {
       const nextOffset = committed.get(nameOf(each)) ?? starts.get(nameOf(each)) ?? 0
       return { ...each, nextOffset, highWatermark: -1 }
     })
   }
 
-  async #startsOf(partitions: readonly AssignedPartition[]): Promise<ReadonlyMap<string, number>> {
+  async #resetOffsets(
+    partitions: readonly AssignedPartition[],
+  ): Promise<ReadonlyMap<string, number>> {
     const { startAt, readCommitted } = this.#options
     if (startAt === 'none' && partitions.length > 0) {
       const names = partitions.map(nameOf).join(', ')
@@ -274,8 +281,8 @@ export class Subscription {
     const start = typeof startAt === 'object' ? Math.max(0, Date.now() - startAt.agoMs) : startAt
     const starts = new Map<string, number>()
     const groups = Map.groupBy(partitions, each => {
-      const isLater = this.#known?.has(nameOf(each)) === false
-      return `${isLater ? earliest : start} ${each.topic}`
+      const isAddedLater = this.#initialPartitions?.has(nameOf(each)) === false
+      return `${isAddedLater ? earliest : start} ${each.topic}`
     })
     for (const [key, group] of groups) {
       const [timestamp = '', topic = ''] = key.split(' ')
@@ -283,9 +290,9 @@ export class Subscription {
       const lookUp = (at: number): Promise<ReadonlyMap<number, number>> =>
         listOffsets(this.#client, topic, indexes, at, readCommitted)
       // If no record is that recent, start at the end offset from before the timestamp lookup.
-      const ends = Number(timestamp) >= 0 ? await lookUp(latest) : null
+      const lastRecords = Number(timestamp) >= 0 ? await lookUp(latest) : null
       for (const [partition, offset] of await lookUp(Number(timestamp))) {
-        const next = offset < 0 ? (ends?.get(partition) ?? 0) : offset
+        const next = offset < 0 ? (lastRecords?.get(partition) ?? 0) : offset
         starts.set(partitionName(topic, partition), next)
       }
     }

@@ -13,17 +13,17 @@ export interface PropertyReader {
   readonly warnings: string[]
 }
 
-export const wrongProperty = (key: string, text: string): ClientError =>
+export const invalidProperty = (key: string, text: string): ClientError =>
   new ClientError(`${key}: ${text}`, { kind: 'badOption' })
 
 /** Returns the first of the keys that is set. */
-export const firstOf = (settings: Settings, ...keys: readonly string[]): Setting | undefined =>
+export const firstSetting = (settings: Settings, ...keys: readonly string[]): Setting | undefined =>
   keys.map(key => filled(settings(key))).find(setting => setting !== undefined)
 
-export function isTrue(setting: Setting | undefined, unset = false): boolean {
-  const word = setting?.value.trim().toLowerCase() ?? String(unset)
-  if (word === 'true' || word === 'false') return word === 'true'
-  throw wrongProperty(setting?.key ?? '', `it must be true or false, not "${word}".`)
+export function isTrue(setting: Setting | undefined, defaultValue = false): boolean {
+  const normalized = setting?.value.trim().toLowerCase() ?? String(defaultValue)
+  if (normalized === 'true' || normalized === 'false') return normalized === 'true'
+  throw invalidProperty(setting?.key ?? '', `it must be true or false, not "${normalized}".`)
 }
 
 /**
@@ -37,20 +37,23 @@ const pemKeys = [
 ] as const
 
 /** Reads the `ssl.*` properties. */
-export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
+export async function loadClientTls(reader: PropertyReader): Promise<ClientTls> {
   const { settings, systemProperties } = reader
   if (filled(settings('ssl.crl.location')) !== undefined)
-    throw wrongProperty(
+    throw invalidProperty(
       'ssl.crl.location',
       'certificate revocation lists are not supported; remove this property.',
     )
   const translated = new Map<string, Setting | undefined>()
-  for (const [key, ofText, ofFile] of pemKeys)
-    translated.set(key, firstOf(settings, key, ofText) ?? (await pemOf(settings(ofFile))))
-  const own: Settings = key => translated.get(key) ?? trimmed(settings(key))
+  for (const [key, inlineKey, fileKey] of pemKeys)
+    translated.set(
+      key,
+      firstSetting(settings, key, inlineKey) ?? (await readPem(settings(fileKey))),
+    )
+  const clientSettings: Settings = key => translated.get(key) ?? trimSetting(settings(key))
   const { loadTls } = await import('@trimaran/security/tls-options')
   const material = await loadTls(
-    withJvmTrustStore(own, jvmTrustStoreOf(systemProperties)),
+    withJvmTrustStore(clientSettings, jvmTrustStoreOf(systemProperties)),
     'client',
   )
   reader.warnings.push(...material.warnings)
@@ -60,13 +63,13 @@ export async function tlsOf(reader: PropertyReader): Promise<ClientTls> {
 }
 
 /** Kafka trims every value, and properties files often have trailing whitespace. */
-const trimmed = (setting: Setting | undefined): Setting | undefined =>
+const trimSetting = (setting: Setting | undefined): Setting | undefined =>
   setting && { ...setting, value: setting.value.trim() }
 
 /**
  * Reads a PEM file or a directory of certificates. librdkafka's `probe` selects the default CAs.
  */
-export async function pemOf(location: Setting | undefined): Promise<Setting | undefined> {
+export async function readPem(location: Setting | undefined): Promise<Setting | undefined> {
   const path = location?.value.trim() ?? ''
   if (location === undefined || path === '' || path === 'probe') return undefined
   try {
@@ -81,10 +84,10 @@ export async function pemOf(location: Setting | undefined): Promise<Setting | un
   } catch (error) {
     // Do not print a private key that was pasted in place of a path.
     const name = path.includes('-----') ? 'expected a file path, not inline PEM; the value' : path
-    throw wrongProperty(
+    throw invalidProperty(
       location.key,
       `${name} cannot be read (${(error as NodeJS.ErrnoException).code}).`,
     )
   }
-  throw wrongProperty(location.key, `${path} contains no PEM data.`)
+  throw invalidProperty(location.key, `${path} contains no PEM data.`)
 }

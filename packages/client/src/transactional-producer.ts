@@ -2,7 +2,7 @@ import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
-import { CoordinatorLink, noIdentity, type Identity } from './coordinator-link.ts'
+import { CoordinatorLink, noProducerId, type Identity } from './coordinator-link.ts'
 import { softwareOf } from './handshake.ts'
 import { outcomeText } from './outcome.ts'
 import { partitionName } from './group-member.ts'
@@ -45,7 +45,7 @@ export class TransactionalProducer {
   readonly #nextSequences = new Map<string, number>()
   /** The latest send per partition in the open transaction. Sends are chained to preserve order. */
   readonly #lastSends = new Map<string, Promise<number>>()
-  #identity = noIdentity
+  #producerIdAndEpoch = noProducerId
   /** Resolves when the previous transaction has ended. It stays rejected after a failure. */
   #ready: Promise<unknown> = Promise.resolve()
 
@@ -77,7 +77,8 @@ export class TransactionalProducer {
    */
   send(topic: string, partition: number, records: readonly OutgoingRecord[]): Promise<number> {
     const name = partitionName(topic, partition)
-    const before = this.#lastSends.get(name) ?? this.#ready.then(() => this.#add(topic, partition))
+    const before =
+      this.#lastSends.get(name) ?? this.#ready.then(() => this.#addPartition(topic, partition))
     const sent = before.then(() => this.#write(topic, partition, records))
     // A caller need not wait for each send, since the end of the transaction reports the error.
     sent.catch(() => {})
@@ -114,34 +115,40 @@ export class TransactionalProducer {
 
   /** Resolves with the number of times that the request was sent. */
   async #sendEnd(committed: boolean): Promise<number> {
-    const request = { transactionalId: this.#options.transactionalId, ...this.#identity, committed }
+    const request = {
+      transactionalId: this.#options.transactionalId,
+      ...this.#producerIdAndEpoch,
+      committed,
+    }
     let attempts = 0
     const { producerId, producerEpoch } = await this.#coordinator.request(coordinator => {
       attempts++
       return coordinator.requestUpTo(apis.endTxn, requestVersionsMax[this.version].endTxn, request)
     })
-    if (this.version === 2) this.#setIdentity({ producerId, producerEpoch })
+    if (this.version === 2) this.#setProducerIdAndEpoch({ producerId, producerEpoch })
     return attempts
   }
 
   async #bumpEpoch(): Promise<void> {
     const timeoutMs = this.#options.transactionTimeoutMs ?? transactionTimeoutMs
-    this.#setIdentity(await this.#coordinator.nextIdentity(timeoutMs, this.#identity))
+    this.#setProducerIdAndEpoch(
+      await this.#coordinator.nextIdentity(timeoutMs, this.#producerIdAndEpoch),
+    )
   }
 
-  #setIdentity(identity: Identity): void {
-    this.#identity = identity
+  #setProducerIdAndEpoch(producerIdAndEpoch: Identity): void {
+    this.#producerIdAndEpoch = producerIdAndEpoch
     this.#nextSequences.clear()
   }
 
-  async #add(topic: string, partition: number): Promise<void> {
-    await this.#senderOf(topic).open()
+  async #addPartition(topic: string, partition: number): Promise<void> {
+    await this.#getOrCreateSender(topic).open()
     // In version 2 the leader adds the partition when it gets the first batch.
     if (this.version === 2) return
     const request = {
       v3AndBelowTransactionalId: this.#options.transactionalId,
-      v3AndBelowProducerId: this.#identity.producerId,
-      v3AndBelowProducerEpoch: this.#identity.producerEpoch,
+      v3AndBelowProducerId: this.#producerIdAndEpoch.producerId,
+      v3AndBelowProducerEpoch: this.#producerIdAndEpoch.producerEpoch,
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     }
     await this.#coordinator.request(async coordinator => {
@@ -164,14 +171,18 @@ export class TransactionalProducer {
   ): Promise<number> {
     const name = partitionName(topic, partition)
     const baseSequence = this.#nextSequences.get(name) ?? 0
-    const numbers = { ...this.#identity, baseSequence }
-    const { baseOffset, error } = await this.#senderOf(topic).send(partition, records, numbers)
+    const producerState = { ...this.#producerIdAndEpoch, baseSequence }
+    const { baseOffset, error } = await this.#getOrCreateSender(topic).send(
+      partition,
+      records,
+      producerState,
+    )
     if (error !== null) throw new ClientError(`${name}: ${error}`)
     this.#nextSequences.set(name, sequenceAfter(baseSequence, records.length))
     return baseOffset
   }
 
-  #senderOf(topic: string): BatchSender {
+  #getOrCreateSender(topic: string): BatchSender {
     const known = this.#senders.get(topic)
     if (known !== undefined) return known
     const transactional = {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { acquiredOf, batchesOf } from '../src/share-session.ts'
+import { selectAcquired, toAcknowledgementBatches } from '../src/share-session.ts'
 
 const offsetsOf = ({ firstOffset, lastOffset }) =>
   Array.from({ length: lastOffset - firstOffset + 1 }, (_, at) => firstOffset + at)
@@ -18,7 +18,7 @@ test('each acquired offset is a record or a gap, and no other offset is either',
       const acquired = ranges.flatMap(range =>
         offsetsOf(range).map(offset => ({ offset, deliveryCount: range.deliveryCount })),
       )
-      const { records, gaps } = acquiredOf(
+      const { records, gaps } = selectAcquired(
         sent.map(offset => ({ offset })),
         ranges.toReversed(),
       )
@@ -35,7 +35,7 @@ test('acknowledgements are merged into the fewest ascending batches', () => {
   const typed = fc.uniqueArray(fc.tuple(fc.nat(20), fc.nat(2)), { selector: ([offset]) => offset })
   fc.assert(
     fc.property(typed, pairs => {
-      const batches = batchesOf(
+      const batches = toAcknowledgementBatches(
         pairs.map(([offset, type]) => ({ firstOffset: offset, lastOffset: offset, type })),
       )
       expect(

@@ -2,7 +2,7 @@ import { authorizerSettingsOf, standardAuthorizer } from '@trimaran/broker'
 import { anonymous } from '@trimaran/common'
 import type { ConfigNotice } from './notices.ts'
 
-const everyoneKey = 'allow.everyone.if.no.acl.found'
+const allowEveryoneKey = 'allow.everyone.if.no.acl.found'
 
 const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice => ({
   level: 'warn',
@@ -17,7 +17,7 @@ const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice =
 export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
   const settings = authorizerSettingsOf(given)
   if (settings === null) {
-    const keys = ['super.users', everyoneKey].filter(key => (given.get(key) ?? '') !== '')
+    const keys = ['super.users', allowEveryoneKey].filter(key => (given.get(key) ?? '') !== '')
     if (keys.length === 0) return []
     const advice = `set authorizer.class.name=${standardAuthorizer}`
     return [warning('no authorizer is configured, so all operations are allowed', { keys, advice })]
@@ -33,14 +33,17 @@ export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNot
       fields,
     })
   }
-  const everyone = given.get(everyoneKey)?.trim() ?? ''
-  if (!/^(?:true|false|)$/i.test(everyone)) {
-    notices.push(warning('unrecognized boolean value treated as false', { key: everyoneKey }))
+  const allowEveryoneText = given.get(allowEveryoneKey)?.trim() ?? ''
+  if (!/^(?:true|false|)$/i.test(allowEveryoneText)) {
+    notices.push(warning('unrecognized boolean value treated as false', { key: allowEveryoneKey }))
   }
   if (allowsIfNoAclFound) {
     const advice = 'add an ACL for the cluster resource; otherwise any user can change all ACLs'
     notices.push(
-      warning('resources without ACLs are accessible to all users', { key: everyoneKey, advice }),
+      warning('resources without ACLs are accessible to all users', {
+        key: allowEveryoneKey,
+        advice,
+      }),
     )
   } else if (superUsers.size === 0) {
     const advice = 'configure an administrator, such as super.users=User:admin'

@@ -4,7 +4,7 @@ import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 
 const key = 'log.cleaner.dedupe.buffer.size'
 /** Kafka's log cleaner has the same limit. */
-const tableBytesMax = 2 ** 31 - 1
+const dedupeBufferBytesMax = 2 ** 31 - 1
 
 /**
  * Returns a getter for the current size of the log cleaner's dedupe buffer. A dynamic config may be
@@ -19,11 +19,11 @@ export function compactionKeyBytes(options: {
 }): () => number {
   const { nodeId, properties, image, logEvent } = options
   const settings = new Settings(properties)
-  const fittingBytes = Math.max(memoryBudgets(settings).frameBytes, settings.number(key))
+  const limitBytes = Math.max(memoryBudgets(settings).frameBytes, settings.number(key))
   let lastBytes = 0
   return () => {
     const wantedBytes = Number(effectiveBrokerConfig(image(), properties, nodeId, key))
-    const usedBytes = Math.min(wantedBytes, fittingBytes, tableBytesMax)
+    const usedBytes = Math.min(wantedBytes, limitBytes, dedupeBufferBytesMax)
     if (usedBytes < wantedBytes && wantedBytes !== lastBytes) {
       const hint = "the dedupe buffer must fit in this node's memory and cannot exceed 2 GiB"
       logEvent('warn', 'configured value reduced', { key, wantedBytes, usedBytes, hint })

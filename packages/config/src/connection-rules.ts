@@ -19,9 +19,9 @@ export interface ConnectionLimit {
 
 export interface ConnectionRules {
   readonly broker: ConnectionLimit
-  ofListener(name: string): ConnectionLimit
+  forListener(name: string): ConnectionLimit
   /** The default for addresses without an entry in the two maps. */
-  readonly anyIp: ConnectionLimit
+  readonly defaultPerIp: ConnectionLimit
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>
   /**
@@ -33,7 +33,7 @@ export interface ConnectionRules {
    * As in Kafka, this many seconds' worth of connections may arrive in a burst, because a client
    * opens several at startup.
    */
-  readonly spanSeconds: number
+  readonly burstSeconds: number
 }
 
 /** Kafka's default for all these limits. It means unlimited. */
@@ -44,17 +44,17 @@ type Config = Pick<ServerConfig, 'nodeId' | 'properties' | 'listeners'>
 /** Returns a getter for the current connection limits. Dynamic configs override static ones. */
 export function connectionRules(
   config: Config,
-  imageNow: () => Image,
+  currentImage: () => Image,
   logEvent: LogEvent,
 ): () => ConnectionRules {
   warnAboutUnknownListeners(config, logEvent)
-  let seen = imageNow()
-  let rules = rulesOf(seen, config, logEvent, null)
+  let lastImage = currentImage()
+  let rules = buildRules(lastImage, config, logEvent, null)
   return () => {
-    const image = imageNow()
-    if (image.configs !== seen.configs || image.clientQuotas !== seen.clientQuotas) {
-      seen = image
-      rules = rulesOf(image, config, logEvent, rules)
+    const image = currentImage()
+    if (image.configs !== lastImage.configs || image.clientQuotas !== lastImage.clientQuotas) {
+      lastImage = image
+      rules = buildRules(image, config, logEvent, rules)
     }
     return rules
   }
@@ -79,7 +79,12 @@ interface Rules extends ConnectionRules {
   readonly addresses: Map<string, readonly string[]>
 }
 
-function rulesOf(image: Image, config: Config, logEvent: LogEvent, previous: Rules | null): Rules {
+function buildRules(
+  image: Image,
+  config: Config,
+  logEvent: LogEvent,
+  previous: Rules | null,
+): Rules {
   const { nodeId, properties, listeners } = config
   const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
   const limit = (key: string): number =>
@@ -92,13 +97,13 @@ function rulesOf(image: Image, config: Config, logEvent: LogEvent, previous: Rul
   const byAddress = (byHost: Iterable<readonly [string, number]>): Map<string, number> => {
     const values = new Map<string, number>()
     for (const [host, value] of byHost) {
-      const take = (found: readonly string[]): void => {
+      const applyAddresses = (found: readonly string[]): void => {
         addresses.set(host, found)
         for (const address of found) values.set(plainAddress(address), value)
       }
       const known = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
-      if (known !== undefined) take(known)
-      else void lookUp(host, logEvent).then(found => found !== null && take(found))
+      if (known !== undefined) applyAddresses(known)
+      else void resolveHost(host, logEvent).then(found => found !== null && applyAddresses(found))
     }
     return values
   }
@@ -107,26 +112,29 @@ function rulesOf(image: Image, config: Config, logEvent: LogEvent, previous: Rul
     const rate = values.get('connection_creation_rate')
     if (entity.ip !== undefined && rate !== undefined) rates.set(entity.ip, rate)
   }
-  const named = [...rates].filter((entry): entry is [string, number] => entry[0] !== null)
+  const ratesByHost = [...rates].filter((entry): entry is [string, number] => entry[0] !== null)
   const byListener = new Map<string, ConnectionLimit>()
   const reserved = text('inter.broker.listener.name').trim().toUpperCase()
   return {
     addresses,
     broker: limitOf(''),
-    ofListener: name => {
+    forListener: name => {
       const known = byListener.get(name) ?? limitOf(`listener.name.${name.toLowerCase()}.`)
       byListener.set(name, known)
       return known
     },
-    anyIp: { count: limit('max.connections.per.ip'), perSecond: rates.get(null) ?? Infinity },
+    defaultPerIp: {
+      count: limit('max.connections.per.ip'),
+      perSecond: rates.get(null) ?? Infinity,
+    },
     countByIp: byAddress(parseHostCounts(text('max.connections.per.ip.overrides')) ?? []),
-    rateByIp: byAddress(named),
+    rateByIp: byAddress(ratesByHost),
     reservedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? reserved : '',
-    spanSeconds: spanSeconds(limit('quota.window.num'), limit('quota.window.size.seconds')),
+    burstSeconds: spanSeconds(limit('quota.window.num'), limit('quota.window.size.seconds')),
   }
 }
 
-async function lookUp(host: string, logEvent: LogEvent): Promise<readonly string[] | null> {
+async function resolveHost(host: string, logEvent: LogEvent): Promise<readonly string[] | null> {
   const found = await addressesOf(host)
   if (found[0] !== host) return found
   const hint = 'the connection limit for this host applies to no client; use an IP address instead'

@@ -15,7 +15,7 @@ export interface ConsoleConfig {
    * `console.user`: users log in with their Kafka credentials.
    */
   readonly hasKey: boolean
-  /** Who may use the console without logging in. */
+  /** The clients that may use the console without logging in. */
   readonly admits: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite: boolean
@@ -39,45 +39,51 @@ const mechanismsOf = ({ sasl }: ConsoleContext, listenerName: string | null) =>
 /**
  * Prefers other listeners to the inter-broker one, because the console shows commands for clients.
  */
-function listenerOf(place: ConsoleContext, named: string, usesKafkaUsers: boolean): string | null {
-  const { listeners, links, properties } = place
+function chooseListener(
+  context: ConsoleContext,
+  configuredName: string,
+  usesKafkaUsers: boolean,
+): string | null {
+  const { listeners, links, properties } = context
   const names = listeners
     .map(({ name }) => name)
     .toSorted((a, b) => Number(a === links.interBroker.name) - Number(b === links.interBroker.name))
-  if (named !== '' && !names.includes(named))
+  if (configuredName !== '' && !names.includes(configuredName))
     throw badConfig(
-      `console.listener.name: ${named} is not one of this node's client listeners (${names.join(', ')})`,
+      `console.listener.name: ${configuredName} is not one of this node's client listeners (${names.join(', ')})`,
     )
-  if (named !== '' || !usesKafkaUsers) return named || (names[0] ?? null)
+  if (configuredName !== '' || !usesKafkaUsers) return configuredName || (names[0] ?? null)
   // A password alone must not grant access through a listener that also requires a certificate.
-  const wantsCertificate = (name: string): boolean =>
+  const requiresCertificate = (name: string): boolean =>
     properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`)?.trim().toLowerCase() ===
     'required'
-  return names.find(name => mechanismsOf(place, name).length > 0 && !wantsCertificate(name)) ?? null
+  return (
+    names.find(name => mechanismsOf(context, name).length > 0 && !requiresCertificate(name)) ?? null
+  )
 }
 
-function registryUrlOf(text: string): string | null {
+function parseRegistryUrl(text: string): string | null {
   if (text === '' || /^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text || null
   throw badConfig('console.schema.registry.url must start with http:// or https://')
 }
 
 /** Returns null if the console is disabled on this node. Throws BAD_CONFIG. */
 export function consoleConfigOf(
-  place: ConsoleContext,
+  context: ConsoleContext,
   notices: ConfigNotice[] = [],
 ): ConsoleConfig | null {
-  const { properties, links, listeners, securityProtocols } = place
+  const { properties, links, listeners, securityProtocols } = context
   const settings = new Settings(properties)
   const text = (key: string): string => properties.get(key)?.trim() ?? ''
-  const withoutEffect = (keys: readonly string[], reason: string): void => {
+  const warnIfSet = (keys: readonly string[], reason: string): void => {
     const given = keys.filter(key => key !== 'console.enable' && text(key) !== '')
     const phrase = `configuration keys without effect: ${reason}`
     if (given.length > 0) notices.push({ level: 'warn', phrase, fields: { keys: given } })
   }
-  if (place.httpListener === null || !settings.boolean('console.enable')) {
+  if (context.httpListener === null || !settings.boolean('console.enable')) {
     const keys = [...properties.keys()].filter(key => key.startsWith('console.'))
-    withoutEffect(keys, 'the console needs http.listener and console.enable')
-    if (place.httpListener === null) withoutEffect(['http.ssl.enable'], 'http.listener is not set')
+    warnIfSet(keys, 'the console needs http.listener and console.enable')
+    if (context.httpListener === null) warnIfSet(['http.ssl.enable'], 'http.listener is not set')
     return null
   }
   const [user, password] = [text('console.user'), text('console.password')]
@@ -87,12 +93,12 @@ export function consoleConfigOf(
     links.authorizer !== null ||
     listeners.some(({ name }) => usesSasl(securityProtocols.get(name) ?? 'PLAINTEXT'))
   if (usesKafkaUsers)
-    withoutEffect(
+    warnIfSet(
       ['console.user', 'console.password'],
       'with SASL or ACLs, console users log in with their Kafka credentials',
     )
-  const listenerName = listenerOf(
-    place,
+  const listenerName = chooseListener(
+    context,
     text('console.listener.name').toUpperCase(),
     usesKafkaUsers,
   )
@@ -104,20 +110,20 @@ export function consoleConfigOf(
   const isSecured = hasToken || links.isAnythingSecured
   const needsLogin = !hasKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
   const admits = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
-  const wantsAnonymousWrite = settings.boolean('console.anonymous.write')
-  const hasAnonymousWrite = wantsAnonymousWrite && admits === 'anybody' && trustsLoopback
-  if (wantsAnonymousWrite && !hasAnonymousWrite)
-    withoutEffect(['console.anonymous.write'], 'a node with security settings requires a login')
+  const isAnonymousWriteRequested = settings.boolean('console.anonymous.write')
+  const hasAnonymousWrite = isAnonymousWriteRequested && admits === 'anybody' && trustsLoopback
+  if (isAnonymousWriteRequested && !hasAnonymousWrite)
+    warnIfSet(['console.anonymous.write'], 'a node with security settings requires a login')
   return {
     listenerName,
-    mechanisms: mechanismsOf(place, listenerName),
+    mechanisms: mechanismsOf(context, listenerName),
     hasKey,
     admits,
     hasAnonymousWrite,
     account: hasKey && user !== '' ? { user, password } : null,
     isReadOnly: settings.boolean('console.read.only'),
     isAlwaysOn: settings.boolean('console.always.on'),
-    schemaRegistryUrl: registryUrlOf(text('console.schema.registry.url')),
+    schemaRegistryUrl: parseRegistryUrl(text('console.schema.registry.url')),
     schemaDir: text('console.schema.dir') || null,
   }
 }

@@ -30,7 +30,7 @@ const identityFile = 'meta.properties'
  */
 export function claimDirectory(
   directory: string,
-  own: { readonly clusterId: string | null; readonly nodeId: NodeId },
+  expected: { readonly clusterId: string | null; readonly nodeId: NodeId },
   random: Random,
   role: DiscoveryRole | null = null,
 ): DirectoryIdentity {
@@ -38,10 +38,10 @@ export function claimDirectory(
   const path = join(directory, identityFile)
   const stored = readIdentity(path)
   const newUuid = (): Uuid => randomUuid(random)
-  if (stored !== null) checkOwner(path, stored, own)
+  if (stored !== null) checkOwner(path, stored, expected)
   const identity: DirectoryIdentity = {
-    clusterId: stored?.get('cluster.id') ?? own.clusterId ?? newUuid(),
-    nodeId: own.nodeId,
+    clusterId: stored?.get('cluster.id') ?? expected.clusterId ?? newUuid(),
+    nodeId: expected.nodeId,
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
   const isComplete = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
@@ -58,10 +58,10 @@ const kafkaMarkerFiles = ['__cluster_metadata-0', 'bootstrap.checkpoint']
  * would appear to be deleted, and their directories would become strays.
  */
 export function rejectKafkaDataDirectory(directory: string): void {
-  const sign = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))
+  const markerFile = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))
   const hasBrokerId =
-    sign === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
-  if (sign === undefined && hasBrokerId !== true) return
+    markerFile === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
+  if (markerFile === undefined && hasBrokerId !== true) return
   throw new ClusterError(
     'WRONG_DIRECTORY',
     `${directory} holds data of Apache Kafka, which Trimaran cannot open and has not modified; ` +
@@ -100,26 +100,29 @@ function readIdentity(path: string): Map<string, string> | null {
 function checkOwner(
   path: string,
   stored: ReadonlyMap<string, string>,
-  own: { readonly clusterId: string | null; readonly nodeId: NodeId },
+  expected: { readonly clusterId: string | null; readonly nodeId: NodeId },
 ): void {
-  const reject = (what: string): never => {
-    throw new ClusterError('WRONG_DIRECTORY', `${path}: ${what}; give this node its own log.dirs`)
+  const reject = (problem: string): never => {
+    throw new ClusterError(
+      'WRONG_DIRECTORY',
+      `${path}: ${problem}; give this node its own log.dirs`,
+    )
   }
   if (stored.get('version') !== '1') {
     reject(
       `expected version 1, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
     )
   }
-  if (stored.get('node.id') !== String(own.nodeId)) {
+  if (stored.get('node.id') !== String(expected.nodeId)) {
     reject(
-      `the data belongs to node ${stored.get('node.id') ?? '?'}, but this is node ${own.nodeId}`,
+      `the data belongs to node ${stored.get('node.id') ?? '?'}, but this is node ${expected.nodeId}`,
     )
   }
   const clusterId = stored.get('cluster.id')
   if (clusterId === undefined) reject('cluster.id is missing')
-  if (own.clusterId !== null && clusterId !== own.clusterId) {
+  if (expected.clusterId !== null && clusterId !== expected.clusterId) {
     reject(
-      `the data belongs to cluster ${clusterId ?? '?'}, but this node is configured for ${own.clusterId}`,
+      `the data belongs to cluster ${clusterId ?? '?'}, but this node is configured for ${expected.clusterId}`,
     )
   }
 }

@@ -3,7 +3,7 @@ import { kindOfKey } from './known-keys.ts'
 import type { ConfigNotice } from './notices.ts'
 
 /** The type of these keys allows an empty value, but a node cannot run with one. */
-const needValues: ReadonlySet<string> = new Set([
+const keysRequiringValue: ReadonlySet<string> = new Set([
   'listener.security.protocol.map',
   'listeners',
   'log.format',
@@ -28,7 +28,7 @@ export function dropInvalidEmptyValues(
   for (const [key, text] of given) {
     if (text.trim() !== '') continue
     given.set(key, '')
-    if (!isUnusable(key, defaults)) continue
+    if (!isEmptyInvalid(key, defaults)) continue
     given.delete(key)
     keys.push(key)
   }
@@ -50,9 +50,9 @@ export function dropInvalidEmptyValues(
   return notices
 }
 
-function isUnusable(key: string, defaults: Readonly<Record<string, string>>): boolean {
+function isEmptyInvalid(key: string, defaults: Readonly<Record<string, string>>): boolean {
   if (directoryKeys.has(key)) return 'log.dirs' in defaults
-  if (key in defaults || needValues.has(key) || key === 'cluster.id') return true
+  if (key in defaults || keysRequiringValue.has(key) || key === 'cluster.id') return true
   const def = settingDef(key)
   return def === undefined ? kindOfKey(key) === 'known' : !parseConfigValue(def, '').ok
 }

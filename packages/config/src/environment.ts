@@ -5,7 +5,7 @@ import { bitnamiTlsKeysOf } from './tls-keys.ts'
  * These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the
  * broker.
  */
-const notSettings = new Set(
+const nonBrokerVariables = new Set(
   `BASE_DIR CERTIFICATE_PASSWORD CERTS_DIR CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
    CLIENT_LISTENER_NAME CLIENT_SASL_MECHANISM CONTROLLER_PASSWORD CONTROLLER_USER
    CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITIAL_CONTROLLERS INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
@@ -13,7 +13,7 @@ const notSettings = new Set(
    VERSION VOLUME_DIR`.split(/\s+/),
 )
 /** Variables with these prefixes are not for the broker either. */
-const notSettingPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE_', 'CMD_']
+const nonBrokerPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE_', 'CMD_']
 
 /**
  * Kubernetes sets these for each service whose name starts with kafka, such as kafka-0 or
@@ -56,14 +56,15 @@ export interface FromEnvironment {
  * both forms are set, KAFKA_CFG_ wins, because it cannot be anything but a property.
  */
 export function readEnvironment(given: Environment): FromEnvironment {
-  const { environment, unquoted } = cleaned(given)
+  const { environment, unquoted } = normalizeEnvironment(given)
   const plain = new Map<string, string>()
   const prefixed = new Map<string, string>()
   for (const [name, value] of Object.entries(environment)) {
     if (value === undefined || !name.startsWith('KAFKA_')) continue
-    const rest = name.slice('KAFKA_'.length)
-    if (rest.startsWith('CFG_')) prefixed.set(bitnamiKeyOf(rest.slice('CFG_'.length)), value.trim())
-    else if (isSetting(rest, value)) plain.set(keyOf(rest), value.trim())
+    const suffix = name.slice('KAFKA_'.length)
+    if (suffix.startsWith('CFG_'))
+      prefixed.set(toBitnamiConfigKey(suffix.slice('CFG_'.length)), value.trim())
+    else if (isSetting(suffix, value)) plain.set(toConfigKey(suffix), value.trim())
   }
   const clusterId =
     environment['CLUSTER_ID'] ??
@@ -74,7 +75,7 @@ export function readEnvironment(given: Environment): FromEnvironment {
     properties: new Map([...plain, ...prefixed, ...bitnamiTlsKeysOf(environment)]),
     variables: environment,
     createTopics: environment['KAFKA_CREATE_TOPICS']?.trim() ?? '',
-    listeners: asAdvertised(plain),
+    listeners: listenersFromAdvertised(plain),
     createTopicsSeparator: environment['KAFKA_CREATE_TOPICS_SEPARATOR'] ?? '',
     formatArguments: formatArgumentsOf(environment),
     clusterId: clusterId === undefined || clusterId.trim() === '' ? null : clusterId.trim(),
@@ -93,7 +94,7 @@ function formatArgumentsOf(environment: Environment): string {
  * Strips what editors add to env files and some tools pass through: a byte-order mark before the
  * first name, a carriage return after each value, and surrounding quotes.
  */
-function cleaned(given: Environment): {
+function normalizeEnvironment(given: Environment): {
   readonly environment: Environment
   readonly unquoted: readonly string[]
 } {
@@ -120,7 +121,7 @@ const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
  * Without `listeners`, the Apache and Confluent images listen on every advertised port. Returns
  * null in all other cases: a plain broker listens on 9092, and so does Bitnami's image.
  */
-function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
+function listenersFromAdvertised(plain: ReadonlyMap<string, string>): string | null {
   const advertised = plain.get('advertised.listeners') ?? ''
   if (advertised === '' || (plain.get('listeners') ?? '') !== '') return null
   return withoutHosts(advertised)
@@ -129,14 +130,14 @@ function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
 export const withoutHosts = (listeners: string): string =>
   listeners.replaceAll(/:\/\/[^,]*:/g, '://:')
 
-function isSetting(rest: string, value: string): boolean {
+function isSetting(suffix: string, value: string): boolean {
   // Kubernetes sets KAFKA_PORT=tcp://… for a service that is called kafka.
-  if (notSettings.has(rest) || /^(?:tcp|udp|sctp):\/\//.test(value)) return false
-  if (serviceLink.test(rest)) return false
-  return !notSettingPrefixes.some(prefix => rest.startsWith(prefix))
+  if (nonBrokerVariables.has(suffix) || /^(?:tcp|udp|sctp):\/\//.test(value)) return false
+  if (serviceLink.test(suffix)) return false
+  return !nonBrokerPrefixes.some(prefix => suffix.startsWith(prefix))
 }
 
-const keyOf = (name: string): string =>
+const toConfigKey = (name: string): string =>
   name
     .toLowerCase()
     .replaceAll('___', '-')
@@ -149,5 +150,5 @@ const keyOf = (name: string): string =>
 /**
  * Bitnami's image also keeps the underscore when a listener is named after one of these protocols.
  */
-const bitnamiKeyOf = (name: string): string =>
-  keyOf(name).replace(/^listener\.name\.sasl\.(?=(?:ssl|plaintext)\.)/, 'listener.name.sasl_')
+const toBitnamiConfigKey = (name: string): string =>
+  toConfigKey(name).replace(/^listener\.name\.sasl\.(?=(?:ssl|plaintext)\.)/, 'listener.name.sasl_')

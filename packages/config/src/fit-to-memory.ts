@@ -23,19 +23,23 @@ export function fitToMemory(
   }
   const { limitBytes, frameBytes, compactionKeyBytes } = memoryBudgets(settings)
   if (limitBytes === Infinity) return []
-  const lower = (key: string, bytes: number): void => {
+  const lowerDefault = (key: string, bytes: number): void => {
     if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
   }
   // Leave space for the request header in addition to the largest batch.
-  lower(
+  lowerDefault(
     'socket.request.max.bytes',
     Math.max(frameBytes, settings.number('message.max.bytes') + MiB),
   )
-  lower('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
-  return warningsOf(settings, limitBytes, frameBytes)
+  lowerDefault('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
+  return memoryWarnings(settings, limitBytes, frameBytes)
 }
 
-function warningsOf(settings: Settings, limitBytes: number, frameBytes: number): ConfigNotice[] {
+function memoryWarnings(
+  settings: Settings,
+  limitBytes: number,
+  frameBytes: number,
+): ConfigNotice[] {
   const tooLarge = [
     'message.max.bytes',
     'socket.request.max.bytes',

@@ -9,7 +9,7 @@ interface Listeners {
   readonly interBrokerListenerName: string
 }
 
-const interBrokerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
+const interBrokerListenerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
   listeners.find(({ name }) => name === interBrokerListenerName) ?? listeners[0]
 
 /**
@@ -17,15 +17,15 @@ const interBrokerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
  * `configured` is the address that the configuration advertises to peers, if any.
  */
 export function implicitNodeHosts(
-  place: Listeners & { readonly isAlone: boolean },
+  topology: Listeners & { readonly isStandalone: boolean },
   configured: HostPort | null,
 ): { readonly bind: Omit<BindAddress, 'port'>; readonly advertisedHost: string | null } {
-  const { name, host } = interBrokerOf(place) ?? { host: '' }
+  const { name, host } = interBrokerListenerOf(topology) ?? { host: '' }
   if (isEveryInterface(host)) return { bind: { host: '' }, advertisedHost: null }
   // Existing single nodes have this address in their metadata; another would be a relocation.
-  if (place.isAlone && place.listeners.every(each => each.host === host))
+  if (topology.isStandalone && topology.listeners.every(each => each.host === host))
     return { bind: { host }, advertisedHost: host }
-  const advertisedHost = place.advertised.find(each => each.name === name)?.host ?? host
+  const advertisedHost = topology.advertised.find(each => each.name === name)?.host ?? host
   if (configured === null || [host, advertisedHost].includes(configured.host))
     return { bind: { host }, advertisedHost }
   // A voter's address may be on another interface, or be translated to the listener's by NAT.
@@ -37,15 +37,15 @@ export function implicitNodeHosts(
 export function httpAddressOf(
   given: ReadonlyMap<string, string>,
   isExplicit: boolean,
-  place: Listeners & { readonly nodeListener: HostPort },
+  topology: Listeners & { readonly nodeListener: HostPort },
 ): BindAddress | null {
-  const wanted = optionalAddress(given, 'http.listener')
-  if (wanted === null || isExplicit) return wanted
-  const hosts = [interBrokerOf(place) ?? [], place.listeners, place.nodeListener]
+  const configuredAddress = optionalAddress(given, 'http.listener')
+  if (configuredAddress === null || isExplicit) return configuredAddress
+  const hosts = [interBrokerListenerOf(topology) ?? [], topology.listeners, topology.nodeListener]
     .flat()
     .map(({ host }) => host)
-  const address = { ...wanted, isSpare: true }
-  if (!isEveryInterface(wanted.host) || hosts.some(isEveryInterface)) return address
+  const address = { ...configuredAddress, isSpare: true }
+  if (!isEveryInterface(configuredAddress.host) || hosts.some(isEveryInterface)) return address
   const host = hosts.find(each => !isLoopbackHost(each))
   const loopback = '127.0.0.1'
   return {

@@ -10,8 +10,8 @@ export const saslKey =
  * Kafka keys for missing features, each with what the node does instead. The node accepts them and
  * logs a warning (`checkKeys`). An entry is a whole key, or a prefix that ends in a dot.
  *
- * A key belongs here or in `tuning` only if ignoring it cannot grant access, delete data or change
- * the meaning of another key. Otherwise implement it, or reject it in ignored-security.ts.
+ * A key belongs here or in `tuningKeys` only if ignoring it cannot grant access, delete data or
+ * change the meaning of another key. Otherwise implement it, or reject it in ignored-security.ts.
  */
 const unsupportedFeatures: Readonly<Record<string, string>> = {
   'alter.log.dirs.replication.quota.': 'a node has one log directory',
@@ -35,7 +35,7 @@ const unsupportedFeatures: Readonly<Record<string, string>> = {
 }
 
 /** These tune components that do not exist here, and are logged at the info level. */
-const tuning: readonly string[] = [
+const tuningKeys: readonly string[] = [
   'add.partitions.to.txn.',
   'background.threads',
   'controller.quorum.append.linger.ms',
@@ -97,12 +97,12 @@ const tuning: readonly string[] = [
 ]
 
 /** Removes the listener prefix from the keys for which it is supported. */
-const withoutListener = (key: string): string =>
+const stripListenerPrefix = (key: string): string =>
   /^listener\.name\.[^.]+\.(ssl\..*|principal\.builder\.class)$/.exec(key)?.[1] ??
   saslKey.exec(key)?.groups?.['name'] ??
   key
 
-const covers = (entry: string, key: string): boolean =>
+const matchesEntry = (entry: string, key: string): boolean =>
   entry.endsWith('.') ? key.startsWith(entry) : key === entry
 
 /** Returns what the node does instead if the key enables an unsupported feature; otherwise null. */
@@ -111,8 +111,10 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector)
     return 'consumers fetch from the leader'
   if (isListenerConnectionLimit(key)) return null
-  const name = withoutListener(key)
-  return Object.entries(unsupportedFeatures).find(([entry]) => covers(entry, name))?.[1] ?? null
+  const name = stripListenerPrefix(key)
+  return (
+    Object.entries(unsupportedFeatures).find(([entry]) => matchesEntry(entry, name))?.[1] ?? null
+  )
 }
 
 /**
@@ -122,6 +124,6 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
  */
 export function inertKind(key: string, value = ''): 'unsupported' | 'tuning' | null {
   if (fallbackBehaviorOf(key, value) !== null) return 'unsupported'
-  const name = withoutListener(key)
-  return tuning.some(entry => covers(entry, name)) ? 'tuning' : null
+  const name = stripListenerPrefix(key)
+  return tuningKeys.some(entry => matchesEntry(entry, name)) ? 'tuning' : null
 }

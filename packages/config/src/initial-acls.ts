@@ -18,17 +18,17 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 type Codes = Readonly<Record<string, number>>
 
 const key = 'initial.acls'
-const form = 'ALLOW|DENY PRINCIPAL OPERATION,… TYPE:[PREFIXED:]NAME [HOST]'
+const ruleSyntax = 'ALLOW|DENY PRINCIPAL OPERATION,… TYPE:[PREFIXED:]NAME [HOST]'
 
 /** Rules are separated by semicolons or newlines. A rule yields one ACL per operation. */
 export const parseInitialAcls = (text: string): Acl[] =>
-  rulesOf(text).flatMap(rule => aclsOf(rule, []))
+  splitRules(text).flatMap(rule => parseRule(rule, []))
 
 /** Warns about ALLOW rules that match nothing. A DENY rule that matches nothing is an error. */
 export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  for (const rule of rulesOf(given.get(key) ?? ''))
-    notices.push(...operationNotices(rule.join(' '), aclsOf(rule, notices)))
+  for (const rule of splitRules(given.get(key) ?? ''))
+    notices.push(...operationNotices(rule.join(' '), parseRule(rule, notices)))
   return notices
 }
 
@@ -58,7 +58,7 @@ function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
 }
 
 /** A word that contains spaces, semicolons or quotes is written as a JSON string. */
-function rulesOf(text: string): string[][] {
+function splitRules(text: string): string[][] {
   const rules: string[][] = [[]]
   for (const [word] of text.matchAll(/[;\n]|"(?:[^"\\]|\\.)*"?|[^\s;]+/gs)) {
     if (word === ';' || word === '\n') rules.push([])
@@ -69,7 +69,7 @@ function rulesOf(text: string): string[][] {
 
 const isQuoted = (word = ''): boolean => word.startsWith('"')
 
-function unquoted(word: string): string {
+function unquote(word: string): string {
   try {
     return JSON.parse(word) as string
   } catch {
@@ -79,12 +79,12 @@ function unquoted(word: string): string {
   }
 }
 
-function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
-  const words = rule.map(word => (isQuoted(word) ? unquoted(word) : word))
-  const reject = (why: string): never => {
-    throw badConfig(`${key}: '${words.join(' ')}': ${why}`)
+function parseRule(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
+  const words = rule.map(word => (isQuoted(word) ? unquote(word) : word))
+  const reject = (reason: string): never => {
+    throw badConfig(`${key}: '${words.join(' ')}': ${reason}`)
   }
-  const codeOf = (codes: Codes, word: string): number => {
+  const parseCode = (codes: Codes, word: string): number => {
     const names = Object.keys(codes).filter(name => name !== 'any')
     const found = names.find(
       name => name.toLowerCase() === word.replaceAll(/[-_]/g, '').toLowerCase(),
@@ -92,24 +92,24 @@ function aclsOf(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
     const valid = names.map(name => aclCodeName(codes, codes[name] ?? 0)).join(', ')
     return codes[found ?? ''] ?? reject(`'${word}' is not one of ${valid}`)
   }
-  if (words.length < 4 || words.length > 5) reject(`write a rule as ${form}`)
+  if (words.length < 4 || words.length > 5) reject(`write a rule as ${ruleSyntax}`)
   const [permission = '', principal = '', operations = '', resource = '', host = '*'] = words
   const [, type = '', pattern = '', name] =
     /^([^:]*)(?::(?:(literal|prefixed):)?(.*))?$/is.exec(resource) ?? []
-  const resourceType = codeOf(resourceTypes, type)
+  const resourceType = parseCode(resourceTypes, type)
   const common = {
     resourceType,
     resourceName: name ?? (resourceType === resourceTypes.cluster ? clusterResourceName : ''),
     patternType: /prefixed/i.test(pattern) ? patternTypes.prefixed : patternTypes.literal,
     principal,
     host,
-    permissionType: codeOf(aclPermissions, permission),
+    permissionType: parseCode(aclPermissions, permission),
   }
   if (/.\*$/s.test(common.resourceName) && resourceType === resourceTypes.topic) {
     reject('* is only valid as the entire name; write a prefix as Topic:PREFIXED:NAME')
   }
   const acls = operations.split(',').map(operation => {
-    const acl = { ...common, operation: codeOf(aclOperations, operation) }
+    const acl = { ...common, operation: parseCode(aclOperations, operation) }
     if (!canMatchHost(acl))
       reject('the host must be an IP address or *; names and subnets match no client')
     const problem = aclProblem(acl)

@@ -44,8 +44,8 @@ export function withSavedCredentials<
   C extends { readonly dataDirectory: string; readonly initialSecurity: InitialSecurity },
 >(config: C): C {
   const { credentials, acls } = config.initialSecurity
-  const kept = savedCredentials(config.dataDirectory)
-  return { ...config, initialSecurity: { credentials: [...kept, ...credentials], acls } }
+  const saved = savedCredentials(config.dataDirectory)
+  return { ...config, initialSecurity: { credentials: [...saved, ...credentials], acls } }
 }
 
 const isBroker = (given: ReadonlyMap<string, string>): boolean =>

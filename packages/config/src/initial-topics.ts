@@ -27,11 +27,16 @@ function parseTopic(item: string): InitialTopic {
   if (name.trim() === '' || !(partitionCount >= 1) || !(replicationFactor >= 1)) {
     throw badConfig(`KAFKA_CREATE_TOPICS: '${item}' is not name:partitions:replicas[:policy]`)
   }
-  return { name: name.trim(), partitionCount, replicationFactor, configs: configsOf(item, rest) }
+  return {
+    name: name.trim(),
+    partitionCount,
+    replicationFactor,
+    configs: parseTopicConfigs(item, rest),
+  }
 }
 
 /** Parses text like `compact --config=retention.ms=60000 --config segment.bytes=1048576` */
-function configsOf(item: string, text: string): InitialTopic['configs'] {
+function parseTopicConfigs(item: string, text: string): InitialTopic['configs'] {
   const words = text.trim().split(/\s+/).filter(Boolean)
   const policy = words[0]?.startsWith('--') === false ? words.shift() : undefined
   const options = words.join(' ').split(/(?:^| )--config[= ]/)

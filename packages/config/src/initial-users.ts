@@ -23,7 +23,7 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { badConfig } from './notices.ts'
 
 export type InitialCredential = InitialSecurity['credentials'][number]
-type Reject = (why: string) => never
+type Reject = (reason: string) => never
 
 const example = 'SCRAM-SHA-512=[name=admin,password=secret]'
 const knownParts = [
@@ -60,15 +60,15 @@ export const addScramOf = (formatArguments: string): string[] =>
 
 /** Throws BAD_CONFIG. PBKDF2 blocks for a few milliseconds, so call this only at startup. */
 export function parseCredential(source: string, text: string): InitialCredential {
-  const reject: Reject = why => {
-    throw badConfig(`${source}: ${why}`)
+  const reject: Reject = reason => {
+    throw badConfig(`${source}: ${reason}`)
   }
   const [, name, inner = ''] = /^([\w-]+)=\[(.*)\]$/s.exec(text.trim()) ?? []
   if (name === undefined) reject(`write it as ${example}`)
   if (!Object.hasOwn(scramMechanisms, name))
     reject('the mechanism must be SCRAM-SHA-256 or SCRAM-SHA-512')
   const mechanism = name as ScramMechanism
-  const parts = partsOf(inner, reject)
+  const parts = parseParts(inner, reject)
   const iterations = Number(parts.get('iterations') ?? scramIterationsMin)
   if (
     !Number.isInteger(iterations) ||
@@ -81,7 +81,7 @@ export function parseCredential(source: string, text: string): InitialCredential
     name: parts.get('name') ?? reject("'name' is missing"),
     mechanism: scramMechanisms[mechanism],
     iterations,
-    ...keysOf(mechanism, iterations, parts, reject),
+    ...deriveKeys(mechanism, iterations, parts, reject),
   }
   const problem = credentialProblem(credential)
   return problem === null ? credential : reject(problem)
@@ -91,7 +91,7 @@ export function parseCredential(source: string, text: string): InitialCredential
  * As in Kafka, there is no escaping. A quoted value ends at the first double quote that is followed
  * by a comma or the end of the text.
  */
-function partsOf(text: string, reject: Reject): ReadonlyMap<string, string> {
+function parseParts(text: string, reject: Reject): ReadonlyMap<string, string> {
   const parts = new Map<string, string>()
   const part = /\s*(\w+)=(?:"(.*?)"|([^,]*))(?:,|$)/sy
   while (part.lastIndex < text.length) {
@@ -107,21 +107,21 @@ function partsOf(text: string, reject: Reject): ReadonlyMap<string, string> {
   return parts
 }
 
-function keysOf(
+function deriveKeys(
   mechanism: ScramMechanism,
   iterations: number,
   parts: ReadonlyMap<string, string>,
   reject: Reject,
 ): Pick<InitialCredential, 'salt' | 'storedKey' | 'serverKey'> {
   const algorithm = scramAlgorithms[mechanism]
-  const bytesOf = (key: string): Uint8Array => {
+  const decodeBase64 = (key: string): Uint8Array => {
     const text =
       parts.get(key) ?? reject(`'${key}' is missing; it is needed unless 'password' is given`)
     if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text)) reject(`'${key}' is not base64`)
     return Buffer.from(text, 'base64')
   }
-  const keyOf = (key: string): Uint8Array => {
-    const bytes = bytesOf(key)
+  const decodeKey = (key: string): Uint8Array => {
+    const bytes = decodeBase64(key)
     return bytes.length === keyBytes[algorithm]
       ? bytes
       : reject(`'${key}' must be ${keyBytes[algorithm]} bytes long for ${mechanism}`)
@@ -132,13 +132,13 @@ function keysOf(
     reject("specify exactly one of 'password' and 'saltedpassword'")
   }
   const salt =
-    password !== undefined && !parts.has('salt') ? randomBytes(saltBytes) : bytesOf('salt')
+    password !== undefined && !parts.has('salt') ? randomBytes(saltBytes) : decodeBase64('salt')
   if (parts.has('storedkey') || parts.has('serverkey')) {
-    return { salt, storedKey: keyOf('storedkey'), serverKey: keyOf('serverkey') }
+    return { salt, storedKey: decodeKey('storedkey'), serverKey: decodeKey('serverkey') }
   }
   const salted =
     password === undefined
-      ? keyOf('saltedpassword')
+      ? decodeKey('saltedpassword')
       : pbkdf2Sync(password, salt, iterations, keyBytes[algorithm], algorithm)
   return { salt, ...scramKeysOf(hashingWith(systemRandom()), mechanism, salted) }
 }
@@ -158,14 +158,14 @@ export function credentialTextOf(
   name: string,
   password: string,
 ): string {
-  const reject: Reject = why => {
-    throw badConfig(`user ${name}: ${why}`)
+  const reject: Reject = reason => {
+    throw badConfig(`user ${name}: ${reason}`)
   }
   if (/",|\][\s;,]/.test(name))
     reject(
       'the name contains characters that --add-scram cannot express; add the user with kafka-configs',
     )
-  const keys = keysOf(mechanism, scramIterationsMin, new Map([['password', password]]), reject)
+  const keys = deriveKeys(mechanism, scramIterationsMin, new Map([['password', password]]), reject)
   return credentialText({
     name,
     mechanism: scramMechanisms[mechanism],

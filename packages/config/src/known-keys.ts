@@ -58,7 +58,7 @@ const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.l
  */
 export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  const inert = { unsupported: [] as string[], tuning: [] as string[] }
+  const noEffectKeys = { unsupported: [] as string[], tuning: [] as string[] }
   const clientKeys: string[] = []
   for (const [key, text] of given) {
     if (rejectedKeys.includes(key) && text !== '') {
@@ -83,8 +83,8 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
       })
     }
     const isDefault = def === undefined || text.trim() === (def.defaultValue ?? '')
-    const inertAs = isDefault ? null : inertKind(key, text.trim())
-    if (inertAs !== null) inert[inertAs].push(key)
+    const noEffectKind = isDefault ? null : inertKind(key, text.trim())
+    if (noEffectKind !== null) noEffectKeys[noEffectKind].push(key)
     const kind = kindOfKey(key)
     if (kind === 'client') clientKeys.push(key)
     if (kind === 'unknown' && key !== 'cluster.id') {
@@ -103,17 +103,17 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
       fields: { problem },
     })
   }
-  if (inert.unsupported.length > 0) {
+  if (noEffectKeys.unsupported.length > 0) {
     const phrase = 'configuration keys without effect: the feature is not supported'
     const instead = [
-      ...new Set(inert.unsupported.map(key => fallbackBehaviorOf(key, given.get(key)))),
+      ...new Set(noEffectKeys.unsupported.map(key => fallbackBehaviorOf(key, given.get(key)))),
     ]
-    notices.push({ level: 'warn', phrase, fields: { keys: inert.unsupported, instead } })
+    notices.push({ level: 'warn', phrase, fields: { keys: noEffectKeys.unsupported, instead } })
   }
-  if (inert.tuning.length > 0) {
+  if (noEffectKeys.tuning.length > 0) {
     const phrase =
       'configuration keys without effect: they tune components that Trimaran does not have'
-    notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
+    notices.push({ level: 'info', phrase, fields: { keys: noEffectKeys.tuning } })
   }
   if (clientKeys.length > 0) {
     const phrase = 'configuration keys without effect: they are for clients or plugins'

@@ -68,14 +68,15 @@ interface NodeTopology extends NodeAddresses {
   readonly discovery: DiscoveryConfig | null
 }
 
-export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopology): LinkPlan {
+export function linkPlanOf(given: ReadonlyMap<string, string>, topology: NodeTopology): LinkPlan {
   const text = (key: string): string => given.get(key)?.trim() ?? ''
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
   if (mode === undefined)
     throw badConfig(`node.link.security: '${modeText}' is not one of ${modes.join(', ')}`)
   const listenerOf = (name: string, mechanismKey: string): NodeListener => {
-    const protocol = place.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
+    const protocol =
+      topology.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
     // Anyone can create an unsigned token, so such a listener counts as unauthenticated.
     return usesSasl(protocol) && usesUnsignedTokens(given, listener)
@@ -83,7 +84,7 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopolo
       : listener
   }
   const interBroker = listenerOf(
-    place.interBrokerListenerName,
+    topology.interBrokerListenerName,
     'sasl.mechanism.inter.broker.protocol',
   )
   const controller = listenerOf(
@@ -93,8 +94,8 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopolo
   const isListenerSecured = [interBroker, controller].some(
     ({ protocol }) => protocol !== 'PLAINTEXT',
   )
-  const isImplied = isListenerSecured || hasSecret(given, 'node.link.secret')
-  const isEnabled = mode === 'auto' ? isImplied : mode !== 'none'
+  const isImpliedByConfig = isListenerSecured || hasSecret(given, 'node.link.secret')
+  const isEnabled = mode === 'auto' ? isImpliedByConfig : mode !== 'none'
   const authorizer = {
     superUsers: itemsOf(text('super.users'), ';'),
     allowsEveryone: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
@@ -105,16 +106,16 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, place: NodeTopolo
     interBroker,
     controller,
     isEnabled,
-    isAnythingSecured: isEnabled || isImplied || place.isSecured || hasAuthorizer,
-    peers: peersOf(place),
-    controllerHosts: place.controllers.map(({ host }) => host),
-    hasSecretFallback: secretFallbackOf(given, isListenerSecured || mode !== 'auto'),
-    principals: principalsOf(text('node.link.principals')),
+    isAnythingSecured: isEnabled || isImpliedByConfig || topology.isSecured || hasAuthorizer,
+    peers: classifyPeers(topology),
+    controllerHosts: topology.controllers.map(({ host }) => host),
+    hasSecretFallback: parseSecretFallback(given, isListenerSecured || mode !== 'auto'),
+    principals: parsePrincipals(text('node.link.principals')),
     authorizer: hasAuthorizer ? authorizer : null,
   }
 }
 
-function secretFallbackOf(
+function parseSecretFallback(
   given: ReadonlyMap<string, string>,
   isSecuredWithoutSecret: boolean,
 ): boolean {
@@ -133,8 +134,8 @@ export function mechanismOf(
   { name, mechanismKey }: NodeListener,
 ): string {
   const settings = settingsOf(properties, name)
-  const named = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
-  return itemsOf(named?.value.toUpperCase() ?? '')[0] ?? ''
+  const mechanismSetting = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
+  return itemsOf(mechanismSetting?.value.toUpperCase() ?? '')[0] ?? ''
 }
 
 /** Returns the JAAS configuration of that mechanism. */
@@ -158,13 +159,13 @@ function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeLi
   )
 }
 
-function peersOf({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peers'] {
+function classifyPeers({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peers'] {
   if (discovery === null) return isSoleVoter ? 'unknown' : 'some'
   if (discovery.ensemble === null) return 'none'
   return discovery.multiBrokerHint === null ? 'unknown' : 'some'
 }
 
-function principalsOf(text: string): readonly Principal[] | null {
+function parsePrincipals(text: string): readonly Principal[] | null {
   if (text === '') return null
   const principals = itemsOf(text, ';')
   const invalid = principals.find(each => !/^(User:|DNS:.)/.test(each) || each === 'User:*')

@@ -18,7 +18,7 @@ export interface ListenerProtocols {
   readonly interBrokerListenerName: string
 }
 
-const protocolNamed = (name: string): SecurityProtocol | undefined =>
+const parseProtocol = (name: string): SecurityProtocol | undefined =>
   securityProtocols.find(protocol => protocol === name)
 
 /**
@@ -28,7 +28,7 @@ const protocolNamed = (name: string): SecurityProtocol | undefined =>
 export function protocolsOf(
   given: ReadonlyMap<string, string>,
   all: readonly NamedAddress[],
-  ofClients: readonly NamedAddress[],
+  clientListeners: readonly NamedAddress[],
   notices: ConfigNotice[],
 ): ListenerProtocols {
   const map = parseMap(given.get(mapKey) ?? '')
@@ -37,45 +37,45 @@ export function protocolsOf(
   const protocols = new Map<string, SecurityProtocol>()
   const unmapped: string[] = []
   for (const name of new Set([...ownNames, ...controllers])) {
-    const text = map.get(name) ?? protocolNamed(name)
-    const protocol = protocolNamed(text ?? 'PLAINTEXT')
+    const text = map.get(name) ?? parseProtocol(name)
+    const protocol = parseProtocol(text ?? 'PLAINTEXT')
     if (protocol === undefined) {
       throw badConfig(`${mapKey}: ${text} is not one of ${securityProtocols.join(', ')}`)
     }
     protocols.set(name, protocol)
-    const isWritten = ownNames.includes(name) || given.has('controller.listener.names')
-    if (text === undefined && isWritten) unmapped.push(name)
+    const isConfigured = ownNames.includes(name) || given.has('controller.listener.names')
+    if (text === undefined && isConfigured) unmapped.push(name)
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
-  const guessed = unmapped.filter(name => isSecured || !controllers.includes(name))
+  const defaulted = unmapped.filter(name => isSecured || !controllers.includes(name))
   // A secure entry whose name matches no listener may be a misspelling of the missing entry.
-  const isMeantSecure = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
-  if (guessed.length > 0 && (isSecured || isMeantSecure)) {
-    const [name] = guessed
+  const hasSecureEntry = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
+  if (defaulted.length > 0 && (isSecured || hasSecureEntry)) {
+    const [name] = defaulted
     throw badConfig(
       `${mapKey} has no entry for listener ${name}; add ${name}:PROTOCOL with one of ${securityProtocols.join(', ')}`,
     )
   }
-  if (guessed.length > 0) {
+  if (defaulted.length > 0) {
     const phrase = `listeners without an entry in ${mapKey} are PLAINTEXT`
-    notices.push({ level: 'warn', phrase, fields: { listeners: guessed } })
+    notices.push({ level: 'warn', phrase, fields: { listeners: defaulted } })
   }
-  if (isSecured) checkInterBrokerListener(given, ofClients)
+  if (isSecured) checkInterBrokerListener(given, clientListeners)
   // A secured node accepts clients only on listeners that are explicitly configured.
   const nodePortListenerName =
     ownNames.find(name => controllers.includes(name)) ?? (isSecured ? null : (controllers[0] ?? ''))
-  const interBrokerListenerName = interBrokerNameOf(given, ofClients)
+  const interBrokerListenerName = interBrokerNameOf(given, clientListeners)
   return { securityProtocols: protocols, isSecured, nodePortListenerName, interBrokerListenerName }
 }
 
 function interBrokerNameOf(
   given: ReadonlyMap<string, string>,
-  ofClients: readonly NamedAddress[],
+  clientListeners: readonly NamedAddress[],
 ): string {
   const text = (key: string): string => given.get(key)?.trim().toUpperCase() ?? ''
-  const names = ofClients.map(({ name }) => name)
-  const usualName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
-  return text('inter.broker.listener.name') || text('security.inter.broker.protocol') || usualName
+  const names = clientListeners.map(({ name }) => name)
+  const defaultName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
+  return text('inter.broker.listener.name') || text('security.inter.broker.protocol') || defaultName
 }
 
 /** Returns the protocol of a listener, even one that this node does not have. */
@@ -83,7 +83,7 @@ export const mappedProtocol = (
   given: ReadonlyMap<string, string>,
   name: string,
 ): SecurityProtocol | undefined =>
-  protocolNamed(parseMap(given.get(mapKey) ?? '').get(name) ?? name)
+  parseProtocol(parseMap(given.get(mapKey) ?? '').get(name) ?? name)
 
 const parseMap = (text: string): ReadonlyMap<string, string> =>
   new Map(
@@ -99,14 +99,14 @@ const parseMap = (text: string): ReadonlyMap<string, string> =>
  */
 function checkInterBrokerListener(
   given: ReadonlyMap<string, string>,
-  ofClients: readonly NamedAddress[],
+  clientListeners: readonly NamedAddress[],
 ): void {
   const [nameKey, protocolKey] = ['inter.broker.listener.name', 'security.inter.broker.protocol']
   const name = given.get(nameKey)?.toUpperCase() ?? ''
   if (name === '') return
   if (given.has(protocolKey))
     throw badConfig(`${nameKey} and ${protocolKey} are both set; keep one of them`)
-  const names = ofClients.map(listener => listener.name)
+  const names = clientListeners.map(listener => listener.name)
   if (names.length === 0 || names.includes(name)) return
   throw badConfig(`${nameKey}: ${name} is not a client listener; use one of ${names.join(', ')}`)
 }

@@ -32,27 +32,30 @@ interface NodeTopology {
   readonly voters: readonly VoterAddress[] | null
   readonly joins: readonly HostPort[]
   /** The node is configured as a single-node cluster. */
-  readonly isAlone: boolean
+  readonly isStandalone: boolean
 }
 
 export function addressesOf(
   given: ReadonlyMap<string, string>,
-  place: NodeTopology,
+  topology: NodeTopology,
   notices: ConfigNotice[],
 ): NodeAddresses {
-  const isBare = !given.has('listeners') && !given.has('advertised.listeners')
+  const hasNoListenerConfig = !given.has('listeners') && !given.has('advertised.listeners')
   const all = parseListeners('listeners', given.get('listeners') ?? legacyListener(given))
   const names = controllerNames(given)
-  const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
-  const listeners = place.roles.broker ? all.filter(isClients) : []
-  if (place.roles.broker && listeners.length === 0) {
+  const isClientListener = ({ name }: NamedAddress): boolean => !names.includes(name)
+  const listeners = topology.roles.broker ? all.filter(isClientListener) : []
+  if (topology.roles.broker && listeners.length === 0) {
     throw badConfig(
       'listeners: no client listener is configured; add one in addition to the controller listener, such as PLAINTEXT://:9092',
     )
   }
-  const ownHost = isBare ? 'localhost' : hostname()
-  const advertised = advertisedOf(given, listeners, { ownHost, isClients })
-  const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
+  const ownHost = hasNoListenerConfig ? 'localhost' : hostname()
+  const advertised = advertisedListenersOf(given, listeners, {
+    ownHost,
+    isClients: isClientListener,
+  })
+  const voter = topology.voters?.find(({ nodeId }) => nodeId === topology.nodeId)
   const protocols = protocolsOf(given, all, listeners, notices)
   const explicit = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
   const configured =
@@ -61,11 +64,11 @@ export function addressesOf(
     withHost(controllerListener(given, 'advertised.listeners'), ownHost)
   const { bind, advertisedHost } =
     explicit === null
-      ? implicitNodeHosts({ ...place, ...protocols, listeners: all, advertised }, configured)
-      : { bind: explicit, advertisedHost: reachable(explicit.host) }
+      ? implicitNodeHosts({ ...topology, ...protocols, listeners: all, advertised }, configured)
+      : { bind: explicit, advertisedHost: routableHost(explicit.host) }
   const nodeListener = { ...bind, port: explicit?.port ?? voter?.port ?? freeNodePort(all) }
-  requireOwnPort(given, nodeListener, listeners)
-  if (explicit === null) notices.push(...loopbackNotices(nodeListener, place))
+  requireDistinctPort(given, nodeListener, listeners)
+  if (explicit === null) notices.push(...loopbackNotices(nodeListener, topology))
   const { host, port } = configured ?? {
     host: advertisedHost ?? advertised[0]?.host ?? ownHost,
     port: nodeListener.port,
@@ -76,10 +79,10 @@ export function addressesOf(
 
 function loopbackNotices(
   { host, extraHost = host }: BindAddress,
-  place: NodeTopology,
+  topology: NodeTopology,
 ): ConfigNotice[] {
-  const otherVoters = (place.voters ?? []).filter(({ nodeId }) => nodeId !== place.nodeId)
-  const remote = [...otherVoters, ...place.joins].find(peer => !isLoopbackHost(peer.host))
+  const otherVoters = (topology.voters ?? []).filter(({ nodeId }) => nodeId !== topology.nodeId)
+  const remote = [...otherVoters, ...topology.joins].find(peer => !isLoopbackHost(peer.host))
   if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
   const phrase = 'the inter-node port is bound to loopback, like the inter-broker listener'
   const hint =
@@ -91,21 +94,23 @@ function loopbackNotices(
  * Without this check, the node would conflict with itself and exit with a confusing "address
  * already in use".
  */
-function requireOwnPort(
+function requireDistinctPort(
   given: ReadonlyMap<string, string>,
   { host, port }: HostPort,
   listeners: readonly NamedAddress[],
 ): void {
   const isOnHost = (other: string): boolean =>
     other === host || isEveryInterface(other) || isEveryInterface(host)
-  const taken = listeners.find(each => port !== 0 && each.port === port && isOnHost(each.host))
-  if (taken === undefined) return
-  const clash = `listener ${taken.name} is a client listener, but its port ${port} is also the inter-node port`
+  const conflicting = listeners.find(
+    each => port !== 0 && each.port === port && isOnHost(each.host),
+  )
+  if (conflicting === undefined) return
+  const conflict = `listener ${conflicting.name} is a client listener, but its port ${port} is also the inter-node port`
   if (optionalAddress(given, 'node.listener') !== null)
-    throw badConfig(`${clash}; give node.listener another port`)
+    throw badConfig(`${conflict}; give node.listener another port`)
   const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not include it'
   throw badConfig(
-    `${clash}, and controller.listener.names ${state}; set controller.listener.names=${taken.name}, or give the listener another port`,
+    `${conflict}, and controller.listener.names ${state}; set controller.listener.names=${conflicting.name}, or give the listener another port`,
   )
 }
 
@@ -129,7 +134,7 @@ function freeNodePort(listeners: readonly NamedAddress[]): number {
 const legacyListener = (given: ReadonlyMap<string, string>): string =>
   `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
 
-function advertisedOf(
+function advertisedListenersOf(
   given: ReadonlyMap<string, string>,
   listeners: readonly NamedAddress[],
   {
@@ -143,13 +148,13 @@ function advertisedOf(
     const port = given.get('advertised.port')
     return listeners.map(listener => ({
       name: listener.name,
-      host: host ?? reachable(listener.host) ?? ownHost,
+      host: host ?? routableHost(listener.host) ?? ownHost,
       port: port === undefined ? listener.port : legacyPort(port),
     }))
   }
   const advertised = parseListeners('advertised.listeners', text).filter(isClients)
   for (const { name, host } of advertised) {
-    if (host !== '' && reachable(host) === null) {
+    if (host !== '' && routableHost(host) === null) {
       throw badConfig(
         `advertised.listeners: clients cannot connect to '${host}' (${name}); use a host name or address that they can reach`,
       )
@@ -171,7 +176,7 @@ function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
   return address === null || address.host !== '' ? address : { ...address, host: ownHost }
 }
 
-const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
+const routableHost = (host: string): string | null => (isEveryInterface(host) ? null : host)
 
 /**
  * The first build of 0.1.0 listened on 9092 regardless of KAFKA_ADVERTISED_LISTENERS, and existing

@@ -23,11 +23,11 @@ const template = /(?<!\$)\{ordinal([^}]*)\}/g
  */
 export function applyOrdinal(given: Map<string, string>, givenId: number | null): number | null {
   const offset = new Settings(given).number('node.id.offset')
-  const named = ordinalOf(given.get('node.ordinal') ?? '')
-  const nodeId = named === null ? givenId : offset + named
-  if (named !== null && givenId !== null && givenId !== nodeId) {
+  const configuredOrdinal = parseOrdinal(given.get('node.ordinal') ?? '')
+  const nodeId = configuredOrdinal === null ? givenId : offset + configuredOrdinal
+  if (configuredOrdinal !== null && givenId !== null && givenId !== nodeId) {
     throw badConfig(
-      `node.id is ${givenId}, but node.ordinal ${named} and node.id.offset ${offset} make it ${nodeId}; keep node.id or node.ordinal`,
+      `node.id is ${givenId}, but node.ordinal ${configuredOrdinal} and node.id.offset ${offset} make it ${nodeId}; keep node.id or node.ordinal`,
     )
   }
   if (offset > 0 && (nodeId === null || nodeId < offset)) {
@@ -38,16 +38,16 @@ export function applyOrdinal(given: Map<string, string>, givenId: number | null)
       `node.ordinal and node.id.offset result in node id ${nodeId}; it must be between 0 and ${nodeIdMax}`,
     )
   for (const key of templateKeys) {
-    const filled = given.get(key)?.replaceAll(template, (whole, rule: string) => {
-      if (nodeId === null) throw badConfig(`${key}: ${whole} needs node.ordinal or node.id`)
-      return valueOf(`${key}: ${whole}`, rule, nodeId - offset)
+    const expanded = given.get(key)?.replaceAll(template, (match, rule: string) => {
+      if (nodeId === null) throw badConfig(`${key}: ${match} needs node.ordinal or node.id`)
+      return expandTemplate(`${key}: ${match}`, rule, nodeId - offset)
     })
-    if (filled !== undefined) given.set(key, filled)
+    if (expanded !== undefined) given.set(key, expanded)
   }
   return nodeId
 }
 
-function ordinalOf(text: string): number | null {
+function parseOrdinal(text: string): number | null {
   if (text === '') return null
   const [, digits] = /^(?:[^.]+-)?(\d+)(?:\.[a-z].*)?$/i.exec(text) ?? []
   if (digits !== undefined) return Number(digits)
@@ -56,15 +56,15 @@ function ordinalOf(text: string): number | null {
   )
 }
 
-function valueOf(where: string, rule: string, ordinal: number): string {
+function expandTemplate(context: string, rule: string, ordinal: number): string {
   if (/^(?:\+\d+)?$/.test(rule)) return String(ordinal + Number(rule))
   if (!rule.startsWith(':'))
     throw badConfig(
-      `${where} is not one of {ordinal}, {ordinal+NUMBER} and {ordinal:FIRST|SECOND|…}`,
+      `${context} is not one of {ordinal}, {ordinal+NUMBER} and {ordinal:FIRST|SECOND|…}`,
     )
   const item = rule.slice(1).split('|')[ordinal]?.trim() ?? ''
   if (item !== '') return item
   throw badConfig(
-    `${where} has no item for ordinal ${ordinal}; list one for each pod, starting at 0`,
+    `${context} has no item for ordinal ${ordinal}; list one for each pod, starting at 0`,
   )
 }

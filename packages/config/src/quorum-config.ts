@@ -53,8 +53,10 @@ export function quorumOf(
       ? initialControllers(formatArgumentsOf(given), 'kafka-storage format --initial-controllers')
       : null
   if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joins: [] }
-  const isAlone = isController && servers.length === 1 && isOwn(first, given)
-  return isAlone ? { voters: [{ nodeId, ...first }], joins: [] } : { voters: null, joins: servers }
+  const isStandalone = isController && servers.length === 1 && isOwnAddress(first, given)
+  return isStandalone
+    ? { voters: [{ nodeId, ...first }], joins: [] }
+    : { voters: null, joins: servers }
 }
 
 /**
@@ -79,7 +81,7 @@ function initialControllers(
  * A server with this node's own port is this node, unless the configuration gives this node another
  * host name.
  */
-function isOwn(server: HostPort, given: ReadonlyMap<string, string>): boolean {
+function isOwnAddress(server: HostPort, given: ReadonlyMap<string, string>): boolean {
   const own = ownAddress(given)
   if (server.port !== own.port) return false
   return own.host === null || own.host === server.host || isThisHost(own.host, server.host)

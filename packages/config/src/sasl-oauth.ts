@@ -45,7 +45,7 @@ export const bearerHandlers = {
   ],
   unsigned: `${oauth}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`,
 }
-const ownValidators = [`${oauth}.DefaultJwtValidator`, `${oauth}.BrokerJwtValidator`]
+const builtInValidators = [`${oauth}.DefaultJwtValidator`, `${oauth}.BrokerJwtValidator`]
 const urlKey = 'sasl.oauthbearer.jwks.endpoint.url'
 const allowedUrlsProperty = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 
@@ -64,7 +64,7 @@ export function acceptsUnsignedTokens({
 
 /** Throws UnusableMechanism or BAD_CONFIG. */
 export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
-  if (acceptsUnsignedTokens(settings)) return unsignedOf(settings)
+  if (acceptsUnsignedTokens(settings)) return unsignedTokenConfig(settings)
   const { setting, options, number } = settings
   const url = setting(urlKey)
   if (url === undefined) {
@@ -73,7 +73,7 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
     )
   }
   const validator = setting('sasl.oauthbearer.jwt.validator.class')
-  if (validator !== undefined && !ownValidators.includes(validator.value))
+  if (validator !== undefined && !builtInValidators.includes(validator.value))
     throw new UnusableMechanism(
       `${validator.key}: ${validator.value} is a Java class and cannot be loaded; remove the key`,
     )
@@ -115,7 +115,7 @@ function checkUrl(
   warn('OAUTHBEARER keys are fetched over HTTP and can be forged', { key: url.key })
 }
 
-function unsignedOf({ options, jaasKey, warn }: MechanismSettings): UnsignedTokens {
+function unsignedTokenConfig({ options, jaasKey, warn }: MechanismSettings): UnsignedTokens {
   const option = (name: string): string => options.get(`unsecuredValidator${name}`)?.trim() ?? ''
   const skewMs = Number(option('AllowableClockSkewMs'))
   if (!Number.isInteger(skewMs) || skewMs < 0)

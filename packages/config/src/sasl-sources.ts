@@ -49,10 +49,10 @@ export function jaasMechanismsOf(
   given: ReadonlyMap<string, string>,
   listener: string,
 ): readonly string[] {
-  const ofNodes = controllerNames(given).includes(listener)
+  const controllerMechanism = controllerNames(given).includes(listener)
     ? given.get('sasl.mechanism.controller.protocol')
     : undefined
-  return [...mechanismsOf(given, listener), ...itemsOf(ofNodes ?? '')]
+  return [...mechanismsOf(given, listener), ...itemsOf(controllerMechanism ?? '')]
 }
 
 /** Adds the missing JAAS keys to `given`, for each mechanism of each SASL listener. */
@@ -77,12 +77,12 @@ export function addJaasKeys(
   let file: JaasFile | undefined
   for (const [listener] of listeners) {
     const isController = controllerNames(given).includes(listener)
-    const nodes = isController
+    const nodeUsers = isController
       ? users.controller
       : isInterBroker(given, listener)
         ? users.broker
         : []
-    const logins = isController ? nodes : [...users.clients, ...nodes]
+    const userPasswords = isController ? nodeUsers : [...users.clients, ...nodeUsers]
     for (const mechanism of jaasMechanismsOf(given, listener)) {
       const className = loginModules.get(mechanism)
       const key = jaasKeyOf(listener, mechanism)
@@ -93,10 +93,10 @@ export function addJaasKeys(
       // As in Kafka, the first module that sets an option takes precedence.
       const options = new Map(modules.toReversed().flatMap(module => [...module.options]))
       if (mechanism !== 'OAUTHBEARER')
-        for (const [name, password] of nodes)
+        for (const [name, password] of nodeUsers)
           options.set('username', name).set('password', password)
       if (mechanism === 'PLAIN')
-        for (const [name, password] of logins) options.set(`user_${name}`, password)
+        for (const [name, password] of userPasswords) options.set(`user_${name}`, password)
       if (modules.length + options.size > 0)
         given.set(key, formatJaasConfig({ className, options }))
     }
@@ -110,12 +110,12 @@ function addScramUsers(
   enabled: readonly string[],
 ): void {
   const texts = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).flatMap(mechanism => {
-    const logins = new Map([
+    const userPasswords = new Map([
       ...(enabled.includes(mechanism) ? users.clients : []),
       ...(given.get('sasl.mechanism.inter.broker.protocol') === mechanism ? users.broker : []),
       ...(given.get('sasl.mechanism.controller.protocol') === mechanism ? users.controller : []),
     ])
-    return [...logins].map(([name, password]) => credentialTextOf(mechanism, name, password))
+    return [...userPasswords].map(([name, password]) => credentialTextOf(mechanism, name, password))
   })
   const key = 'initial.scram.credentials'
   if (texts.length > 0) given.set(key, [...texts, given.get(key) ?? ''].join(' '))
@@ -161,15 +161,15 @@ type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonl
  * Bitnami's image has a well-known default password. Here a user without a password is rejected.
  */
 function bitnamiUsers(environment: Environment): BitnamiUsers {
-  const logins = (
+  const userPasswords = (
     usersName: string,
     passwordsName: string,
     defaultUser: string,
   ): UserPassword[] => {
     const valuesOf = (name: string): readonly string[] =>
       itemsOf(environment[name] ?? '', name.endsWith('S') ? /[,;\s]/ : /\n/)
-    const [named, passwords] = [valuesOf(usersName), valuesOf(passwordsName)]
-    const users = named.length === 0 && passwords.length > 0 ? [defaultUser] : named
+    const [usernames, passwords] = [valuesOf(usersName), valuesOf(passwordsName)]
+    const users = usernames.length === 0 && passwords.length > 0 ? [defaultUser] : usernames
     if (users.length !== passwords.length) {
       throw badConfig(
         `${usersName} has ${users.length} entries, but ${passwordsName} has ${passwords.length}; give each user a password`,
@@ -178,8 +178,12 @@ function bitnamiUsers(environment: Environment): BitnamiUsers {
     return users.map((user, at) => [user, passwords[at] as string])
   }
   return {
-    clients: logins('KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS', 'user'),
-    broker: logins('KAFKA_INTER_BROKER_USER', 'KAFKA_INTER_BROKER_PASSWORD', 'user'),
-    controller: logins('KAFKA_CONTROLLER_USER', 'KAFKA_CONTROLLER_PASSWORD', 'controller_user'),
+    clients: userPasswords('KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS', 'user'),
+    broker: userPasswords('KAFKA_INTER_BROKER_USER', 'KAFKA_INTER_BROKER_PASSWORD', 'user'),
+    controller: userPasswords(
+      'KAFKA_CONTROLLER_USER',
+      'KAFKA_CONTROLLER_PASSWORD',
+      'controller_user',
+    ),
   }
 }

@@ -52,7 +52,7 @@ export interface MechanismSettings {
 }
 
 const kafkaSecurity = 'org.apache.kafka.common.security'
-const ownHandlers: readonly string[] = [
+const builtInHandlers: readonly string[] = [
   `${kafkaSecurity}.plain.internals.PlainServerCallbackHandler`,
   `${kafkaSecurity}.scram.internals.ScramServerCallbackHandler`,
   ...Object.values(bearerHandlers).flat(),
@@ -78,14 +78,14 @@ export function saslListenersOf(
     if (!isServed || !usesSasl(protocol)) continue
     const warn: MechanismSettings['warn'] = (phrase, fields) =>
       void notices.push({ level: 'warn', phrase, fields: { listener, ...fields } })
-    const config = listenerOf(listener, given, environment, warn)
+    const config = saslListenerConfig(listener, given, environment, warn)
     configs.set(listener, config)
-    const inClear = config.mechanisms
+    const cleartextMechanisms = config.mechanisms
       .map(({ name }) => name)
       .filter(name => !name.startsWith('SCRAM'))
-    if (protocol === 'SASL_PLAINTEXT' && inClear.length > 0)
+    if (protocol === 'SASL_PLAINTEXT' && cleartextMechanisms.length > 0)
       warn('passwords or tokens are sent unencrypted', {
-        mechanisms: inClear,
+        mechanisms: cleartextMechanisms,
         hint: 'use SASL_SSL',
       })
   }
@@ -109,10 +109,10 @@ function unusedKeyNotices(
     const { listener, mechanism, name } = saslKey.exec(key)?.groups ?? {}
     if (name === undefined || given.get(key) === '' || inertKind(key) !== null) return false
     if (name === 'sasl.jaas.config' && mechanism === undefined) return true
-    const reached = [...protocols].filter(
+    const matchingListeners = [...protocols].filter(
       ([own, protocol]) => usesSasl(protocol) && (listener?.toUpperCase() ?? own) === own,
     )
-    return !reached.some(
+    return !matchingListeners.some(
       ([own]) =>
         mechanism === undefined || jaasMechanismsOf(given, own).includes(mechanism.toUpperCase()),
     )
@@ -125,7 +125,7 @@ function unusedKeyNotices(
   return [{ level: 'warn', phrase, fields: { keys, hint } }]
 }
 
-const numberOf = (setting: Lookup, key: string): number => {
+const numberSetting = (setting: Lookup, key: string): number => {
   const value = setting(key)?.value
   return new Settings(new Map(value === undefined ? [] : [[key, value]])).number(key)
 }
@@ -150,19 +150,19 @@ function listenerMechanismsOf(
   // GSSAPI is Kafka's default.
   if (names.length === 0) disable('GSSAPI', unsupported('has no mechanism'))
   for (const name of names) {
-    const ofMechanism = settingsOf(given, `${listener}.${name}`, listener)
+    const mechanismLookup = settingsOf(given, `${listener}.${name}`, listener)
     const jaasKey = jaasKeyOf(listener, name)
     try {
       if (!loginModules.has(name)) throw new UnusableMechanism(unsupported(`cannot offer ${name}`))
       const settings: MechanismSettings = {
         jaasKey,
-        options: optionsOf(name, jaasKey, given.get(jaasKey) ?? ''),
+        options: parseLoginModuleOptions(name, jaasKey, given.get(jaasKey) ?? ''),
         systemProperties: systemPropertiesOf(environment),
-        setting: key => filled(ofMechanism(key)),
-        number: key => numberOf(ofMechanism, key),
+        setting: key => filled(mechanismLookup(key)),
+        number: key => numberSetting(mechanismLookup, key),
         warn,
       }
-      mechanisms.push(mechanismOf(name, settings))
+      mechanisms.push(mechanismConfig(name, settings))
     } catch (error) {
       if (!(error instanceof UnusableMechanism)) throw error
       disable(name, error.message)
@@ -171,13 +171,13 @@ function listenerMechanismsOf(
   return { mechanisms, disabled }
 }
 
-function listenerOf(
+function saslListenerConfig(
   listener: string,
   given: ReadonlyMap<string, string>,
   environment: Environment,
   warn: MechanismSettings['warn'],
 ): SaslListenerConfig {
-  const ofListener = settingsOf(given, listener)
+  const listenerLookup = settingsOf(given, listener)
   const { mechanisms, disabled } = listenerMechanismsOf(listener, given, environment, warn)
   const shortMs = mechanisms
     .map(({ sessionMaxMs }) => sessionMaxMs)
@@ -188,11 +188,11 @@ function listenerOf(
       sessionMs: shortMs,
     })
   const delayKey = 'connection.failed.authentication.delay.ms'
-  const failureDelayMs = numberOf(ofListener, delayKey)
+  const failureDelayMs = numberSetting(listenerLookup, delayKey)
   const idleMs = new Settings(given).number('connections.max.idle.ms')
   if (idleMs >= 0 && failureDelayMs >= idleMs)
     throw badConfig(`${delayKey} must be less than connections.max.idle.ms, which is ${idleMs}`)
-  const receiveBytesMax = numberOf(ofListener, 'sasl.server.max.receive.size')
+  const receiveBytesMax = numberSetting(listenerLookup, 'sasl.server.max.receive.size')
   if (receiveBytesMax <= 0)
     throw badConfig(
       'sasl.server.max.receive.size must be positive; remove the key to use the default of 524288',
@@ -200,7 +200,11 @@ function listenerOf(
   return { mechanisms, disabled, failureDelayMs, receiveBytesMax }
 }
 
-function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMap<string, string> {
+function parseLoginModuleOptions(
+  mechanism: string,
+  jaasKey: string,
+  text: string,
+): ReadonlyMap<string, string> {
   if (text === '') {
     if (mechanism !== 'PLAIN') return new Map()
     throw new UnusableMechanism(
@@ -216,9 +220,9 @@ function optionsOf(mechanism: string, jaasKey: string, text: string): ReadonlyMa
   )
 }
 
-function mechanismOf(name: string, settings: MechanismSettings): MechanismConfig {
+function mechanismConfig(name: string, settings: MechanismSettings): MechanismConfig {
   const handler = settings.setting('sasl.server.callback.handler.class')
-  if (handler !== undefined && !ownHandlers.includes(handler.value))
+  if (handler !== undefined && !builtInHandlers.includes(handler.value))
     throw new UnusableMechanism(
       `${handler.key}: ${handler.value} is a Java class and cannot be loaded; remove the key`,
     )

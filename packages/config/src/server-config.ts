@@ -112,7 +112,7 @@ const queuedBytesMin = 1024 * 1024
 export function loadConfig(sources: ConfigSources): ServerConfig {
   const merged = mergeSources(sources)
   try {
-    const config = configOf(sources, merged)
+    const config = buildConfig(sources, merged)
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
     consoleConfigOf(config, notices)
     return { ...config, notices }
@@ -123,7 +123,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   }
 }
 
-function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
+function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfig {
   const { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices } = readSources(
     sources,
     merged,
@@ -131,20 +131,20 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
   const nodeId = givenId ?? 1
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins }, notices)
-  const isAlone = voters === null && joins.length === 0
-  const addresses = addressesOf(given, { nodeId, roles, voters, joins, isAlone }, notices)
+  const isStandalone = voters === null && joins.length === 0
+  const addresses = addressesOf(given, { nodeId, roles, voters, joins, isStandalone }, notices)
   const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
-  const ownVoters = voters ?? (isAlone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
-  const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
-  const properties = withOwnDefaults(given, isOnly)
+  const ownVoters = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
+  const isSoleVoter = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
+  const properties = withSingleNodeDefaults(given, isSoleVoter)
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
-  const place = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
-  const clustered = withoutSingleNodeDefaults(properties, given)
-  const discovery = isAlone ? discoveryConfigOf(given, place, clustered) : null
+  const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
+  const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
+  const discovery = isStandalone ? discoveryConfigOf(given, nodeContext, multiNodeProperties) : null
   const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = httpAddressOf(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
@@ -165,7 +165,7 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
     links: linkPlanOf(given, {
       ...addresses,
       discovery,
-      isSoleVoter: isOnly,
+      isSoleVoter,
       controllers: [...ownVoters, ...joins],
     }),
     httpListener,
@@ -197,14 +197,14 @@ function configOf(sources: ConfigSources, merged: MergedSources): ServerConfig {
 function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const { fromEnvironment } = merged
   const given = new Map(merged.resolved)
-  const ofEmpty = dropInvalidEmptyValues(given, defaults)
+  const emptyValueNotices = dropInvalidEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   const givenId = applyOrdinal(given, nodeIdOf(given))
   const placeholders = dropPlaceholders(given)
   const isHttpGiven = given.has('http.listener')
   setDefaults(given, defaults)
-  const notices = [...merged.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
+  const notices = [...merged.notices, ...placeholders, ...emptyValueNotices, ...checkKeys(given)]
   notices.push(...readRackFile(given))
   return { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices }
 }
@@ -245,8 +245,11 @@ function rolesOf(
     voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
   const text = given.get('process.roles') ?? ''
   if (text === '') return { broker: true, controller: isVoter }
-  const words = itemsOf(text)
-  const roles = { broker: words.includes('broker'), controller: words.includes('controller') }
+  const roleNames = itemsOf(text)
+  const roles = {
+    broker: roleNames.includes('broker'),
+    controller: roleNames.includes('controller'),
+  }
   // A joining node is an observer. With the controller role, it can be promoted to a voter.
   if (joins.length > 0) return roles
   // All pods of a StatefulSet share one configuration, including the pods that are not voters.
@@ -288,11 +291,15 @@ const singleNodeKeys = [
   'transaction.state.log.min.isr',
 ]
 
-function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
+function withSingleNodeDefaults(
+  given: ReadonlyMap<string, string>,
+  isSoleVoter: boolean,
+): Map<string, string> {
   const properties = new Map(
     [...given].filter(([key]) => settingDef(key) !== undefined || isProviderKey(key)),
   )
-  if (isOnly) for (const key of singleNodeKeys) if (!properties.has(key)) properties.set(key, '1')
+  if (isSoleVoter)
+    for (const key of singleNodeKeys) if (!properties.has(key)) properties.set(key, '1')
   return properties
 }
 

@@ -14,14 +14,16 @@ export function threadCountMax(
   const { threadCount } = memoryBudgets(new Settings(properties))
   // On a single core, a worker only adds overhead. With more cores, none is reserved for the event
   // loop, which leaves much of its core idle.
-  const fitting = Math.min(coreCount > 1 ? coreCount : 0, threadCount)
-  let known: { readonly configs: Image['configs']; readonly count: number } | null = null
+  const limit = Math.min(coreCount > 1 ? coreCount : 0, threadCount)
+  let cached: { readonly configs: Image['configs']; readonly count: number } | null = null
   return () => {
     const { configs } = image()
-    if (known?.configs !== configs) {
-      const wanted = Number(effectiveBrokerConfig(image(), properties, nodeId, 'num.io.threads'))
-      known = { configs, count: Math.min(wanted, fitting) }
+    if (cached?.configs !== configs) {
+      const configured = Number(
+        effectiveBrokerConfig(image(), properties, nodeId, 'num.io.threads'),
+      )
+      cached = { configs, count: Math.min(configured, limit) }
     }
-    return known.count
+    return cached.count
   }
 }

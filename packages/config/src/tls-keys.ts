@@ -4,7 +4,7 @@ import { hasHttpTls, httpListenerName } from './http-tls.ts'
 import type { ListenerProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
-const ownPrincipalBuilder =
+const defaultPrincipalBuilder =
   'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder'
 const listenerKey = /^(?:listener\.name\.(?<listener>[^.]+)\.)?(?<name>.*)$/s
 
@@ -45,7 +45,7 @@ export function checkTlsKeys(
   for (const [key, text] of given) {
     const { listener, name = '' } = listenerKey.exec(key)?.groups ?? {}
     if (text === '') continue
-    if (name === 'principal.builder.class' && text !== ownPrincipalBuilder) {
+    if (name === 'principal.builder.class' && text !== defaultPrincipalBuilder) {
       if (isSecured || given.get('authorizer.class.name')) {
         throw badConfig(
           `${key}: ${text} is a Java class and cannot be loaded; remove the key, and map certificates to users with ssl.principal.mapping.rules`,
@@ -54,14 +54,14 @@ export function checkTlsKeys(
       unused.push(key)
     }
     if (!name.startsWith('ssl.') && name !== 'security.providers') continue
-    const reached =
+    const matchingProtocols =
       listener === undefined
         ? protocols
         : [securityProtocols.get(listener.toUpperCase()) ?? []].flat()
     const isUsed =
       key === 'ssl.client.auth'
-        ? text === 'none' || reached.includes('SSL')
-        : reached.some(protocol => hasLinkTls || usesTls(protocol))
+        ? text === 'none' || matchingProtocols.includes('SSL')
+        : matchingProtocols.some(protocol => hasLinkTls || usesTls(protocol))
     if (!isUsed) unused.push(key)
   }
   if (unused.length === 0) return []

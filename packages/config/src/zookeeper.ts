@@ -60,7 +60,7 @@ interface NodeContext extends NodeAddresses {
 }
 
 /** A value above 1 in any of these keys implies several brokers. */
-const countKeys = [
+const replicationKeys = [
   'default.replication.factor',
   'min.insync.replicas',
   'offsets.topic.replication.factor',
@@ -68,13 +68,13 @@ const countKeys = [
   'transaction.state.log.replication.factor',
 ]
 /** Kafka generates broker ids above this value, so such an id does not imply other brokers. */
-const chosenIdMax = 1000
+const reservedBrokerIdMax = 1000
 /**
  * The suggested inter-node port. Published compose files use 9092 to 9094 for clients, also with
  * the prefix 1, 2 or 3.
  */
 const proposedPort = 9193
-const fewestNodes = 3
+const voterCountMin = 3
 const defaultZookeeperPort = 2181
 /** Kafka's default for both timeouts. */
 const defaultTimeoutMs = 18_000
@@ -82,13 +82,13 @@ const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeo
 
 export function discoveryConfigOf(
   given: ReadonlyMap<string, string>,
-  place: NodeContext,
+  context: NodeContext,
   properties: ReadonlyMap<string, string>,
 ): DiscoveryConfig {
-  const { nodeId, isIdGiven, isContainer } = place
+  const { nodeId, isIdGiven, isContainer } = context
   const connect = given.get('zookeeper.connect') ?? ''
-  const countKey = countKeys.find(each => Number(given.get(each)) > 1)
-  const idHint = nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
+  const replicationKey = replicationKeys.find(each => Number(given.get(each)) > 1)
+  const idHint = nodeId > 1 && nodeId <= reservedBrokerIdMax ? `the id ${nodeId}` : null
   return {
     connect,
     ensemble: ensembleOf(given),
@@ -96,10 +96,11 @@ export function discoveryConfigOf(
       timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
     isContainer,
-    multiBrokerHint: countKey === undefined ? idHint : `${countKey}=${given.get(countKey)}`,
-    mayHaveStandalonePeer: countKey === undefined && idHint !== null,
-    votersLine: votersLine(given, place),
-    ...interBrokerAddresses(given, place),
+    multiBrokerHint:
+      replicationKey === undefined ? idHint : `${replicationKey}=${given.get(replicationKey)}`,
+    mayHaveStandalonePeer: replicationKey === undefined && idHint !== null,
+    votersLine: votersLine(given, context),
+    ...interBrokerAddresses(given, context),
     properties,
   }
 }
@@ -133,19 +134,24 @@ function parseEnsemble(connect: string): EnsembleAddress | null {
  */
 function interBrokerAddresses(
   given: ReadonlyMap<string, string>,
-  { listeners, advertised: alone, nodeAdvertised }: NodeAddresses,
+  { listeners, advertised: standaloneAdvertised, nodeAdvertised }: NodeAddresses,
 ): Pick<DiscoveryConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
   const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
   const keys = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(isGiven)
-  const wanted = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
+  const interBrokerName = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
   // Without any of these keys a single broker advertises localhost, which other machines cannot
   // reach.
-  const isNamed = ['listeners', 'advertised.listeners', 'advertised.host.name', 'host.name'].some(
-    isGiven,
-  )
-  const advertised = isNamed ? alone : alone.map(each => ({ ...each, host: hostname() }))
+  const hasConfiguredHost = [
+    'listeners',
+    'advertised.listeners',
+    'advertised.host.name',
+    'host.name',
+  ].some(isGiven)
+  const advertised = hasConfiguredHost
+    ? standaloneAdvertised
+    : standaloneAdvertised.map(each => ({ ...each, host: hostname() }))
   const served = advertised.filter(({ name }) => listeners.some(each => each.name === name))
-  const interBroker = served.find(({ name }) => name === wanted) ?? served[0]
+  const interBroker = served.find(({ name }) => name === interBrokerName) ?? served[0]
   const sharedListener = listeners.find(({ name }) => name === interBroker?.name)
   const hasOwnPort =
     ['node.listener', 'node.advertised.listener'].some(isGiven) ||
@@ -176,14 +182,14 @@ export interface StoredDiscoveryState {
   readonly clusterId: string | null
 }
 
-export function storedDiscoveryState(place: {
+export function storedDiscoveryState(context: {
   readonly dataDirectory: string
   readonly metadataDirectory: string
 }): StoredDiscoveryState {
-  const role = storedRole(place.dataDirectory)
-  const { nodeId = null, clusterId = null } = storedIdentity(place.dataDirectory) ?? {}
+  const role = storedRole(context.dataDirectory)
+  const { nodeId = null, clusterId = null } = storedIdentity(context.dataDirectory) ?? {}
   // Every LevelDB database has this file.
-  const hasStore = existsSync(join(place.metadataDirectory, 'CURRENT'))
+  const hasStore = existsSync(join(context.metadataDirectory, 'CURRENT'))
   return { isNew: role === null && (!hasStore || nodeId === null), role, nodeId, clusterId }
 }
 
@@ -209,12 +215,12 @@ export function zookeeperNotices(
   return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
-function votersLine(given: ReadonlyMap<string, string>, place: NodeContext): string {
-  const { nodeId, isContainer } = place
-  const count = Math.max(fewestNodes, ...countKeys.map(key => Number(given.get(key) ?? 0)))
+function votersLine(given: ReadonlyMap<string, string>, context: NodeContext): string {
+  const { nodeId, isContainer } = context
+  const count = Math.max(voterCountMin, ...replicationKeys.map(key => Number(given.get(key) ?? 0)))
   const first = nodeId === 0 ? 0 : 1
   const others = Array.from({ length: count }, (_, at) => first + at).filter(id => id !== nodeId)
-  const own = ownName(place)
+  const own = reachableHostName(context)
   const isNumbered = new RegExp(`^\\D*${nodeId}\\D*$`).test(own)
   const voters = [nodeId, ...others.slice(0, count - 1)]
     .toSorted((a, b) => a - b)
@@ -230,7 +236,7 @@ function votersLine(given: ReadonlyMap<string, string>, place: NodeContext): str
  * Returns the host name at which other brokers can reach this one, avoiding a container's generated
  * name.
  */
-function ownName({ advertised }: NodeContext): string {
+function reachableHostName({ advertised }: NodeContext): string {
   const machine = hostname()
   if (!isGeneratedHost(machine)) return machine
   const named = advertised.find(

@@ -37,7 +37,7 @@ const backlogMs = 250
  * A connection that holds fewer request bytes than this is always read, so small requests never
  * wait for large ones.
  */
-const ownRequestBytes = 16 * 1024
+const alwaysReadBytes = 16 * 1024
 /**
  * While other clients wait for memory, a connection is closed if it takes longer than this to read
  * a response.
@@ -69,7 +69,7 @@ const isFetch = (apiKey: number): boolean =>
  * These APIs never wait for the response budget: a response is about as large as its request, and
  * fetches reserve memory for their records separately.
  */
-const neverWaitingKeys: ReadonlySet<number> = new Set(
+const budgetExemptApiKeys: ReadonlySet<number> = new Set(
   [
     apis.fetch,
     apis.shareFetch,
@@ -93,7 +93,7 @@ const neverWaitingKeys: ReadonlySet<number> = new Set(
 export interface SharedLimits {
   readonly requests: ByteBudget
   readonly responses: ResponseBudget
-  readonly pace: BacklogThrottle
+  readonly backlogThrottle: BacklogThrottle
   readonly firstFetches: FirstFetches
   /** In-flight requests beyond each connection's guaranteed number. */
   pipelinedCount: number
@@ -117,7 +117,7 @@ export interface RequestInFlight {
  * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
 export class Admission {
-  readonly recordRoom: Reservation
+  readonly recordReservation: Reservation
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
@@ -133,12 +133,12 @@ export class Admission {
   #unreadBytes = 0
   #readMs: number
   /** When the current wait for more of the frame started; null while the socket is paused. */
-  #sendsSinceMs: number | null = null
+  #receivingSinceMs: number | null = null
   /** Time without progress that accumulated before the socket was last paused. */
   #stalledMs = 0
   #sentBytes = 0
   #privilegeTimer: NodeJS.Timeout | null = null
-  #hasLeft = false
+  #isClosed = false
   #mayFetch = false
   /**
    * Since when the client has continuously been at its in-flight limit with more requests waiting;
@@ -146,7 +146,7 @@ export class Admission {
    */
   #backlogSinceMs: number | null = null
   /** The timer that ends the client's throttle delay; null if the client is not being delayed. */
-  #pause: NodeJS.Timeout | null = null
+  #throttleTimer: NodeJS.Timeout | null = null
   /** The client has been delayed and is still backlogged. */
   #isThrottled = false
 
@@ -157,7 +157,7 @@ export class Admission {
     this.#nowMs = nowMs
     this.#recheck = recheck
     this.#readMs = nowMs()
-    this.recordRoom = new Reservation(shared.responses)
+    this.recordReservation = new Reservation(shared.responses)
   }
 
   get readMs(): number {
@@ -170,43 +170,43 @@ export class Admission {
    */
   stallReason(nowMs: number): string | null {
     const { requests, responses } = this.#shared
-    const holdsUpRequests = requests.hasWaiters && this.#heldBytes >= ownRequestBytes
+    const blocksOtherRequests = requests.hasWaiters && this.#heldBytes >= alwaysReadBytes
     const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
-    if (isSlowReader && (holdsUpRequests || !responses.hasCapacityForRecords))
+    if (isSlowReader && (blocksOtherRequests || !responses.hasCapacityForRecords))
       return `the client has not read its response in ${unreadStallMs} ms while other clients wait for memory`
     const isSlowSender =
-      this.#sendsSinceMs !== null &&
-      this.#stalledMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
-    if (isSlowSender && holdsUpRequests)
+      this.#receivingSinceMs !== null &&
+      this.#stalledMs + nowMs - this.#receivingSinceMs > unfinishedStallMs
+    if (isSlowSender && blocksOtherRequests)
       return `the client has made no progress sending its request in ${unfinishedStallMs} ms while other clients wait for memory`
     return null
   }
 
-  received(byteCount: number): void {
+  onBytesReceived(byteCount: number): void {
     this.#heldBytes += byteCount
-    this.#shared.requests.hold(byteCount)
+    this.#shared.requests.acquire(byteCount)
     this.#sentBytes += byteCount
-    if (this.#sentBytes >= progressBytes) this.#progressed()
+    if (this.#sentBytes >= progressBytes) this.#onProgress()
   }
 
   /** Records a completely received frame. `byteCount` includes its size field. */
-  finished(byteCount: number): void {
+  onFrameComplete(byteCount: number): void {
     this.#completeBytes += byteCount
-    this.#shared.requests.finished(this, byteCount)
-    this.#progressed()
+    this.#shared.requests.onFrameComplete(this, byteCount)
+    this.#onProgress()
   }
 
-  #progressed(): void {
+  #onProgress(): void {
     this.#sentBytes = 0
     this.#stalledMs = 0
-    this.#sendsSinceMs = null
+    this.#receivingSinceMs = null
   }
 
   /**
    * Updates the count of unread response bytes. `writtenBytes` is the amount written since the last
    * call.
    */
-  countUnread(writtenBytes = 0): void {
+  updateUnreadBytes(writtenBytes = 0): void {
     const unreadBytes = this.#socket.destroyed ? 0 : this.#socket.writableLength
     const change = unreadBytes - this.#unreadBytes
     if (change === 0 && writtenBytes === 0) return
@@ -222,7 +222,7 @@ export class Admission {
    */
   readIfAllowed(isWaiting: boolean): void {
     const { requests } = this.#shared
-    const isSmall = this.#heldBytes < ownRequestBytes
+    const isSmall = this.#heldBytes < alwaysReadBytes
     if (!isSmall && !requests.mayRead(this)) {
       // Pause first, because `wait` may call back synchronously.
       this.#stopReading()
@@ -230,27 +230,30 @@ export class Admission {
       return
     }
     this.#socket.resume()
-    const isAmidFrame = !isWaiting && this.#heldBytes > this.#completeBytes
-    if (isAmidFrame) this.#sendsSinceMs ??= this.#nowMs()
+    const isMidFrame = !isWaiting && this.#heldBytes > this.#completeBytes
+    if (isMidFrame) this.#receivingSinceMs ??= this.#nowMs()
     // A client without a large partial frame may be idle for a long time, so it must not keep the
     // privilege.
-    if (isSmall || !isAmidFrame) requests.leave(this)
+    if (isSmall || !isMidFrame) requests.remove(this)
     else if (requests.isPrivileged(this)) {
-      this.#privilegeTimer ??= setTimeout(() => requests.passOn(this), privilegedIdleMs).unref()
+      this.#privilegeTimer ??= setTimeout(
+        () => requests.yieldPrivilege(this),
+        privilegedIdleMs,
+      ).unref()
       this.#privilegeTimer.refresh()
     }
   }
 
   /** Stops reading from a client whose next request has to wait. */
-  holdBack(): void {
+  pauseReading(): void {
     this.#stopReading()
-    this.#shared.requests.leave(this)
+    this.#shared.requests.remove(this)
   }
 
   #stopReading(): void {
     this.#socket.pause()
-    if (this.#sendsSinceMs !== null) this.#stalledMs += this.#nowMs() - this.#sendsSinceMs
-    this.#sendsSinceMs = null
+    if (this.#receivingSinceMs !== null) this.#stalledMs += this.#nowMs() - this.#receivingSinceMs
+    this.#receivingSinceMs = null
   }
 
   /**
@@ -258,14 +261,14 @@ export class Admission {
    * client reads, or `recheck` is called.
    */
   mayHandle(apiKey: number, inFlight: readonly RequestInFlight[]): boolean {
-    if (this.#pause !== null) return false
+    if (this.#throttleTimer !== null) return false
     const { responses, pipelinedCount } = this.#shared
     if (
       inFlight.length >= inFlightMax ||
       (inFlight.length >= guaranteedInFlight &&
         (this.#isThrottled || pipelinedCount >= pipelinedMax))
     ) {
-      this.#backlogged()
+      this.#onBacklogged()
       return false
     }
     if (this.#inFlightBytes >= requestBytesMax || this.#socket.writableLength >= unreadBytesMax) {
@@ -275,16 +278,16 @@ export class Admission {
     if (inFlight.some(request => request.apiKey === apiKey)) return false
     if (isFetch(apiKey)) {
       if (inFlight.some(request => isFetch(request.apiKey))) return false
-      if (!this.#mayFetch && this.#waitsForAccepts()) return false
+      if (!this.#mayFetch && this.#mustDelayFirstFetch()) return false
     }
     // Under memory pressure, a client must read its pending responses before it gets more.
     if (!responses.hasCapacityForRecords && this.#socket.writableNeedDrain) return false
-    if (responses.hasCapacity || neverWaitingKeys.has(apiKey)) return true
+    if (responses.hasCapacity || budgetExemptApiKeys.has(apiKey)) return true
     responses.wait(this, this.#recheck)
     return false
   }
 
-  #waitsForAccepts(): boolean {
+  #mustDelayFirstFetch(): boolean {
     const { firstFetches } = this.#shared
     this.#mayFetch = !firstFetches.mustWait
     if (this.#mayFetch) return false
@@ -299,20 +302,20 @@ export class Admission {
    * Called when the client is at its in-flight limit and another request is waiting. If that
    * persists, its requests are delayed and it is limited to `guaranteedInFlight`.
    */
-  #backlogged(): void {
+  #onBacklogged(): void {
     const nowMs = this.#nowMs()
     this.#backlogSinceMs ??= nowMs
     if (nowMs - this.#backlogSinceMs < backlogMs) return
-    const waitMs = this.#shared.pace.waitMs()
+    const waitMs = this.#shared.backlogThrottle.waitMs()
     this.#isThrottled = waitMs > 0
     if (!this.#isThrottled) return
-    this.#pause = setTimeout(() => {
-      this.#pause = null
+    this.#throttleTimer = setTimeout(() => {
+      this.#throttleTimer = null
       this.#recheck()
     }, waitMs)
   }
   /** Called when the client has no complete request waiting. */
-  caughtUp(): void {
+  onCaughtUp(): void {
     this.#backlogSinceMs = null
     this.#isThrottled = false
   }
@@ -322,7 +325,7 @@ export class Admission {
    * requests.
    */
   begin(request: RequestInFlight, inFlightCount: number, nowMs: number): void {
-    if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs)
+    if (this.#backlogSinceMs === null) this.#shared.backlogThrottle.recordOtherClientRequest(nowMs)
     this.#inFlightBytes += request.heldBytes
     request.isPipelined = inFlightCount >= guaranteedInFlight
     if (request.isPipelined) this.#shared.pipelinedCount++
@@ -331,10 +334,10 @@ export class Admission {
   /** Records the completion of a request, and charges `responseBytes` to the response budget. */
   end(request: RequestInFlight, responseBytes: number): void {
     if (request.isPipelined) this.#shared.pipelinedCount--
-    if (this.#hasLeft) return
+    if (this.#isClosed) return
     this.#unwrittenBytes += responseBytes
     this.#shared.responses.change(responseBytes)
-    if (isFetch(request.apiKey)) this.recordRoom.keep(0)
+    if (isFetch(request.apiKey)) this.recordReservation.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#heldBytes -= request.heldBytes
     this.#completeBytes -= request.heldBytes
@@ -345,17 +348,17 @@ export class Admission {
    * Releases the memory of a closed connection. In-flight requests finish later, and their records
    * stay counted until `pendingProduce` resolves.
    */
-  leave(pendingProduce?: Promise<void>): void {
-    this.#hasLeft = true
-    if (this.#pause !== null) clearTimeout(this.#pause)
+  close(pendingProduce?: Promise<void>): void {
+    this.#isClosed = true
+    if (this.#throttleTimer !== null) clearTimeout(this.#throttleTimer)
     const { requests, responses, firstFetches } = this.#shared
-    firstFetches.leave(this)
-    requests.leave(this)
+    firstFetches.remove(this)
+    requests.remove(this)
     const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
     requests.release(this.#heldBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
-    responses.leave(this)
-    this.recordRoom.close()
-    this.countUnread(this.#unwrittenBytes)
+    responses.remove(this)
+    this.recordReservation.close()
+    this.updateUnreadBytes(this.#unwrittenBytes)
   }
 }

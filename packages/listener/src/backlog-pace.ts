@@ -2,7 +2,7 @@
  * Throttling parameters for backlogged clients, which are continuously at their in-flight request
  * limit.
  */
-interface Bounds {
+interface ThrottleLimits {
   /** Backlogged clients are delayed while event loop utilization exceeds this fraction. */
   readonly busyShare: number
   readonly waitMaxMs: number
@@ -12,8 +12,8 @@ interface Bounds {
  * Throttling applies even without other active clients, because this node may be a follower for a
  * leader whose clients are waiting.
  */
-const boundsAlone: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
-const boundsWithOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
+const limitsWithoutOtherClients: ThrottleLimits = { busyShare: 0.5, waitMaxMs: 20 }
+const limitsWithOtherClients: ThrottleLimits = { busyShare: 0.25, waitMaxMs: 50 }
 /**
  * Minimum interval between adjustments of the delay. Event loop utilization is too noisy over a
  * shorter one.
@@ -23,7 +23,7 @@ const adjustIntervalMs = 20
  * The delay resets when no backlogged client has queried it for this long. Other clients count as
  * inactive after the same time.
  */
-const forgottenAfterMs = 250
+const resetAfterMs = 250
 const waitMinMs = 1
 const growthFactor = 1.5
 const shrinkFactor = 0.8
@@ -38,45 +38,49 @@ const shrinkFactor = 0.8
  */
 export class BacklogThrottle {
   readonly #nowMs: () => number
-  readonly #busyShare: () => number
+  readonly #utilization: () => number
   #adjustedMs: number
-  #othersMs = Number.NEGATIVE_INFINITY
+  #lastOtherRequestMs = Number.NEGATIVE_INFINITY
   #waitMs = 0
 
   /** `busyShare` returns the event loop utilization since its last call, from 0 to 1. */
   constructor(nowMs: () => number, busyShare: () => number) {
     this.#nowMs = nowMs
-    this.#busyShare = busyShare
+    this.#utilization = busyShare
     this.#adjustedMs = nowMs()
   }
 
   /** Returns the current delay; 0 if no client is being delayed. */
   get currentWaitMs(): number {
-    return this.#isForgotten(this.#nowMs()) ? 0 : this.#waitMs
+    return this.#isExpired(this.#nowMs()) ? 0 : this.#waitMs
   }
 
-  servesOthers(nowMs: number): void {
-    this.#othersMs = nowMs
+  recordOtherClientRequest(nowMs: number): void {
+    this.#lastOtherRequestMs = nowMs
   }
 
   /** Returns the delay for a backlogged client's next request; 0 if there is none. */
   waitMs(): number {
     const nowMs = this.#nowMs()
     if (nowMs - this.#adjustedMs >= adjustIntervalMs) {
-      if (this.#isForgotten(nowMs)) this.#waitMs = 0
+      if (this.#isExpired(nowMs)) this.#waitMs = 0
       this.#adjustedMs = nowMs
-      this.#adjust(nowMs - this.#othersMs > forgottenAfterMs ? boundsAlone : boundsWithOthers)
+      this.#adjust(
+        nowMs - this.#lastOtherRequestMs > resetAfterMs
+          ? limitsWithoutOtherClients
+          : limitsWithOtherClients,
+      )
     }
     return this.#waitMs
   }
 
-  #adjust({ busyShare, waitMaxMs }: Bounds): void {
-    const isBusy = this.#busyShare() > busyShare
+  #adjust({ busyShare, waitMaxMs }: ThrottleLimits): void {
+    const isBusy = this.#utilization() > busyShare
     if (isBusy) this.#waitMs = Math.min(Math.max(this.#waitMs * growthFactor, waitMinMs), waitMaxMs)
     else this.#waitMs = this.#waitMs * shrinkFactor < waitMinMs ? 0 : this.#waitMs * shrinkFactor
   }
 
-  #isForgotten(nowMs: number): boolean {
-    return nowMs - this.#adjustedMs > forgottenAfterMs
+  #isExpired(nowMs: number): boolean {
+    return nowMs - this.#adjustedMs > resetAfterMs
   }
 }

@@ -1,10 +1,10 @@
 /** Partial frames of stalled clients may use this fraction of the limit. */
-const passOnShare = 7 / 8
+const stalledFramesShare = 7 / 8
 /**
  * Complete frames up to this fraction of the limit may be long polls, which are not released soon.
  * Partial frames therefore do not wait for their release.
  */
-const parkedShare = 1 / 8
+const longPollShare = 1 / 8
 
 /**
  * Limits the request bytes that a node holds: partial frames, and complete ones that are queued or
@@ -32,10 +32,10 @@ export class ByteBudget {
   }
 
   get hasCapacity(): boolean {
-    return this.#heldBytes < this.#limitBytes && this.#unfinishedBytes < this.#limitBytes / 2
+    return this.#heldBytes < this.#limitBytes && this.#partialBytes < this.#limitBytes / 2
   }
 
-  get #unfinishedBytes(): number {
+  get #partialBytes(): number {
     return this.#heldBytes - this.#completeBytes
   }
 
@@ -55,18 +55,18 @@ export class ByteBudget {
    * Passes the privilege from a stalled `client` to the next waiter, unless partial frames already
    * use too much memory.
    */
-  passOn(client: object): void {
-    if (this.#privileged === client && this.#unfinishedBytes < this.#limitBytes * passOnShare) {
-      this.leave(client)
+  yieldPrivilege(client: object): void {
+    if (this.#privileged === client && this.#partialBytes < this.#limitBytes * stalledFramesShare) {
+      this.remove(client)
     }
   }
 
-  hold(count: number): void {
+  acquire(count: number): void {
     this.#heldBytes += count
   }
 
   /** Records that `count` of the held bytes now form a complete frame of `client`. */
-  finished(client: object, count: number): void {
+  onFrameComplete(client: object, count: number): void {
     this.#completeBytes += count
     if (this.#privileged === client) this.#privileged = null
   }
@@ -85,7 +85,7 @@ export class ByteBudget {
   }
 
   /** Removes `client` from the wait queue, and revokes its privilege. */
-  leave(client: object): void {
+  remove(client: object): void {
     this.#waiting.delete(client)
     if (this.#privileged === client) this.#privileged = null
     this.#admit()
@@ -116,7 +116,7 @@ export class ByteBudget {
       if (!this.hasCapacity) {
         const isFull = this.#heldBytes >= this.#limitBytes
         if (this.#privileged !== null) break
-        if (isFull && this.#completeBytes >= this.#limitBytes * parkedShare) break
+        if (isFull && this.#completeBytes >= this.#limitBytes * longPollShare) break
         this.#privileged = client
       }
       this.#waiting.delete(client)

@@ -8,13 +8,13 @@ import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 /** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */
 const chunkOverheadBytes = 256
 
-export interface AuthenticationRules {
+export interface AuthenticationLimits {
   readonly pool: PreAuthMemoryPool
   /** The value of `sasl.server.max.receive.size`. */
   readonly frameBytesMax: number
-  readonly loginMaxMs: number
+  readonly timeoutMs: number
   /** Logs why a connection was closed. */
-  closed(reason: string): void
+  logClose(reason: string): void
 }
 
 export interface AuthenticationCallbacks {
@@ -32,8 +32,8 @@ export class ConnectionAuthenticator {
   readonly #socket: Socket
   readonly #context: ConnectionContext
   readonly #host: ConnectionHost
-  readonly #rules: AuthenticationRules
-  readonly #outcomes: AuthenticationCallbacks
+  readonly #rules: AuthenticationLimits
+  readonly #callbacks: AuthenticationCallbacks
   readonly #frames: FrameReader
   readonly #sinceMs: number
   #state: 'reading' | 'handling' | 'over' = 'reading'
@@ -43,32 +43,32 @@ export class ConnectionAuthenticator {
     socket: Socket,
     context: ConnectionContext,
     host: ConnectionHost,
-    rules: AuthenticationRules,
-    outcomes: AuthenticationCallbacks,
+    rules: AuthenticationLimits,
+    callbacks: AuthenticationCallbacks,
   ) {
     this.#socket = socket
     this.#context = context
     this.#host = host
     this.#rules = rules
-    this.#outcomes = outcomes
+    this.#callbacks = callbacks
     this.#frames = new FrameReader(rules.frameBytesMax, 'sasl.server.max.receive.size')
     this.#sinceMs = host.nowMs()
     context.onClose(() => this.#end())
   }
 
-  isOverdue(): boolean {
-    const { loginMaxMs, closed } = this.#rules
-    if (this.#host.nowMs() - this.#sinceMs <= loginMaxMs) return false
+  hasTimedOut(): boolean {
+    const { timeoutMs, logClose } = this.#rules
+    if (this.#host.nowMs() - this.#sinceMs <= timeoutMs) return false
     // Don't log health probes and connection pools, which connect without sending anything.
     if (this.#state !== 'over' && this.#socket.bytesRead > 0)
-      closed(`authentication did not complete within ${loginMaxMs} ms`)
+      logClose(`authentication did not complete within ${timeoutMs} ms`)
     return true
   }
 
   received(chunk: Buffer): void {
     if (this.#state === 'over') return
     this.#frames.add(chunk)
-    this.#rules.pool.hold(this, chunk.length + chunkOverheadBytes)
+    this.#rules.pool.acquire(this, chunk.length + chunkOverheadBytes)
     this.#processFrames()
   }
 
@@ -77,8 +77,8 @@ export class ConnectionAuthenticator {
     this.#processFrames()
   }
 
-  evicted(): void {
-    this.#rules.closed('unauthenticated connections exceeded their memory limit')
+  onEvicted(): void {
+    this.#rules.logClose('unauthenticated connections exceeded their memory limit')
     this.#end()
     this.#socket.destroy()
   }
@@ -114,7 +114,7 @@ export class ConnectionAuthenticator {
     if (this.#state === 'over') return
     this.#socket.write(Buffer.concat(response))
     if (this.#context.sasl?.hasFailed === true) this.#fail(null)
-    else if (this.#context.principal !== null) this.#outcomes.succeeded(this.#end())
+    else if (this.#context.principal !== null) this.#callbacks.succeeded(this.#end())
     else {
       this.#state = 'reading'
       this.#processFrames()
@@ -123,9 +123,9 @@ export class ConnectionAuthenticator {
 
   #fail(reason: string | null): void {
     if (this.#state === 'over') return
-    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#rules.closed(reason)
+    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#rules.logClose(reason)
     this.#end()
-    this.#outcomes.failed()
+    this.#callbacks.failed()
   }
 
   #end(): readonly Buffer[] {

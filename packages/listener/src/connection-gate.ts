@@ -6,12 +6,12 @@ import type { ConnectionRules, ConnectionLimit } from '@trimaran/config/connecti
 const noLimit: ConnectionLimit = { count: Infinity, perSecond: Infinity }
 export const noRules: ConnectionRules = {
   broker: noLimit,
-  ofListener: () => noLimit,
-  anyIp: noLimit,
+  forListener: () => noLimit,
+  defaultPerIp: noLimit,
   countByIp: new Map(),
   rateByIp: new Map(),
   reservedListener: '',
-  spanSeconds: 1,
+  burstSeconds: 1,
 }
 
 /** Extra connections on the reserved listener; enough for a few admin tools. */
@@ -37,7 +37,7 @@ const rejectionLogIntervalMs = 10_000
  * and one over the broker or listener rate waits.
  */
 export class ConnectionGate {
-  refusedCount = 0
+  rejectedCount = 0
   delayedCount = 0
   readonly #rules: () => ConnectionRules
   readonly #nowMs: () => number
@@ -51,7 +51,7 @@ export class ConnectionGate {
   /** By listener, oldest first. */
   readonly #waiting = new Map<string, Map<Socket, () => void>>()
   /** The connections that wait to be served or to be closed. */
-  readonly #held = new Set<Socket>()
+  readonly #delayed = new Set<Socket>()
   #timer: NodeJS.Timeout | undefined
   #loggedCount = 0
   #loggedMs = -Infinity
@@ -68,52 +68,52 @@ export class ConnectionGate {
     const ip = plainAddress(socket.remoteAddress ?? '')
     // `close` follows every error.
     socket.on('error', () => {})
-    const reached = this.#reachedCount(rules, listenerName, ip)
-    if (reached !== null) return this.#reject(socket, ip, reached)
-    const overMs = this.#overIpRateMs(rules, ip)
-    if (overMs > 0) return this.#reject(socket, ip, 'connection_creation_rate', overMs)
+    const exceededLimit = this.#exceededCountLimit(rules, listenerName, ip)
+    if (exceededLimit !== null) return this.#reject(socket, ip, exceededLimit)
+    const rateDelayMs = this.#acquireIpRate(rules, ip)
+    if (rateDelayMs > 0) return this.#reject(socket, ip, 'connection_creation_rate', rateDelayMs)
     const mustWait = this.#waiting.has(listenerName) || this.#acquireRate(rules, listenerName) > 0
-    if (mustWait && this.#held.size >= waitingMax)
+    if (mustWait && this.#delayed.size >= waitingMax)
       return this.#reject(socket, ip, 'max.connection.creation.rate')
-    this.#change(listenerName, ip, 1)
-    socket.once('close', () => this.#change(listenerName, ip, -1))
+    this.#adjustCounts(listenerName, ip, 1)
+    socket.once('close', () => this.#adjustCounts(listenerName, ip, -1))
     return mustWait ? this.#wait(socket, listenerName, serve) : serve()
   }
 
   close(): void {
     clearTimeout(this.#timer)
     this.#waiting.clear()
-    for (const socket of this.#held) socket.destroy()
+    for (const socket of this.#delayed) socket.destroy()
   }
 
   /** Returns the config key of the count limit that has been reached, or null. */
-  #reachedCount(rules: ConnectionRules, listenerName: string, ip: string): string | null {
-    const spare = listenerName === rules.reservedListener ? reservedCount : 0
-    if (this.#count >= rules.broker.count + spare) return 'max.connections'
-    if ((this.#countByListener.get(listenerName) ?? 0) >= rules.ofListener(listenerName).count)
+  #exceededCountLimit(rules: ConnectionRules, listenerName: string, ip: string): string | null {
+    const extraCount = listenerName === rules.reservedListener ? reservedCount : 0
+    if (this.#count >= rules.broker.count + extraCount) return 'max.connections'
+    if ((this.#countByListener.get(listenerName) ?? 0) >= rules.forListener(listenerName).count)
       return `listener.name.${listenerName.toLowerCase()}.max.connections`
     const override = rules.countByIp.get(ip)
-    if ((this.#countByIp.get(ip) ?? 0) < (override ?? rules.anyIp.count)) return null
+    if ((this.#countByIp.get(ip) ?? 0) < (override ?? rules.defaultPerIp.count)) return null
     return override === undefined ? 'max.connections.per.ip' : 'max.connections.per.ip.overrides'
   }
 
-  #change(listenerName: string, ip: string, by: number): void {
-    this.#count += by
-    add(this.#countByListener, listenerName, by)
-    add(this.#countByIp, ip, by)
+  #adjustCounts(listenerName: string, ip: string, delta: number): void {
+    this.#count += delta
+    addCount(this.#countByListener, listenerName, delta)
+    addCount(this.#countByIp, ip, delta)
   }
 
   /**
    * Returns how long until the address is within its rate. If that is 0, the connection has been
    * counted.
    */
-  #overIpRateMs({ rateByIp, anyIp, spanSeconds }: ConnectionRules, ip: string): number {
-    const perSecond = rateByIp.get(ip) ?? anyIp.perSecond
+  #acquireIpRate({ rateByIp, defaultPerIp, burstSeconds }: ConnectionRules, ip: string): number {
+    const perSecond = rateByIp.get(ip) ?? defaultPerIp.perSecond
     if (perSecond === Infinity) return 0
     const nowMs = this.#nowMs()
-    const burst = perSecond * spanSeconds
-    const make = (): TokenBucket => new TokenBucket(perSecond, burst, nowMs)
-    const bucket = this.#ipBuckets.get(ip, rateByIp.has(ip) ? ip : '', nowMs, make)
+    const burst = perSecond * burstSeconds
+    const createBucket = (): TokenBucket => new TokenBucket(perSecond, burst, nowMs)
+    const bucket = this.#ipBuckets.get(ip, rateByIp.has(ip) ? ip : '', nowMs, createBucket)
     bucket.setRate(perSecond, burst, nowMs)
     const waitMs = bucket.waitMs(nowMs, 1)
     if (waitMs === 0) bucket.take(1, nowMs)
@@ -128,12 +128,12 @@ export class ConnectionGate {
     const nowMs = this.#nowMs()
     const rates = [
       ['', listenerName === rules.reservedListener ? Infinity : rules.broker.perSecond],
-      [listenerName, rules.ofListener(listenerName).perSecond],
+      [listenerName, rules.forListener(listenerName).perSecond],
     ] as const
     const buckets = rates
       .filter(([, perSecond]) => perSecond !== Infinity)
       .map(([name, perSecond]) => {
-        const burst = perSecond * rules.spanSeconds
+        const burst = perSecond * rules.burstSeconds
         const bucket = this.#buckets.get(name) ?? new TokenBucket(perSecond, burst, nowMs)
         this.#buckets.set(name, bucket)
         bucket.setRate(perSecond, burst, nowMs)
@@ -149,11 +149,11 @@ export class ConnectionGate {
     const queue = this.#waiting.get(listenerName) ?? new Map<Socket, () => void>()
     this.#waiting.set(listenerName, queue)
     // A paused socket emits `end` only if its client has sent nothing.
-    const leave = (): void => void socket.destroy()
-    socket.once('end', leave).once('close', () => queue.delete(socket))
-    this.#hold(socket)
+    const destroy = (): void => void socket.destroy()
+    socket.once('end', destroy).once('close', () => queue.delete(socket))
+    this.#trackDelayed(socket)
     queue.set(socket, () => {
-      this.#held.delete(socket.off('end', leave))
+      this.#delayed.delete(socket.off('end', destroy))
       serve()
     })
     if (queue.size === 1) this.#serveWaiting()
@@ -181,31 +181,31 @@ export class ConnectionGate {
     if (this.#waiting.size > 0) this.#timer = setTimeout(() => this.#serveWaiting(), nextMs)
   }
 
-  #hold(socket: Socket): void {
-    this.#held.add(socket)
-    socket.once('close', () => this.#held.delete(socket))
+  #trackDelayed(socket: Socket): void {
+    this.#delayed.add(socket)
+    socket.once('close', () => this.#delayed.delete(socket))
   }
 
   #reject(socket: Socket, ip: string, limit: string, afterMs = 0): void {
     // Delayed closes use at most half of the wait slots, so that one address cannot crowd out the
     // others.
-    if (afterMs === 0 || this.#held.size >= waitingMax / 2) socket.destroy()
+    if (afterMs === 0 || this.#delayed.size >= waitingMax / 2) socket.destroy()
     else {
-      this.#hold(socket)
+      this.#trackDelayed(socket)
       setTimeout(() => socket.destroy(), Math.min(afterMs, closeDelayMaxMs)).unref()
     }
-    this.refusedCount++
+    this.rejectedCount++
     const nowMs = this.#nowMs()
     if (nowMs - this.#loggedMs < rejectionLogIntervalMs) return
-    const refused = this.refusedCount - this.#loggedCount
+    const refused = this.rejectedCount - this.#loggedCount
     this.#logEvent('warn', 'too many connections', { ip, limit, refused, open: this.#count })
     this.#loggedMs = nowMs
-    this.#loggedCount = this.refusedCount
+    this.#loggedCount = this.rejectedCount
   }
 }
 
-function add(counts: Map<string, number>, key: string, by: number): void {
-  const count = (counts.get(key) ?? 0) + by
+function addCount(counts: Map<string, number>, key: string, delta: number): void {
+  const count = (counts.get(key) ?? 0) + delta
   if (count === 0) counts.delete(key)
   else counts.set(key, count)
 }

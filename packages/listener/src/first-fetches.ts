@@ -20,7 +20,7 @@ export class FirstFetches {
     return this.#isTicking
   }
 
-  accepted(): void {
+  onConnectionAccepted(): void {
     this.#hasAccepted = true
     if (this.#isTicking) return
     this.#isTicking = true
@@ -32,7 +32,7 @@ export class FirstFetches {
     this.#waiting.set(client, resume)
   }
 
-  leave(client: object): void {
+  remove(client: object): void {
     this.#waiting.delete(client)
   }
 

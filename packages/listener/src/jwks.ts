@@ -12,7 +12,7 @@ const documentBytesMax = 1024 * 1024
 /**
  * Short enough that an authentication waiting for the keys still finishes within its 10 s timeout.
  */
-const readMaxMs = 5_000
+const readTimeoutMs = 5_000
 /**
  * Unauthenticated clients choose the `kid` of their tokens, so unknown key ids trigger at most one
  * request to the provider per interval.
@@ -32,10 +32,10 @@ export class Jwks {
   readonly #logEvent: LogEvent
   readonly #closed = new AbortController()
   #keys: KeySet | null = null
-  #reading: Promise<void> | null = null
+  #loading: Promise<void> | null = null
   #failureCount = 0
   #lastFailure = ''
-  #askedForUnknownMs = Number.NEGATIVE_INFINITY
+  #lastUnknownKeyRefreshMs = Number.NEGATIVE_INFINITY
   #cancelRefresh = (): void => {}
 
   /**
@@ -48,10 +48,10 @@ export class Jwks {
     const jwks = new Jwks(source, clock, logEvent)
     if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
-      jwks.#keys = await jwks.#read().catch((error: unknown) => {
+      jwks.#keys = await jwks.#load().catch((error: unknown) => {
         throw badSetting(
           source,
-          `${reasonOf(error)}; specify a readable file that contains a JSON Web Key Set`,
+          `${describeError(error)}; specify a readable file that contains a JSON Web Key Set`,
         )
       })
       jwks.#refreshIn(source.refreshMs)
@@ -81,7 +81,7 @@ export class Jwks {
 
   /** Resolves with null if the keys have never been read. */
   async keys(): Promise<KeySet | null> {
-    if (this.#keys === null) await this.#reading
+    if (this.#keys === null) await this.#loading
     return this.#keys
   }
 
@@ -90,11 +90,11 @@ export class Jwks {
    */
   async keysAfterMiss(): Promise<KeySet | null> {
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs - this.#askedForUnknownMs >= unknownKeyIntervalMs) {
-      this.#askedForUnknownMs = nowMs
+    if (nowMs - this.#lastUnknownKeyRefreshMs >= unknownKeyIntervalMs) {
+      this.#lastUnknownKeyRefreshMs = nowMs
       void this.#refresh()
     }
-    await this.#reading
+    await this.#loading
     return this.#keys
   }
 
@@ -105,7 +105,7 @@ export class Jwks {
 
   #refresh(): Promise<void> {
     const source = this.#source
-    this.#reading ??= this.#read().then(
+    this.#loading ??= this.#load().then(
       keys => {
         this.#keys = keys
         if (this.isStale) this.#logEvent('info', 'OAUTHBEARER keys loaded', { key: source.key })
@@ -113,7 +113,7 @@ export class Jwks {
         this.#refreshIn(source.refreshMs)
       },
       (error: unknown) => {
-        this.#lastFailure = reasonOf(error)
+        this.#lastFailure = describeError(error)
         if (this.#failureCount++ === 0 && !this.#closed.signal.aborted) {
           const fields = {
             key: source.key,
@@ -125,22 +125,22 @@ export class Jwks {
         this.#refreshIn(backoffMs(source.backoffMs, this.#failureCount, source.backoffMaxMs))
       },
     )
-    return this.#reading
+    return this.#loading
   }
 
   #refreshIn(delayMs: number): void {
-    this.#reading = null
+    this.#loading = null
     this.#cancelRefresh()
     if (this.#closed.signal.aborted) return
     const atMs = this.#clock.monotonicMs() + Math.max(intervalMinMs, delayMs)
     this.#cancelRefresh = this.#clock.wakeAt(atMs, () => void this.#refresh())
   }
 
-  async #read(): Promise<KeySet> {
+  async #load(): Promise<KeySet> {
     const url = new URL(this.#source.url)
     // The stores are loaded for each request, so a corrected trust store needs no restart.
     const request = url.protocol === 'https:' ? await requestOptionsOf(this.#source) : {}
-    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(readMaxMs)])
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(readTimeoutMs)])
     const chunks: Buffer[] = []
     let sizeBytes = 0
     for await (const chunk of await openUrl(url, request, signal)) {
@@ -159,7 +159,7 @@ const verifyOnly = (name: string, value: unknown): unknown =>
   name === 'key_ops' && Array.isArray(value) ? value.filter(each => each === 'verify') : value
 
 /** Hides the message of JSON.parse, which quotes the input. The URL may point to any file. */
-const reasonOf = (error: unknown): string =>
+const describeError = (error: unknown): string =>
   error instanceof SyntaxError ? 'the key set is not JSON' : (error as Error).message
 
 async function requestOptionsOf({

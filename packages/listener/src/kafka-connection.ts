@@ -19,7 +19,7 @@ import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/proto
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 import {
   ConnectionAuthenticator,
-  type AuthenticationRules,
+  type AuthenticationLimits,
   waitsForSasl,
 } from './connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
@@ -62,7 +62,7 @@ export interface ConnectionHost {
 }
 
 /** An entry in the response queue, which is in request order. */
-interface Slot extends RequestInFlight {
+interface ResponseSlot extends RequestInFlight {
   response: readonly Uint8Array[] | null | undefined
   responseBytes: number
   closeReason: string | null
@@ -81,7 +81,7 @@ export class KafkaConnection {
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
   #authenticator: ConnectionAuthenticator | null = null
   readonly #mute: Mute
-  readonly #slots: Slot[] = []
+  readonly #slots: ResponseSlot[] = []
   /** Buffers whose write has failed. */
   readonly #unsent: Uint8Array[] = []
   /** The next frame, if it has been read but not yet admitted. */
@@ -104,7 +104,7 @@ export class KafkaConnection {
     socket: Socket,
     context: ClosableContext,
     host: ConnectionHost,
-    login?: AuthenticationRules,
+    authentication?: AuthenticationLimits,
   ) {
     this.#socket = socket
     this.context = context
@@ -114,20 +114,20 @@ export class KafkaConnection {
     this.#lastActiveMs = this.#openedMs
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#processFrames())
     this.#mute = new Mute(context, () => this.#afterMute())
-    context.recordRoom = this.#admission.recordRoom
-    if (login !== undefined) {
-      this.#authenticator = new ConnectionAuthenticator(socket, context, host, login, {
-        succeeded: rest => this.#authenticated(rest),
+    context.recordRoom = this.#admission.recordReservation
+    if (authentication !== undefined) {
+      this.#authenticator = new ConnectionAuthenticator(socket, context, host, authentication, {
+        succeeded: rest => this.#onAuthenticated(rest),
         failed: () => this.finish(),
       })
     }
     socket.setNoDelay(true)
-    socket.on('data', chunk => this.#received(chunk))
+    socket.on('data', chunk => this.#onData(chunk))
     socket.on('drain', () => {
-      this.#admission.countUnread()
+      this.#admission.updateUnreadBytes()
       this.#processFrames()
     })
-    socket.on('end', () => this.#halfClosed())
+    socket.on('end', () => this.#onHalfClose())
     socket.on('error', err =>
       this.#host.logEvent('debug', 'connection failed', { ...this.#logFields(), err }),
     )
@@ -136,11 +136,11 @@ export class KafkaConnection {
 
   /** Returns whether the connection has exceeded one of its timeouts and should be closed. */
   isStalled(): boolean {
-    if (this.#authenticator?.isOverdue() === true) return true
+    if (this.#authenticator?.hasTimedOut() === true) return true
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
     const nowMs = this.#host.nowMs()
     const isBusy = this.#slots.length > 0
-    this.#admission.countUnread()
+    this.#admission.updateUnreadBytes()
     if (this.#inputEndedMs !== null) {
       // A half-closed client is either waiting for a request to complete, or has not read a
       // response.
@@ -168,7 +168,7 @@ export class KafkaConnection {
     this.#flush()
   }
 
-  #received(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     if (this.#closing) return
     this.#lastActiveMs = this.#host.nowMs()
     if (this.#authenticator !== null) {
@@ -176,21 +176,21 @@ export class KafkaConnection {
       return
     }
     this.#frames.add(chunk)
-    this.#admission.received(chunk.length)
+    this.#admission.onBytesReceived(chunk.length)
     this.#processFrames()
   }
 
-  #authenticated(rest: readonly Buffer[]): void {
+  #onAuthenticated(rest: readonly Buffer[]): void {
     this.#authenticator = null
-    if (rest.length > 0) this.#received(Buffer.concat(rest))
+    if (rest.length > 0) this.#onData(Buffer.concat(rest))
     else this.#processFrames()
   }
 
   /** Handles as many complete frames as the limits allow, then pauses or resumes the socket. */
   #processFrames(): void {
     if (this.#isYielding || this.#closing || this.#authenticator !== null) return
-    let isFull = false
-    for (let handled = 0; !isFull; handled++) {
+    let isBlocked = false
+    for (let handled = 0; !isBlocked; handled++) {
       if (handled === framesPerIteration) {
         this.#yieldToEventLoop()
         return
@@ -198,26 +198,27 @@ export class KafkaConnection {
       // No frames are assembled while muted, so a muted client holds little of the shared request
       // memory.
       if (this.#mute.isMuted()) {
-        isFull = this.#next !== null || this.#frames.bufferedBytes > 0
+        isBlocked = this.#next !== null || this.#frames.bufferedBytes > 0
         break
       }
       const frame = this.#peek()
       if (frame === null) {
-        this.#admission.caughtUp()
+        this.#admission.onCaughtUp()
         break
       }
       const apiKey = apiKeyOf(frame)
-      isFull =
+      isBlocked =
         waitsForSasl(this.context, apiKey, this.#slots) ||
-        wouldOvertake(this.context, apiKey) ||
+        mustWaitForProduce(this.context, apiKey) ||
         !this.#admission.mayHandle(apiKey, this.#slots)
-      if (isFull) this.#waitsSinceMs ??= this.#lastActiveMs
+      if (isBlocked) this.#waitsSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
     }
     if (this.#closing) return
-    if (!isFull && this.#inputEndedMs !== null) this.finish()
-    else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
-    else this.#admission.readIfAllowed(isFull)
+    if (!isBlocked && this.#inputEndedMs !== null) this.finish()
+    else if (isBlocked && this.#frames.bufferedBytes >= readAheadBytes)
+      this.#admission.pauseReading()
+    else this.#admission.readIfAllowed(isBlocked)
   }
 
   /**
@@ -234,7 +235,7 @@ export class KafkaConnection {
     if (this.#next !== null) return this.#next
     try {
       this.#next = this.#frames.next()
-      if (this.#next !== null) this.#admission.finished(sizeFieldBytes + this.#next.length)
+      if (this.#next !== null) this.#admission.onFrameComplete(sizeFieldBytes + this.#next.length)
       return this.#next
     } catch (error) {
       if (!(error instanceof FramingError)) throw error
@@ -247,7 +248,7 @@ export class KafkaConnection {
     }
   }
 
-  get described(): OpenConnection {
+  get connectionInfo(): OpenConnection {
     const { bytesRead, bytesWritten = 0 } = this.#socket
     return {
       context: this.context,
@@ -258,7 +259,7 @@ export class KafkaConnection {
   }
 
   #handle(frame: Uint8Array): void {
-    const slot: Slot = {
+    const slot: ResponseSlot = {
       apiKey: apiKeyOf(frame),
       heldBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
@@ -275,19 +276,19 @@ export class KafkaConnection {
       response => {
         slot.response = response
         if (this.context.sasl?.hasFailed === true) slot.closeReason = 're-authentication failed'
-        this.#settled(slot)
+        this.#onRequestComplete(slot)
       },
       (error: unknown) => {
         slot.response = null
-        const wanted = error instanceof CloseConnection
-        slot.closeReason = wanted ? error.message : 'internal error'
-        if (!wanted) this.#host.failed(error)
-        this.#settled(slot)
+        const isIntentional = error instanceof CloseConnection
+        slot.closeReason = isIntentional ? error.message : 'internal error'
+        if (!isIntentional) this.#host.failed(error)
+        this.#onRequestComplete(slot)
       },
     )
   }
 
-  #settled(slot: Slot): void {
+  #onRequestComplete(slot: ResponseSlot): void {
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#admission.end(slot, slot.responseBytes)
     if (this.context.closed) return
@@ -301,7 +302,7 @@ export class KafkaConnection {
     let writtenBytes = 0
     let reason: string | null = null
     while (done < this.#slots.length && reason === null) {
-      const slot = this.#slots[done] as Slot
+      const slot = this.#slots[done] as ResponseSlot
       if (slot.response === undefined) break
       if (slot.response !== null) this.#write(slot.response)
       writtenBytes += slot.responseBytes
@@ -311,15 +312,15 @@ export class KafkaConnection {
     if (done > 0) {
       this.#slots.splice(0, done)
       this.#uncork()
-      this.#admission.countUnread(writtenBytes)
+      this.#admission.updateUnreadBytes(writtenBytes)
     }
     if (reason !== null) this.#close(reason)
     else if (this.#closing && this.#slots.length === 0) this.#end()
   }
 
   #write(response: readonly Uint8Array[]): void {
-    const isAlone = response.length === 1 && this.#slots.length === 1
-    if (!isAlone && this.#socket.writableCorked === 0) this.#socket.cork()
+    const isSingleWrite = response.length === 1 && this.#slots.length === 1
+    if (!isSingleWrite && this.#socket.writableCorked === 0) this.#socket.cork()
     for (const part of response) {
       if (isOwned(part)) this.#socket.write(part, error => this.#freeAfterWrite(part, error))
       else this.#socket.write(part)
@@ -348,7 +349,7 @@ export class KafkaConnection {
     const uncork = (): void => {
       this.#uncorkPending = false
       this.#socket.uncork()
-      this.#admission.countUnread()
+      this.#admission.updateUnreadBytes()
     }
     if (isLast) process.nextTick(uncork)
     else setImmediate(uncork)
@@ -364,19 +365,19 @@ export class KafkaConnection {
   }
 
   /** The client has sent FIN. As in Kafka, its earlier requests still get responses. */
-  #halfClosed(): void {
+  #onHalfClose(): void {
     this.#inputEndedMs = this.#host.nowMs()
     this.#authenticator?.inputEnded()
     this.#processFrames()
   }
 
   #logClose(reason: string): void {
-    const [phrase, fields] = ['connection closed by this broker', { ...this.#logFields(), reason }]
+    const [message, fields] = ['connection closed by this broker', { ...this.#logFields(), reason }]
     if (reason === tlsOnPlaintext) {
       const hint =
         "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
-      this.#host.rateLimitedLogger.warn(phrase, this.context.listenerName, { ...fields, hint })
-    } else this.#host.logEvent('info', phrase, fields)
+      this.#host.rateLimitedLogger.warn(message, this.context.listenerName, { ...fields, hint })
+    } else this.#host.logEvent('info', message, fields)
   }
 
   #close(reason: string): void {
@@ -403,7 +404,7 @@ export class KafkaConnection {
 
   #onClosed(): void {
     this.#closing = true
-    this.#admission.leave(this.context.pendingProduce)
+    this.#admission.close(this.context.pendingProduce)
     this.#mute.stop()
     this.#slots.length = 0
     for (const part of this.#unsent.splice(0)) free(part)
@@ -425,7 +426,7 @@ const apiKeyOf = (frame: Uint8Array): number =>
  * Returns true if the request must wait for a pending Produce, so that it sees the appended
  * records. Only another Produce can queue behind one that has not been appended yet.
  */
-const wouldOvertake = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
+const mustWaitForProduce = ({ pendingProduce }: ConnectionContext, apiKey: number): boolean =>
   pendingProduce !== undefined && apiKey !== apis.produce.key
 
 /** The view of a connection that request handlers get. They can register close callbacks. */

@@ -51,7 +51,7 @@ export interface KafkaListenerOptions {
 
 const sweepIntervalMs = 1_000
 
-const isNeeded = ({ isSpare }: NamedAddress): boolean => isSpare !== true
+const isRequired = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
 export class KafkaListener {
   readonly #options: KafkaListenerOptions
@@ -61,12 +61,12 @@ export class KafkaListener {
   readonly #connections = new Set<KafkaConnection>()
   readonly #handshakes = new Set<Socket>()
   readonly #rateLimitedLogger: RateLimitedLogger
-  readonly #gate: ConnectionGate
+  readonly #limiter: ConnectionGate
   #nextId = 1
   #stopSweeping = (): void => {}
   #isClosed = false
   /** Resolves when the last connection is closed after `close`. */
-  readonly #emptied = Promise.withResolvers<void>()
+  readonly #allClosed = Promise.withResolvers<void>()
 
   constructor(options: KafkaListenerOptions) {
     this.#options = options
@@ -83,19 +83,19 @@ export class KafkaListener {
     const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
     const nowMs = (): number => clock.monotonicMs()
     this.#rateLimitedLogger = new RateLimitedLogger(logEvent, nowMs)
-    this.#gate = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
+    this.#limiter = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
     this.#host = {
       ...options,
       rateLimitedLogger: this.#rateLimitedLogger,
       shared: {
         requests: new ByteBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadMaxBytes),
-        pace: new BacklogThrottle(nowMs, busyShare),
+        backlogThrottle: new BacklogThrottle(nowMs, busyShare),
         firstFetches: new FirstFetches(),
         pipelinedCount: 0,
       },
       nowMs,
-      closed: connection => this.#forget(connection),
+      closed: connection => this.#removeConnection(connection),
     }
   }
 
@@ -117,7 +117,7 @@ export class KafkaListener {
   }
 
   *connections(): Iterable<OpenConnection> {
-    for (const connection of this.#connections) yield connection.described
+    for (const connection of this.#connections) yield connection.connectionInfo
   }
 
   get tls(): TlsListeners | null {
@@ -129,11 +129,11 @@ export class KafkaListener {
   }
 
   get refused(): number {
-    return this.#gate.refusedCount
+    return this.#limiter.rejectedCount
   }
 
   get delayed(): number {
-    return this.#gate.delayedCount
+    return this.#limiter.delayedCount
   }
 
   get sasl(): SaslListeners | null {
@@ -149,7 +149,7 @@ export class KafkaListener {
   }
 
   get backlogWaitMs(): number {
-    return this.#host.shared.pace.currentWaitMs
+    return this.#host.shared.backlogThrottle.currentWaitMs
   }
 
   /**
@@ -158,10 +158,10 @@ export class KafkaListener {
    */
   async listen(): Promise<readonly NamedAddress[]> {
     const { listeners } = this.#options
-    const bound = await Promise.all(listeners.filter(isNeeded).map(one => this.#listenOn(one)))
-    for (const spare of listeners.filter(address => !isNeeded(address))) {
-      await this.#listenOn(spare).catch((err: unknown) => {
-        const { host, port } = spare
+    const bound = await Promise.all(listeners.filter(isRequired).map(each => this.#listenOn(each)))
+    for (const optional of listeners.filter(address => !isRequired(address))) {
+      await this.#listenOn(optional).catch((err: unknown) => {
+        const { host, port } = optional
         this.#options.logEvent('info', 'optional port is in use and was skipped', {
           host,
           port,
@@ -177,7 +177,7 @@ export class KafkaListener {
   async close(): Promise<void> {
     this.#stopAccepting()
     for (const connection of this.#connections) connection.finish()
-    if (this.#connections.size > 0) await this.#emptied.promise
+    if (this.#connections.size > 0) await this.#allClosed.promise
   }
 
   destroyAfter(delayMs: number): void {
@@ -194,7 +194,7 @@ export class KafkaListener {
     this.#isClosed = true
     this.#stopSweeping()
     this.#ports.close()
-    this.#gate.close()
+    this.#limiter.close()
     this.#nodePort?.close()
     this.#options.tls?.close()
     this.#options.sasl?.close()
@@ -228,12 +228,12 @@ export class KafkaListener {
       socket.destroy()
       return
     }
-    this.#host.shared.firstFetches.accepted()
+    this.#host.shared.firstFetches.onConnectionAccepted()
     if (this.#isClosed) socket.on('error', () => {}).destroy()
-    else this.#gate.admit(socket, listenerName, () => this.#admitted(socket, listenerName))
+    else this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName))
   }
 
-  #admitted(socket: Socket, listenerName: string): void {
+  #onAdmitted(socket: Socket, listenerName: string): void {
     const ip = plainAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
@@ -242,10 +242,10 @@ export class KafkaListener {
   }
 
   #serve(socket: Socket, context: ClosableContext): void {
-    const login = usesSasl(context.securityProtocol)
+    const authentication = usesSasl(context.securityProtocol)
       ? this.#options.sasl?.begin(context)
       : undefined
-    this.#connections.add(new KafkaConnection(socket, context, this.#host, login))
+    this.#connections.add(new KafkaConnection(socket, context, this.#host, authentication))
   }
 
   #startTlsHandshake(socket: Socket, context: ClosableContext): void {
@@ -260,9 +260,9 @@ export class KafkaListener {
     })
   }
 
-  #forget(connection: KafkaConnection): void {
+  #removeConnection(connection: KafkaConnection): void {
     if (!this.#connections.delete(connection)) return
-    if (this.#isClosed && this.#connections.size === 0) this.#emptied.resolve()
+    if (this.#isClosed && this.#connections.size === 0) this.#allClosed.resolve()
   }
 
   #closeStalled(): void {

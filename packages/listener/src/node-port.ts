@@ -20,7 +20,7 @@ export const securedPreface = 'TRMN'
 const classifyTimeoutMs = 5_000
 const unclassifiedMax = 256
 /** On close, how long the last frames to other nodes have to be flushed. */
-const lastFramesMs = 250
+const flushTimeoutMs = 250
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
@@ -68,7 +68,8 @@ export class NodePort {
   close(): void {
     this.#ports.close()
     for (const socket of this.#unclassified.keys()) socket.destroy()
-    if (this.#grpcSockets.size > 0) setTimeout(destroyAll, lastFramesMs, this.#grpcSockets).unref()
+    if (this.#grpcSockets.size > 0)
+      setTimeout(destroyAll, flushTimeoutMs, this.#grpcSockets).unref()
   }
 
   /**
@@ -76,45 +77,49 @@ export class NodePort {
    * traffic.
    */
   accept(socket: Socket): void {
-    const settled = (): void => {
+    const stopClassifying = (): void => {
       this.#unclassified.delete(socket)
       socket
         .off('readable', peek)
         .off('timeout', treatAsClient)
-        .off('end', leave)
-        .off('close', settled)
+        .off('end', destroy)
+        .off('close', stopClassifying)
       socket.setTimeout(0)
     }
     const peek = (): void => {
-      const beginning = socket.read(http2Preface.length) as Buffer | null
-      if (beginning === null) return
-      socket.unshift(beginning)
-      if (![http2Preface, securedPreface].includes(beginning.toString('latin1'))) treatAsClient()
+      const prefix = socket.read(http2Preface.length) as Buffer | null
+      if (prefix === null) return
+      socket.unshift(prefix)
+      if (![http2Preface, securedPreface].includes(prefix.toString('latin1'))) treatAsClient()
       else {
-        settled()
-        this.#giveToGrpc(socket)
+        stopClassifying()
+        this.#handOffToGrpc(socket)
       }
     }
     const treatAsClient = (): void => {
-      settled()
+      stopClassifying()
       this.#options.clients(socket)
     }
-    const leave = (): void => void socket.destroy()
+    const destroy = (): void => void socket.destroy()
     this.#unclassified.set(socket, treatAsClient)
     // `close` follows every error. An error can also occur just after the socket has been handed
     // off.
     socket.on('error', () => {})
-    socket.on('readable', peek).on('timeout', treatAsClient).on('end', leave).on('close', settled)
+    socket
+      .on('readable', peek)
+      .on('timeout', treatAsClient)
+      .on('end', destroy)
+      .on('close', stopClassifying)
     socket.setTimeout(classifyTimeoutMs)
-    const [holdOldest] = this.#unclassified.values()
-    if (this.#unclassified.size > unclassifiedMax) holdOldest?.()
+    const [classifyOldest] = this.#unclassified.values()
+    if (this.#unclassified.size > unclassifiedMax) classifyOldest?.()
   }
 
   /**
    * HTTP/2 has no half-open connections: the peer's FIN ends the link, as when its process is
    * killed.
    */
-  #giveToGrpc(socket: Socket): void {
+  #handOffToGrpc(socket: Socket): void {
     socket.allowHalfOpen = false
     this.#grpcSockets.add(socket)
     socket.on('close', () => this.#grpcSockets.delete(socket))

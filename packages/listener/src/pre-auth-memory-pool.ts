@@ -1,6 +1,6 @@
 export interface PreAuthPoolUser {
   /** The pool has reclaimed this connection's memory, so the connection must drop its buffers. */
-  evicted(): void
+  onEvicted(): void
 }
 
 /**
@@ -21,13 +21,13 @@ export class PreAuthMemoryPool {
     return this.#heldBytes
   }
 
-  hold(user: PreAuthPoolUser, count: number): void {
+  acquire(user: PreAuthPoolUser, count: number): void {
     this.#held.set(user, (this.#held.get(user) ?? 0) + count)
     this.#heldBytes += count
     for (const oldest of this.#held.keys()) {
       if (this.#heldBytes <= this.#limitBytes) return
       this.release(oldest)
-      oldest.evicted()
+      oldest.onEvicted()
     }
   }
 

@@ -17,19 +17,19 @@ export class RateLimitedLogger {
   }
 
   /** The logged `count` is the number of occurrences since the previous line. */
-  warn(phrase: string, listener: string, fields: Readonly<Record<string, unknown>>): void {
-    const key = `${listener} ${phrase}`
+  warn(message: string, listener: string, fields: Readonly<Record<string, unknown>>): void {
+    const key = `${listener} ${message}`
     const last = this.#last.get(key) ?? { loggedMs: Number.NEGATIVE_INFINITY, count: 0 }
     const nowMs = this.#nowMs()
     last.count++
     if (nowMs - last.loggedMs < intervalMs)
       return this.#logEvent('trace', 'log line suppressed', {
-        line: phrase,
+        line: message,
         listener,
         ...fields,
       })
     this.#last.set(key, { loggedMs: nowMs, count: 0 })
-    this.#logEvent('warn', phrase, {
+    this.#logEvent('warn', message, {
       ...(listener !== '' && { listener }),
       ...fields,
       count: last.count,

@@ -4,7 +4,7 @@ import { resolveDynamicStores } from '@trimaran/config/provider-references'
 import type { TlsListeners } from './tls-listeners.ts'
 
 type Properties = ReadonlyMap<string, string>
-type Follower = Pick<TlsListeners, 'follow'>
+type DynamicConfigTarget = Pick<TlsListeners, 'follow'>
 
 function tryResolve(staticConfig: Properties, dynamic: Properties): Properties | ClusterError {
   try {
@@ -25,10 +25,10 @@ export const resolvingCheck =
   }
 
 export const resolvingFollower = (
-  stores: Follower,
+  stores: DynamicConfigTarget,
   staticConfig: Properties,
   logEvent: LogEvent,
-): Follower => ({
+): DynamicConfigTarget => ({
   follow(dynamic) {
     const resolved = tryResolve(staticConfig, dynamic)
     if (resolved instanceof ClusterError)

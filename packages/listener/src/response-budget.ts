@@ -60,10 +60,10 @@ export class ResponseBudget {
     }
   }
 
-  /** Returns how many record bytes to grant to a fetch that requests `wantedBytes`. */
-  grantOf(wantedBytes: number): number {
+  /** Returns how many record bytes to grant to a fetch that requests `requestedBytes`. */
+  grantableBytes(requestedBytes: number): number {
     const shareBytes = Math.floor((this.#recordBytesMax - this.#heldBytes) * grantShare)
-    return Math.min(wantedBytes, Math.max(shareBytes, grantBytesMin))
+    return Math.min(requestedBytes, Math.max(shareBytes, grantBytesMin))
   }
 
   get batchBytesMax(): number {
@@ -83,7 +83,7 @@ export class ResponseBudget {
     this.#others.set(client, resume)
   }
 
-  leave(client: object): void {
+  remove(client: object): void {
     this.#others.delete(client)
   }
 
@@ -110,22 +110,22 @@ export class Reservation implements RecordMemory {
   readonly #budget: ResponseBudget
   #heldBytes = 0
   #grantedBytes = 0
-  #wantedBytes = 0
+  #requestedBytes = 0
   #batchBytes = 0
-  #granted: () => void = () => {}
+  #onGranted: () => void = () => {}
   #isClosed = false
 
   constructor(budget: ResponseBudget) {
     this.#budget = budget
   }
 
-  reserve(wantedBytes: number, batchBytes: number, granted: () => void): number {
+  reserve(requestedBytes: number, batchBytes: number, onGranted: () => void): number {
     if (this.#isClosed) return 0
-    this.#wantedBytes = Math.max(wantedBytes, 1)
+    this.#requestedBytes = Math.max(requestedBytes, 1)
     this.#batchBytes = Math.min(batchBytes, this.#budget.batchBytesMax)
-    if (this.#grantedBytes > 0 || this.#budget.hasCapacityForRecords) this.#take()
+    if (this.#grantedBytes > 0 || this.#budget.hasCapacityForRecords) this.#acquire()
     else {
-      this.#granted = granted
+      this.#onGranted = onGranted
       this.#budget.enqueue(this)
     }
     return this.#grantedBytes
@@ -134,13 +134,13 @@ export class Reservation implements RecordMemory {
   keep(sizeBytes: number): void {
     this.#budget.dequeue(this)
     this.#grantedBytes = 0
-    if (!this.#isClosed) this.#hold(sizeBytes)
+    if (!this.#isClosed) this.#resize(sizeBytes)
   }
 
   /** Called by the budget when this queued fetch may proceed. */
   admit(): void {
-    this.#take()
-    this.#granted()
+    this.#acquire()
+    this.#onGranted()
   }
 
   close(): void {
@@ -148,14 +148,14 @@ export class Reservation implements RecordMemory {
     this.#isClosed = true
   }
 
-  #take(): void {
-    this.#grantedBytes ||= this.#budget.grantOf(this.#wantedBytes)
-    this.#hold(Math.max(this.#grantedBytes, this.#batchBytes, this.#heldBytes))
+  #acquire(): void {
+    this.#grantedBytes ||= this.#budget.grantableBytes(this.#requestedBytes)
+    this.#resize(Math.max(this.#grantedBytes, this.#batchBytes, this.#heldBytes))
   }
 
-  #hold(sizeBytes: number): void {
-    const change = sizeBytes - this.#heldBytes
+  #resize(sizeBytes: number): void {
+    const adjust = sizeBytes - this.#heldBytes
     this.#heldBytes = sizeBytes
-    this.#budget.change(change)
+    this.#budget.change(adjust)
   }
 }

@@ -17,7 +17,7 @@ import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { sequentialPasswordSalter } from './salt-password.ts'
 import type { OpenTokenVerifier } from './token-verifier.ts'
-import type { AuthenticationRules } from './connection-authenticator.ts'
+import type { AuthenticationLimits } from './connection-authenticator.ts'
 import { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
 
@@ -33,7 +33,7 @@ const defaultAuthTimeoutMs = 10_000
 const poolBytesMin = 8 * 1024 * 1024
 
 /** The metric names are Kafka's. */
-const counted: readonly (readonly [SaslEvent, string, string])[] = [
+const counters: readonly (readonly [SaslEvent, string, string])[] = [
   [
     'authenticated',
     'successful-authentication-total',
@@ -53,7 +53,7 @@ export interface SaslListenersOptions {
   readonly config: Pick<ServerConfig, 'sasl' | 'properties'>
   readonly clock: Clock
   readonly logEvent: LogEvent
-  readonly loginMaxMs?: number
+  readonly authTimeoutMs?: number
 }
 
 /** The SASL mechanisms of a node's listeners, with authentication metrics and logging. */
@@ -69,22 +69,22 @@ export class SaslListeners {
   /** Returns null if no listener has SASL. Throws BAD_CONFIG. */
   static async open(options: SaslListenersOptions): Promise<SaslListeners | null> {
     if (options.config.sasl.size === 0) return null
-    const all = new SaslListeners(options)
+    const instance = new SaslListeners(options)
     try {
       for (const [name, config] of options.config.sasl) {
         const mechanisms = new Map<string, SaslMechanism>()
         for (const each of config.mechanisms)
           mechanisms.set(each.name, {
-            first: await all.#open(name, each),
+            first: await instance.#open(name, each),
             sessionMaxMs: each.sessionMaxMs,
           })
-        all.#listeners.set(name, { ...config, mechanisms, report: all.#report })
+        instance.#listeners.set(name, { ...config, mechanisms, report: instance.#report })
       }
     } catch (error) {
-      all.close()
+      instance.close()
       throw error
     }
-    return all
+    return instance
   }
 
   private constructor(options: SaslListenersOptions) {
@@ -105,17 +105,17 @@ export class SaslListeners {
   /**
    * Creates the SASL session of a new connection, and returns the limits for its authentication.
    */
-  begin(context: ConnectionContext): AuthenticationRules {
+  begin(context: ConnectionContext): AuthenticationLimits {
     const { listenerName, remoteAddress } = context
     const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
-    const { loginMaxMs = defaultAuthTimeoutMs } = this.#options
+    const { authTimeoutMs = defaultAuthTimeoutMs } = this.#options
     context.sasl = new SaslSession(listener, context)
     return {
       pool: this.#pool,
       frameBytesMax: listener.receiveBytesMax,
       // A failed OAUTHBEARER exchange has two responses, and each is delayed.
-      loginMaxMs: loginMaxMs + 2 * listener.failureDelayMs,
-      closed: reason =>
+      timeoutMs: authTimeoutMs + 2 * listener.failureDelayMs,
+      logClose: reason =>
         this.#logger.warn('connection closed before authentication completed', listenerName, {
           remoteAddress,
           reason,
@@ -125,7 +125,7 @@ export class SaslListeners {
 
   registerMetrics(registry: MetricsRegistry): void {
     for (const listener of this.#listeners.keys()) {
-      for (const [event, name, help] of counted) {
+      for (const [event, name, help] of counters) {
         const count = (): number => this.#counts.get(`${listener} ${event}`) ?? 0
         registry.gauge(bean('kafka.server', 'socket-server-metrics', name, help), count, {
           listener,

@@ -18,22 +18,24 @@ export class TcpPorts {
 
   /**
    * Listens on every address of the host, and resolves with their common port. Throws
-   * CANNOT_LISTEN, with `where` in the message.
+   * CANNOT_LISTEN, with `description` in the message.
    */
   async listen(
     address: BindAddress,
-    where: string,
+    description: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
     const [first = '', ...others] = await bindHostsOf(address)
-    const port = await this.#listenAt({ host: first, port: address.port }, where, accept)
+    const port = await this.#listenAt({ host: first, port: address.port }, description, accept)
     for (const other of others) {
-      await this.#listenAt({ host: other, port }, where, accept).catch((error: ClusterError) => {
-        const { code = '' } = (error.cause ?? {}) as NodeJS.ErrnoException
-        // The name may resolve to an address that this machine lacks, for example when IPv6 is
-        // disabled.
-        if (!absentAddressCodes.has(code)) throw error
-      })
+      await this.#listenAt({ host: other, port }, description, accept).catch(
+        (error: ClusterError) => {
+          const { code = '' } = (error.cause ?? {}) as NodeJS.ErrnoException
+          // The name may resolve to an address that this machine lacks, for example when IPv6 is
+          // disabled.
+          if (!absentAddressCodes.has(code)) throw error
+        },
+      )
     }
     return port
   }
@@ -45,7 +47,7 @@ export class TcpPorts {
 
   #listenAt(
     { host, port }: HostPort,
-    where: string,
+    description: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
     // Without keep-alive, the connection of a client that lost power would stay open until the idle
@@ -55,7 +57,7 @@ export class TcpPorts {
     this.#servers.push(server)
     return new Promise((resolve, reject) => {
       server.once('error', cause => {
-        const text = `cannot listen ${where}: ${cause.message}`
+        const text = `cannot listen ${description}: ${cause.message}`
         reject(new ClusterError('CANNOT_LISTEN', text, { cause }))
       })
       server.listen({ ...(host === '' ? {} : { host }), port, backlog: acceptBacklog }, () => {

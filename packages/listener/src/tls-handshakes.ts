@@ -15,27 +15,27 @@ import type { RateLimitedLogger } from './rate-limited-logger.ts'
 const handshakeRecord = 0x16
 const subjectCharsMax = 256
 
-export interface Secured {
+export interface SecuredConnection {
   readonly socket: TLSSocket
   /** The principal of the client's certificate; anonymous without one. */
   readonly principal: Principal
 }
 
 /** Receives null if the socket was closed. */
-export type HandshakeDone = (secured: Secured | null) => void
+export type HandshakeDone = (secured: SecuredConnection | null) => void
 
 export interface TlsHandshakesOptions {
   readonly listenerName: string
   readonly material: TlsMaterial
   /** Null if the principal comes from SASL. */
   readonly rules: MappingRules | null
-  readonly deadlineMs: number
-  readonly lines: RateLimitedLogger
+  readonly timeoutMs: number
+  readonly logger: RateLimitedLogger
 }
 
 interface Handshake {
-  refuse(phrase: string, fields: Readonly<Record<string, unknown>>): void
-  succeed(secured: Secured): void
+  reject(message: string, fields: Readonly<Record<string, unknown>>): void
+  succeed(secured: SecuredConnection): void
 }
 
 /**
@@ -58,7 +58,7 @@ export class TlsHandshakes {
       rejectUnauthorized: clientAuth === 'required',
     })
     this.#server.on('secureConnection', socket => this.#verifyClient(socket))
-    this.#server.on('tlsClientError', (error, socket) => this.#failed(error, socket))
+    this.#server.on('tlsClientError', (error, socket) => this.#onHandshakeError(error, socket))
   }
 
   get material(): TlsMaterial {
@@ -71,18 +71,18 @@ export class TlsHandshakes {
       done(null)
       return
     }
-    const { listenerName, lines, deadlineMs } = this.#options
+    const { listenerName, logger, timeoutMs: deadlineMs } = this.#options
     const { remoteAddress } = socket
     const pair = this.#usesParent ? null : addressPairOf(socket)
     if (pair !== null) this.#byAddressPair.set(pair, socket)
-    const refuse: Handshake['refuse'] = (phrase, fields) => {
-      lines.warn(phrase, listenerName, { remoteAddress, ...fields })
+    const reject: Handshake['reject'] = (message, fields) => {
+      logger.warn(message, listenerName, { remoteAddress, ...fields })
       this.#open.delete(socket)
       socket.destroy()
     }
     // Node's `handshakeTimeout` restarts with each byte received.
-    const deadline = setTimeout(() => refuse('TLS handshake timed out', { deadlineMs }), deadlineMs)
-    const end = (secured: Secured | null): void => {
+    const deadline = setTimeout(() => reject('TLS handshake timed out', { deadlineMs }), deadlineMs)
+    const end = (secured: SecuredConnection | null): void => {
       if (pair !== null) this.#byAddressPair.delete(pair)
       clearTimeout(deadline)
       socket.off('close', closed)
@@ -90,16 +90,16 @@ export class TlsHandshakes {
     }
     const closed = (): void => end(null)
     const peek = (): void => {
-      const beginning = socket.read() as Buffer | null
-      if (beginning === null) return
+      const prefix = socket.read() as Buffer | null
+      if (prefix === null) return
       socket.off('readable', peek)
-      if (beginning[0] !== handshakeRecord) {
+      if (prefix[0] !== handshakeRecord) {
         const hint = "set the client's security.protocol to SSL or SASL_SSL"
-        refuse('rejected a plaintext client on a TLS listener', { hint })
+        reject('rejected a plaintext client on a TLS listener', { hint })
         return
       }
-      socket.unshift(beginning)
-      this.#open.set(socket, { refuse, succeed: end })
+      socket.unshift(prefix)
+      this.#open.set(socket, { reject, succeed: end })
       this.#server.emit('connection', socket)
     }
     // A client that sends FIN now cannot finish the handshake.
@@ -126,14 +126,14 @@ export class TlsHandshakes {
         if (rules !== null) principal = principalOfCertificate(certificate.raw, rules)
       } catch (error) {
         if (!(error instanceof RangeError)) throw error
-        return handshake.refuse('client certificate rejected', {
+        return handshake.reject('client certificate rejected', {
           reason: 'its subject is not valid DER',
         })
       }
       if (principal === null) {
         const subject = subjectOf(certificate.raw).slice(0, subjectCharsMax)
         const hint = 'add a rule, or DEFAULT, to ssl.principal.mapping.rules'
-        return handshake.refuse('no principal mapping rule matches the client certificate', {
+        return handshake.reject('no principal mapping rule matches the client certificate', {
           subject,
           hint,
         })
@@ -143,13 +143,13 @@ export class TlsHandshakes {
     return handshake.succeed({ socket, principal })
   }
 
-  #failed(error: Error & { code?: string; reason?: string }, socket: TLSSocket): void {
+  #onHandshakeError(error: Error & { code?: string; reason?: string }, socket: TLSSocket): void {
     const handshake = this.#handshakeOf(socket)
     if (handshake !== undefined && socket.authorizationError) rejectCertificate(handshake, socket)
     else
-      handshake?.refuse('TLS handshake failed', {
+      handshake?.reject('TLS handshake failed', {
         reason: error.reason ?? error.message,
-        hint: hintOf(error.code ?? ''),
+        hint: hintForError(error.code ?? ''),
       })
     socket.destroy()
   }
@@ -159,23 +159,23 @@ export class TlsHandshakes {
    * a socket that is already destroyed, so some failed handshakes are not logged.
    */
   #handshakeOf(socket: TLSSocket): Handshake | undefined {
-    const under = this.#usesParent
+    const underlying = this.#usesParent
       ? (socket as TLSSocket & { readonly _parent: Socket })['_parent']
       : this.#byAddressPair.get(addressPairOf(socket))
-    return under && this.#open.get(under)
+    return underlying && this.#open.get(underlying)
   }
 }
 
 function rejectCertificate(handshake: Handshake, socket: TLSSocket): void {
   const hint =
     "the certificate must be currently valid, allow client authentication, and have an issuer in this listener's trust store"
-  handshake.refuse('client certificate rejected', {
+  handshake.reject('client certificate rejected', {
     reason: String(socket.authorizationError),
     hint,
   })
 }
 
-function hintOf(code: string): string {
+function hintForError(code: string): string {
   if (code.includes('DID_NOT_RETURN_A_CERT'))
     return 'ssl.client.auth is required: configure a key store on the client'
   if (/PROTOCOL|VERSION/.test(code))

@@ -29,7 +29,7 @@ const defaultHandshakeMaxMs = 10_000
  * Kubernetes uses.
  */
 const defaultPollIntervalMs = 10_000
-const expiryLineIntervalMs = 24 * 60 * 60 * 1000
+const expiryWarningIntervalMs = 24 * 60 * 60 * 1000
 
 type Properties = ReadonlyMap<string, string>
 
@@ -40,7 +40,7 @@ export interface TlsListenersOptions {
   readonly jvmTrustStore?: JvmTrustStore | undefined
   readonly logEvent: LogEvent
   readonly handshakeMaxMs?: number
-  readonly lookIntervalMs?: number
+  readonly pollIntervalMs?: number
 }
 
 interface ListenerState {
@@ -58,7 +58,7 @@ interface ListenerState {
 export class TlsListeners {
   readonly #options: TlsListenersOptions
   readonly #logger: RateLimitedLogger
-  readonly #served = new Map<string, ListenerState>()
+  readonly #states = new Map<string, ListenerState>()
   readonly #timers: NodeJS.Timeout[] = []
   #dynamic: Properties = new Map()
   /** Loads run sequentially, so that an older one never replaces a newer one. */
@@ -73,14 +73,14 @@ export class TlsListeners {
         if (!(error instanceof ClusterError)) throw error
         throw new ClusterError(error.code, `listener ${name}: ${error.message}`)
       })
-      listeners.#serve(name, material, '')
+      listeners.#install(name, material, '')
     }
     listeners.#timers.push(
       setInterval(
         () => listeners.#refreshSoon(),
-        options.lookIntervalMs ?? defaultPollIntervalMs,
+        options.pollIntervalMs ?? defaultPollIntervalMs,
       ).unref(),
-      setInterval(() => listeners.#warnOfExpiry(), expiryLineIntervalMs).unref(),
+      setInterval(() => listeners.#warnOfExpiry(), expiryWarningIntervalMs).unref(),
     )
     return listeners
   }
@@ -91,9 +91,9 @@ export class TlsListeners {
   }
 
   accept(socket: Socket, listenerName: string, done: HandshakeDone): void {
-    const served = this.#served.get(listenerName)
-    assert(served !== undefined, 'a TLS listener has no certificate')
-    served.handshakes.accept(socket, done)
+    const state = this.#states.get(listenerName)
+    assert(state !== undefined, 'a TLS listener has no certificate')
+    state.handshakes.accept(socket, done)
   }
 
   /** Applies this broker's dynamic config. */
@@ -110,12 +110,13 @@ export class TlsListeners {
     return this.#enqueue(async () => {
       try {
         for (const name of listenerNames) {
-          const served = this.#served.get(name)
-          if (served !== undefined) await this.#load(name, dynamic, served.handshakes.material)
-          else if (storesOf(name, dynamic) !== '') return `listener ${name} does not use TLS`
+          const state = this.#states.get(name)
+          if (state !== undefined) await this.#load(name, dynamic, state.handshakes.material)
+          else if (serializeStoreConfigs(name, dynamic) !== '')
+            return `listener ${name} does not use TLS`
         }
       } catch (error) {
-        return textOf(error)
+        return errorMessageOf(error)
       }
       await this.#refresh()
       return null
@@ -124,7 +125,7 @@ export class TlsListeners {
 
   /** Returns a health warning for each listener whose certificate is not valid now. */
   warnings(): string[] {
-    return [...this.#served].flatMap(([name, { handshakes }]) => {
+    return [...this.#states].flatMap(([name, { handshakes }]) => {
       const { certificate } = handshakes.material
       const problem = certificate && validityProblemOf(certificate, Date.now())
       return problem === null ? [] : `Clients cannot verify listener ${name}: ${problem}.`
@@ -153,18 +154,25 @@ export class TlsListeners {
   async #refresh(): Promise<void> {
     const { logEvent } = this.#options
     const dynamic = this.#dynamic
-    for (const [listener, served] of this.#served) {
-      const stores = storesOf(listener, dynamic)
-      const old = served.handshakes.material
+    for (const [listener, served] of this.#states) {
+      const stores = serializeStoreConfigs(listener, dynamic)
+      const previous = served.handshakes.material
       try {
-        if (stores === served.stores && !(await haveFilesChanged(old))) continue
+        if (stores === served.stores && !(await haveFilesChanged(previous))) continue
         // Changed configs have already been validated by `check`. After a restart they replace the
         // static ones, even if the certificate names differ.
-        const material = await this.#load(listener, dynamic, stores === served.stores ? old : null)
-        this.#serve(listener, material, stores)
-        logEvent('info', 'TLS stores reloaded', { listener, ...fieldsOf(material.certificate) })
+        const material = await this.#load(
+          listener,
+          dynamic,
+          stores === served.stores ? previous : null,
+        )
+        this.#install(listener, material, stores)
+        logEvent('info', 'TLS stores reloaded', {
+          listener,
+          ...certificateLogFields(material.certificate),
+        })
       } catch (error) {
-        const problem = textOf(error)
+        const problem = errorMessageOf(error)
         if (problem !== served.problem)
           logEvent('error', 'TLS store reload failed; keeping the previous stores', {
             listener,
@@ -189,27 +197,27 @@ export class TlsListeners {
   async #load(
     listenerName: string,
     dynamic: Properties,
-    old: TlsMaterial | null = null,
+    previous: TlsMaterial | null = null,
   ): Promise<TlsMaterial> {
     const settings = this.#settingsOf(listenerName, dynamic)
     // The JVM option is usually meant for outgoing connections, so it is read only if needed.
     const trust = clientAuthOf(settings) === 'none' ? undefined : this.#options.jvmTrustStore
-    const current = this.#served.get(listenerName)?.handshakes.material.certificate
+    const current = this.#states.get(listenerName)?.handshakes.material.certificate
     const material = await loadTls(withJvmTrustStore(settings, trust), 'server', {
       // An expired certificate blocks neither startup nor a trust store update, but it never
       // replaces another certificate.
       allowsInvalidDates: ({ raw }) => current?.raw.equals(raw) ?? true,
     })
-    if (old?.certificate && material.certificate)
-      requireSameNames(old.certificate, material.certificate, settings)
+    if (previous?.certificate && material.certificate)
+      requireSameNames(previous.certificate, material.certificate, settings)
     return material
   }
 
-  #serve(listenerName: string, material: TlsMaterial, stores: string): void {
+  #install(listenerName: string, material: TlsMaterial, stores: string): void {
     const {
       properties,
       logEvent,
-      handshakeMaxMs: deadlineMs = defaultHandshakeMaxMs,
+      handshakeMaxMs: timeoutMs = defaultHandshakeMaxMs,
     } = this.#options
     for (const warning of material.warnings)
       logEvent('warn', 'TLS configuration warning', { listener: listenerName, warning })
@@ -220,14 +228,14 @@ export class TlsListeners {
       listenerName,
       material,
       rules,
-      deadlineMs,
-      lines: this.#logger,
+      timeoutMs,
+      logger: this.#logger,
     })
-    this.#served.set(listenerName, { handshakes, stores, problem: null })
+    this.#states.set(listenerName, { handshakes, stores, problem: null })
   }
 
   #warnOfExpiry(): void {
-    for (const [listener, { handshakes }] of this.#served) {
+    for (const [listener, { handshakes }] of this.#states) {
       const { certificate } = handshakes.material
       const warning = certificate && expiryWarningOf(certificate, Date.now())
       if (warning !== null)
@@ -236,16 +244,17 @@ export class TlsListeners {
   }
 }
 
-const storesOf = (listenerName: string, dynamic: Properties): string =>
+const serializeStoreConfigs = (listenerName: string, dynamic: Properties): string =>
   [...dynamic]
     .filter(([key]) => listenerOfStoreKey(key) === listenerName)
     .map(entry => JSON.stringify(entry))
     .toSorted()
     .join('')
 
-const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+const errorMessageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error)
 
-const fieldsOf = (certificate: X509Certificate | null): Record<string, string> =>
+const certificateLogFields = (certificate: X509Certificate | null): Record<string, string> =>
   certificate === null
     ? {}
     : { subject: subjectOf(certificate.raw), validTo: new Date(certificate.validTo).toISOString() }

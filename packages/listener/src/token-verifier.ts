@@ -16,7 +16,7 @@ import { Jwks } from './jwks.ts'
 const algorithms = ['RS', 'PS', 'ES'].flatMap(family => [256, 384, 512].map(bits => family + bits))
 
 /** The message is logged, so it must not quote the token. */
-class BadToken extends Error {}
+class InvalidTokenError extends Error {}
 
 /** Bounds the signature checks that one unauthenticated client can cause. */
 const candidateKeysMax = 8
@@ -35,15 +35,15 @@ export async function openTokenVerifier(
   logEvent: LogEvent,
 ): Promise<OpenTokenVerifier> {
   if (config.kind === 'unsigned') {
-    const verify = verifierOf(config, async token => unsignedClaims(token, config, clock))
+    const verify = createVerifier(config, async token => unsignedClaims(token, config, clock))
     return { verify, problem: () => null, close: () => {} }
   }
   const jwks = await Jwks.open(config.keys, clock, logEvent)
-  const verify = verifierOf(config, token => signedClaims(token, config, jwks, clock))
+  const verify = createVerifier(config, token => signedClaims(token, config, jwks, clock))
   return { verify, problem: () => jwks.problem, close: () => jwks.close() }
 }
 
-const verifierOf =
+const createVerifier =
   ({ userClaim }: BearerConfig, claimsOf: (token: string) => Promise<JWTPayload>): TokenVerifier =>
   async token => {
     try {
@@ -53,20 +53,20 @@ const verifierOf =
       return { user, expiresAtMs: exp * 1000 }
     } catch (error) {
       if (error instanceof CloseConnection) throw error
-      return { reason: reasonOf(error) }
+      return { reason: describeError(error) }
     }
   }
 
 /** jose's messages may quote the token header, which is untrusted input. */
-function reasonOf(error: unknown): string {
-  if (error instanceof BadToken) return error.message
+function describeError(error: unknown): string {
+  if (error instanceof InvalidTokenError) return error.message
   if (error instanceof errors.JWTExpired) return 'the token has expired'
   if (error instanceof errors.JWTClaimValidationFailed)
     return `the claim ${error.claim} of the token is ${error.reason === 'missing' ? 'missing' : 'not as expected'}`
   return `the token is not valid (${error instanceof errors.JOSEError ? error.code : 'its key cannot be used'})`
 }
 
-const timeOf = ({ skewMs }: BearerConfig, clock: Clock) => ({
+const clockOptions = ({ skewMs }: BearerConfig, clock: Clock) => ({
   clockTolerance: skewMs / 1000,
   currentDate: new Date(clock.wallMs()),
 })
@@ -79,7 +79,7 @@ async function signedClaims(
 ): Promise<JWTPayload> {
   const { audiences, issuer } = config
   const payload = await verifyWithKeySet(token, jwks, {
-    ...timeOf(config, clock),
+    ...clockOptions(config, clock),
     algorithms,
     requiredClaims: ['exp', 'iat'],
     ...(audiences.length > 0 && { audience: [...audiences] }),
@@ -88,7 +88,9 @@ async function signedClaims(
   // As in Kafka. Otherwise any token from the provider would be accepted, even one issued for
   // another application.
   if (audiences.length === 0 && payload.aud !== undefined)
-    throw new BadToken('the token has an audience; add it to sasl.oauthbearer.expected.audience')
+    throw new InvalidTokenError(
+      'the token has an audience; add it to sasl.oauthbearer.expected.audience',
+    )
   return payload
 }
 
@@ -101,7 +103,7 @@ async function verifyWithKeySet(
   options: JWTVerifyOptions,
 ): Promise<JWTPayload> {
   try {
-    return (await jwtVerify(token, keyFrom(jwks), options)).payload
+    return (await jwtVerify(token, keyResolver(jwks), options)).payload
   } catch (candidates) {
     if (!(candidates instanceof errors.JWKSMultipleMatchingKeys)) throw candidates
     let count = 0
@@ -117,7 +119,7 @@ async function verifyWithKeySet(
   }
 }
 
-const keyFrom =
+const keyResolver =
   (jwks: Jwks): JWTVerifyGetKey =>
   async (header, token) => {
     const unavailable = (): never => {
@@ -135,13 +137,15 @@ const keyFrom =
 
 function unsignedClaims(token: string, config: UnsignedTokens, clock: Clock): JWTPayload {
   // Kafka also accepts a token without the dot before the empty signature.
-  const whole = token.split('.', 3).length === 2 ? `${token}.` : token
-  const { payload } = UnsecuredJWT.decode(whole, {
-    ...timeOf(config, clock),
+  const fullToken = token.split('.', 3).length === 2 ? `${token}.` : token
+  const { payload } = UnsecuredJWT.decode(fullToken, {
+    ...clockOptions(config, clock),
     requiredClaims: ['exp'],
   })
   const scopes = [payload[config.scopeClaim]].flat()
   if (!config.requiredScopes.every(scope => scopes.includes(scope)))
-    throw new BadToken('the token is missing a scope listed in unsecuredValidatorRequiredScope')
+    throw new InvalidTokenError(
+      'the token is missing a scope listed in unsecuredValidatorRequiredScope',
+    )
   return payload
 }

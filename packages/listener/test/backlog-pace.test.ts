@@ -40,7 +40,7 @@ test('backlogged clients are delayed sooner and longer while other clients are a
   state.share = 0.3
   expect(after(20)).toBe(0)
   for (let at = 0; at < 12; at++) {
-    pace.servesOthers(state.nowMs)
+    pace.recordOtherClientRequest(state.nowMs)
     after(20)
   }
   expect(pace.currentWaitMs).toBe(50)

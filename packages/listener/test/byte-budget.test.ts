@@ -5,8 +5,8 @@ test('over the budget no client is read until bytes are released, and the oldest
   const budget = new ByteBudget(100)
   const [a, b, c] = [{}, {}, {}]
   const resumed: object[] = []
-  budget.hold(100)
-  budget.finished(a, 100)
+  budget.acquire(100)
+  budget.onFrameComplete(a, 100)
   expect(budget.mayRead(b)).toBe(false)
   budget.wait(b, () => resumed.push(b))
   budget.wait(c, () => resumed.push(c))
@@ -19,27 +19,27 @@ test('when partial frames fill their half, they complete one at a time, even wit
   const budget = new ByteBudget(100)
   const [a, b, polling] = [{}, {}, {}]
   const resumed: object[] = []
-  budget.hold(51)
-  budget.finished(polling, 1)
+  budget.acquire(51)
+  budget.onFrameComplete(polling, 1)
   budget.wait(a, () => resumed.push(a))
   budget.wait(b, () => resumed.push(b))
   expect(resumed).toEqual([a])
   expect(budget.mayRead(a)).toBe(true)
   expect(budget.mayRead(b)).toBe(false)
-  budget.leave(a)
+  budget.remove(a)
   expect(resumed).toEqual([a, b])
 })
 
 test('any number of waiters is resumed, although each calls back', () => {
   const budget = new ByteBudget(100)
-  budget.hold(100)
-  budget.finished({}, 100)
+  budget.acquire(100)
+  budget.onFrameComplete({}, 100)
   let resumed = 0
   for (let at = 0; at < 20_000; at++) {
     const client = {}
     budget.wait(client, () => {
       resumed++
-      budget.leave(client)
+      budget.remove(client)
     })
   }
   budget.release(100, 100)
@@ -49,8 +49,8 @@ test('any number of waiters is resumed, although each calls back', () => {
 test('endless long polls do not keep partial frames from completing', () => {
   const budget = new ByteBudget(100)
   const producer = {}
-  budget.hold(100)
-  budget.finished({}, 40)
+  budget.acquire(100)
+  budget.onFrameComplete({}, 40)
   budget.wait(producer, () => {})
   expect(budget.mayRead(producer)).toBe(false)
   budget.unblock()

@@ -52,7 +52,7 @@ async function shownAt(port) {
 test('new connections use a changed file, existing ones stay open, and a bad file keeps the old certificate', async () => {
   const [first, second] = [storeOf(), storeOf({ hosts: ['127.0.0.1', 'more'] })]
   const settings = { 'listener.name.out.ssl.keystore.location': place('watched', first.text) }
-  const { port, lines, dialTls, ask } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const { port, lines, dialTls, ask } = await tlsListening(settings, { pollIntervalMs: 10 })
   const old = dialTls()
   await ask(old)
   const bad = [
@@ -79,7 +79,7 @@ test('certificates of a CA removed from the trust store are rejected, even on a 
     'listener.name.out.ssl.truststore.location': location,
     'ssl.client.auth': 'required',
   }
-  const { whoIs, dialTls, lines } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const { whoIs, dialTls, lines } = await tlsListening(settings, { pollIntervalMs: 10 })
   const own = showing(issueCertificate(former, { subject: 'old' }))
   const [session] = await once(dialTls(own).socket, 'session')
   expect(await whoIs({ ...own, session })).toBe('User:CN=old')
@@ -95,7 +95,7 @@ test('a listener with an expired certificate still authenticates clients and rel
     'listener.name.out.ssl.truststore.location': place('revoked', former.certificate),
     'ssl.client.auth': 'required',
   }
-  const { tls, whoIs } = await tlsListening(settings, { lookIntervalMs: 10 })
+  const { tls, whoIs } = await tlsListening(settings, { pollIntervalMs: 10 })
   const own = showing(issueCertificate(former, { subject: 'old' }))
   const unverifying = { ...own, rejectUnauthorized: false }
   expect(await whoIs(own)).toBe('refused')

@@ -13,8 +13,8 @@ export interface Identity {
   readonly chain: readonly X509Certificate[]
 }
 
-const nameOf = (certificate: X509Certificate): string => `'${subjectOf(certificate.raw)}'`
-const dateOf = (text: string): string => new Date(text).toISOString()
+const quotedSubject = (certificate: X509Certificate): string => `'${subjectOf(certificate.raw)}'`
+const toIsoDate = (text: string): string => new Date(text).toISOString()
 
 /**
  * Returns the key and certificate chain to present to peers. Throws BAD_CONFIG if no peer could
@@ -60,8 +60,8 @@ export function identityOf({ source, name, keys, certificates }: Store): Identit
 export function validityProblemOf(certificate: X509Certificate, nowMs: number): string | null {
   if (Date.parse(certificate.validTo) < nowMs) return expiryWarningOf(certificate, nowMs)
   if (Date.parse(certificate.validFrom) <= nowMs + dayMs) return null
-  const start = dateOf(certificate.validFrom)
-  return `the certificate ${nameOf(certificate)} is not valid before ${start}; check the clock`
+  const start = toIsoDate(certificate.validFrom)
+  return `the certificate ${quotedSubject(certificate)} is not valid before ${start}; check the clock`
 }
 
 /** After a renewal, a store may still contain the previous certificate. */
@@ -89,11 +89,11 @@ export function expiryWarningOf(certificate: X509Certificate, nowMs: number): st
   const leftMs = Date.parse(certificate.validTo) - nowMs
   if (leftMs > expiryNoticeMs) return null
   const verb = leftMs < 0 ? 'expired' : 'expires'
-  return `the certificate ${nameOf(certificate)} ${verb} at ${dateOf(certificate.validTo)}; renew it`
+  return `the certificate ${quotedSubject(certificate)} ${verb} at ${toIsoDate(certificate.validTo)}; renew it`
 }
 
 /** Warns about problems that only some clients reject. Kafka starts despite all of them. */
-export function warnOfServerIdentity(
+export function warnAboutServerCertificate(
   { warn }: StoreReader,
   { source }: Store,
   { certificate, chain }: Identity,
@@ -103,13 +103,13 @@ export function warnOfServerIdentity(
     const effect = 'clients that verify host names may reject it; add the advertised hosts'
     warn(
       source,
-      `the certificate ${nameOf(certificate)} has no subject alternative name, so ${effect}`,
+      `the certificate ${quotedSubject(certificate)} has no subject alternative name, so ${effect}`,
     )
   }
   const last = chain.at(-1) ?? certificate
   if (trusted === undefined || [last, ...trusted].some(each => isIssuer(each, last))) return
   const effect = 'clients that do not have that issuer will reject it; add the issuer to the chain'
-  warn(source, `neither store has the issuer of ${nameOf(last)}, so ${effect}`)
+  warn(source, `neither store has the issuer of ${quotedSubject(last)}, so ${effect}`)
 }
 
 /**
@@ -121,22 +121,22 @@ export function requireSameNames(
   next: X509Certificate,
   settings: Settings,
 ): void {
-  const requireAllowance = (key: string, change: string): void => {
+  const requireAllowed = (key: string, change: string): void => {
     if (settings(key)?.value.trim().toLowerCase() === 'true') return
     throw badSetting(
       { key },
       `the new certificate ${change}; set this key to true if that is intended`,
     )
   }
-  if (nameOf(old) !== nameOf(next)) {
-    requireAllowance(
+  if (quotedSubject(old) !== quotedSubject(next)) {
+    requireAllowed(
       'ssl.allow.dn.changes',
-      `has the subject ${nameOf(next)} instead of ${nameOf(old)}`,
+      `has the subject ${quotedSubject(next)} instead of ${quotedSubject(old)}`,
     )
   }
   // Node escapes a comma within a name.
   const hostsOf = ({ subjectAltName }: X509Certificate): readonly string[] =>
     subjectAltName?.split(', ') ?? []
-  const lost = hostsOf(old).filter(host => !hostsOf(next).includes(host))
-  if (lost.length > 0) requireAllowance('ssl.allow.san.changes', `lacks ${lost.join(', ')}`)
+  const removed = hostsOf(old).filter(host => !hostsOf(next).includes(host))
+  if (removed.length > 0) requireAllowed('ssl.allow.san.changes', `lacks ${removed.join(', ')}`)
 }

@@ -32,29 +32,31 @@ export function subjectOf(certificate: Uint8Array): string {
 
 function attributeText({ content }: DerElement): string {
   const parts = readElements(content)
-  const [type, value] = [objectIdOf(elementAt(parts, 0).content), elementAt(parts, 1)]
+  const [type, value] = [decodeOid(elementAt(parts, 0).content), elementAt(parts, 1)]
   const keyword = keywords.get(type)
-  const text = keyword === undefined ? null : textOf(value)
-  return `${keyword ?? type}=${text === null ? `#${value.encoded.toString('hex')}` : escaped(text)}`
+  const text = keyword === undefined ? null : decodeString(value)
+  return `${keyword ?? type}=${text === null ? `#${value.encoded.toString('hex')}` : escapeValue(text)}`
 }
 
-function textOf({ tag, content }: DerElement): string | null {
+function decodeString({ tag, content }: DerElement): string | null {
   if (tag === utf8Tag) return content.toString('utf8')
   if (tag === bmpTag) return Buffer.from(content).swap16().toString('utf16le')
   return latin1Tags.has(tag) ? content.toString('latin1') : null
 }
 
-function escaped(text: string): string {
+function escapeValue(text: string): string {
   const inner = text.replaceAll(/[,=+<>#;"\\]/g, '\\$&').replaceAll('\0', '\\00')
   const isBlank = (at: number): boolean => inner[at] === ' ' || inner[at] === '\r'
   let [start, end] = [0, inner.length]
   while (isBlank(start)) start++
   while (end > start && isBlank(end - 1)) end--
-  const each = (blanks: string): string => blanks.replaceAll(/[ \r]/g, '\\$&')
-  return each(inner.slice(0, start)) + inner.slice(start, end) + each(inner.slice(end))
+  const escapeBlanks = (blanks: string): string => blanks.replaceAll(/[ \r]/g, '\\$&')
+  return (
+    escapeBlanks(inner.slice(0, start)) + inner.slice(start, end) + escapeBlanks(inner.slice(end))
+  )
 }
 
-function objectIdOf(bytes: Buffer): string {
+function decodeOid(bytes: Buffer): string {
   const arcs: bigint[] = []
   let arc = 0n
   for (const byte of bytes) {
@@ -63,7 +65,7 @@ function objectIdOf(bytes: Buffer): string {
     arcs.push(arc)
     arc = 0n
   }
-  const [both = 0n, ...others] = arcs
-  const first = both < 80n ? both / 40n : 2n
-  return [first, both - first * 40n, ...others].join('.')
+  const [firstTwoArcs = 0n, ...others] = arcs
+  const first = firstTwoArcs < 80n ? firstTwoArcs / 40n : 2n
+  return [first, firstTwoArcs - first * 40n, ...others].join('.')
 }

@@ -142,12 +142,12 @@ class Tokens {
 
   fail(expected: string): never {
     const lines = this.#source.slice(0, this.#start).split('\n')
-    const place = this.isAt('end')
+    const position = this.isAt('end')
       ? 'at the end'
       : `at line ${lines.length}, column ${(lines.at(-1) ?? '').length + 1}`
     throw new ClusterError(
       'BAD_CONFIG',
-      `${this.#origin}: JAAS syntax error ${place}: expected ${expected}`,
+      `${this.#origin}: JAAS syntax error ${position}: expected ${expected}`,
     )
   }
 

@@ -22,69 +22,69 @@ export type JavaStoreResult =
   | { readonly problem: Problem }
 
 /** Cached because a node's listeners and links usually share the same two files. */
-const opened = new Map<string, JavaStoreResult>()
-const openedMax = 8
+const cache = new Map<string, JavaStoreResult>()
+const cacheSizeMax = 8
 
-const conversion = "convert it with 'keytool -importkeystore -deststoretype PKCS12'"
+const conversionHint = "convert it with 'keytool -importkeystore -deststoretype PKCS12'"
 
 /** Opens a file that is not PEM. Throws BAD_CONFIG. */
 export async function openJavaStore(
-  place: Pick<Store, 'source' | 'name'>,
+  origin: Pick<Store, 'source' | 'name'>,
   bytes: Buffer,
   passwords: StorePasswords,
 ): Promise<Store> {
   const { store, key } = passwords
   const storePassword = store?.value ?? ''
   const keyPassword = key === null ? null : (key?.value ?? storePassword)
-  const result = await inThread({
-    format: formatOf(place, bytes),
+  const result = await openInWorker({
+    format: detectFormat(origin, bytes),
     bytes,
     storePassword,
     keyPassword,
   })
-  if ('problem' in result) throw errorOf(result.problem, place, passwords)
+  if ('problem' in result) throw toConfigError(result.problem, origin, passwords)
   try {
     const certificates = result.certificates.map(der => new X509Certificate(der))
     const keys = result.keys.map(der =>
       createPrivateKey({ key: Buffer.from(der), format: 'der', type: 'pkcs8' }),
     )
-    return { ...place, keys, certificates }
+    return { ...origin, keys, certificates }
   } catch {
-    throw errorOf('corrupt', place, passwords)
+    throw toConfigError('corrupt', origin, passwords)
   }
 }
 
-function formatOf(
+function detectFormat(
   { source, name }: Pick<Store, 'source' | 'name'>,
   bytes: Buffer,
 ): JavaStoreRequest['format'] {
-  const beginning = bytes.toString('hex', 0, 12)
-  if (beginning.startsWith('feedfeed')) return 'JKS'
+  const magic = bytes.toString('hex', 0, 12)
+  if (magic.startsWith('feedfeed')) return 'JKS'
   // PKCS12 is an ASN.1 sequence that starts with its version, 3.
-  if (/^30(?:..){1,5}020103/.test(beginning)) return 'PKCS12'
-  if (beginning.startsWith('cececece'))
-    throw badSetting(source, `${name} is a JCEKS file; ${conversion}`)
+  if (/^30(?:..){1,5}020103/.test(magic)) return 'PKCS12'
+  if (magic.startsWith('cececece'))
+    throw badSetting(source, `${name} is a JCEKS file; ${conversionHint}`)
   if (bytes.length === 0) throw badSetting(source, `${name} is empty; copy it again`)
   const hint = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
   throw badSetting(source, `${name} is not a PEM, PKCS12 or JKS file; ${hint}`)
 }
 
-async function inThread(request: JavaStoreRequest): Promise<JavaStoreResult> {
+async function openInWorker(request: JavaStoreRequest): Promise<JavaStoreResult> {
   const id = digestOf(Buffer.from(JSON.stringify({ ...request, bytes: digestOf(request.bytes) })))
-  const known = opened.get(id)
+  const known = cache.get(id)
   if (known !== undefined) return known
   const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'key-store-thread')), {
     workerData: request,
     execArgv: [],
   })
   const [result] = (await once(thread, 'message')) as [JavaStoreResult]
-  const [oldest = ''] = opened.keys()
-  if (opened.size >= openedMax) opened.delete(oldest)
-  opened.set(id, result)
+  const [oldest = ''] = cache.keys()
+  if (cache.size >= cacheSizeMax) cache.delete(oldest)
+  cache.set(id, result)
   return result
 }
 
-function errorOf(
+function toConfigError(
   problem: Problem,
   { source, name }: Pick<Store, 'source' | 'name'>,
   { storeKey, store, key }: StorePasswords,

@@ -30,7 +30,7 @@ export function sourceOfJavaPattern(pattern: string): string {
   return pattern.replaceAll(tokenPattern, token => {
     const rewritten = (isInClass ? insideClass : outsideClass).get(token)
     if (rewritten !== undefined) return rewritten
-    if (token.startsWith('\\')) return escapeOf(token)
+    if (token.startsWith('\\')) return translateEscape(token)
     if (isInClass) {
       if (token === '[' || token === '&&') throw unsupported(`${token} within brackets`)
       isInClass = token !== ']'
@@ -41,11 +41,11 @@ export function sourceOfJavaPattern(pattern: string): string {
   })
 }
 
-function escapeOf(token: string): string {
+function translateEscape(token: string): string {
   if (commonEscape.test(token)) return token
   if (/^\\(?:[A-Za-z0-9]|$)/.test(token)) throw unsupported(token)
   return `\\u{${token.codePointAt(1)?.toString(16)}}`
 }
 
-const unsupported = (what: string): SyntaxError =>
-  new SyntaxError(`${what} is not supported; write the pattern without it`)
+const unsupported = (construct: string): SyntaxError =>
+  new SyntaxError(`${construct} is not supported; write the pattern without it`)

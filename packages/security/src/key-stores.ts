@@ -50,9 +50,9 @@ export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
   if (chain === undefined) {
     throw badSetting(key, 'its certificate is missing; set ssl.keystore.certificate.chain')
   }
-  const { certificates } = storeOfText(chain, { ...passwords, key: null })
+  const { certificates } = parseInlinePem(chain, { ...passwords, key: null })
   if (certificates.length === 0) throw badSetting(chain, 'the value contains no PEM certificate')
-  return { ...storeOfText(key, passwords), certificates }
+  return { ...parseInlinePem(key, passwords), certificates }
 }
 
 /** Returns null if no trust store is set. Throws BAD_CONFIG. */
@@ -64,7 +64,7 @@ export async function loadTrustStore(reader: StoreReader): Promise<Store | null>
   const text = filled(settings('ssl.truststore.certificates'))
   if (location !== undefined && isFileChosen(location, text))
     return loadFile(reader, location, passwords)
-  return text === undefined ? null : storeOfText(text, passwords)
+  return text === undefined ? null : parseInlinePem(text, passwords)
 }
 
 /** Other types, such as PKCS11, require a Java security provider. */
@@ -90,13 +90,13 @@ function passwordsOf(
  */
 function isFileChosen(location: Setting, text: Setting | undefined): boolean {
   if (text === undefined) return true
-  const isOwn = ({ key }: Setting): boolean => key.startsWith('listener.name.')
-  if (isOwn(location) !== isOwn(text)) return isOwn(location)
+  const hasListenerPrefix = ({ key }: Setting): boolean => key.startsWith('listener.name.')
+  if (hasListenerPrefix(location) !== hasListenerPrefix(text)) return hasListenerPrefix(location)
   throw badSetting(location, `${text.key} is set as well; keep one of the two`)
 }
 
-const storeOfText = (source: Setting, passwords: StorePasswords): Store =>
-  storeOfPem({ source, name: 'the value' }, source.value, passwords)
+const parseInlinePem = (source: Setting, passwords: StorePasswords): Store =>
+  parsePem({ source, name: 'the value' }, source.value, passwords)
 
 /**
  * Detects the format from the content, not from `ssl.keystore.type`: keytool has long written
@@ -108,27 +108,27 @@ async function loadFile(
   passwords: StorePasswords,
 ): Promise<Store> {
   const bytes = await reader.read(source)
-  const place = { source, name: source.value }
+  const origin = { source, name: source.value }
   const text = textOfFile(bytes)
   if (text.includes('-----BEGIN ')) {
     const { store, key } = passwords
-    const opensKey = key === undefined && text.includes('ENCRYPTED')
-    if (store !== undefined && !opensKey) {
-      reader.warn(store, `it has no effect, since ${place.name} is a PEM file`)
+    const decryptsKey = key === undefined && text.includes('ENCRYPTED')
+    if (store !== undefined && !decryptsKey) {
+      reader.warn(store, `it has no effect, since ${origin.name} is a PEM file`)
     }
-    return storeOfPem(place, text, passwords)
+    return parsePem(origin, text, passwords)
   }
-  return openJavaStore(place, bytes, passwords)
+  return openJavaStore(origin, bytes, passwords)
 }
 
-function storeOfPem(
-  place: Pick<Store, 'source' | 'name'>,
+function parsePem(
+  origin: Pick<Store, 'source' | 'name'>,
   text: string,
   passwords: StorePasswords,
 ): Store {
-  const { source, name } = place
-  const corrupt = (what: string): Error =>
-    badSetting(source, `${name} has ${what} that is truncated or corrupt; copy it again`)
+  const { source, name } = origin
+  const corrupt = (item: string): Error =>
+    badSetting(source, `${name} has ${item} that is truncated or corrupt; copy it again`)
   const blocks = pemBlocksOf(text)
   if (blocks === null) throw corrupt('a PEM block')
   const password = passwords.key ?? passwords.store
@@ -155,5 +155,5 @@ function storeOfPem(
       )
     }
   }
-  return { ...place, keys, certificates }
+  return { ...origin, keys, certificates }
 }

@@ -20,12 +20,12 @@ export function mappingRulesOf(settings: Settings): MappingRules {
     rulePattern.lastIndex = at
     const parts = rulePattern.exec(setting.value)?.groups
     if (parts === undefined) {
-      const form =
+      const syntaxHint =
         'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and separate rules with commas'
-      throw badSetting(setting, `'${setting.value.slice(at).trim()}' is not a rule; ${form}`)
+      throw badSetting(setting, `'${setting.value.slice(at).trim()}' is not a rule; ${syntaxHint}`)
     }
     if (parts['isDefault'] !== undefined) rules.push(keepName)
-    else if (parts['pattern'] !== undefined) rules.push(ruleOf(setting, parts))
+    else if (parts['pattern'] !== undefined) rules.push(compileRule(setting, parts))
   }
   if (rules.length > 0) return rules
   throw badSetting(
@@ -44,28 +44,28 @@ export function principalOfCertificate(der: Uint8Array, rules: MappingRules): Pr
   return null
 }
 
-function ruleOf(
+function compileRule(
   setting: Setting,
   parts: Readonly<Record<string, string | undefined>>,
 ): MappingRule {
   const { pattern = '', replacement = '', letterCase } = parts
   try {
     const source = sourceOfJavaPattern(pattern)
-    const everywhere = new RegExp(source, 'gu')
-    const whole = new RegExp(`^(?:${source})$`, 'u')
-    const template = templateOf(replacement, new RegExp(`${source}|`, 'u').exec(''))
+    const globalPattern = new RegExp(source, 'gu')
+    const anchoredPattern = new RegExp(`^(?:${source})$`, 'u')
+    const template = translateReplacement(replacement, new RegExp(`${source}|`, 'u').exec(''))
     return subject => {
-      if (!whole.test(subject)) return null
+      if (!anchoredPattern.test(subject)) return null
       // Like Kafka, search again for the replacement, so a lazy pattern may replace only part of
       // the name.
-      const name = subject.replace(everywhere, template)
+      const name = subject.replace(globalPattern, template)
       if (letterCase === '') return name
       return letterCase === 'L' ? name.toLowerCase() : name.toUpperCase()
     }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
-    const why = error.message.replace(/^Invalid regular expression: .*: /s, '')
-    throw badSetting(setting, `in RULE:${pattern}/${replacement}/: ${why}`)
+    const reason = error.message.replace(/^Invalid regular expression: .*: /s, '')
+    throw badSetting(setting, `in RULE:${pattern}/${replacement}/: ${reason}`)
   }
 }
 
@@ -73,7 +73,7 @@ function ruleOf(
  * Translates a Java replacement string to JavaScript. `empty` is a match of the pattern, used to
  * list its groups.
  */
-function templateOf(replacement: string, empty: RegExpExecArray | null): string {
+function translateReplacement(replacement: string, empty: RegExpExecArray | null): string {
   const groupCount = (empty?.length ?? 1) - 1
   return replacement.replaceAll(/\\.|\$(?:\d+|\{\w+\})?/gsu, token => {
     if (token.startsWith('\\')) return token === '\\$' ? '$$' : token.slice(1)

@@ -62,7 +62,7 @@ const hostnameOf = (url: string): string | null =>
     ?.hostname.replace(/^\[(.*)\]$/, '$1')
     .replace(/\.$/, '') ?? null
 
-const isAmong = (name: string, names: readonly string[]): boolean =>
+const matchesAny = (name: string, names: readonly string[]): boolean =>
   names.some(each => (each.startsWith('.') ? name.endsWith(each) : name === each))
 
 /**
@@ -75,12 +75,12 @@ export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }
   const name = hostnameOf(`http://${header}`)
   if (name === null) return false
   if (isIP(name) !== 0 || !name.includes('.')) return true
-  return isAmong(name, [...privateDomains, ...ownHosts, ...allowedHosts])
+  return matchesAny(name, [...privateDomains, ...ownHosts, ...allowedHosts])
 }
 
 /**
- * Returns whether a request is cross-site. `mayBeLinked` allows navigation by a link from another
- * site, which cannot read the response.
+ * Returns whether a request is cross-site. `allowsNavigation` allows navigation by a link from
+ * another site, which cannot read the response.
  */
 export function isCrossSiteRequest(
   {
@@ -88,13 +88,13 @@ export function isCrossSiteRequest(
     method,
   }: { readonly headers: IncomingHttpHeaders; readonly method?: string | undefined },
   { allowedHosts }: Sites,
-  mayBeLinked: boolean,
+  allowsNavigation: boolean,
 ): boolean {
   const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers
   if (origin !== undefined) {
     const isSame = URL.parse(origin)?.host === host.toLowerCase()
-    return !isSame && !isAmong(hostnameOf(origin) ?? '', allowedHosts)
+    return !isSame && !matchesAny(hostnameOf(origin) ?? '', allowedHosts)
   }
   if (site === 'none' || site === 'same-origin') return false
-  return !(mayBeLinked && method === 'GET' && headers['sec-fetch-dest'] === 'document')
+  return !(allowsNavigation && method === 'GET' && headers['sec-fetch-dest'] === 'document')
 }

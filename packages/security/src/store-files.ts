@@ -16,7 +16,7 @@ const advice: Readonly<Record<string, string>> = {
 /** A drive letter without a separator, or a control character such as the `\n` of `\node.pem`. */
 const unescapedWindowsPath = /^[a-z]:[^\\/]|[\t\n\f\r]/i
 
-function problemOf(path: string, code: string): string {
+function describeReadError(path: string, code: string): string {
   if (code === 'ENOENT' && unescapedWindowsPath.test(path))
     return 'does not exist; in a properties file, double each backslash or use forward slashes'
   return advice[code] ?? `cannot be read (${code})`
@@ -33,10 +33,10 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
   const bytes = cached.get(path)
   if (bytes !== undefined) return bytes
   const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
-    throw badSetting(location, `${printable(path)} ${problemOf(path, code)}`)
+    throw badSetting(location, `${printable(path)} ${describeReadError(path, code)}`)
   }
   const status = await stat(path).catch(fail)
-  const pair = status.isDirectory() ? await readPair(location) : null
+  const pair = status.isDirectory() ? await readKubernetesTlsSecret(location) : null
   if (pair !== null) return pair
   if (!status.isFile()) {
     const hint = status.isDirectory()
@@ -57,13 +57,13 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
  * Reads `tls.key` and `tls.crt`, as Kubernetes mounts a TLS secret. Returns null if the directory
  * has no such key.
  */
-async function readPair(location: Setting): Promise<Buffer | null> {
+async function readKubernetesTlsSecret(location: Setting): Promise<Buffer | null> {
   const key = await realpath(join(location.value, 'tls.key')).catch(() => null)
   if (key === null) return null
   // Kubernetes updates both files by swapping a symlink, so the certificate next to the key's real
   // path is from the same version.
-  const beside = join(dirname(key), 'tls.crt')
-  const certificate = await realpath(beside).catch(() => join(location.value, 'tls.crt'))
+  const siblingPath = join(dirname(key), 'tls.crt')
+  const certificate = await realpath(siblingPath).catch(() => join(location.value, 'tls.crt'))
   const read = (value: string): Promise<string> =>
     readStoreFile({ ...location, value }).then(textOfFile)
   return Buffer.from(`${await read(key)}\n${await read(certificate)}`)

@@ -4,7 +4,7 @@ import {
   expiryWarningOf,
   identityOf,
   validityProblemOf,
-  warnOfServerIdentity,
+  warnAboutServerCertificate,
 } from './certificate-checks.ts'
 import { type ClientAuth, clientAuthOf } from './client-auth.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
@@ -34,7 +34,7 @@ export interface TlsMaterial {
 }
 
 /** The Kafka and Java defaults, which are the only values accepted for these keys. */
-const ownClasses: Readonly<Record<string, string | null>> = {
+const builtInClasses: Readonly<Record<string, string | null>> = {
   'ssl.engine.factory.class': 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory',
   'ssl.provider': 'SunJSSE',
   'security.providers': null,
@@ -98,17 +98,17 @@ export async function loadTls(
     throw badSetting(store.source, problem)
   const expiry = problem ?? expiryWarningOf(identity.certificate, Date.now())
   if (expiry !== null) reader.warn(store.source, expiry)
-  if (side === 'server') warnOfServerIdentity(reader, store, identity, trust?.certificates)
+  if (side === 'server') warnAboutServerCertificate(reader, store, identity, trust?.certificates)
   const key = identity.key.export({ type: 'pkcs8', format: 'pem' }).toString()
-  const whole = { ...options, key, cert: identity.chain.join('') }
+  const fullOptions = { ...options, key, cert: identity.chain.join('') }
   try {
-    createSecureContext(whole)
+    createSecureContext(fullOptions)
   } catch (error) {
     const { reason = 'no reason given' } = error as { reason?: string }
     const hint = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
     throw badSetting(store.source, `OpenSSL rejected ${store.name} (${reason}); ${hint}`)
   }
-  return { ...common, options: whole, certificate: identity.certificate }
+  return { ...common, options: fullOptions, certificate: identity.certificate }
 }
 
 /** Returns whether any file's contents have changed since it was read. */
@@ -118,9 +118,9 @@ export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): P
 }
 
 function rejectJavaClasses(settings: Settings): void {
-  for (const [key, own] of Object.entries(ownClasses)) {
+  for (const [key, builtIn] of Object.entries(builtInClasses)) {
     const setting = filled(settings(key))
-    if (setting === undefined || setting.value === own) continue
+    if (setting === undefined || setting.value === builtIn) continue
     throw badSetting(
       setting,
       `${setting.value} is a Java class and cannot be loaded; remove the key`,

@@ -8,10 +8,10 @@ type VersionsAndSuites = Pick<SecureContextOptions, 'minVersion' | 'maxVersion' 
 /**
  * Many config files still list these. Java also accepts the names without enabling the protocols.
  */
-const retiredVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
+const obsoleteVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
 
 /** These names are the same in Java and in OpenSSL. */
-const suitesOf13: readonly string[] = [
+const tls13Suites: readonly string[] = [
   'TLS_AES_128_GCM_SHA256',
   'TLS_AES_256_GCM_SHA384',
   'TLS_CHACHA20_POLY1305_SHA256',
@@ -31,18 +31,18 @@ const ciphers = {
   AES_256_CBC_SHA256: 'AES256-SHA256',
   AES_256_CBC_SHA384: 'AES256-SHA384',
 }
-const absentPairs = /^TLS_(?:ECDHE.*256_CBC_SHA256|RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
+const nonexistentSuites = /^TLS_(?:ECDHE.*256_CBC_SHA256|RSA.*CBC_SHA384|RSA.*CHACHA20.*)$/
 /** Maps the Java names of TLS 1.2 cipher suites to the OpenSSL names. */
-export const suitesOf12: ReadonlyMap<string, string> = new Map(
+export const tls12Suites: ReadonlyMap<string, string> = new Map(
   Object.entries(exchanges)
     .flatMap(([exchange, prefix]) =>
       Object.entries(ciphers).map(
         ([cipher, name]) => [`TLS_${exchange}_WITH_${cipher}`, prefix + name] as const,
       ),
     )
-    .filter(([name]) => !absentPairs.test(name)),
+    .filter(([name]) => !nonexistentSuites.test(name)),
 )
-const retiredSuite =
+const obsoleteSuitePattern =
   /^(?:TLS|SSL)_(?:ECDH_|DHE_|EMPTY_RENEGOTIATION_INFO_SCSV$|\w+_WITH_(?:3DES|RC4)_)/
 
 const itemsOf = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/).filter(Boolean)
@@ -51,9 +51,9 @@ const itemsOf = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/)
 export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
   const enabled = enabledVersionsOf(reader)
   const setting = filled(reader.settings('ssl.cipher.suites'))
-  if (setting === undefined) return rangeOf(enabled)
-  const isKnown = (name: string): boolean => suitesOf13.includes(name) || suitesOf12.has(name)
-  const names = withoutRetired(reader, setting, name => retiredSuite.test(name))
+  if (setting === undefined) return versionRange(enabled)
+  const isKnown = (name: string): boolean => tls13Suites.includes(name) || tls12Suites.has(name)
+  const names = withoutObsolete(reader, setting, name => obsoleteSuitePattern.test(name))
   const unknown = names.find(name => !isKnown(name))
   if (unknown !== undefined) {
     const examples = 'TLS_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'
@@ -64,7 +64,7 @@ export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
   }
   // Disable a TLS version with no listed suite, because OpenSSL would offer all of its suites.
   const usable = enabled.filter(version =>
-    names.some(name => suitesOf12.has(name) === (version === 'TLSv1.2')),
+    names.some(name => tls12Suites.has(name) === (version === 'TLSv1.2')),
   )
   if (usable.length === 0) {
     throw badSetting(
@@ -72,11 +72,11 @@ export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
       `none of these cipher suites works with ${enabled.join(' or ')}; add one, or remove the key`,
     )
   }
-  const list = names.map(name => suitesOf12.get(name) ?? name).join(':')
-  return { ...rangeOf(usable), ciphers: list }
+  const list = names.map(name => tls12Suites.get(name) ?? name).join(':')
+  return { ...versionRange(usable), ciphers: list }
 }
 
-const rangeOf = (enabled: readonly Version[]): VersionsAndSuites => ({
+const versionRange = (enabled: readonly Version[]): VersionsAndSuites => ({
   minVersion: enabled.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
   maxVersion: enabled.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
 })
@@ -84,7 +84,7 @@ const rangeOf = (enabled: readonly Version[]): VersionsAndSuites => ({
 function enabledVersionsOf(reader: StoreReader): readonly Version[] {
   const setting = filled(reader.settings('ssl.enabled.protocols'))
   if (setting === undefined) return versions
-  const names = withoutRetired(reader, setting, name => retiredVersions.includes(name))
+  const names = withoutObsolete(reader, setting, name => obsoleteVersions.includes(name))
   const unknown = names.find(name => !versions.some(version => version === name))
   if (unknown === undefined && names.length > 0)
     return versions.filter(each => names.includes(each))
@@ -94,12 +94,12 @@ function enabledVersionsOf(reader: StoreReader): readonly Version[] {
   )
 }
 
-function withoutRetired(
+function withoutObsolete(
   { warn }: StoreReader,
   setting: Setting,
-  isRetired: (name: string) => boolean,
+  isObsolete: (name: string) => boolean,
 ): readonly string[] {
-  const retired = itemsOf(setting).filter(isRetired)
-  if (retired.length > 0) warn(setting, `ignoring obsolete values: ${retired.join(', ')}`)
-  return itemsOf(setting).filter(name => !isRetired(name))
+  const obsolete = itemsOf(setting).filter(isObsolete)
+  if (obsolete.length > 0) warn(setting, `ignoring obsolete values: ${obsolete.join(', ')}`)
+  return itemsOf(setting).filter(name => !isObsolete(name))
 }

@@ -9,7 +9,7 @@ import { pemBlocksOf } from '../src/pem.ts'
 import { settingsOf } from '../src/settings.ts'
 import { createAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
 import { haveFilesChanged, loadTls } from '../src/tls-options.ts'
-import { suitesOf12 } from '../src/tls-versions.ts'
+import { tls12Suites } from '../src/tls-versions.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-stores-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -215,7 +215,7 @@ test.each([
 })
 
 test('OpenSSL knows each suite of the table', async () => {
-  const { options } = await load({ 'ssl.cipher.suites': [...suitesOf12.keys()].join() }, 'client')
+  const { options } = await load({ 'ssl.cipher.suites': [...tls12Suites.keys()].join() }, 'client')
   expect(options.maxVersion).toBe('TLSv1.2')
   expect(getCiphers()).toEqual(expect.arrayContaining(options.ciphers.toLowerCase().split(':')))
 })

@@ -5,7 +5,7 @@ import {
   forOwnClient,
   forPlatformatic,
 } from '@trimaran/local-cluster/secure/credentials'
-import { warnOfExtraArguments } from './warnings.ts'
+import { warnAboutExtraArguments } from './warnings.ts'
 import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
 import { silentLog } from './kafkajs-log.ts'
@@ -33,17 +33,17 @@ export interface Connect {
     Options extends { readonly bootstrapServers: string },
   >(
     Class: new (options: Options) => Client,
-    more: Omit<Options, 'bootstrapServers'> & AuthenticateAs,
+    overrides: Omit<Options, 'bootstrapServers'> & AuthenticateAs,
   ): Client
   /** Overload for `Producer`, `Consumer` and `Admin` from `@platformatic/kafka`. */
   <Client, Options extends object>(
     Class: new (options: Options & CommonOptions) => Client,
-    more?: Options & AuthenticateAs,
+    overrides?: Options & AuthenticateAs,
   ): Client
   /** Overload for `Kafka` from kafkajs or Confluent's client. */
   <Client, Options extends object>(
     Class: new (options: Options) => Client,
-    more?: Partial<Options> & AuthenticateAs,
+    overrides?: Partial<Options> & AuthenticateAs,
   ): Client
 }
 
@@ -54,10 +54,10 @@ type CloseFunction = () => Promise<unknown>
 const logNothing = 0
 const logEverything = 5
 
-const silent = (): object => ({ logLevel: logEverything, logCreator: silentLog })
+const silentLogOptions = (): object => ({ logLevel: logEverything, logCreator: silentLog })
 
 /** Closing a client may hang when its node is dead, and must not delay the test. */
-const closeMsMax = 2000
+const closeTimeoutMs = 2000
 
 /**
  * Many quick retries: a failover takes about 100 ms, so a producer finds the new leader, while a
@@ -70,7 +70,7 @@ const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 20 }
  * of them. It then joins as a new member, and the rebalance waits for the old member's session to
  * expire.
  */
-const consumerOfKafkajs = {
+const kafkajsConsumerDefaults = {
   sessionTimeout: 2000,
   heartbeatInterval: 200,
   maxWaitTimeInMs: 50,
@@ -100,7 +100,7 @@ export class Clients {
 
   constructor(cluster: ClusterEndpoint) {
     this.#cluster = cluster
-    warnOfExtraArguments<Clients>(this, { connect: 2 })
+    warnAboutExtraArguments<Clients>(this, { connect: 2 })
   }
 
   readonly connect: Connect = <Client>(
@@ -112,7 +112,7 @@ export class Clients {
     const methods = Class.prototype as Fields
     const { as: user, ...more }: AuthenticateAs = given ?? {}
     const { brokers } = this.#cluster
-    const login = this.#cluster.credentials(user)
+    const credentials = this.#cluster.credentials(user)
     const clientId = 'test'
     if (hasAll(methods, ['producer', 'consumer', 'admin'])) {
       // Only the kafkajs class has `logger`. Confluent's takes the same options nested under
@@ -120,15 +120,22 @@ export class Clients {
       const isKafkajs = typeof methods['logger'] === 'function'
       const common = { clientId, brokers, retry }
       const options = isKafkajs
-        ? merged({ ...common, ...login.kafkajs, ...('logLevel' in more ? {} : silent()) }, more)
-        : merged(
-            merged({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(login)),
+        ? deepMerge(
+            {
+              ...common,
+              ...credentials.kafkajs,
+              ...('logLevel' in more ? {} : silentLogOptions()),
+            },
+            more,
+          )
+        : deepMerge(
+            deepMerge({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(credentials)),
             more,
           )
       return this.#trackClients(new Class(options as never), isKafkajs, options)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
-      const secured = merged(forPlatformatic(login), more)
+      const secured = deepMerge(forPlatformatic(credentials), more)
       const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...secured }
       const client = new Class(options as never)
       // A client with open streams closes only with `force`. The other clients have no such
@@ -138,8 +145,12 @@ export class Clients {
       return client
     }
     if (hasAll(methods, ['poll', 'acknowledge', 'close'])) {
-      const own = { clientId, bootstrapServers: brokers.join(), security: forOwnClient(login) }
-      const client = new Class({ ...own, maxWaitMs: 50, ...more } as never)
+      const connectionOptions = {
+        clientId,
+        bootstrapServers: brokers.join(),
+        security: forOwnClient(credentials),
+      }
+      const client = new Class({ ...connectionOptions, maxWaitMs: 50, ...more } as never)
       this.#closers.push(() => call(client, 'close'))
       return client
     }
@@ -159,9 +170,9 @@ export class Clients {
     const closers = this.#closers
     this.#closers = []
     if (closers.length === 0) return
-    const { promise: late, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, closeMsMax)
-    await Promise.race([Promise.allSettled(closers.map(close => close())), late])
+    const { promise: timeout, resolve } = Promise.withResolvers<void>()
+    const timer = setTimeout(resolve, closeTimeoutMs)
+    await Promise.race([Promise.allSettled(closers.map(close => close())), timeout])
     clearTimeout(timer)
     this.errors.clear()
   }
@@ -172,13 +183,13 @@ export class Clients {
    */
   #trackClients<Client>(kafka: Client, isKafkajs: boolean, common: Fields): Client {
     const consumerDefaults = (options: object): object =>
-      isKafkajs ? consumerOfKafkajs : confluentConsumerDefaults(merged(common, options))
+      isKafkajs ? kafkajsConsumerDefaults : confluentConsumerDefaults(deepMerge(common, options))
     const factories = kafka as Fields
     for (const kind of ['producer', 'consumer', 'admin']) {
-      const make = factories[kind] as (options?: object) => unknown
+      const create = factories[kind] as (options?: object) => unknown
       factories[kind] = (options?: object) => {
         const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
-        const client = make.call(kafka, merged(defaults, options ?? {}))
+        const client = create.call(kafka, deepMerge(defaults, options ?? {}))
         this.#closers.push(() => call(client, 'disconnect'))
         if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
         return client
@@ -191,8 +202,8 @@ export class Clients {
 const examples = 'pass Kafka from kafkajs, or Producer, Consumer or Admin from @platformatic/kafka'
 
 function groupOf(options: object = {}): string {
-  const { groupId, kafkaJS, 'group.id': ofLibrdkafka } = options as Fields
-  return String(groupId ?? (kafkaJS as Fields | undefined)?.['groupId'] ?? ofLibrdkafka)
+  const { groupId, kafkaJS, 'group.id': librdkafkaGroupId } = options as Fields
+  return String(groupId ?? (kafkaJS as Fields | undefined)?.['groupId'] ?? librdkafkaGroupId)
 }
 
 const hasAll = (methods: Fields | undefined, names: readonly string[]): boolean =>
@@ -212,11 +223,11 @@ function isPlain(value: unknown): value is Fields {
  * Deep merge in which the caller's options win: `{ retry: { retries: 0 } }` keeps the default
  * backoff.
  */
-function merged(defaults: object, more: object): Fields {
+function deepMerge(defaults: object, overrides: object): Fields {
   const all: Fields = { ...defaults }
-  for (const [key, value] of Object.entries(more)) {
+  for (const [key, value] of Object.entries(overrides)) {
     const known = all[key]
-    all[key] = isPlain(known) && isPlain(value) ? merged(known, value) : value
+    all[key] = isPlain(known) && isPlain(value) ? deepMerge(known, value) : value
   }
   return all
 }

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import type { LocalCluster } from './local-cluster.ts'
-import { testHasEnded } from './messages.ts'
+import { testEndedError } from './messages.ts'
 
 /** These methods are synchronous, so they throw instead of rejecting. */
 const syncMethods: ReadonlySet<string> = new Set([
@@ -39,7 +39,7 @@ export class ClusterGuard {
 
   constructor(target: LocalCluster) {
     this.#target = target
-    this.cluster = this.#guarded(target, '')
+    this.cluster = this.#createProxy(target, '')
   }
 
   /** Revokes access and returns the pending calls. */
@@ -51,13 +51,13 @@ export class ClusterGuard {
   /**
    * Describes the calls that the test is still waiting for, which the runner's timeout error omits.
    */
-  get unfinished(): string[] {
+  get pendingCallReports(): string[] {
     if (this.#calls.size === 0) return []
     const methods = [...new Set(this.#calls.values())].join(', ')
     return [`The test ended while waiting for ${methods}.\n\n${String(this.#target.explain())}`]
   }
 
-  #guarded<Owner extends object>(owner: Owner, prefix: string): Owner {
+  #createProxy<Owner extends object>(owner: Owner, prefix: string): Owner {
     // Private fields are not accessible through a proxy, so the target is always the receiver.
     return new Proxy(owner, {
       get: (_, key) => {
@@ -67,12 +67,12 @@ export class ClusterGuard {
         if (typeof member === 'function')
           return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
         if (['clock', 'events', 'until'].includes(method))
-          return this.#guarded(member as object, `${method}.`)
-        if (this.#isRevoked && method !== 'clusterId') throw testHasEnded(method)
+          return this.#createProxy(member as object, `${method}.`)
+        if (this.#isRevoked && method !== 'clusterId') throw testEndedError(method)
         return member
       },
       set: (_, key, value) => {
-        if (this.#isRevoked) throw testHasEnded(`${prefix}${String(key)}`)
+        if (this.#isRevoked) throw testEndedError(`${prefix}${String(key)}`)
         return Reflect.set(owner, key, value)
       },
     })
@@ -80,8 +80,8 @@ export class ClusterGuard {
 
   #call(method: string, call: () => unknown): unknown {
     if (this.#isRevoked) {
-      if (syncMethods.has(method)) throw testHasEnded(method)
-      return Promise.reject(testHasEnded(method))
+      if (syncMethods.has(method)) throw testEndedError(method)
+      return Promise.reject(testEndedError(method))
     }
     const result = call()
     if (!types.isPromise(result)) return result

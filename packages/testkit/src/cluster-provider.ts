@@ -28,7 +28,7 @@ export interface ClusterProvider {
   load(): Promise<void>
   /**
    * May wait for a start, a reset or another test, so call it from a hook with the timeout
-   * `acquireMsMax`.
+   * `acquireTimeoutMs`.
    */
   acquire(options: StartClusterOptions): Promise<Lease>
   /** Stops everything that the provider started. The next `acquire` starts it again. */
@@ -79,7 +79,7 @@ class PoolProvider implements ClusterProvider {
 /** Uses the test run's shared host process if there is one, and otherwise starts its own. */
 export class HostProvider implements ClusterProvider {
   #link: HostLink | null = null
-  #endHost: (() => Promise<void>) | null = null
+  #stopHost: (() => Promise<void>) | null = null
 
   announce(): void {
     // The host has already started its clusters.
@@ -103,13 +103,13 @@ export class HostProvider implements ClusterProvider {
   async close(): Promise<void> {
     this.#link?.close()
     this.#link = null
-    await this.#endHost?.()
-    this.#endHost = null
+    await this.#stopHost?.()
+    this.#stopHost = null
   }
 
   async #open(): Promise<HostLink> {
     if (this.#link !== null) return this.#link
-    if (process.env[hostVariable] === undefined) this.#endHost = await startHost()
+    if (process.env[hostVariable] === undefined) this.#stopHost = await startHost()
     this.#link = new HostLink(process.env[hostVariable] ?? '')
     return this.#link
   }
@@ -119,13 +119,13 @@ export class HostProvider implements ClusterProvider {
  * When the number of clusters is limited, a test may queue behind many others. Start and reset have
  * their own timeouts.
  */
-export const acquireMsMax = 3_600_000
+export const acquireTimeoutMs = 3_600_000
 
 /**
  * Waits must time out before the test does, because the runner's timeout error has no diagnostics.
  */
-export const waitWithin = (testMs: number): number => {
+export const waitTimeoutFor = (testMs: number): number => {
   // Runners treat 0 and Infinity as no timeout.
-  const limitMs = testMs > 0 ? Math.min(testMs, acquireMsMax) : acquireMsMax
+  const limitMs = testMs > 0 ? Math.min(testMs, acquireTimeoutMs) : acquireTimeoutMs
   return Math.max(limitMs * 0.8, limitMs - 2000)
 }

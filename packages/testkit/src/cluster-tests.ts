@@ -1,6 +1,6 @@
 import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
-import { type ClusterProvider, type Lease, waitWithin } from './cluster-provider.ts'
+import { type ClusterProvider, type Lease, waitTimeoutFor } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
 
 /** Captured at load time, because tests may install a fake clock. */
@@ -45,14 +45,14 @@ export interface ClusterTests {
 const defaultTestMs = 5000
 
 /** Allows for loading the broker modules on a busy machine. */
-export const loadMsMax = 60_000
+export const loadTimeoutMs = 60_000
 
 /** Wraps a runner's functions so that each test acquires a cluster from the provider. */
 export function clusterTests(
   { test, beforeAll, afterAll }: Runner,
   provider: ClusterProvider,
 ): ClusterTests {
-  beforeAll(() => provider.load(), loadMsMax)
+  beforeAll(() => provider.load(), loadTimeoutMs)
   afterAll(() => provider.close())
   const testWith = (options: StartClusterOptions): ClusterTest => {
     provider.announce(options)
@@ -61,7 +61,7 @@ export function clusterTests(
       (name, body, timeoutMs) => {
         run(
           name,
-          () => runWith({ provider, options, testMs: timeoutMs ?? defaultTestMs }, body),
+          () => runWith({ provider, options, testTimeoutMs: timeoutMs ?? defaultTestMs }, body),
           timeoutMs,
         )
       }
@@ -77,12 +77,12 @@ interface LeaseRequest {
   readonly provider: ClusterProvider
   readonly options: StartClusterOptions
   /** The test's timeout. */
-  readonly testMs: number
+  readonly testTimeoutMs: number
 }
 
 /** Runs a test function with a cluster, and releases the cluster whether or not the test passes. */
 async function runWith(
-  { provider, options, testMs }: LeaseRequest,
+  { provider, options, testTimeoutMs }: LeaseRequest,
   body: (fixtures: Fixtures) => unknown,
 ): Promise<void> {
   const requestedMs = performance.now()
@@ -91,7 +91,7 @@ async function runWith(
   try {
     await body({
       cluster: lease.begin(
-        Math.max(0, waitWithin(testMs) - Math.round(performance.now() - requestedMs)),
+        Math.max(0, waitTimeoutFor(testTimeoutMs) - Math.round(performance.now() - requestedMs)),
       ),
     })
     hasFailed = false

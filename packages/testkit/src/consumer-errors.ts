@@ -102,6 +102,6 @@ export class ConsumerErrors {
  */
 function formatError(error: unknown): string {
   if (!types.isNativeError(error)) return inspect(error)
-  const [, place] = /^\s+at (.*)$/m.exec(error.stack ?? '') ?? []
-  return `${error.name}: ${error.message}${place === undefined ? '' : `, in ${place}`}`
+  const [, location] = /^\s+at (.*)$/m.exec(error.stack ?? '') ?? []
+  return `${error.name}: ${error.message}${location === undefined ? '' : `, in ${location}`}`
 }

@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer'
 
-const headBytes = 4
+const headerBytes = 4
 const messageBytesMax = 1024 * 1024 * 1024
 
 /** Returns a frame: a four-byte length prefix and the message. */
-export function framed(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
-  const head = Buffer.alloc(headBytes)
+export function encodeFrame(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
+  const head = Buffer.alloc(headerBytes)
   head.writeUInt32BE(message.length)
   return [head, message]
 }
@@ -27,16 +27,16 @@ export class FrameReader {
    * Returns null if the next message is not complete yet. Throws if it is longer than `maxBytes`.
    */
   next(maxBytes: number = messageBytesMax): Buffer | null {
-    if (this.#bytes < headBytes) return null
-    const messageBytes = this.#first(headBytes).readUInt32BE()
+    if (this.#bytes < headerBytes) return null
+    const messageBytes = this.#first(headerBytes).readUInt32BE()
     if (messageBytes > maxBytes)
       throw new RangeError(`a message of ${messageBytes} bytes is too long`)
-    const frameBytes = headBytes + messageBytes
+    const frameBytes = headerBytes + messageBytes
     if (this.#bytes < frameBytes) return null
     const first = this.#first(frameBytes)
     this.#chunks[0] = first.subarray(frameBytes)
     this.#bytes -= frameBytes
-    return first.subarray(headBytes, frameBytes)
+    return first.subarray(headerBytes, frameBytes)
   }
 
   /** Returns the first chunk, after concatenating all chunks if it is shorter than `bytes`. */

@@ -10,7 +10,7 @@ const { performance } = globalThis
  * Synchronous requests only read the host's memory, so exceeding this timeout means that the host
  * is hung.
  */
-const blockingMsMax = 30_000
+const syncRequestTimeoutMs = 30_000
 
 /** The function that a test has called. */
 export type Caller = (...args: never[]) => unknown
@@ -59,11 +59,11 @@ export class HostLink {
     args: readonly unknown[],
     caller: Caller = this.request,
   ): Promise<unknown> {
-    const calledAt = stackOf(caller)
+    const callSite = captureCallSite(caller)
     const { promise, resolve, reject } = Promise.withResolvers<HostResponse>()
     this.#send({ cluster, method, args }, { settle: resolve, fail: reject })
     this.#port.ref()
-    return valueOf(await promise, calledAt)
+    return unwrapResponse(await promise, callSite)
   }
 
   /** Blocks this thread until the response arrives. */
@@ -73,26 +73,26 @@ export class HostLink {
     args: readonly unknown[],
     caller: Caller = this.requestSync,
   ): unknown {
-    const calledAt = stackOf(caller)
+    const callSite = captureCallSite(caller)
     const outcomes: (HostResponse | Error)[] = []
     const put = (outcome: HostResponse | Error): void => void outcomes.push(outcome)
     this.#send({ cluster, method, args }, { settle: put, fail: put })
-    const untilMs = performance.now() + blockingMsMax
+    const deadlineMs = performance.now() + syncRequestTimeoutMs
     while (outcomes.length === 0) {
       const signalValue = Atomics.load(this.#signal, 0)
       const received = receiveMessageOnPort(this.#port)
       if (received !== undefined) this.#onMessage(received.message as Uint8Array | null)
       else if (
-        Atomics.wait(this.#signal, 0, signalValue, untilMs - performance.now()) === 'timed-out'
+        Atomics.wait(this.#signal, 0, signalValue, deadlineMs - performance.now()) === 'timed-out'
       )
         throw new ClusterError(
           'RPC_TIMEOUT',
-          `${method}: the cluster host process did not respond within ${blockingMsMax} ms`,
+          `${method}: the cluster host process did not respond within ${syncRequestTimeoutMs} ms`,
         )
     }
     const [outcome] = outcomes
     if (outcome instanceof Error) throw outcome
-    return valueOf(outcome as HostResponse, calledAt)
+    return unwrapResponse(outcome as HostResponse, callSite)
   }
 
   /** Closes the connection, which releases every cluster acquired through it. */
@@ -129,16 +129,16 @@ export class HostLink {
   }
 }
 
-function stackOf(caller: Caller): Error {
-  const calledAt = new Error()
-  Error.captureStackTrace(calledAt, caller)
-  return calledAt
+function captureCallSite(caller: Caller): Error {
+  const callSite = new Error()
+  Error.captureStackTrace(callSite, caller)
+  return callSite
 }
 
 const hostExited = (): ClusterError =>
   new ClusterError('RPC_UNAVAILABLE', 'the process that hosts the test clusters has exited')
 
-function valueOf(response: HostResponse, calledAt: Error): unknown {
-  if ('error' in response) throw unpackError(response.error, calledAt)
+function unwrapResponse(response: HostResponse, callSite: Error): unknown {
+  if ('error' in response) throw unpackError(response.error, callSite)
   return response.value
 }

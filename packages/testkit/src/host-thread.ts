@@ -4,7 +4,7 @@
  */
 import { createConnection } from 'node:net'
 import { type MessagePort, workerData } from 'node:worker_threads'
-import { framed, FrameReader } from './frames.ts'
+import { encodeFrame, FrameReader } from './frames.ts'
 
 export interface ThreadData {
   readonly path: string
@@ -26,7 +26,7 @@ const reader = new FrameReader()
 const socket = createConnection(path)
 const write = (message: Uint8Array): void => {
   socket.cork()
-  for (const part of framed(message)) socket.write(part)
+  for (const part of encodeFrame(message)) socket.write(part)
   socket.uncork()
 }
 write(Buffer.from(secret))

@@ -5,7 +5,7 @@ import { createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { StartClusterOptions } from './index.ts'
-import { framed, FrameReader } from './frames.ts'
+import { encodeFrame, FrameReader } from './frames.ts'
 import { ClusterGuard } from './cluster-guard.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import {
@@ -13,7 +13,7 @@ import {
   pack,
   packError,
   type HostRequest,
-  testHasEnded,
+  testEndedError,
   unpack,
 } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
@@ -118,7 +118,7 @@ class WorkerConnection {
     }
     if (this.#isClosed) return
     this.#socket.cork()
-    for (const part of framed(response)) this.#socket.write(part)
+    for (const part of encodeFrame(response)) this.#socket.write(part)
     this.#socket.uncork()
   }
 
@@ -126,8 +126,8 @@ class WorkerConnection {
     if (method === 'take') return this.#acquire(args[0] as StartClusterOptions)
     if (method === 'release') return this.#release(id, args[0] === true)
     const leased = this.#clusters.get(id)
-    if (leased === undefined) throw testHasEnded(method)
-    if (method === 'unfinished') return leased.guard.unfinished
+    if (leased === undefined) throw testEndedError(method)
+    if (method === 'unfinished') return leased.guard.pendingCallReports
     leased.isUnused = false
     if (method === 'begin') return leased.cluster.endWaitsIn(args[0] as number)
     return leased.methods.execute(method, args)

@@ -6,18 +6,18 @@
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { StartClusterOptions } from './index.ts'
 import {
-  acquireMsMax,
+  acquireTimeoutMs,
   type ClusterProvider,
   type Lease,
   openProvider,
-  waitWithin,
+  waitTimeoutFor,
 } from './cluster-provider.ts'
 import {
   type ClusterTest,
   clusterTests,
   endLease,
   type Fixtures,
-  loadMsMax,
+  loadTimeoutMs,
   type Runner,
 } from './cluster-tests.ts'
 
@@ -91,14 +91,14 @@ interface State {
  * Matches a function whose first parameter is `{ cluster }`. Jest would pass it `done` and wait for
  * that to be called.
  */
-const wantsCluster = /^[^(]*\(\s*\{[^}]*\bcluster\b/
+const clusterParameterPattern = /^[^(]*\(\s*\{[^}]*\bcluster\b/
 
 /** Leases a cluster to the running test and its hooks. */
 class JestLeases {
   readonly #provider: ClusterProvider
   readonly #state: State
   readonly #optionsOf = new WeakMap<object, StartClusterOptions>()
-  #held: { readonly entry: Entry; readonly lease: Promise<Lease> } | null = null
+  #current: { readonly entry: Entry; readonly lease: Promise<Lease> } | null = null
 
   constructor(provider: ClusterProvider, state: State) {
     this.#provider = provider
@@ -106,7 +106,7 @@ class JestLeases {
   }
 
   /** Records the cluster options for the tests that `define` registers. */
-  defining(options: StartClusterOptions, define: () => void): void {
+  recordOptions(options: StartClusterOptions, define: () => void): void {
     const { children } = this.#state.currentDescribeBlock
     const known = children.length
     define()
@@ -118,7 +118,7 @@ class JestLeases {
    * timeout.
    */
   async prepare(): Promise<void> {
-    if (this.#optionsOf.has(this.#state.currentlyRunningTest ?? {})) await this.#hold().lease
+    if (this.#optionsOf.has(this.#state.currentlyRunningTest ?? {})) await this.#acquire().lease
   }
 
   /**
@@ -127,23 +127,24 @@ class JestLeases {
    */
   withCluster(body: Body, hookMs?: number): (...row: unknown[]) => Promise<void> {
     return async (...row) => {
-      const { entry, lease } = this.#hold()
+      const { entry, lease } = this.#acquire()
       const limitMs = (hookMs ?? entry.timeout) || this.#state.testTimeout
-      await body(...row, { cluster: (await lease).begin(waitWithin(limitMs)) })
+      await body(...row, { cluster: (await lease).begin(waitTimeoutFor(limitMs)) })
     }
   }
 
   async end(): Promise<void> {
-    const held = this.#held
-    this.#held = null
+    const current = this.#current
+    this.#current = null
     // If the cluster failed to start, the test has already received that error.
-    const lease = await held?.lease.catch(() => undefined)
-    if (held !== null && lease !== undefined) await endLease(lease, held.entry.errors.length > 0)
+    const lease = await current?.lease.catch(() => undefined)
+    if (current !== null && lease !== undefined)
+      await endLease(lease, current.entry.errors.length > 0)
   }
 
   /** Also passes the cluster to hooks that were registered with Jest's own functions. */
-  adoptHooks({ hooks, children }: Block): void {
-    for (const hook of hooks.filter(({ fn }) => wantsCluster.test(String(fn)))) {
+  wrapHooks({ hooks, children }: Block): void {
+    for (const hook of hooks.filter(({ fn }) => clusterParameterPattern.test(String(fn)))) {
       hook.fn = hook.type.endsWith('Each')
         ? this.withCluster(hook.fn, hook.timeout ?? 0)
         : () =>
@@ -153,13 +154,13 @@ class JestLeases {
               ),
             )
     }
-    for (const child of children) if ('children' in child) this.adoptHooks(child)
+    for (const child of children) if ('children' in child) this.wrapHooks(child)
   }
 
-  #hold(): { readonly entry: Entry; readonly lease: Promise<Lease> } {
+  #acquire(): { readonly entry: Entry; readonly lease: Promise<Lease> } {
     const entry = this.#state.currentlyRunningTest ?? { errors: [] }
-    this.#held ??= { entry, lease: this.#provider.acquire(this.#optionsOf.get(entry) ?? {}) }
-    return this.#held
+    this.#current ??= { entry, lease: this.#provider.acquire(this.#optionsOf.get(entry) ?? {}) }
+    return this.#current
   }
 }
 
@@ -212,7 +213,7 @@ export function jestTests(
   const leases = new JestLeases(provider, state)
   const end = (): Promise<void> => leases.end()
   jest.beforeAll(() => {
-    leases.adoptHooks(block)
+    leases.wrapHooks(block)
     // Jest runs hooks in definition order. Move the release hook last, because the file's own hooks
     // still need the cluster.
     block.hooks.push(
@@ -222,24 +223,24 @@ export function jestTests(
       ),
     )
     return provider.load()
-  }, loadMsMax)
-  jest.beforeEach(() => leases.prepare(), acquireMsMax)
-  jest.afterEach(end, loadMsMax)
-  jest.afterAll(() => provider.close(), loadMsMax)
+  }, loadTimeoutMs)
+  jest.beforeEach(() => leases.prepare(), acquireTimeoutMs)
+  jest.afterEach(end, loadTimeoutMs)
+  jest.afterAll(() => provider.close(), loadTimeoutMs)
 
   const testWith = (options: StartClusterOptions): JestTest => {
     provider.announce(options)
     const withOptions =
       (run: Run): Run =>
       (name, body, timeoutMs) =>
-        leases.defining(options, () => run(name, leases.withCluster(body), timeoutMs))
+        leases.recordOptions(options, () => run(name, leases.withCluster(body), timeoutMs))
     const variant = (run: RunEach): RunEach =>
       Object.assign(withOptions(run), {
         each: (...table: unknown[]) => withOptions(run.each(...table)),
       })
     const { only, skip, todo } = jest.test
-    const more = { only: variant(only), skip: variant(skip), todo }
-    return Object.assign(variant(jest.test), more) as unknown as JestTest
+    const variants = { only: variant(only), skip: variant(skip), todo }
+    return Object.assign(variant(jest.test), variants) as unknown as JestTest
   }
   const hook =
     (define: Hook): JestHook =>

@@ -1,12 +1,12 @@
 import { ClusterError } from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from './index.ts'
-import { check, is, isObject, optional, tolerating } from './in-process/arguments.ts'
+import { check, is, isObject, optional, warnOnlyIf } from './in-process/arguments.ts'
 import { filterOf } from './in-process/event-log.ts'
-import { warnOfExtraArguments } from './warnings.ts'
+import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
-import { encodeSeed, type Seed, type StoredRecord, toStored } from './record.ts'
+import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import { TopicAccess } from './topic-access.ts'
 import { areOptions, ClusterWaits, duration } from './until.ts'
@@ -41,8 +41,8 @@ function recordsOptions(options: RecordsOptions): RecordsOptions {
   if (!areOptions('records', options)) return {}
   const isolation = is(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
   const rules = {
-    isolation: optional(tolerating(() => true, isolation)),
-    timeoutMs: optional(tolerating(() => true, duration)),
+    isolation: optional(warnOnlyIf(() => true, isolation)),
+    timeoutMs: optional(warnOnlyIf(() => true, duration)),
   }
   check('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
   const { timeoutMs, ...rest } = options
@@ -77,7 +77,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   #topics: TopicAccess | null = null
   readonly #nodeCount = this.nodeIds.length
   #waitMs = defaultWaitMs
-  #lastWaitEndsMs = Infinity
+  #waitDeadlineMs = Infinity
 
   readonly #clusterWaits = new ClusterWaits({
     cluster: this,
@@ -95,7 +95,7 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   static {
     const counts = { createTopic: 1, records: 2, reset: 0, stop: 1, disconnect: 0 }
-    warnOfExtraArguments(LocalCluster.prototype, counts)
+    warnAboutExtraArguments(LocalCluster.prototype, counts)
   }
 
   constructor(options: StartClusterOptions = {}) {
@@ -104,19 +104,19 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   get waitMs(): number {
-    const leftMs = Math.round(this.#lastWaitEndsMs - performance.now())
+    const leftMs = Math.round(this.#waitDeadlineMs - performance.now())
     return Math.min(this.#waitMs, Math.max(leftMs, waitMsMin))
   }
 
   set waitMs(waitMs: number) {
     this.#waitMs = waitMs
-    this.#lastWaitEndsMs = Infinity
+    this.#waitDeadlineMs = Infinity
   }
 
   /** Sets a shared deadline for all subsequent waits. `testMs` is the test's remaining time. */
   endWaitsIn(testMs: number): void {
     this.#waitMs = testMs
-    this.#lastWaitEndsMs = performance.now() + testMs
+    this.#waitDeadlineMs = performance.now() + testMs
   }
 
   get connect(): Connect {
@@ -127,9 +127,9 @@ export class LocalCluster extends Cluster implements TestCluster {
     // Destructuring a string would hide the mistake, so pass it on to validation.
     if (typeof options !== 'object' || options === null) return super.createTopic(options)
     const { records = [], ...topic } = options
-    const seeds = records.map(encodeSeed)
+    const encodedRecords = records.map(encodeRecord)
     await super.createTopic(topic)
-    if (seeds.length > 0) await this.#produce(topic.name, seeds)
+    if (encodedRecords.length > 0) await this.#produce(topic.name, encodedRecords)
   }
 
   async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
@@ -138,23 +138,27 @@ export class LocalCluster extends Cluster implements TestCluster {
         'BAD_CONFIG',
         "produce: expected a topic name followed by records, such as produce('orders', { key: 'a' })",
       )
-    const seeds = records.map(encodeSeed)
-    this.#mustExist(topic)
-    return seeds.length === 0 ? [] : this.#produce(topic, seeds)
+    const encodedRecords = records.map(encodeRecord)
+    this.#requireTopic(topic)
+    return encodedRecords.length === 0 ? [] : this.#produce(topic, encodedRecords)
   }
 
   async records<Value = unknown>(
     topic: string,
     options: RecordsOptions = {},
   ): Promise<StoredRecord<Value>[]> {
-    const { isolation, timeoutMs: ownMs } = recordsOptions(options)
-    this.#mustExist(topic)
-    await this.#clusterWaits.markers(topic, ownMs ?? this.waitMs)
-    const timeoutMs = ownMs ?? this.waitMs
-    const untilMs = performance.now() + timeoutMs
-    const reading = this.#access.read(topic, untilMs, isolation !== 'read_uncommitted')
-    const wanted = `the records of topic ${topic}`
-    const found = await this.#clusterWaits.withDeadline(reading, { wanted, timeoutMs, untilMs })
+    const { isolation, timeoutMs: explicitTimeoutMs } = recordsOptions(options)
+    this.#requireTopic(topic)
+    await this.#clusterWaits.markers(topic, explicitTimeoutMs ?? this.waitMs)
+    const timeoutMs = explicitTimeoutMs ?? this.waitMs
+    const deadlineMs = performance.now() + timeoutMs
+    const reading = this.#access.read(topic, deadlineMs, isolation !== 'read_uncommitted')
+    const expected = `the records of topic ${topic}`
+    const found = await this.#clusterWaits.withDeadline(reading, {
+      expected,
+      timeoutMs,
+      deadlineMs,
+    })
     return found.map(toStored<Value>)
   }
 
@@ -181,7 +185,7 @@ export class LocalCluster extends Cluster implements TestCluster {
    * cluster.
    */
   override async stop(nodeId?: number): Promise<void> {
-    if (nodeId === undefined) this.#clusterWaits.stopped()
+    if (nodeId === undefined) this.#clusterWaits.cancelAll()
     await super.stop(nodeId)
   }
 
@@ -192,18 +196,21 @@ export class LocalCluster extends Cluster implements TestCluster {
     await Promise.all([this.#clients.close(), topics?.close()])
   }
 
-  async #produce(topic: string, seeds: ReturnType<typeof encodeSeed>[]): Promise<StoredRecord[]> {
+  async #produce(
+    topic: string,
+    encodedRecords: ReturnType<typeof encodeRecord>[],
+  ): Promise<StoredRecord[]> {
     const timeoutMs = this.waitMs
     let batches = 0
-    const producing = this.#access.produce(topic, seeds, {
+    const producing = this.#access.produce(topic, encodedRecords, {
       nowMs: this.clock.nowMs(),
       timeoutMs,
       onStored: () => batches++,
     })
     const stored = await this.#clusterWaits.withDeadline(producing, {
-      wanted: `topic ${topic} to store ${count(seeds.length, 'record')}`,
+      expected: `topic ${topic} to store ${count(encodedRecords.length, 'record')}`,
       timeoutMs,
-      untilMs: performance.now() + timeoutMs,
+      deadlineMs: performance.now() + timeoutMs,
       progress: () => batches,
     })
     return stored.map(toStored)
@@ -220,7 +227,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     return this.#topics
   }
 
-  #mustExist(topic: string): void {
+  #requireTopic(topic: string): void {
     const names = this.topicNames()
     // Internal topics are not listed, but can be read.
     if (names.includes(topic) || String(topic).startsWith('__')) return

@@ -42,17 +42,17 @@ export function packError(error: unknown): PackedError {
 const builtIn = { TypeError, RangeError, SyntaxError }
 
 /**
- * Rebuilds an error with the stack of `calledAt`, which points to the call in the test rather than
+ * Rebuilds an error with the stack of `callSite`, which points to the call in the test rather than
  * into the host.
  */
-export function unpackError(packed: PackedError, calledAt: Error): Error {
-  const error = errorOf(packed)
-  const [, ...calls] = (calledAt.stack ?? '').split('\n    at ')
+export function unpackError(packed: PackedError, callSite: Error): Error {
+  const error = rebuildError(packed)
+  const [, ...calls] = (callSite.stack ?? '').split('\n    at ')
   error.stack = [`${error.name}: ${error.message}`, ...calls].join('\n    at ')
   return error
 }
 
-function errorOf({ name, message, code, exitCode, kafkaError }: PackedError): Error {
+function rebuildError({ name, message, code, exitCode, kafkaError }: PackedError): Error {
   if (name === 'ClusterError') {
     const options = { kafkaError: kafkaError as string | null }
     return new ClusterError(code as ClusterErrorCode, message, options)
@@ -64,5 +64,5 @@ function errorOf({ name, message, code, exitCode, kafkaError }: PackedError): Er
   return code === undefined ? error : Object.assign(error, { code })
 }
 
-export const testHasEnded = (method: string): TypeError =>
+export const testEndedError = (method: string): TypeError =>
   new TypeError(`${method}: the test has ended, and its cluster was released`)

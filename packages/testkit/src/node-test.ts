@@ -13,7 +13,7 @@ import {
 } from 'node:test'
 import type { StartClusterOptions } from './index.ts'
 import { warn } from './warnings.ts'
-import { type Lease, openProvider, waitWithin } from './cluster-provider.ts'
+import { type Lease, openProvider, waitTimeoutFor } from './cluster-provider.ts'
 import type { Fixtures } from './cluster-tests.ts'
 
 export type { TestCluster } from './test-cluster.ts'
@@ -33,7 +33,7 @@ export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => 
 const defaultTestMs = 30_000
 const [, flagMs] = /--test-timeout[= ]([1-9]\d*)/.exec(process.execArgv.join(' ')) ?? []
 
-interface Held {
+interface AcquiredLease {
   readonly options: StartClusterOptions
   readonly lease: Promise<Lease>
   /** True from the start of the test function until it returns without an error. */
@@ -43,29 +43,32 @@ interface Held {
 const provider = openProvider(() => import('./pool.ts'))
 /** A hook can identify the next test only by its name. */
 const optionsByName = new Map<string, StartClusterOptions>()
-const heldBy = new WeakMap<object, Held>()
-const endings = new Set<Promise<void>>()
+const leaseByContext = new WeakMap<object, AcquiredLease>()
+const pendingReleases = new Set<Promise<void>>()
 
 /**
  * Acquires a cluster and releases it on the context's signal, which fires on timeout or after the
  * test's last hook.
  */
-function hold(context: Pick<TestContext, 'signal' | 'name'>, options: StartClusterOptions): Held {
-  const held = { options, lease: provider.acquire(options), hasFailed: false }
+function acquireLease(
+  context: Pick<TestContext, 'signal' | 'name'>,
+  options: StartClusterOptions,
+): AcquiredLease {
+  const acquired = { options, lease: provider.acquire(options), hasFailed: false }
   const end = async (): Promise<void> => {
-    const unreported = await (await held.lease).end(held.hasFailed)
+    const unreported = await (await acquired.lease).end(acquired.hasFailed)
     if (unreported.length > 0) warn(`${context.name}: ${unreported.join('\n\n')}`)
   }
   const onEnd = (): void => {
     // If the cluster failed to start, the test has already received that error.
-    const ending: Promise<void> = end()
+    const release: Promise<void> = end()
       .catch(() => {})
-      .then(() => void endings.delete(ending))
-    endings.add(ending)
+      .then(() => void pendingReleases.delete(release))
+    pendingReleases.add(release)
   }
   if (context.signal.aborted) onEnd()
   else context.signal.addEventListener('abort', onEnd)
-  return held
+  return acquired
 }
 
 before(() => provider.load())
@@ -73,26 +76,29 @@ before(() => provider.load())
 beforeEach(async context => {
   const options = optionsByName.get(context.name)
   if (options === undefined) return
-  await Promise.all(endings)
-  const held = hold(context, options)
-  heldBy.set(context, held)
-  await held.lease.catch(() => {})
+  await Promise.all(pendingReleases)
+  const acquired = acquireLease(context, options)
+  leaseByContext.set(context, acquired)
+  await acquired.lease.catch(() => {})
 })
 after(async () => {
-  await Promise.all(endings)
+  await Promise.all(pendingReleases)
   await provider.close()
 })
 
-async function heldFor(context: TestContext, options: StartClusterOptions): Promise<Held> {
-  const held = heldBy.get(context)
-  if (held?.options === options) return held
+async function leaseFor(
+  context: TestContext,
+  options: StartClusterOptions,
+): Promise<AcquiredLease> {
+  const acquired = leaseByContext.get(context)
+  if (acquired?.options === options) return acquired
   // The hook used the options of another test with the same name. Release that cluster first, or a
   // limited pool could deadlock.
-  await held?.lease.then(
+  await acquired?.lease.then(
     lease => lease.end(false),
     () => {},
   )
-  return hold(context, options)
+  return acquireLease(context, options)
 }
 
 /**
@@ -106,11 +112,11 @@ export const testWith = (options: StartClusterOptions): NodeTest => {
     const testMs = Math.min(testOptions.timeout ?? Number(flagMs ?? Infinity), defaultTestMs)
     optionsByName.set(name, options)
     return node(name, testOptions, async context => {
-      const held = await heldFor(context, options)
-      const cluster = (await held.lease).begin(waitWithin(testMs))
-      held.hasFailed = true
+      const acquired = await leaseFor(context, options)
+      const cluster = (await acquired.lease).begin(waitTimeoutFor(testMs))
+      acquired.hasFailed = true
       await body({ cluster, context })
-      held.hasFailed = context.signal.aborted
+      acquired.hasFailed = context.signal.aborted
     })
   }
 }

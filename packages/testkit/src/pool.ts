@@ -6,7 +6,7 @@ import { ClusterGuard } from './cluster-guard.ts'
 import { consumerErrors, type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** How long to wait for the brokers to detect closed client connections. */
-const disconnectMsMax = 50
+const disconnectTimeoutMs = 50
 
 interface Slot {
   readonly options: StartClusterOptions
@@ -65,20 +65,20 @@ export class ClusterPool {
     const cluster = await this.acquire(options)
     const guard = new ClusterGuard(cluster)
     let isUnused = true
-    let isOver = false
+    let hasEnded = false
     return {
       begin: waitMs => {
-        if (isOver) return guard.cluster
+        if (hasEnded) return guard.cluster
         isUnused = false
         cluster.endWaitsIn(waitMs)
         return guard.cluster
       },
       end: async hasFailed => {
         // The cluster may already belong to another test.
-        if (isOver) return []
-        isOver = true
+        if (hasEnded) return []
+        hasEnded = true
         const unreported = hasFailed
-          ? [...(consumerErrors.get(cluster)?.unreported ?? []), ...guard.unfinished]
+          ? [...(consumerErrors.get(cluster)?.unreported ?? []), ...guard.pendingCallReports]
           : []
         const calls = guard.end()
         await cluster.disconnect()
@@ -106,7 +106,7 @@ export class ClusterPool {
         Promise.allSettled([slot.ready, ...calls])
           .then(() => cluster.stop())
           .catch(() => {})
-    } else if (!isUnused) slot.ready = renew(cluster, slot.options)
+    } else if (!isUnused) slot.ready = resetOrReplace(cluster, slot.options)
     // The next test that takes the cluster gets the error.
     slot.ready.catch(() => {})
     slot.leased = null
@@ -122,7 +122,7 @@ export class ClusterPool {
   /** Returns null if all clusters are leased and the pool is full. */
   #claim(options: StartClusterOptions): Slot | null {
     const free = this.#slots.filter(({ leased }) => leased === null)
-    const matching = free.find(slot => kindOf(slot.options) === kindOf(options))
+    const matching = free.find(slot => optionsKey(slot.options) === optionsKey(options))
     if (matching !== undefined) {
       matching.leased = 'soon'
       return matching
@@ -147,13 +147,17 @@ export class ClusterPool {
   }
 }
 
-const kindOf = (options: StartClusterOptions): string =>
+const optionsKey = (options: StartClusterOptions): string =>
   JSON.stringify(Object.entries(options).toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
-async function renew(cluster: LocalCluster, options: StartClusterOptions): Promise<LocalCluster> {
+async function resetOrReplace(
+  cluster: LocalCluster,
+  options: StartClusterOptions,
+): Promise<LocalCluster> {
   await cluster.disconnect()
-  const untilMs = performance.now() + disconnectMsMax
-  while (!cluster.isAsStarted && performance.now() < untilMs) await sleep(disconnectMsMax / 10)
+  const deadlineMs = performance.now() + disconnectTimeoutMs
+  while (!cluster.isAsStarted && performance.now() < deadlineMs)
+    await sleep(disconnectTimeoutMs / 10)
   if (cluster.isAsStarted) {
     try {
       await cluster.reset()

@@ -54,36 +54,40 @@ export interface RawRecord {
   readonly bytes: RecordBytes
 }
 
-export interface EncodedSeed extends OutgoingRecord {
+export interface EncodedRecord extends OutgoingRecord {
   readonly partition: number | null
 }
 
-const seedKeys = ['key', 'value', 'headers', 'partition', 'timestamp']
+const recordFields = ['key', 'value', 'headers', 'partition', 'timestamp']
 
-const bad = (text: string): never => {
+const throwBadConfig = (text: string): never => {
   throw new ClusterError('BAD_CONFIG', text)
 }
 
 /** Validates and encodes a record in the caller's process, so that errors point to the test. */
-export function encodeSeed(seed: Seed): EncodedSeed {
+export function encodeRecord(seed: Seed): EncodedRecord {
   if (Array.isArray(seed))
-    return bad('produce: pass records as separate arguments, such as produce(topic, ...records)')
+    return throwBadConfig(
+      'produce: pass records as separate arguments, such as produce(topic, ...records)',
+    )
   if (typeof seed !== 'object' || seed === null) {
-    return bad(
+    return throwBadConfig(
       `produce: a record must be an object such as { key: 'a', value: 'b' }, got ${String(seed)}`,
     )
   }
-  const unknown = Object.keys(seed).find(key => !seedKeys.includes(key))
+  const unknown = Object.keys(seed).find(key => !recordFields.includes(key))
   if (unknown !== undefined)
-    return bad(
-      `produce: unknown record field "${unknown}"; valid fields are ${seedKeys.join(', ')}`,
+    return throwBadConfig(
+      `produce: unknown record field "${unknown}"; valid fields are ${recordFields.join(', ')}`,
     )
   const { key = null, value = null, headers = {}, partition = null, timestamp } = seed
   if (partition !== null && (!Number.isInteger(partition) || partition < 0))
-    return bad(`produce: partition must be a non-negative integer, got ${partition}`)
+    return throwBadConfig(`produce: partition must be a non-negative integer, got ${partition}`)
   const timestampMs = timestamp === undefined ? undefined : Number(timestamp)
   if (timestampMs !== undefined && !Number.isSafeInteger(timestampMs))
-    return bad(`produce: timestamp ${String(timestamp)} is neither milliseconds nor a Date`)
+    return throwBadConfig(
+      `produce: timestamp ${String(timestamp)} is neither milliseconds nor a Date`,
+    )
   return {
     key: encode('key', key),
     value: encode('value', value),
@@ -96,13 +100,15 @@ export function encodeSeed(seed: Seed): EncodedSeed {
   }
 }
 
-function encode(what: string, content: Content): Buffer | null {
+function encode(field: string, content: Content): Buffer | null {
   if (content === null) return null
   if (typeof content === 'string') return Buffer.from(content)
   if (ArrayBuffer.isView(content))
     return Buffer.from(content.buffer, content.byteOffset, content.byteLength)
   if (typeof content === 'object') return Buffer.from(JSON.stringify(content))
-  return bad(`produce: ${what} must be a string, bytes or an object, got ${String(content)}`)
+  return throwBadConfig(
+    `produce: ${field} must be a string, bytes or an object, got ${String(content)}`,
+  )
 }
 
 export function toStored<Value = unknown>(raw: RawRecord): StoredRecord<Value> {
@@ -144,7 +150,7 @@ function decode(value: Buffer | null): unknown {
  * Merges the records of several partitions by timestamp. Offset order is preserved within each
  * partition, regardless of the timestamps.
  */
-export function inOrder(records: readonly RawRecord[]): RawRecord[] {
+export function mergeByTimestamp(records: readonly RawRecord[]): RawRecord[] {
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]
   const queues = byPartition.map(group => group.toSorted((a, b) => b.offset - a.offset))
   const ordered: RawRecord[] = []

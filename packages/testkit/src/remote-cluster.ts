@@ -4,11 +4,11 @@ import {
   credentialsOf,
   type Login,
 } from '@trimaran/local-cluster/secure/credentials'
-import { warnOfExtraArguments } from './warnings.ts'
+import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { Caller, HostLink } from './host-link.ts'
-import { testHasEnded } from './messages.ts'
-import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
+import { testEndedError } from './messages.ts'
+import { encodeRecord, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
 import type { plainMethods } from './remote-methods.ts'
 
@@ -35,7 +35,7 @@ export class RemoteCluster implements TestCluster {
   readonly #link: HostLink
   readonly #id: number
   readonly #clients: Clients = new Clients(this)
-  #isOver = false
+  #isReleased = false
 
   private constructor(link: HostLink, { id, clusterId }: LeaseInfo) {
     this.#link = link
@@ -45,7 +45,7 @@ export class RemoteCluster implements TestCluster {
 
   static {
     const counts = { explain: 0, failNext: 1, createTopic: 1, reset: 0, records: 2, credentials: 1 }
-    warnOfExtraArguments(RemoteCluster.prototype, counts)
+    warnAboutExtraArguments(RemoteCluster.prototype, counts)
   }
 
   static async take(link: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
@@ -62,10 +62,10 @@ export class RemoteCluster implements TestCluster {
    * not yet reported.
    */
   async release(hasFailed = false): Promise<string[]> {
-    if (this.#isOver) return []
+    if (this.#isReleased) return []
     const { unreported } = this.#clients.errors
     const unfinished = hasFailed ? (this.#requestSync('unfinished') as string[]) : []
-    this.#isOver = true
+    this.#isReleased = true
     await this.#clients.close()
     await this.#link.request(this.#id, 'release', [hasFailed])
     return hasFailed ? [...unreported, ...unfinished] : []
@@ -178,7 +178,7 @@ export class RemoteCluster implements TestCluster {
     const { records = [], ...topic } = options
     await this.#request(this.createTopic, 'createTopic', {
       ...topic,
-      records: records.map(encodedSeed),
+      records: records.map(encodeForHost),
     })
   }
 
@@ -188,8 +188,8 @@ export class RemoteCluster implements TestCluster {
   }
 
   async produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]> {
-    return storedIn(
-      await this.#request(this.produce, 'produce', topic, ...records.map(encodedSeed)),
+    return toStoredRecords(
+      await this.#request(this.produce, 'produce', topic, ...records.map(encodeForHost)),
     )
   }
 
@@ -197,26 +197,26 @@ export class RemoteCluster implements TestCluster {
     topic: string,
     options?: RecordsOptions,
   ): Promise<StoredRecord<Value>[]> {
-    return storedIn(await this.#request(this.records, 'records', topic, options))
+    return toStoredRecords(await this.#request(this.records, 'records', topic, options))
   }
 
   readonly until: Until = {
     stored: async <Value = unknown>(...args: Parameters<Until['stored']>) =>
-      storedIn<Value>(await this.#request(this.until.stored, 'until.stored', ...args)),
+      toStoredRecords<Value>(await this.#request(this.until.stored, 'until.stored', ...args)),
     consumed: this.#asyncMethod('until.consumed'),
     members: this.#asyncMethod('until.members'),
     leader: this.#asyncMethod('until.leader'),
   }
 
   #request(caller: Caller, method: string, ...args: readonly unknown[]): Promise<unknown> {
-    if (this.#isOver) return Promise.reject(testHasEnded(method))
+    if (this.#isReleased) return Promise.reject(testEndedError(method))
     return this.#link.request(this.#id, method, args, caller).catch((error: unknown) => {
       throw this.#clients.errors.attachTo(error)
     })
   }
 
   #requestSync(method: string, ...args: readonly unknown[]): unknown {
-    if (this.#isOver) throw testHasEnded(method)
+    if (this.#isReleased) throw testEndedError(method)
     return this.#link.requestSync(this.#id, method, args)
   }
 
@@ -227,7 +227,7 @@ export class RemoteCluster implements TestCluster {
 
   #syncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
     const call = (...args: readonly unknown[]): unknown => {
-      if (this.#isOver) throw testHasEnded(method)
+      if (this.#isReleased) throw testEndedError(method)
       return this.#link.requestSync(this.#id, method, args, call)
     }
     return call as TypeOf<Method>
@@ -238,8 +238,8 @@ export class RemoteCluster implements TestCluster {
  * Encodes the record's contents as bytes, so that validation happens here rather than in the host
  * process.
  */
-function encodedSeed(seed: Seed): Seed {
-  const { key, value, headers = [] } = encodeSeed(seed)
+function encodeForHost(seed: Seed): Seed {
+  const { key, value, headers = [] } = encodeRecord(seed)
   return {
     ...seed,
     key,
@@ -248,5 +248,5 @@ function encodedSeed(seed: Seed): Seed {
   }
 }
 
-const storedIn = <Value = unknown>(raw: unknown): StoredRecord<Value>[] =>
+const toStoredRecords = <Value = unknown>(raw: unknown): StoredRecord<Value>[] =>
   (raw as RawRecord[]).map(toStored<Value>)

@@ -13,15 +13,15 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { forOwnClient, type Login } from '@trimaran/local-cluster/secure/credentials'
-import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
+import { mergeByTimestamp, type EncodedRecord, type RawRecord } from './record.ts'
 
 /** The interval for polling for new records. */
 const pollIntervalMs = 5
 
-interface Reading {
+interface ReadOptions {
   /** Returns true while a partition may still have wanted records. */
-  readonly isOpen: (position: Position) => boolean
-  readonly untilMs: number
+  readonly hasUnread: (position: Position) => boolean
+  readonly deadlineMs: number
   readonly readCommitted: boolean
 }
 
@@ -52,17 +52,20 @@ export class TopicAccess {
    */
   async produce(
     topic: string,
-    seeds: readonly EncodedSeed[],
+    newRecords: readonly EncodedRecord[],
     options: { readonly nowMs: number; readonly timeoutMs: number; readonly onStored: () => void },
   ): Promise<RawRecord[]> {
-    const untilMs = performance.now() + options.timeoutMs
-    const { partitions } = await this.#retry(untilMs, () => this.#client.topic(topic))
-    const outOfRange = seeds.find(({ partition }) => (partition ?? 0) >= partitions.length)
+    const deadlineMs = performance.now() + options.timeoutMs
+    const { partitions } = await this.#retry(deadlineMs, () => this.#client.topic(topic))
+    const outOfRange = newRecords.find(({ partition }) => (partition ?? 0) >= partitions.length)
     if (outOfRange !== undefined) {
       const text = `topic ${topic} has no partition ${outOfRange.partition}; it has ${partitions.length}, numbered from 0`
       throw new ClusterError('BAD_CONFIG', text)
     }
-    const places = new Map<unknown, { readonly partition: number; readonly offset: number }>()
+    const positionsByRecord = new Map<
+      unknown,
+      { readonly partition: number; readonly offset: number }
+    >()
     const failures: string[] = []
     const producer = new Producer(this.#client, {
       topic,
@@ -73,37 +76,40 @@ export class TopicAccess {
       onDelivery: ({ partition, records, baseOffset, error }) => {
         if (error !== null) return void failures.push(error)
         for (const [at, record] of records.entries())
-          places.set(record, { partition, offset: baseOffset + at })
+          positionsByRecord.set(record, { partition, offset: baseOffset + at })
         options.onStored()
       },
     })
     await producer.open()
-    const records = seeds.map(seed => ({ ...seed, timestampMs: seed.timestampMs ?? options.nowMs }))
+    const records = newRecords.map(seed => ({
+      ...seed,
+      timestampMs: seed.timestampMs ?? options.nowMs,
+    }))
     for (const record of records) await producer.send(record, record.partition ?? undefined)
     await producer.flush()
     const [failure] = failures
     if (failure !== undefined)
       throw new ClusterError('RPC_UNAVAILABLE', `topic ${topic}: ${failure}`)
     return records.map(record => {
-      const { partition, offset } = places.get(record) ?? { partition: -1, offset: -1 }
+      const { partition, offset } = positionsByRecord.get(record) ?? { partition: -1, offset: -1 }
       const { key, value, headers = [], timestampMs } = record
       return { partition, offset, timestamp: timestampMs, bytes: bytesOf({ key, value, headers }) }
     })
   }
 
   /** Returns all records that a consumer could read now. */
-  read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
-    return this.#retry(untilMs, () => this.#read(topic, untilMs, readCommitted))
+  read(topic: string, deadlineMs: number, readCommitted: boolean): Promise<RawRecord[]> {
+    return this.#retry(deadlineMs, () => this.#read(topic, deadlineMs, readCommitted))
   }
 
   /** Reads from the beginning until it has `count` records or the deadline passes. */
-  wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
-    return this.#retry(untilMs, async () => {
+  wait(topic: string, count: number, deadlineMs: number): Promise<RawRecord[]> {
+    return this.#retry(deadlineMs, async () => {
       const positions = await this.#positions(topic)
-      const isOpen = (): boolean => true
-      return this.#gather(positions, found => found.length < count, {
-        isOpen,
-        untilMs,
+      const hasUnread = (): boolean => true
+      return this.#collect(positions, found => found.length < count, {
+        hasUnread,
+        deadlineMs,
         readCommitted: true,
       })
     })
@@ -113,19 +119,19 @@ export class TopicAccess {
     await this.#client.close()
   }
 
-  async #read(topic: string, untilMs: number, readCommitted: boolean): Promise<RawRecord[]> {
+  async #read(topic: string, deadlineMs: number, readCommitted: boolean): Promise<RawRecord[]> {
     const positions = await this.#positions(topic)
     const ends = await this.#offsets(topic, positions, latest, readCommitted)
-    const isOpen = ({ partition, nextOffset }: Position): boolean =>
+    const hasUnread = ({ partition, nextOffset }: Position): boolean =>
       nextOffset < (ends.get(partition) ?? 0)
-    const found = await this.#gather(positions, () => positions.some(isOpen), {
-      isOpen,
-      untilMs,
+    const found = await this.#collect(positions, () => positions.some(hasUnread), {
+      hasUnread,
+      deadlineMs,
       readCommitted,
     })
-    const left = positions.filter(isOpen).map(({ partition }) => partition)
-    if (left.length === 0) return found
-    const text = `topic ${topic}: partition ${left.join(', ')} could not be read to its end`
+    const unread = positions.filter(hasUnread).map(({ partition }) => partition)
+    if (unread.length === 0) return found
+    const text = `topic ${topic}: partition ${unread.join(', ')} could not be read to its end`
     throw new ClusterError('RPC_TIMEOUT', text)
   }
 
@@ -154,26 +160,26 @@ export class TopicAccess {
     return listOffsets(this.#client, topic, partitions, timestamp, readCommitted)
   }
 
-  async #gather(
+  async #collect(
     positions: readonly Position[],
-    wantsMore: (found: readonly RawRecord[]) => boolean,
-    { isOpen, untilMs, readCommitted }: Reading,
+    needsMore: (found: readonly RawRecord[]) => boolean,
+    { hasUnread, deadlineMs, readCommitted }: ReadOptions,
   ): Promise<RawRecord[]> {
     const reader = new PartitionReader(this.#client, { readCommitted, maxWaitMs: 0 })
     const found: RawRecord[] = []
     // Poll at least once, even if the deadline has passed.
     for (
-      let isOver = false;
-      wantsMore(found) && !isOver;
-      isOver = this.#client.isClosed || performance.now() > untilMs
+      let shouldStop = false;
+      needsMore(found) && !shouldStop;
+      shouldStop = this.#client.isClosed || performance.now() > deadlineMs
     ) {
       // Skip partitions that have been read to the end.
-      reader.assign(positions.filter(isOpen))
+      reader.assign(positions.filter(hasUnread))
       const records = await reader.poll()
       found.push(...records.map(toRaw))
       if (records.length === 0) await sleep(pollIntervalMs)
     }
-    return inOrder(found)
+    return mergeByTimestamp(found)
   }
 
   /**
@@ -181,13 +187,13 @@ export class TopicAccess {
    * The topic is known to exist, so either this broker's metadata is lagging or the log start
    * offset has moved.
    */
-  async #retry<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> {
+  async #retry<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         return await attempt()
       } catch (error) {
-        const isOver = this.#client.isClosed || performance.now() > untilMs
-        if (!(error instanceof CliError) || isOver) throw error
+        const shouldStop = this.#client.isClosed || performance.now() > deadlineMs
+        if (!(error instanceof CliError) || shouldStop) throw error
         await sleep(pollIntervalMs)
       }
     }

@@ -4,7 +4,7 @@ import { check, is, isObject, optional } from './in-process/arguments.ts'
 import { type EventFilter, filterOf } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
-import { shown, warn, warnOfExtraArguments } from './warnings.ts'
+import { formatValue, warn, warnAboutExtraArguments } from './warnings.ts'
 import { amend } from './amend.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from './record.ts'
@@ -36,14 +36,14 @@ interface Wait<T> {
   /** Returns null until the condition holds. */
   readonly poll: () => T | null
   /** `expected` and `actual` describe the two states in the timeout error. */
-  readonly wanted: string
-  readonly seen: () => string
+  readonly expected: string
+  readonly actual: () => string
 }
 
 interface Deadline {
-  readonly wanted: string
+  readonly expected: string
   readonly timeoutMs: number
-  readonly untilMs: number
+  readonly deadlineMs: number
   readonly progress?: () => number
 }
 
@@ -57,7 +57,7 @@ export class ClusterWaits implements Until {
 
   static {
     const counts = { stored: 3, consumed: 3, members: 3, leader: 3 }
-    warnOfExtraArguments(ClusterWaits.prototype, counts, 'until.')
+    warnAboutExtraArguments(ClusterWaits.prototype, counts, 'until.')
   }
 
   constructor(sources: Sources) {
@@ -70,34 +70,34 @@ export class ClusterWaits implements Until {
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]> {
     const { cluster, topics } = this.#sources
-    const timeoutMs = this.#limit('until.stored', options)
+    const timeoutMs = this.#timeoutOf('until.stored', options)
     checkCount('stored', count)
-    const untilMs = performance.now() + timeoutMs
-    const wanted = `${text(count, 'record')} in topic ${topic}`
+    const deadlineMs = performance.now() + timeoutMs
+    const expected = `${pluralize(count, 'record')} in topic ${topic}`
     await this.#until(timeoutMs, {
       poll: () => (cluster.topicNames().includes(topic) ? true : null),
-      wanted,
-      seen: () => `there is no such topic; ${listed('topic', cluster.topicNames())}`,
+      expected,
+      actual: () => `there is no such topic; ${listNames('topic', cluster.topicNames())}`,
     })
-    const reading = topics().wait(topic, count, untilMs)
-    const found = await this.withDeadline(reading, { wanted, timeoutMs, untilMs })
+    const reading = topics().wait(topic, count, deadlineMs)
+    const found = await this.withDeadline(reading, { expected, timeoutMs, deadlineMs })
     if (found.length < count)
-      throw this.#error(timeoutMs, wanted, `it has ${text(found.length, 'record')}`)
+      throw this.#error(timeoutMs, expected, `it has ${pluralize(found.length, 'record')}`)
     return found.map(toStored<Value>)
   }
 
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
-    await this.#until(this.#limit('until.consumed', options), {
+    await this.#until(this.#timeoutOf('until.consumed', options), {
       poll: () => (cluster.lagOf(group, topic) === 0 ? true : null),
-      wanted: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
-      seen: () => {
+      expected: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
+      actual: () => {
         const lag = cluster.lagOf(group, topic)
-        const members = text(cluster.membersOf(group), 'member')
+        const members = pluralize(cluster.membersOf(group), 'member')
         if (lag !== Infinity)
-          return `${text(lag, 'record')} ${lag === 1 ? 'is' : 'are'} left, and the group has ${members}`
+          return `${pluralize(lag, 'record')} ${lag === 1 ? 'is' : 'are'} left, and the group has ${members}`
         if (!cluster.groupIds().includes(group))
-          return `there is no such group; ${listed('group', cluster.groupIds())}`
+          return `there is no such group; ${listNames('group', cluster.groupIds())}`
         return `its lag is unknown, and the group has ${members}`
       },
     })
@@ -106,26 +106,26 @@ export class ClusterWaits implements Until {
   async members(group: string, count: number, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
     checkCount('members', count)
-    await this.#until(this.#limit('until.members', options), {
+    await this.#until(this.#timeoutOf('until.members', options), {
       poll: () => (cluster.membersOf(group) === count ? true : null),
-      wanted: `group ${group} to have ${text(count, 'member')}`,
-      seen: () =>
+      expected: `group ${group} to have ${pluralize(count, 'member')}`,
+      actual: () =>
         cluster.groupIds().includes(group)
-          ? `it has ${text(cluster.membersOf(group), 'member')}`
-          : `there is no such group; ${listed('group', cluster.groupIds())}`,
+          ? `it has ${pluralize(cluster.membersOf(group), 'member')}`
+          : `there is no such group; ${listNames('group', cluster.groupIds())}`,
     })
   }
 
   async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
     const { cluster } = this.#sources
     checkPartition('until.leader', topic, partition)
-    return this.#until(this.#limit('until.leader', options), {
+    return this.#until(this.#timeoutOf('until.leader', options), {
       poll: () => cluster.leaderOf(topic, partition),
-      wanted: `a leader of partition ${partition} of topic ${topic}`,
-      seen: () =>
+      expected: `a leader of partition ${partition} of topic ${topic}`,
+      actual: () =>
         cluster.topicNames().includes(topic)
           ? 'it has none'
-          : `there is no such topic; ${listed('topic', cluster.topicNames())}`,
+          : `there is no such topic; ${listNames('topic', cluster.topicNames())}`,
     })
   }
 
@@ -133,11 +133,11 @@ export class ClusterWaits implements Until {
     const { events } = this.#sources
     const filter = filterOf('events.until', given)
     const { after, ...fields } = filter
-    return this.#until(this.#limit('events.until', options), {
+    return this.#until(this.#timeoutOf('events.until', options), {
       poll: () => events(filter)[0] ?? null,
-      wanted: `an event with ${shown(fields)}${after === undefined ? '' : ` after ${after.id}`}`,
-      seen: () =>
-        `none matches; ${listed('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
+      expected: `an event with ${formatValue(fields)}${after === undefined ? '' : ` after ${after.id}`}`,
+      actual: () =>
+        `none matches; ${listNames('kind', [...new Set(events({}).map(({ kind }) => kind))])}`,
     })
   }
 
@@ -147,20 +147,20 @@ export class ClusterWaits implements Until {
    */
   async markers(topic: string, timeoutMs: number): Promise<void> {
     const { cluster } = this.#sources
-    const due = (): TransactionReport[] =>
+    const pendingTransactions = (): TransactionReport[] =>
       cluster
         .explain()
         .transactions.filter(
           ({ state, partitions }) =>
             state !== 'Ongoing' && partitions.some(each => each.topic === topic),
         )
-    for (const { transactionalId, startedMs, state } of due()) {
+    for (const { transactionalId, startedMs, state } of pendingTransactions()) {
       const isSame = (other: TransactionReport): boolean =>
         other.transactionalId === transactionalId && other.startedMs === startedMs
       await this.#until(timeoutMs, {
-        poll: () => (due().some(isSame) ? null : true),
-        wanted: `the markers in topic ${topic}`,
-        seen: () => `transaction ${transactionalId} is in ${state}`,
+        poll: () => (pendingTransactions().some(isSame) ? null : true),
+        expected: `the markers in topic ${topic}`,
+        actual: () => `transaction ${transactionalId} is in ${state}`,
       })
     }
   }
@@ -172,56 +172,56 @@ export class ClusterWaits implements Until {
    */
   async withDeadline<T>(
     request: Promise<T>,
-    { wanted, timeoutMs, untilMs, progress }: Deadline,
+    { expected, timeoutMs, deadlineMs, progress }: Deadline,
   ): Promise<T> {
-    const { promise: late, reject } = Promise.withResolvers<never>()
-    let seen = progress?.()
+    const { promise: timeout, reject } = Promise.withResolvers<never>()
+    let actual = progress?.()
     const poll = (): void => {
-      if (progress?.() === seen)
-        reject(this.#error(timeoutMs, wanted, 'the request did not complete'))
+      if (progress?.() === actual)
+        reject(this.#error(timeoutMs, expected, 'the request did not complete'))
       else timer = setTimeout(poll, Math.max(timeoutMs + graceMs, requestMsMin))
-      seen = progress?.()
+      actual = progress?.()
     }
-    let timer = setTimeout(poll, Math.max(untilMs + graceMs - performance.now(), requestMsMin))
+    let timer = setTimeout(poll, Math.max(deadlineMs + graceMs - performance.now(), requestMsMin))
     const explained = request.catch((error: unknown) => {
-      const isMistake = error instanceof ClusterError && error.code === 'BAD_CONFIG'
-      if (isMistake || !(error instanceof Error)) throw error
+      const isUsageError = error instanceof ClusterError && error.code === 'BAD_CONFIG'
+      if (isUsageError || !(error instanceof Error)) throw error
       throw amend(error, String(this.#sources.cluster.explain()))
     })
     try {
-      return await Promise.race([explained, late])
+      return await Promise.race([explained, timeout])
     } finally {
       clearTimeout(timer)
     }
   }
 
   /** Cancels all pending waits. */
-  stopped(): void {
+  cancelAll(): void {
     this.#stops++
   }
 
-  async #until<T>(timeoutMs: number, { poll, wanted, seen }: Wait<T>): Promise<T> {
-    const untilMs = performance.now() + timeoutMs
+  async #until<T>(timeoutMs: number, { poll, expected, actual }: Wait<T>): Promise<T> {
+    const deadlineMs = performance.now() + timeoutMs
     for (const stops = this.#stops; ;) {
       if (this.#stops !== stops) throw stoppedError()
       const found = poll()
       if (found !== null) return found
       this.#sources.throwIfStopped()
-      if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
+      if (performance.now() >= deadlineMs) throw this.#error(timeoutMs, expected, actual())
       await new Promise(resolve => setTimeout(resolve, pollIntervalMs))
     }
   }
 
-  #limit(name: string, options: WaitOptions = {}): number {
+  #timeoutOf(name: string, options: WaitOptions = {}): number {
     if (!areOptions(name, options)) return this.#sources.waitMs()
     check(name, { timeoutMs: optional(duration) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()
   }
 
-  #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
+  #error(timeoutMs: number, expected: string, actual: string): ClusterError {
     const report = this.#sources.cluster.explain()
-    const text = `waited ${Math.round(timeoutMs)} ms for ${wanted}, but ${seen}.\n\n${String(report)}`
-    return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', text))
+    const pluralize = `waited ${Math.round(timeoutMs)} ms for ${expected}, but ${actual}.\n\n${String(report)}`
+    return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', pluralize))
   }
 }
 
@@ -233,7 +233,9 @@ export const duration = is(
 /** Warns and returns false if `options` is not an object. */
 export function areOptions(method: string, options: unknown): boolean {
   if (isObject(options)) return true
-  warn(`${method}: expected an options object such as { timeoutMs: … }, got ${shown(options)}`)
+  warn(
+    `${method}: expected an options object such as { timeoutMs: … }, got ${formatValue(options)}`,
+  )
   return false
 }
 
@@ -241,12 +243,12 @@ function checkCount(method: keyof Until, count: number): void {
   if (Number.isInteger(count) && count >= 0) return
   throw new ClusterError(
     'BAD_CONFIG',
-    `until.${method}: count must be a non-negative integer, got ${shown(count)}`,
+    `until.${method}: count must be a non-negative integer, got ${formatValue(count)}`,
   )
 }
 
-const text = (count: number, noun: string): string =>
+const pluralize = (count: number, noun: string): string =>
   `${count === 0 ? 'no' : count} ${noun}${count === 1 ? '' : 's'}`
 
-const listed = (noun: string, names: readonly string[]): string =>
+const listNames = (noun: string, names: readonly string[]): string =>
   names.length === 0 ? 'there are none' : `the ${noun}s are ${names.join(', ')}`

@@ -6,13 +6,13 @@
 import type { StartClusterOptions } from './index.ts'
 import { beforeAll, beforeEach, expect, test as vitest, type TestAPI } from 'vitest'
 import {
-  acquireMsMax,
+  acquireTimeoutMs,
   type ClusterProvider,
   type Lease,
   openProvider,
-  waitWithin,
+  waitTimeoutFor,
 } from './cluster-provider.ts'
-import { endLease, type Fixtures, loadMsMax } from './cluster-tests.ts'
+import { endLease, type Fixtures, loadTimeoutMs } from './cluster-tests.ts'
 
 export { expect }
 export type { Fixtures } from './cluster-tests.ts'
@@ -20,10 +20,10 @@ export type { TestCluster } from './test-cluster.ts'
 
 const provider = openProvider(() => import('./pool.ts'))
 // Loading the broker and starting a cluster would exceed the first test's timeout.
-beforeAll(() => provider.load(), loadMsMax)
+beforeAll(() => provider.load(), loadTimeoutMs)
 // Automatic fixtures are set up in the first hook, so waiting for the cluster does not count
 // against the test's timeout.
-beforeEach(() => {}, acquireMsMax)
+beforeEach(() => {}, acquireTimeoutMs)
 
 const withProvider = vitest.extend<{ provider: ClusterProvider }>({
   provider: [
@@ -54,7 +54,7 @@ export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
       { auto: true },
     ],
     cluster: async ({ clusterLease, task }, use) => {
-      await use((await clusterLease()).begin(waitWithin(task.timeout)))
+      await use((await clusterLease()).begin(waitTimeoutFor(task.timeout)))
     },
   })
 }

@@ -15,13 +15,13 @@ export function warn(text: string): void {
   process.emitWarning(text, 'TrimaranWarning')
 }
 
-export const shown = (value: unknown): string =>
+export const formatValue = (value: unknown): string =>
   typeof value === 'number' ? String(value) : inspect(value, { depth: 1, breakLength: Infinity })
 
 type Method = (this: unknown, ...args: unknown[]) => unknown
 
 /** Wraps methods to warn about extra arguments, which JavaScript would silently ignore. */
-export function warnOfExtraArguments<Owner extends object>(
+export function warnAboutExtraArguments<Owner extends object>(
   owner: Owner,
   counts: { readonly [Name in keyof Owner]?: number },
   prefix = '',
@@ -33,7 +33,7 @@ export function warnOfExtraArguments<Owner extends object>(
     methods[name] = function (...args) {
       const extra = args.slice(count).filter(each => each !== undefined)
       if (extra.length > 0)
-        warn(`${prefix}${name} takes ${takes}, and ignores ${extra.map(shown).join(', ')}`)
+        warn(`${prefix}${name} takes ${takes}, and ignores ${extra.map(formatValue).join(', ')}`)
       return method.apply(this, args.slice(0, count))
     }
     Object.defineProperty(methods[name], 'name', { value: name })

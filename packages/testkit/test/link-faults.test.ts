@@ -73,7 +73,7 @@ test('a paused node receives and sends its frames in order when it is resumed', 
   told(2)?.reachable(1)
   expect(take()).toEqual([])
   one.gate.resume()
-  faults.resumed(1)
+  faults.onResumed(1)
   expect(take()).toEqual(['2 says first', '1 says late', '2 says second', '2: 1 is reachable'])
 })
 

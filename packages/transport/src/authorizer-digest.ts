@@ -17,8 +17,8 @@ export function authorizerDigest(properties: ReadonlyMap<string, string>): strin
 }
 
 /** Describes the difference between two nodes whose digests differ. */
-export function authorizerDifference(own: string, ofPeer: string): string {
-  if (own === '') return 'this node has no authorizer.class.name, and allows everything'
-  if (ofPeer === '') return 'the peer has no authorizer.class.name, and allows everything'
+export function authorizerDifference(ownDigest: string, peerDigest: string): string {
+  if (ownDigest === '') return 'this node has no authorizer.class.name, and allows everything'
+  if (peerDigest === '') return 'the peer has no authorizer.class.name, and allows everything'
   return 'super.users or allow.everyone.if.no.acl.found differ; use the same values on all nodes'
 }

@@ -42,18 +42,20 @@ export class BootstrapSeeker {
     for (const { dialer } of this.#targets) dialer.stop()
     this.#targets = servers.map(server => ({
       server,
-      dialer: this.#ports.dialer((reason, rejection) => this.#failed(server, reason, rejection)),
+      dialer: this.#ports.dialer((reason, rejection) =>
+        this.#onDialFailed(server, reason, rejection),
+      ),
     }))
   }
 
   seek(): void {
     if (this.#targets.length === 0) return
-    const { clock, health: troubles, linkedAddresses } = this.#ports
+    const { clock, health, linkedAddresses } = this.#ports
     const linked = linkedAddresses()
     const isLinked = linked.length > 0
     const hasLostLastLink = this.#wasLinked && !isLinked
     if (this.#cancelRound !== null && !hasLostLastLink) return
-    if (isLinked && troubles.unreachable().length === 0) return
+    if (isLinked && health.unreachable().length === 0) return
     this.#wasLinked = isLinked
     this.#cancelRound?.()
     const intervalMs = isLinked ? linkedIntervalMs : unlinkedIntervalMs
@@ -75,10 +77,10 @@ export class BootstrapSeeker {
     }
   }
 
-  #failed({ host, port }: HostPort, reason: string, rejection: string | null): void {
-    const { health: troubles, linkedAddresses, logEvent } = this.#ports
+  #onDialFailed({ host, port }: HostPort, reason: string, rejection: string | null): void {
+    const { health, linkedAddresses, logEvent } = this.#ports
     const server = authority(host, port)
-    if (linkedAddresses().length === 0) troubles.dialFailed(null, server, reason)
+    if (linkedAddresses().length === 0) health.onDialFailed(null, server, reason)
     if (rejection === null || rejection === redundantLink || rejection === this.#loggedRejection)
       return
     // Behind a load balancer each dial may reach a different node, and their rejections would flood

@@ -26,7 +26,7 @@ export interface DialEvents {
    * Sends the Hello on a new stream, and calls `onHello` when the peer's Hello arrives. `adopt`
    * takes ownership of the stream and returns null, or returns the reason for rejecting the peer.
    */
-  opened(stream: LinkStream, answered: (adopt: () => string | null) => void): void
+  opened(stream: LinkStream, onHello: (adopt: () => string | null) => void): void
   /** `rejection` is set if a node responded, and either side explicitly rejected the other. */
   failed(reason: string, rejection: string | null): void
 }
@@ -65,7 +65,7 @@ export class Dialer {
     const { names } = this.#ports
     names.refresh(target.host)
     const addresses = names.addressesOf(target.host)
-    if (addresses.length > 0) this.#try(target, addresses, addresses.length)
+    if (addresses.length > 0) this.#attempt(target, addresses, addresses.length)
     else this.#events.failed(names.problemOf(target.host) ?? `${target.host} has no address`, null)
   }
 
@@ -73,19 +73,19 @@ export class Dialer {
   stop(): void {
     for (const attempt of [this.#current, this.#slow]) {
       if (attempt === null) continue
-      this.#forget(attempt)
+      this.#removeAttempt(attempt)
       attempt.stream.destroy()
     }
   }
 
-  #try(target: HostPort, addresses: readonly string[], triesLeft: number): void {
+  #attempt(target: HostPort, addresses: readonly string[], triesLeft: number): void {
     const { clock, open, names } = this.#ports
     const address = addresses[this.#addressIndex % addresses.length] as string
     const stream = open(address, target)
     const fail = (reason: string, rejection: string | null, tryNext: boolean): void => {
       this.#addressIndex++
       if (tryNext && triesLeft > 1 && rejection === null)
-        return this.#try(target, addresses, triesLeft - 1)
+        return this.#attempt(target, addresses, triesLeft - 1)
       const problem = names.problemOf(target.host)
       const text = address === target.host ? reason : `${reason} at ${address}`
       this.#events.failed(problem === null ? text : `${problem}; ${text}`, rejection)
@@ -100,19 +100,19 @@ export class Dialer {
     this.#current = attempt
     stream.onClose(reason => {
       const isCurrent = this.#current === attempt
-      this.#forget(attempt)
+      this.#removeAttempt(attempt)
       const rejection = reason?.startsWith(rejectionPrefix) === true ? reason : null
-      if (isCurrent) fail(rejection ?? plainReason(reason), rejection, true)
+      if (isCurrent) fail(rejection ?? simplifyReason(reason), rejection, true)
     })
     this.#events.opened(stream, adopt => {
       if (this.#current !== attempt && this.#slow !== attempt) return
-      this.#forget(attempt)
+      this.#removeAttempt(attempt)
       this.stop()
-      const objection = adopt()
-      if (objection === null) this.#addressIndex = addresses.indexOf(address)
+      const rejectionReason = adopt()
+      if (rejectionReason === null) this.#addressIndex = addresses.indexOf(address)
       else {
         stream.destroy()
-        fail(objection, objection, false)
+        fail(rejectionReason, rejectionReason, false)
       }
     })
   }
@@ -127,7 +127,7 @@ export class Dialer {
     )
   }
 
-  #forget(attempt: Attempt): void {
+  #removeAttempt(attempt: Attempt): void {
     attempt.cancelTimeout()
     if (this.#current === attempt) this.#current = null
     if (this.#slow === attempt) this.#slow = null
@@ -142,7 +142,7 @@ const errorTexts: Readonly<Record<string, string>> = {
 }
 
 /** Extracts the system error, which gRPC wraps in several sentences and a timestamp. */
-function plainReason(reason: string | null): string {
+function simplifyReason(reason: string | null): string {
   const code = /\bE[A-Z]{4,}\b/.exec(reason ?? '')?.[0]
   if (code !== undefined) return `${errorTexts[code] ?? 'connection failed'} (${code})`
   return 'the connection was closed before the peer responded'

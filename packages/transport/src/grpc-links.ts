@@ -19,7 +19,7 @@ import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing
 import {
   anyNodeId,
   type Claim,
-  objectionTo,
+  claimRejectionReason,
   otherClusterText,
   rejectionPrefix,
   unauthenticatedPrefix,
@@ -39,7 +39,7 @@ import type {
  * A peer is reported as down (`PeerReceiver.gone`) if its link broke and a redial gets no response
  * within this time (docs/internals/decisions.md, 15).
  */
-const goneAfterMs = 200
+const peerDownTimeoutMs = 200
 const redialBackoffMinMs = 20
 const redialBackoffMaxMs = 200
 /**
@@ -51,13 +51,13 @@ const rejectedBackoffMs = 500
  * If nothing was sent to a peer for this long, it is redialed only if it is a cluster member, and
  * less often.
  */
-const interestMs = 10_000
+const activeWindowMs = 10_000
 const memberBackoffMs = 1_000
 /**
  * How often pending DNS lookups are reported to the receiver. A sole voter waits 500 ms before it
  * bootstraps a quorum.
  */
-const lookingUpIntervalMs = 100
+const lookupReportIntervalMs = 100
 /** A stream that sends no Hello for this long is closed. */
 const helloTimeoutMs = 2_000
 
@@ -76,11 +76,11 @@ export class GrpcLinks implements PeerLinks {
   readonly #copyGuard: CopyGuard | null
   readonly #gossip: AddressGossip | null
   readonly #peers = new Map<NodeId, Peer>()
-  readonly #anonymous = new Set<LinkStream>()
+  readonly #unidentified = new Set<LinkStream>()
   #receiver: PeerReceiver | null = null
   #port: number
   #closed = false
-  #cancelLookingUp: () => void = () => {}
+  #cancelLookupReport: () => void = () => {}
 
   /** Loads gRPC and listens. Frames are accepted after `start`. */
   static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
@@ -94,15 +94,15 @@ export class GrpcLinks implements PeerLinks {
       if (links === undefined) waiting.push(stream)
       else links.#accept(stream)
     }
-    const vet = (claim: Claim): string | null => {
-      const objection = objectionTo(claim, options)
-      if (objection !== null && links !== undefined)
-        links.#onRejected(links.#peer(claim.nodeId), objection)
-      return objection
+    const validateClaim = (claim: Claim): string | null => {
+      const rejectionReason = claimRejectionReason(claim, options)
+      if (rejectionReason !== null && links !== undefined)
+        links.#onRejected(links.#peer(claim.nodeId), rejectionReason)
+      return rejectionReason
     }
     const { clients, logEvent } = options
     const bound = await transport
-      .listen(options.listen, { accept, clients, objectionTo: vet, logEvent })
+      .listen(options.listen, { accept, clients, objectionTo: validateClaim, logEvent })
       .catch((error: unknown) => {
         transport.close()
         throw error
@@ -121,7 +121,7 @@ export class GrpcLinks implements PeerLinks {
     this.#options = options
     this.#transport = transport
     this.#port = port
-    this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
+    this.#names = new HostNames(options.clock, host => this.#onResolved(host), options.lookUp)
     this.#health = new LinkHealth(options)
     this.#authorizer = new LinkAuthorizer(options)
     this.#copyGuard = copyGuard
@@ -153,9 +153,9 @@ export class GrpcLinks implements PeerLinks {
    */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
-    const wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
+    const wantedUntilMs = this.#options.clock.monotonicMs() + activeWindowMs
     for (const peer of this.#peers.values()) {
-      peer.wantedUntilMs = wantedUntilMs
+      peer.activeUntilMs = wantedUntilMs
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
       else this.#dial(peer)
     }
@@ -193,7 +193,7 @@ export class GrpcLinks implements PeerLinks {
   /** Returns true if there is a link to the node. Otherwise dials it and returns false. */
   reach(nodeId: NodeId): boolean {
     const peer = this.#peer(nodeId)
-    peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
+    peer.activeUntilMs = this.#options.clock.monotonicMs() + activeWindowMs
     if (peer.links.length === 0 && (peer.cancelRedial === null || peer.isIdle)) this.#dial(peer)
     return peer.links.length > 0
   }
@@ -221,12 +221,12 @@ export class GrpcLinks implements PeerLinks {
       return false
     }
     if (!this.#authorizer.authorize(to, link, frame, 'outgoing')) return false
-    const refusal =
+    const rejection =
       link.stream.queuedBytes > waitingBytesMax
         ? 'the peer is not reading from the link'
         : link.framing.send(frame, lane)
-    if (refusal !== null) this.#health.dropped(to, totalLength(frame), refusal)
-    return refusal === null
+    if (rejection !== null) this.#health.dropped(to, totalLength(frame), rejection)
+    return rejection === null
   }
 
   transfer(nodeId: NodeId, lane: Lane, direction: Direction): Transfer | null {
@@ -265,14 +265,14 @@ export class GrpcLinks implements PeerLinks {
     if (this.#closed) return
     this.#closed = true
     this.#seeker.setServers([])
-    this.#cancelLookingUp()
+    this.#cancelLookupReport()
     for (const peer of this.#peers.values()) {
       peer.cancelRedial?.()
-      peer.cancelGoneTimer()
+      peer.cancelDownTimer()
       peer.dialer.stop()
       for (const { stream } of peer.links) stream.destroy()
     }
-    for (const stream of this.#anonymous) stream.destroy()
+    for (const stream of this.#unidentified) stream.destroy()
     this.#transport.close()
   }
 
@@ -284,14 +284,14 @@ export class GrpcLinks implements PeerLinks {
         address: null,
         links: [],
         dialer: this.#peerDialer(nodeId),
-        cancelGoneTimer: () => {},
-        suspect: false,
+        cancelDownTimer: () => {},
+        isSuspect: false,
         failedDialCount: 0,
         backoffMs: redialBackoffMinMs,
-        wantedUntilMs: 0,
+        activeUntilMs: 0,
         isIdle: false,
         cancelRedial: null,
-        refusal: null,
+        lastRejection: null,
       }
       this.#peers.set(nodeId, peer)
     }
@@ -305,7 +305,7 @@ export class GrpcLinks implements PeerLinks {
 
   #dialer(
     toNodeId: NodeId,
-    greeted: (stream: LinkStream, hello: Hello) => string | null,
+    onHello: (stream: LinkStream, hello: Hello) => string | null,
     failed: DialEvents['failed'],
   ): Dialer {
     const { clock, clusterId, nodeId } = this.#options
@@ -316,13 +316,13 @@ export class GrpcLinks implements PeerLinks {
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
         // The 200 ms limit applies to the first response, not the whole handshake. If the dial
         // fails later, the peer is reported as down at that point.
-        answered: () => this.#peers.get(toNodeId)?.cancelGoneTimer(),
+        answered: () => this.#peers.get(toNodeId)?.cancelDownTimer(),
       })
     return new Dialer(
       { clock, open, names: this.#names },
       {
-        opened: (stream, answered) => {
-          this.#firstFrame(stream, hello => answered(() => greeted(stream, hello)))
+        opened: (stream, onResponse) => {
+          this.#firstFrame(stream, hello => onResponse(() => onHello(stream, hello)))
           stream.write(this.#hello(toNodeId))
         },
         failed,
@@ -331,13 +331,13 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #peerDialer(nodeId: NodeId): Dialer {
-    const greeted = (stream: LinkStream, hello: Hello): string | null => {
-      const objection = this.#rejectionReason(hello, nodeId)
-      if (objection === null) this.#established(this.#peer(nodeId), stream, hello)
-      return objection
+    const onHello = (stream: LinkStream, hello: Hello): string | null => {
+      const rejectionReason = this.#rejectionReason(hello, nodeId)
+      if (rejectionReason === null) this.#onEstablished(this.#peer(nodeId), stream, hello)
+      return rejectionReason
     }
-    return this.#dialer(nodeId, greeted, (reason, refusal) =>
-      this.#dialFailed(this.#peer(nodeId), reason, refusal),
+    return this.#dialer(nodeId, onHello, (reason, rejection) =>
+      this.#onDialFailed(this.#peer(nodeId), reason, rejection),
     )
   }
 
@@ -349,7 +349,7 @@ export class GrpcLinks implements PeerLinks {
       this.#copyGuard === null
         ? peer.address
         : this.#copyGuard.addressToDial(peer.address, peer.failedDialCount)
-    if (target === null) return this.#dialFailed(peer, unconfirmedAddressText, null)
+    if (target === null) return this.#onDialFailed(peer, unconfirmedAddressText, null)
     peer.dialer.dial(target)
   }
 
@@ -357,7 +357,7 @@ export class GrpcLinks implements PeerLinks {
    * Called when a host name resolves for the first time, or to different addresses. Cancels dials
    * to the previous ones.
    */
-  #resolved(host: string): void {
+  #onResolved(host: string): void {
     if (this.#closed) return
     for (const peer of this.#peers.values()) {
       const isDialled = peer.dialer.isDialing || peer.cancelRedial !== null
@@ -376,7 +376,7 @@ export class GrpcLinks implements PeerLinks {
     const { clock, nodeId, advertised } = this.#options
     const own = [advertised, ...this.#seeker.servers]
     const waiting = [...own.map(address => ({ nodeId, address })), ...this.#peers.values()]
-    this.#cancelLookingUp = clock.wakeAt(clock.monotonicMs() + lookingUpIntervalMs, () => {
+    this.#cancelLookupReport = clock.wakeAt(clock.monotonicMs() + lookupReportIntervalMs, () => {
       const pending = waiting.filter(
         ({ address }) => address !== null && this.#names.isFirstPending(address.host),
       )
@@ -385,38 +385,38 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  #dialFailed(peer: Peer, reason: string, refusal: string | null): void {
+  #onDialFailed(peer: Peer, reason: string, rejection: string | null): void {
     if (this.#closed) return
     const { clock, logEvent } = this.#options
     const { nodeId, address } = peer
     logEvent('debug', 'dial failed', { peer: nodeId, reason })
-    if (refusal !== null) this.#onRejected(peer, refusal)
-    if (refusal?.startsWith(unauthenticatedPrefix) === true) peer.suspect = false
-    this.#reportIfGone(peer, reason.includes('ECONNREFUSED'))
+    if (rejection !== null) this.#onRejected(peer, rejection)
+    if (rejection?.startsWith(unauthenticatedPrefix) === true) peer.isSuspect = false
+    this.#reportIfDown(peer, reason.includes('ECONNREFUSED'))
     if (peer.links.length > 0 || address === null) return
     const nowMs = clock.monotonicMs()
-    const isWanted = nowMs <= peer.wantedUntilMs
-    if (!isWanted && this.#receiver?.isMember?.(nodeId) !== true) {
-      this.#health.forget(nodeId)
+    const isActive = nowMs <= peer.activeUntilMs
+    if (!isActive && this.#receiver?.isMember?.(nodeId) !== true) {
+      this.#health.remove(nodeId)
       return
     }
     const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
     peer.failedDialCount++
-    this.#health.dialFailed(nodeId, authority(host, port), reason)
+    this.#health.onDialFailed(nodeId, authority(host, port), reason)
     this.#seeker.seek()
     if (peer.cancelRedial !== null) return
-    const wantedMs = peer.refusal === null ? peer.backoffMs : rejectedBackoffMs
+    const activeBackoffMs = peer.lastRejection === null ? peer.backoffMs : rejectedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
-    peer.isIdle = !isWanted
-    peer.cancelRedial = clock.wakeAt(nowMs + (isWanted ? wantedMs : memberBackoffMs), () =>
+    peer.isIdle = !isActive
+    peer.cancelRedial = clock.wakeAt(nowMs + (isActive ? activeBackoffMs : memberBackoffMs), () =>
       this.#dial(peer),
     )
   }
 
   /** Reports a peer as down if its last link broke and the redial was refused or timed out. */
-  #reportIfGone(peer: Peer, isRefused = false): void {
-    if (this.#closed || !peer.suspect || peer.links.length > 0) return
-    peer.suspect = false
+  #reportIfDown(peer: Peer, isRefused = false): void {
+    if (this.#closed || !peer.isSuspect || peer.links.length > 0) return
+    peer.isSuspect = false
     this.#receiver?.gone(peer.nodeId, isRefused)
   }
 
@@ -424,23 +424,23 @@ export class GrpcLinks implements PeerLinks {
     const isCredible = !reason.startsWith(unauthenticatedPrefix)
     if (isCredible && reason.includes(otherClusterText))
       this.#receiver?.ofOtherCluster?.(peer.nodeId)
-    if (isCredible) this.#health.refused(reason)
-    if (peer.refusal === reason) return
-    peer.refusal = reason
+    if (isCredible) this.#health.onRejected(reason)
+    if (peer.lastRejection === reason) return
+    peer.lastRejection = reason
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
   }
 
   #serverDialer(failed: DialEvents['failed']): Dialer {
-    const greeted = (stream: LinkStream, hello: Hello): string | null => {
-      const objection = this.#rejectionReason(hello, null)
-      if (objection !== null) return objection
+    const onHello = (stream: LinkStream, hello: Hello): string | null => {
+      const rejectionReason = this.#rejectionReason(hello, null)
+      if (rejectionReason !== null) return rejectionReason
       // Keep a second link: the peer may have dialed at the same time, and may be using this one.
       if (this.#peer(hello.nodeId).links.length > 1) return redundantLink
-      this.#learnFromHello(stream, hello)
-      this.#established(this.#peer(hello.nodeId), stream, hello)
+      this.#updateAddressFromHello(stream, hello)
+      this.#onEstablished(this.#peer(hello.nodeId), stream, hello)
       return null
     }
-    return this.#dialer(anyNodeId, greeted, failed)
+    return this.#dialer(anyNodeId, onHello, failed)
   }
 
   #accept(stream: LinkStream): void {
@@ -448,25 +448,25 @@ export class GrpcLinks implements PeerLinks {
       stream.destroy()
       return
     }
-    this.#anonymous.add(stream)
+    this.#unidentified.add(stream)
     const { clock } = this.#options
     const cancel = clock.wakeAt(clock.monotonicMs() + helloTimeoutMs, () => stream.destroy())
-    const settled = (): void => {
+    const stopWaiting = (): void => {
       cancel()
-      this.#anonymous.delete(stream)
+      this.#unidentified.delete(stream)
     }
-    stream.onClose(settled)
+    stream.onClose(stopWaiting)
     this.#firstFrame(stream, hello => {
-      settled()
+      stopWaiting()
       const peer = this.#peer(hello.nodeId)
-      const objection = this.#rejectionReason(hello, null)
-      if (objection === null) {
-        this.#learnFromHello(stream, hello)
+      const rejectionReason = this.#rejectionReason(hello, null)
+      if (rejectionReason === null) {
+        this.#updateAddressFromHello(stream, hello)
         stream.write(this.#hello(hello.nodeId))
-        this.#established(peer, stream, hello)
+        this.#onEstablished(peer, stream, hello)
       } else {
-        this.#onRejected(peer, objection)
-        stream.destroy(`${rejectionPrefix}${objection}`)
+        this.#onRejected(peer, rejectionReason)
+        stream.destroy(`${rejectionPrefix}${rejectionReason}`)
       }
     })
   }
@@ -479,14 +479,14 @@ export class GrpcLinks implements PeerLinks {
     return this.#transport.grantOf(stream).scopes.includes('controller')
   }
 
-  #learnFromHello(stream: LinkStream, { nodeId, host, port }: Hello): void {
+  #updateAddressFromHello(stream: LinkStream, { nodeId, host, port }: Hello): void {
     if (this.#isTrustedForAddresses(stream)) this.learn({ nodeId, host, port })
   }
 
-  #firstFrame(stream: LinkStream, greeted: (hello: Hello) => void): void {
+  #firstFrame(stream: LinkStream, onHello: (hello: Hello) => void): void {
     stream.onMessage(message => {
       const hello = helloIn(message)
-      if (hello !== null) return greeted(hello)
+      if (hello !== null) return onHello(hello)
       this.#options.logEvent('warn', 'closed a link that did not start with a Hello')
       stream.destroy()
     })
@@ -497,47 +497,48 @@ export class GrpcLinks implements PeerLinks {
    * this side dialed, if known.
    */
   #rejectionReason(hello: Hello, expected: NodeId | null): string | null {
-    const objection = objectionTo(hello, this.#options, expected)
-    if (objection !== null) return objection
-    const copy = this.#copyGuard?.objectionTo(hello) ?? null
+    const rejectionReason = claimRejectionReason(hello, this.#options, expected)
+    if (rejectionReason !== null) return rejectionReason
+    const copyRejection = this.#copyGuard?.rejectionReason(hello) ?? null
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
       // The links of a dead process break within milliseconds, and those of a failed machine within
       // the keepalive timeout.
       const inUse = `node id ${hello.nodeId} is in use by another process that is already connected`
-      return copy === null ? inUse : `${inUse}; ${copy}`
+      return copyRejection === null ? inUse : `${inUse}; ${copyRejection}`
     }
-    return copy
+    return copyRejection
   }
 
-  #established(peer: Peer, stream: LinkStream, hello: Hello): void {
+  #onEstablished(peer: Peer, stream: LinkStream, hello: Hello): void {
     const { incarnationId, hasLanes, relaysClients, controllerSettings } = hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,
       write: (message: readonly Uint8Array[]) => stream.write(message),
-      quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
+      quorumFrameMoved: (direction: Direction) =>
+        this.#receiver?.quorumFrameMoved?.(peer.nodeId, direction),
     }
     const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
     const grant = this.#transport.grantOf(stream)
     const link = { stream, grant, framing, incarnationId, relaysClients, controllerSettings }
     peer.links.push(link)
-    peer.cancelGoneTimer()
-    peer.suspect = false
-    peer.refusal = null
+    peer.cancelDownTimer()
+    peer.isSuspect = false
+    peer.lastRejection = null
     peer.failedDialCount = 0
     peer.backoffMs = redialBackoffMinMs
     peer.cancelRedial?.()
     peer.cancelRedial = null
-    stream.onMessage(message => this.#received(peer, link, message))
-    stream.onClose(reason => this.#linkClosed(peer, link, reason))
+    stream.onMessage(message => this.#onMessage(peer, link, message))
+    stream.onClose(reason => this.#onLinkClosed(peer, link, reason))
     // Each side sends on its first link, so one with fewer scopes would hide this one.
     const narrower = peer.links.filter(each => each.grant.scopes.length < grant.scopes.length)
     for (const each of narrower) each.stream.destroy()
     const isInUse = isFirst || narrower.length > 0
     if (isInUse && this.#isTrustedForAddresses(stream)) this.#gossip?.onHello(hello)
     if (!isFirst) return
-    this.#health.linked(peer.nodeId)
+    this.#health.onLinked(peer.nodeId)
     const { logEvent, authorizerDigest = '' } = this.#options
     logEvent('debug', 'link is up', { peer: peer.nodeId })
     if (hello.authorizerDigest !== authorizerDigest) {
@@ -550,7 +551,7 @@ export class GrpcLinks implements PeerLinks {
     this.#receiver?.reachable(peer.nodeId)
   }
 
-  #received(peer: Peer, link: Link, message: Buffer): void {
+  #onMessage(peer: Peer, link: Link, message: Buffer): void {
     if (this.#closed) return
     const { stream, framing } = link
     let frame: Uint8Array | null
@@ -572,7 +573,7 @@ export class GrpcLinks implements PeerLinks {
       this.#gossip?.onHello({ ...hello, nodeId: peer.nodeId })
   }
 
-  #linkClosed(peer: Peer, link: Link, reason: string | null): void {
+  #onLinkClosed(peer: Peer, link: Link, reason: string | null): void {
     const at = peer.links.indexOf(link)
     if (this.#closed || at < 0) return
     const { clock, logEvent } = this.#options
@@ -582,9 +583,9 @@ export class GrpcLinks implements PeerLinks {
     if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
     if (peer.links.length === 0) {
       this.#gossip?.unlinked(peer.nodeId)
-      peer.suspect = true
-      peer.cancelGoneTimer = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
-        this.#reportIfGone(peer),
+      peer.isSuspect = true
+      peer.cancelDownTimer = clock.wakeAt(clock.monotonicMs() + peerDownTimeoutMs, () =>
+        this.#reportIfDown(peer),
       )
       this.#dial(peer)
       this.#seeker.seek()

@@ -105,7 +105,9 @@ export class GrpcTransport {
   async listen(address: BindAddress, handlers: ConnectionHandlers): Promise<number> {
     const { accept, clients, logEvent } = handlers
     this.#serve =
-      this.#guard === null ? this.#unguarded(accept) : this.#guarded(this.#guard, handlers)
+      this.#guard === null
+        ? this.#plaintextHandler(accept)
+        : this.#securedHandler(this.#guard, handlers)
     this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
     this.#port = await this.#nodePort.listen(address)
     return this.#port
@@ -116,16 +118,16 @@ export class GrpcTransport {
     return must(this.#grants.get(link), 'the grant of a link')
   }
 
-  #unguarded(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
+  #plaintextHandler(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
     const { serve } = this.#server(accept, plaintextGrant())
     return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
   }
 
-  #guarded(
+  #securedHandler(
     guard: LinkGuard,
     { accept, objectionTo }: ConnectionHandlers,
   ): (socket: Socket) => void {
-    const refuse = (link: LinkStream, remoteAddress: string): void =>
+    const rejectLink = (link: LinkStream, remoteAddress: string): void =>
       link.onMessage(message => {
         const hello = helloIn(message)
         link.destroy(
@@ -134,7 +136,7 @@ export class GrpcTransport {
       })
     const plain = guard.acceptsPlaintext
       ? this.#server(accept, plaintextGrant())
-      : this.#server(refuse, plaintextGrant([]), helloBytesMax)
+      : this.#server(rejectLink, plaintextGrant([]), helloBytesMax)
     return socket => {
       if (!isSecuredOffer(socket)) {
         if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
@@ -172,7 +174,7 @@ export class GrpcTransport {
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
       if (http2Stream !== null && this.#takesOverStreams) stream.takeOver(http2Stream)
-      stream.begun()
+      stream.onHeaders()
       // The grant is part of the key, so that a less privileged stream cannot be paired with a more
       // privileged one.
       const pairKey = `${grantKey(grant)} ${String(linkId)}`
@@ -244,14 +246,19 @@ export class GrpcTransport {
     const stopWaiting = onDialledStream(path, linkId, created => {
       if (this.#takesOverStreams) stream.takeOver(created)
     })
-    const call = client.makeBidiStreamRequest<Buffer, Buffer>(path, asIs, asIs, metadata)
+    const call = client.makeBidiStreamRequest<Buffer, Buffer>(
+      path,
+      identityCodec,
+      identityCodec,
+      metadata,
+    )
     const stream = new CallStream({
       call,
       receivedBytesMax: messageBytesMax,
       end: () => call.cancel(),
       ...(securing && { mayReceive: securing.checkHandshake }),
     })
-    call.on('metadata', () => stream.begun())
+    call.on('metadata', () => stream.onHeaders())
     // Every error is followed by a status with the same information.
     call.on('error', () => {})
     call.on('status', ({ code, details }) => {
@@ -262,7 +269,7 @@ export class GrpcTransport {
       const { OK, UNIMPLEMENTED } = this.#grpc.status
       // The first build of 0.1.0 does not implement the second stream, and responds on the first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
-        stream.finish(code === OK ? null : (securing?.refusal ?? details))
+        stream.finish(code === OK ? null : (securing?.rejection ?? details))
     })
     return stream
   }
@@ -281,12 +288,12 @@ export class GrpcTransport {
 }
 
 function isSecuredOffer(socket: Socket): boolean {
-  const beginning = socket.read(securedPreface.length) as Buffer | null
-  if (beginning !== null) socket.unshift(beginning)
-  return beginning?.toString('latin1') === securedPreface
+  const prefix = socket.read(securedPreface.length) as Buffer | null
+  if (prefix !== null) socket.unshift(prefix)
+  return prefix?.toString('latin1') === securedPreface
 }
 
-const asIs = (message: Buffer): Buffer => message
+const identityCodec = (message: Buffer): Buffer => message
 
 export const authority = (host: string, port: number): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
@@ -295,10 +302,10 @@ const methodAt = (path: string) => ({
   path,
   requestStream: true,
   responseStream: true,
-  requestSerialize: asIs,
-  requestDeserialize: asIs,
-  responseSerialize: asIs,
-  responseDeserialize: asIs,
+  requestSerialize: identityCodec,
+  requestDeserialize: identityCodec,
+  responseSerialize: identityCodec,
+  responseDeserialize: identityCodec,
 })
 
 function serverStream(call: ServerCall, receivedBytesMax: number): CallStream {

@@ -57,13 +57,13 @@ export class LinkHealth {
   }
 
   /** Records that either side rejected a link. */
-  refused(reason: string): void {
+  onRejected(reason: string): void {
     if (reason.includes(restoredCopyText))
       this.#rejectedCopy = { reason, untilMs: this.#clock.monotonicMs() + copyWarningMs }
   }
 
   /** `nodeId` is null for a bootstrap server. */
-  dialFailed(nodeId: NodeId | null, address: string, reason: string): void {
+  onDialFailed(nodeId: NodeId | null, address: string, reason: string): void {
     const nowMs = this.#clock.monotonicMs()
     const key = nodeId ?? address
     const outage = this.#outages.get(key) ?? {
@@ -87,7 +87,7 @@ export class LinkHealth {
    * Records an established link. It also ends all bootstrap server outages, because those servers
    * are no longer needed.
    */
-  linked(nodeId: NodeId): void {
+  onLinked(nodeId: NodeId): void {
     const outage = this.#outages.get(nodeId)
     const droppedFrames = this.#unsentCounts.get(nodeId) ?? 0
     const ended = [...this.#outages].filter(([key]) => key === nodeId || typeof key === 'string')
@@ -101,7 +101,7 @@ export class LinkHealth {
   }
 
   /** Stops tracking a node that is no longer needed and is not a cluster member. */
-  forget(nodeId: NodeId): void {
+  remove(nodeId: NodeId): void {
     this.#outages.delete(nodeId)
   }
 

@@ -55,12 +55,12 @@ export interface Peer {
   links: Link[]
   readonly dialer: Dialer
   /** True from the loss of the last link until a redial shows whether the peer is down. */
-  suspect: boolean
-  cancelGoneTimer: () => void
+  isSuspect: boolean
+  cancelDownTimer: () => void
   /** Failed dials since the last link. */
   failedDialCount: number
   backoffMs: number
-  wantedUntilMs: number
+  activeUntilMs: number
   /**
    * The scheduled redial is a low-frequency one to an idle member. Sending a frame dials
    * immediately instead.
@@ -68,5 +68,5 @@ export interface Peer {
   isIdle: boolean
   cancelRedial: (() => void) | null
   /** The last rejection that was logged, to avoid repeating it. */
-  refusal: string | null
+  lastRejection: string | null
 }

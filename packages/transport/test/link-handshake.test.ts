@@ -8,7 +8,7 @@ import { connect as connectTls, TLSSocket } from 'node:tls'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
-import { frameOf, messages, readMessage } from '../src/link-security/messages.ts'
+import { encodeFrame, messages, readMessage } from '../src/link-security/messages.ts'
 import { openLinkGuard } from '../src/link-security/open-guard.ts'
 import { emptyResult } from '../src/link-security/proof-exchange.ts'
 import { findCluster } from '../../server/src/zookeeper-discovery/first-start.ts'
@@ -89,9 +89,11 @@ test('a recorded handshake is rejected on replay, and contains no secret', async
 test("a peer that reflects a node's nonce and proof is rejected", async () => {
   const port = await listen(async socket => {
     const { nonce, methods } = await offerOf(socket)
-    socket.write(frameOf(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }))
+    socket.write(
+      encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }),
+    )
     const [{ mac }] = (await readMessage(socket, messages.proofs)).message.proofs
-    socket.write(frameOf(messages.result, { ...emptyResult, mac }))
+    socket.write(encodeFrame(messages.result, { ...emptyResult, mac }))
   })
   expect(await dial(await node(1, secret), { nodeId: 2, port })).toMatch(
     /does not know the password or secret/,
@@ -108,7 +110,7 @@ test.for([
     // derivation.
     const port = await listen(async socket => {
       const offer = await offerOf(socket)
-      const choice = frameOf(messages.choice, {
+      const choice = encodeFrame(messages.choice, {
         nonce: Buffer.alloc(32),
         method: 'inter-broker password',
         refusal: '',
@@ -117,9 +119,9 @@ test.for([
       socket.write(choice)
       await readMessage(socket, messages.proofs)
       const key = pbkdf2Sync(`word-${user}`, `trimaran link ${user}`, 4096, 32, 'sha256')
-      const transcript = [Buffer.from('accepting\0'), frameOf(messages.offer, offer), choice]
+      const transcript = [Buffer.from('accepting\0'), encodeFrame(messages.offer, offer), choice]
       const mac = createHmac('sha256', key).update(Buffer.concat(transcript)).digest()
-      socket.write(frameOf(messages.result, { ...emptyResult, mac }))
+      socket.write(encodeFrame(messages.result, { ...emptyResult, mac }))
     })
     const { guard } = await node(1, {
       ...protocols('SASL_PLAINTEXT', 'SASL_PLAINTEXT'),
@@ -156,7 +158,7 @@ test('an offer from which TLS was stripped in transit is rejected', async () => 
     onward.write(
       Buffer.concat([
         preface,
-        frameOf(messages.offer, { ...offer, methods: offer.methods.slice(1) }),
+        encodeFrame(messages.offer, { ...offer, methods: offer.methods.slice(1) }),
       ]),
     )
     socket.pipe(onward).pipe(socket)
@@ -171,7 +173,7 @@ test('a proof is useless to a proxy that terminates TLS', async () => {
   const port = await listen(async socket => {
     const offer = await offerOf(socket)
     const onward = open(b.port)
-    onward.write(Buffer.concat([preface, frameOf(messages.offer, offer)]))
+    onward.write(Buffer.concat([preface, encodeFrame(messages.offer, offer)]))
     socket.write((await readMessage(onward, messages.choice)).frame)
     const front = new TLSSocket(socket, { isServer: true, key, cert })
     const back = connectTls({ socket: onward, rejectUnauthorized: false })
@@ -191,10 +193,10 @@ test('a peer that presents no certificate is rejected', async () => {
     nodeId: 1,
     toNodeId: 2,
   }
-  socket.write(Buffer.concat([preface, frameOf(messages.offer, offer)]))
+  socket.write(Buffer.concat([preface, encodeFrame(messages.offer, offer)]))
   await readMessage(socket, messages.choice)
   const secured = connectTls({ socket, rejectUnauthorized: false })
-  secured.write(frameOf(messages.proofs, { proofs: [], scram: [] }))
+  secured.write(encodeFrame(messages.proofs, { proofs: [], scram: [] }))
   expect((await readMessage(secured, messages.result)).message.refusal).toMatch(
     /presented no certificate/,
   )
@@ -216,7 +218,7 @@ test('only an authenticated peer is trusted to report another cluster id', async
   const refusal = 'cluster id x\u001b[2J'
   const port = await listen(socket =>
     socket.write(
-      frameOf(messages.choice, { nonce: Buffer.alloc(0), version: 1, method: '', refusal }),
+      encodeFrame(messages.choice, { nonce: Buffer.alloc(0), version: 1, method: '', refusal }),
     ),
   )
   expect(await dial(a, { nodeId: 3, port })).toMatch(/cluster id x\?\[2J$/)
@@ -231,7 +233,7 @@ test('any garbage after the preface closes the connection, and the node keeps ru
     .uint8Array({ maxLength: 60 })
     .map(body => Buffer.concat([Buffer.of(0, body.length), body]))
   const offer = fc.constantFrom('inter-broker TLS+secret', 'controller secret').map(method =>
-    frameOf(messages.offer, {
+    encodeFrame(messages.offer, {
       nonce: Buffer.alloc(0),
       methods: [method],
       clusterId: '',
@@ -255,7 +257,7 @@ test('any garbage after the preface closes the connection, and the node keeps ru
 test('stalled unauthenticated connections are evicted for a node, and do not flood the log (bound: unauthenticated inter-node connections)', async () => {
   const b = await node(2, secret)
   const offerAs = nodeId =>
-    frameOf(messages.offer, {
+    encodeFrame(messages.offer, {
       nonce: Buffer.alloc(0),
       methods: [],
       clusterId: '',
@@ -338,7 +340,9 @@ test('a secured peer has 200 ms for its first response, and the dial timeout for
   await new Promise(resolve =>
     breakAnd(async socket => {
       const { nonce, methods } = await offerOf(socket)
-      socket.write(frameOf(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }))
+      socket.write(
+        encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }),
+      )
       socket.once('data', resolve)
     }),
   )

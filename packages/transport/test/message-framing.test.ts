@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { frameMessages, Gathered, MessageReader } from '../src/grpc/message-framing.ts'
+import { frameMessages, GatheredMessage, MessageReader } from '../src/grpc/message-framing.ts'
 
 test('a message is prefixed with a zero flag and its length, as in gRPC', () => {
-  const message = new Gathered([Buffer.from('ab'), Buffer.from('c')])
-  expect(frameMessages([message, new Gathered([])]).toString('hex')).toBe(
+  const message = new GatheredMessage([Buffer.from('ab'), Buffer.from('c')])
+  expect(frameMessages([message, new GatheredMessage([])]).toString('hex')).toBe(
     '00000000036162630000000000',
   )
 })
@@ -15,7 +15,7 @@ test('messages round-trip wherever the stream is split', () => {
     const sent = Array.from({ length: random.between(1, 6) }, () =>
       Buffer.from(random.bytes(random.between(0, seed % 2 === 0 ? 3 : 600))),
     )
-    const framed = frameMessages(sent.map(message => new Gathered([message])))
+    const framed = frameMessages(sent.map(message => new GatheredMessage([message])))
     const reader = new MessageReader(600)
     const received = []
     for (let at = 0, end = 0; at < framed.length; at = end) {

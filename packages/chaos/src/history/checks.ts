@@ -3,17 +3,17 @@ import type { Anomaly } from './anomaly.ts'
 import { lostCommits } from './committed-offsets.ts'
 import { readCycles } from './cycles.ts'
 import { duplicates } from './duplicate.ts'
-import { endsThatGoBack } from './end-offsets.ts'
+import { endOffsetRegressions } from './end-offsets.ts'
 import { fencedCommits } from './fenced-commit.ts'
 import { groupAnomalies } from './group-ownership.ts'
-import { logStartsThatGoBack } from './log-starts.ts'
+import { logStartOffsetRegressions } from './log-starts.ts'
 import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 import { inconsistentOffsets } from './inconsistent-offsets.ts'
 import { lostKeys } from './lost-key.ts'
 import { lostWrites, type LostWriteOptions } from './lost-write.ts'
 import { pollsOutOfOrder } from './nonmonotonic-poll.ts'
-import { repeatedDeliveries, unconsumedRecords, wrongDeliveries } from './queues.ts'
+import { repeatedDeliveries, unconsumedRecords, invalidDeliveries } from './queues.ts'
 import { realtimeInversions } from './realtime-inversion.ts'
 import { sendsOutOfOrder } from './send-order.ts'
 import { brokenTransactions, hangingTransactions } from './transactions.ts'
@@ -37,12 +37,12 @@ export function* findAnomalies(
   yield* brokenTransactions(history)
   yield* hangingTransactions(history)
   yield* readCycles(history)
-  yield* endsThatGoBack(history)
-  yield* logStartsThatGoBack(history)
+  yield* endOffsetRegressions(history)
+  yield* logStartOffsetRegressions(history)
   yield* groupAnomalies(history)
   yield* lostCommits(history)
   yield* fencedCommits(history)
   yield* repeatedDeliveries(history)
-  yield* wrongDeliveries(history, logs)
+  yield* invalidDeliveries(history, logs)
   yield* unconsumedRecords(history, logs)
 }

@@ -7,10 +7,10 @@ import type { History, OffsetCommit, OffsetFetch } from './history.ts'
  * it, because its member has been fenced.
  */
 export function* lostCommits(history: History): Generator<Anomaly> {
-  const byPlace = Map.groupBy(history.commits, placeOf)
+  const byGroupPartition = Map.groupBy(history.commits, groupPartitionKey)
   for (const read of history.offsetFetches) {
     if (history.deleted.has(read.partition)) continue
-    const commits = byPlace.get(placeOf(read)) ?? []
+    const commits = byGroupPartition.get(groupPartitionKey(read)) ?? []
     for (const commit of commits) {
       const { group, partition, offset, status, endedAt, generation } = commit
       if (status !== 'acked' || endedAt >= read.invokedAt || read.offset >= offset) continue
@@ -29,7 +29,7 @@ export function* lostCommits(history: History): Generator<Anomaly> {
   }
 }
 
-const placeOf = ({ group, partition }: OffsetCommit | OffsetFetch): string =>
+const groupPartitionKey = ({ group, partition }: OffsetCommit | OffsetFetch): string =>
   `${group} ${partition}`
 
 /** A commit without an outcome may take effect at any time. */

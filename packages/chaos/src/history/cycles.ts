@@ -22,18 +22,18 @@ type Edges = ReadonlyMap<Op, ReadonlySet<Op>>
  */
 export function* readCycles(history: History): Generator<Anomaly> {
   if (history.polls.every(({ transaction }) => transaction === undefined)) {
-    yield* readsOfTheFuture(history)
+    yield* readsBeforeWrites(history)
     return
   }
-  const ops = opsOf(history)
-  const wr = readEdges(ops)
+  const ops = collectOperations(history)
+  const writeReadEdges = readEdges(ops)
   const process = orderEdges(ops, (a, b) => a.process === b.process)
   const realtime = orderEdges(ops, () => true)
   const reported = new Set<Op>()
   for (const [name, edges] of [
-    ['G1c', [wr]],
-    ['G1c-process', [wr, process]],
-    ['G1c-realtime', [wr, realtime]],
+    ['G1c', [writeReadEdges]],
+    ['G1c-process', [writeReadEdges, process]],
+    ['G1c-realtime', [writeReadEdges, realtime]],
   ] as const) {
     for (const cycle of cyclesIn(ops, edges)) {
       // Skip a cycle that was already found with fewer kinds of edges.
@@ -48,7 +48,7 @@ export function* readCycles(history: History): Generator<Anomaly> {
  * If no transaction reads, every cycle contains a read that completed before its write started.
  * Finding those does not need the dependency graph, which would not fit in memory for a long run.
  */
-function* readsOfTheFuture(history: History): Generator<Anomaly> {
+function* readsBeforeWrites(history: History): Generator<Anomaly> {
   const sentAt = new Map<number, number>()
   for (const { values, invokedAt } of history.sends) {
     for (const value of values) sentAt.set(value, invokedAt)
@@ -73,20 +73,20 @@ function* readsOfTheFuture(history: History): Generator<Anomaly> {
  * do not report it as an anomaly.
  */
 export function* writeCycles(history: History): Generator<Anomaly> {
-  const ops = opsOf(history)
-  const writerOf = new Map<number, Op>()
-  for (const op of ops) for (const { value } of op.writes) writerOf.set(value, op)
-  const ww = new Map<Op, Set<Op>>()
+  const ops = collectOperations(history)
+  const writerByValue = new Map<number, Op>()
+  for (const op of ops) for (const { value } of op.writes) writerByValue.set(value, op)
+  const writeWriteEdges = new Map<Op, Set<Op>>()
   for (const log of seenLogs(history).values()) {
     let previous: Op | undefined
     for (const value of log.inOrder()) {
-      const writer = writerOf.get(value)
+      const writer = writerByValue.get(value)
       if (writer === undefined) continue
-      if (previous !== undefined && previous !== writer) add(ww, previous, writer)
+      if (previous !== undefined && previous !== writer) addEdge(writeWriteEdges, previous, writer)
       previous = writer
     }
   }
-  for (const cycle of cyclesIn(ops, [ww])) yield cycleAnomaly('G0', cycle)
+  for (const cycle of cyclesIn(ops, [writeWriteEdges])) yield cycleAnomaly('G0', cycle)
 }
 
 function cycleAnomaly(name: 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime', cycle: Op[]): Anomaly {
@@ -101,10 +101,10 @@ function cycleAnomaly(name: 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime', cycle
   }
 }
 
-function opsOf(history: History): Op[] {
+function collectOperations(history: History): Op[] {
   const ops: Op[] = []
   const byTransaction = new Map<number, Op>()
-  const make = (name: string, from: Pick<Op, 'process' | 'invokedAt' | 'endedAt'>): Op => {
+  const createOp = (name: string, from: Pick<Op, 'process' | 'invokedAt' | 'endedAt'>): Op => {
     const { process, invokedAt, endedAt } = from
     const op: Op = { name, process, invokedAt, endedAt, writes: [], reads: [] }
     ops.push(op)
@@ -114,14 +114,14 @@ function opsOf(history: History): Op[] {
   for (const transaction of history.transactions) {
     const { id, process, status } = transaction
     if (status === 'failed') failed.add(id)
-    byTransaction.set(id, make(`transaction ${id} of ${process}`, transaction))
+    byTransaction.set(id, createOp(`transaction ${id} of ${process}`, transaction))
   }
-  const opOf = (
+  const findOrCreateOp = (
     part: Pick<Op, 'process' | 'invokedAt' | 'endedAt'> & { readonly transaction?: number },
-    what: string,
+    description: string,
   ): Op => {
     const known = part.transaction === undefined ? undefined : byTransaction.get(part.transaction)
-    return known ?? make(`${what} of ${part.process}`, part)
+    return known ?? createOp(`${description} of ${part.process}`, part)
   }
   const read = readsByValue(history)
   for (const send of history.sends) {
@@ -130,23 +130,23 @@ function opsOf(history: History): Op[] {
     if (send.status === 'failed' || failed.has(send.transaction ?? -1)) continue
     if (send.status !== 'acked' && !send.values.some(value => read.has(value))) continue
     const { partition } = send
-    opOf(send, 'a send').writes.push(...send.values.map(value => ({ partition, value })))
+    findOrCreateOp(send, 'a send').writes.push(...send.values.map(value => ({ partition, value })))
   }
   for (const poll of history.polls) {
     if (failed.has(poll.transaction ?? -1)) continue
-    opOf(poll, 'a poll').reads.push(...poll.records.map(({ value }) => value))
+    findOrCreateOp(poll, 'a poll').reads.push(...poll.records.map(({ value }) => value))
   }
   return ops
 }
 
 function readEdges(ops: readonly Op[]): Edges {
-  const writerOf = new Map<number, Op>()
-  for (const op of ops) for (const { value } of op.writes) writerOf.set(value, op)
+  const writerByValue = new Map<number, Op>()
+  for (const op of ops) for (const { value } of op.writes) writerByValue.set(value, op)
   const edges = new Map<Op, Set<Op>>()
   for (const reader of ops) {
     for (const value of reader.reads) {
-      const writer = writerOf.get(value)
-      if (writer !== undefined && writer !== reader) add(edges, writer, reader)
+      const writer = writerByValue.get(value)
+      if (writer !== undefined && writer !== reader) addEdge(edges, writer, reader)
     }
   }
   return edges
@@ -156,36 +156,36 @@ function readEdges(ops: readonly Op[]): Edges {
  * Returns edges from each operation to the operations that started after it completed. The order is
  * transitive, so only edges from the immediate predecessors are needed.
  */
-function orderEdges(ops: readonly Op[], concerns: (a: Op, b: Op) => boolean): Edges {
+function orderEdges(ops: readonly Op[], isOrdered: (a: Op, b: Op) => boolean): Edges {
   const edges = new Map<Op, Set<Op>>()
-  const marks = ops.flatMap(op => [
+  const endpoints = ops.flatMap(op => [
     { at: op.invokedAt, op, isEnd: false },
     { at: op.endedAt, op, isEnd: true },
   ])
   // On ties, sort starts first: an operation that ends just as another starts does not precede it.
-  marks.sort((a, b) => a.at - b.at || Number(a.isEnd) - Number(b.isEnd))
+  endpoints.sort((a, b) => a.at - b.at || Number(a.isEnd) - Number(b.isEnd))
   const frontier = new Set<Op>()
   const before = new Map<Op, Op[]>()
-  for (const { op, isEnd } of marks) {
+  for (const { op, isEnd } of endpoints) {
     if (isEnd) {
       for (const previous of before.get(op) ?? []) frontier.delete(previous)
       frontier.add(op)
       continue
     }
-    const predecessors = [...frontier].filter(previous => concerns(previous, op))
+    const predecessors = [...frontier].filter(previous => isOrdered(previous, op))
     before.set(op, predecessors)
-    for (const previous of predecessors) add(edges, previous, op)
+    for (const previous of predecessors) addEdge(edges, previous, op)
   }
   return edges
 }
 
-function add(edges: Map<Op, Set<Op>>, from: Op, to: Op): void {
+function addEdge(edges: Map<Op, Set<Op>>, from: Op, to: Op): void {
   const known = edges.get(from)
   if (known) known.add(to)
   else edges.set(from, new Set([to]))
 }
 
-interface Visit {
+interface SearchFrame {
   readonly op: Op
   readonly next: Iterator<Op>
 }
@@ -196,41 +196,41 @@ interface Visit {
  */
 function* cyclesIn(ops: readonly Op[], edges: readonly Edges[]): Generator<Op[]> {
   const index = new Map<Op, number>()
-  const low = new Map<Op, number>()
+  const lowLinks = new Map<Op, number>()
   const stack: Op[] = []
   const onStack = new Set<Op>()
   function* from(op: Op): Generator<Op> {
-    for (const some of edges) yield* some.get(op) ?? []
+    for (const edgeMap of edges) yield* edgeMap.get(op) ?? []
   }
-  const visits: Visit[] = []
+  const frames: SearchFrame[] = []
   const enter = (op: Op): void => {
     index.set(op, index.size)
-    low.set(op, index.size - 1)
+    lowLinks.set(op, index.size - 1)
     stack.push(op)
     onStack.add(op)
-    visits.push({ op, next: from(op) })
+    frames.push({ op, next: from(op) })
   }
-  const lower = (op: Op, to: number): void => {
-    low.set(op, Math.min(low.get(op) ?? to, to))
+  const updateLowLink = (op: Op, to: number): void => {
+    lowLinks.set(op, Math.min(lowLinks.get(op) ?? to, to))
   }
   for (const start of ops) {
     if (index.has(start)) continue
     enter(start)
-    for (let visit = visits.at(-1); visit !== undefined; visit = visits.at(-1)) {
-      const { op, next } = visit
+    for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
+      const { op, next } = frame
       const step = next.next()
       if (step.done !== true) {
         const to = step.value
         if (!index.has(to)) enter(to)
-        else if (onStack.has(to)) lower(op, index.get(to) as number)
+        else if (onStack.has(to)) updateLowLink(op, index.get(to) as number)
         continue
       }
-      visits.pop()
-      const parent = visits.at(-1)?.op
-      if (parent !== undefined) lower(parent, low.get(op) as number)
-      if (low.get(op) !== index.get(op)) continue
+      frames.pop()
+      const parent = frames.at(-1)?.op
+      if (parent !== undefined) updateLowLink(parent, lowLinks.get(op) as number)
+      if (lowLinks.get(op) !== index.get(op)) continue
       const component = stack.splice(stack.indexOf(op))
-      for (const one of component) onStack.delete(one)
+      for (const member of component) onStack.delete(member)
       if (component.length > 1) yield component
     }
   }

@@ -8,16 +8,18 @@ import type { History } from './history.ts'
  * whose log starts after a record has no state for its producer, and appends a retry again.
  */
 export function* duplicates(history: History, logs = seenLogs(history)): Generator<Anomaly> {
-  const suspects = new Set<number>()
-  for (const { repeated } of logs.values()) for (const value of repeated.keys()) suspects.add(value)
-  if (suspects.size === 0) return
-  const once = new Set<number>()
+  const repeatedValues = new Set<number>()
+  for (const { repeated } of logs.values())
+    for (const value of repeated.keys()) repeatedValues.add(value)
+  if (repeatedValues.size === 0) return
+  const atMostOnceValues = new Set<number>()
   for (const { atMostOnce, values } of history.sends) {
-    if (atMostOnce) for (const value of values) if (suspects.has(value)) once.add(value)
+    if (atMostOnce)
+      for (const value of values) if (repeatedValues.has(value)) atMostOnceValues.add(value)
   }
   for (const [partition, { repeated, deletedBelow }] of logs) {
     for (const [value, found] of repeated) {
-      if (!once.has(value)) continue
+      if (!atMostOnceValues.has(value)) continue
       const offsets = [...found].filter(offset => offset >= deletedBelow)
       if (offsets.length < 2) continue
       yield {

@@ -6,13 +6,17 @@ import type { EndOffset, History } from './history.ts'
  * network partition may report a stale end offset, so each response is compared only with responses
  * from the same or an earlier leader epoch.
  */
-export function* endsThatGoBack(history: History): Generator<Anomaly> {
+export function* endOffsetRegressions(history: History): Generator<Anomaly> {
   const byPartition = Map.groupBy(history.endOffsets, ({ partition }) => partition)
-  for (const [partition, reported] of byPartition) yield* inPartition(partition, reported)
+  for (const [partition, reported] of byPartition)
+    yield* regressionsInPartition(partition, reported)
 }
 
 /** Tracks the highest end offset per leader epoch, which is cheap because there are few epochs. */
-function* inPartition(partition: string, reported: readonly EndOffset[]): Generator<Anomaly> {
+function* regressionsInPartition(
+  partition: string,
+  reported: readonly EndOffset[],
+): Generator<Anomaly> {
   const byEnd = reported.toSorted((a, b) => a.endedAt - b.endedAt)
   const highest = new Map<number, EndOffset>()
   let ended = 0

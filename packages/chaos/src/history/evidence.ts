@@ -36,7 +36,7 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   for (const send of history.sends) {
     if (send.partition !== anomaly.partition) continue
     const touches = send.values.some(value => values.has(value))
-    if (!touches && !holdsOne(send, anomaly.offsets)) continue
+    if (!touches && !containsAnyOffset(send, anomaly.offsets)) continue
     operations.push(describeSend(send))
     transactionIds.add(send.transaction)
   }
@@ -56,13 +56,16 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   return { ...anomaly, operations: withFaults(history, operations) }
 }
 
-const holdsOne = ({ baseOffset, values, status }: Send, offsets: readonly number[]): boolean =>
+const containsAnyOffset = (
+  { baseOffset, values, status }: Send,
+  offsets: readonly number[],
+): boolean =>
   status === 'acked' &&
   baseOffset >= 0 &&
   offsets.some(offset => offset >= baseOffset && offset < baseOffset + values.length)
 
 /** Formats a range as `3`, or `3 to 7`. */
-const range = (first: number, count: number): string =>
+const formatRange = (first: number, count: number): string =>
   count === 1 ? String(first) : `${first} to ${first + count - 1}`
 
 const acksLabels: Readonly<Record<Send['acks'], string>> = {
@@ -74,10 +77,10 @@ const acksLabels: Readonly<Record<Send['acks'], string>> = {
 function describeSend(send: Send): Operation {
   const { process, values, acks, invokedAt, endedAt, status, baseOffset } = send
   const [first = 0] = values
-  const isRun = values.every((value, at) => value === first + at)
-  const what = isRun ? range(first, values.length) : values.join(', ')
+  const isConsecutive = values.every((value, at) => value === first + at)
+  const what = isConsecutive ? formatRange(first, values.length) : values.join(', ')
   const outcomes: Readonly<Record<Send['status'], string>> = {
-    acked: `acknowledged ${baseOffset < 0 ? '' : `at offset ${range(baseOffset, values.length)} `}after ${(endedAt - invokedAt).toFixed(1)} ms`,
+    acked: `acknowledged ${baseOffset < 0 ? '' : `at offset ${formatRange(baseOffset, values.length)} `}after ${(endedAt - invokedAt).toFixed(1)} ms`,
     failed: 'rejected',
     unknown: `outcome unknown after ${(endedAt - invokedAt).toFixed(1)} ms`,
     open: 'no response',

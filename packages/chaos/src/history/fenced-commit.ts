@@ -8,18 +8,21 @@ import type { History } from './history.ts'
  */
 export function* fencedCommits({ assignments, commits }: History): Generator<Anomaly> {
   const byMember = Map.groupBy(assignments, ({ group, process }) => `${group} ${process}`)
-  const byPlace = Map.groupBy(
+  const byGroupPartition = Map.groupBy(
     assignments.flatMap(each => each.partitions.map(partition => ({ ...each, partition }))),
     ({ group, partition }) => `${group} ${partition}`,
   )
   for (const { process, group, partition, offset, generation, status, invokedAt } of commits) {
     if (status !== 'acked' || generation < 0) continue
     // Kafka lets a member commit offsets for a partition that it never owned or has revoked.
-    const own = byMember.get(`${group} ${process}`)?.findLast(({ at }) => at <= invokedAt)
-    if (own?.partitions.includes(partition) !== true) continue
-    const successor = byPlace
+    const ownAssignment = byMember.get(`${group} ${process}`)?.findLast(({ at }) => at <= invokedAt)
+    if (ownAssignment?.partitions.includes(partition) !== true) continue
+    const successor = byGroupPartition
       .get(`${group} ${partition}`)
-      ?.find(other => other.at > own.at && other.at < invokedAt && other.generation > generation)
+      ?.find(
+        other =>
+          other.at > ownAssignment.at && other.at < invokedAt && other.generation > generation,
+      )
     if (successor === undefined) continue
     yield {
       id: 'G3',

@@ -32,27 +32,32 @@ const statuses: Readonly<Record<Outcome, Send['status']>> = {
 /** Offsets and values must be safe integers, which JSON represents exactly. */
 const isInteger = (value: unknown): value is number => Number.isSafeInteger(value)
 
-function field<T>(line: Line, key: string, is: (value: unknown) => value is T, what: string): T {
+function field<T>(
+  line: Line,
+  key: string,
+  isValid: (value: unknown) => value is T,
+  expected: string,
+): T {
   const value = line[key]
-  if (!is(value)) {
-    throw new HistoryFormatError(`"${key}" must be ${what}, not ${JSON.stringify(value)}`)
+  if (!isValid(value)) {
+    throw new HistoryFormatError(`"${key}" must be ${expected}, not ${JSON.stringify(value)}`)
   }
   return value
 }
 
-const text = (line: Line, key: string): string =>
+const stringField = (line: Line, key: string): string =>
   field(line, key, value => typeof value === 'string', 'a string')
-const integer = (line: Line, key: string): number => field(line, key, isInteger, 'an integer')
-const time = (line: Line, key = 'time'): number =>
+const integerField = (line: Line, key: string): number => field(line, key, isInteger, 'an integer')
+const timeField = (line: Line, key = 'time'): number =>
   field(line, key, value => typeof value === 'number', 'a time in milliseconds')
-const integers = (line: Line, key: string): readonly number[] =>
+const integerArrayField = (line: Line, key: string): readonly number[] =>
   field(
     line,
     key,
     (value): value is readonly number[] => Array.isArray(value) && value.every(isInteger),
     'an array of integers',
   )
-const pairs = (line: Line, key: string): readonly (readonly [number, number])[] =>
+const pairArrayField = (line: Line, key: string): readonly (readonly [number, number])[] =>
   field(
     line,
     key,
@@ -61,7 +66,7 @@ const pairs = (line: Line, key: string): readonly (readonly [number, number])[] 
       value.every(pair => Array.isArray(pair) && pair.length === 2 && pair.every(isInteger)),
     'an array of [offset, value]',
   )
-const texts = (line: Line, key: string): readonly string[] =>
+const stringArrayField = (line: Line, key: string): readonly string[] =>
   field(
     line,
     key,
@@ -92,42 +97,46 @@ export class HistoryReader {
     const history = this.#history
     switch (line['f']) {
       case 'send':
-        if (line['type'] === 'invoke') this.#begin(line, sendOf(line), history.sends)
+        if (line['type'] === 'invoke') this.#begin(line, parseSend(line), history.sends)
         else this.#endSend(line)
         break
       case 'poll':
         history.polls.push({
-          ...who(line),
-          stream: line['stream'] === undefined ? text(line, 'process') : text(line, 'stream'),
-          ...when(line),
-          records: pairs(line, 'records').map(([offset, value]) => ({ offset, value })),
+          ...processAndPartition(line),
+          stream:
+            line['stream'] === undefined
+              ? stringField(line, 'process')
+              : stringField(line, 'stream'),
+          ...timeRange(line),
+          records: pairArrayField(line, 'records').map(([offset, value]) => ({ offset, value })),
           ...inTransaction(line),
-          ...(line['group'] !== undefined && { group: text(line, 'group') }),
+          ...(line['group'] !== undefined && { group: stringField(line, 'group') }),
         })
         break
       case 'read-to-end':
-        history.finallyRead.add(text(line, 'partition'))
+        history.finallyRead.add(stringField(line, 'partition'))
         if (line['stream'] !== undefined) {
-          history.finalStreams.set(text(line, 'partition'), text(line, 'stream'))
+          history.finalStreams.set(stringField(line, 'partition'), stringField(line, 'stream'))
         }
         break
       case 'delete':
-        history.deleted.add(text(line, 'partition'))
+        history.deleted.add(stringField(line, 'partition'))
         break
       case 'compacted':
-        history.compacted.set(text(line, 'partition'), {
-          retentionMs: line['retentionMs'] === undefined ? Infinity : time(line, 'retentionMs'),
+        history.compacted.set(stringField(line, 'partition'), {
+          retentionMs:
+            line['retentionMs'] === undefined ? Infinity : timeField(line, 'retentionMs'),
         })
         break
       case 'stable-end':
         history.stableEnds.push({
-          partition: text(line, 'partition'),
-          lastStableOffset: integer(line, 'lastStableOffset'),
-          highWatermark: integer(line, 'highWatermark'),
+          partition: stringField(line, 'partition'),
+          lastStableOffset: integerField(line, 'lastStableOffset'),
+          highWatermark: integerField(line, 'highWatermark'),
         })
         break
       case 'fault':
-        history.faults.push(faultOf(line))
+        history.faults.push(parseFault(line))
         break
       case 'note':
         break
@@ -141,60 +150,61 @@ export class HistoryReader {
     switch (line['f']) {
       case 'list-offset':
         history.endOffsets.push({
-          ...who(line),
-          leaderEpoch: integer(line, 'leaderEpoch'),
-          offset: integer(line, 'offset'),
-          ...when(line),
+          ...processAndPartition(line),
+          leaderEpoch: integerField(line, 'leaderEpoch'),
+          offset: integerField(line, 'offset'),
+          ...timeRange(line),
         })
         break
       case 'log-start':
         history.logStarts.push({
-          ...who(line),
-          leaderEpoch: integer(line, 'leaderEpoch'),
-          offset: integer(line, 'offset'),
-          ...when(line),
+          ...processAndPartition(line),
+          leaderEpoch: integerField(line, 'leaderEpoch'),
+          offset: integerField(line, 'offset'),
+          ...timeRange(line),
         })
         break
       case 'delete-records':
-        if (line['type'] === 'invoke') this.#begin(line, deletionOf(line), history.deletions)
+        if (line['type'] === 'invoke') this.#begin(line, parseDeletion(line), history.deletions)
         else this.#endDeletion(line)
         break
       case 'assign':
         history.assignments.push({
-          process: text(line, 'process'),
-          group: text(line, 'group'),
-          generation: integer(line, 'generation'),
-          memberId: text(line, 'member'),
-          partitions: texts(line, 'partitions'),
-          at: time(line),
+          process: stringField(line, 'process'),
+          group: stringField(line, 'group'),
+          generation: integerField(line, 'generation'),
+          memberId: stringField(line, 'member'),
+          partitions: stringArrayField(line, 'partitions'),
+          at: timeField(line),
         })
         break
       case 'commit':
-        if (line['type'] === 'invoke') this.#begin(line, commitOf(line), history.commits)
+        if (line['type'] === 'invoke') this.#begin(line, parseCommit(line), history.commits)
         else this.#end(line)
         break
       case 'txn':
-        if (line['type'] === 'invoke') this.#begin(line, transactionOf(line), history.transactions)
+        if (line['type'] === 'invoke')
+          this.#begin(line, parseTransaction(line), history.transactions)
         else this.#end(line)
         break
       case 'offset-fetch':
         history.offsetFetches.push({
-          ...who(line),
-          group: text(line, 'group'),
-          offset: integer(line, 'offset'),
-          ...when(line),
+          ...processAndPartition(line),
+          group: stringField(line, 'group'),
+          offset: integerField(line, 'offset'),
+          ...timeRange(line),
         })
         break
       case 'deliver':
-        if (line['type'] === 'invoke') this.#begin(line, deliveryOf(line), history.deliveries)
+        if (line['type'] === 'invoke') this.#begin(line, parseDelivery(line), history.deliveries)
         else this.#end(line)
         break
       case 'drained':
         history.drained.push({
-          group: text(line, 'group'),
-          partition: text(line, 'partition'),
+          group: stringField(line, 'group'),
+          partition: stringField(line, 'partition'),
           ...(line['deliveryLimit'] !== undefined && {
-            deliveryLimit: integer(line, 'deliveryLimit'),
+            deliveryLimit: integerField(line, 'deliveryLimit'),
           }),
         })
         break
@@ -203,17 +213,17 @@ export class HistoryReader {
     }
   }
 
-  #begin<T extends Operation>(line: Line, begun: T, all: T[]): void {
-    const op = integer(line, 'op')
+  #begin<T extends Operation>(line: Line, operation: T, all: T[]): void {
+    const op = integerField(line, 'op')
     if (this.#open.has(op)) {
       throw new HistoryFormatError(`operation ${op} is invoked a second time`)
     }
-    this.#open.set(op, begun)
-    all.push(begun)
+    this.#open.set(op, operation)
+    all.push(operation)
   }
 
   #end(line: Line): Operation {
-    const op = integer(line, 'op')
+    const op = integerField(line, 'op')
     const ended = this.#open.get(op)
     if (ended === undefined)
       throw new HistoryFormatError(`operation ${op} completes but was never invoked`)
@@ -225,16 +235,16 @@ export class HistoryReader {
     )
     this.#open.delete(op)
     ended.status = statuses[type]
-    ended.endedAt = time(line)
+    ended.endedAt = timeField(line)
     return ended
   }
 
   #endSend(line: Line): void {
     const ended = this.#end(line)
     if (!('values' in ended))
-      throw new HistoryFormatError(`operation ${integer(line, 'op')} is not a send`)
+      throw new HistoryFormatError(`operation ${integerField(line, 'op')} is not a send`)
     if (ended.status === 'acked' && line['offset'] !== undefined) {
-      ended.baseOffset = integer(line, 'offset')
+      ended.baseOffset = integerField(line, 'offset')
     }
   }
 
@@ -242,9 +252,9 @@ export class HistoryReader {
     const ended = this.#end(line)
     if (!('lowWatermark' in ended))
       throw new HistoryFormatError(
-        `operation ${integer(line, 'op')} is not a delete-records operation`,
+        `operation ${integerField(line, 'op')} is not a delete-records operation`,
       )
-    if (ended.status === 'acked') ended.lowWatermark = integer(line, 'lowWatermark')
+    if (ended.status === 'acked') ended.lowWatermark = integerField(line, 'lowWatermark')
   }
 }
 
@@ -258,63 +268,65 @@ function parse(source: string): Line {
   throw new HistoryFormatError(`expected a JSON object, got: ${source.slice(0, 80)}`)
 }
 
-const who = (line: Line): { process: string; partition: PartitionName } => ({
-  process: text(line, 'process'),
-  partition: text(line, 'partition'),
+const processAndPartition = (line: Line): { process: string; partition: PartitionName } => ({
+  process: stringField(line, 'process'),
+  partition: stringField(line, 'partition'),
 })
-const when = (line: Line): { invokedAt: number; endedAt: number } => ({
-  invokedAt: line['invoked'] === undefined ? time(line) : time(line, 'invoked'),
-  endedAt: time(line),
+const timeRange = (line: Line): { invokedAt: number; endedAt: number } => ({
+  invokedAt: line['invoked'] === undefined ? timeField(line) : timeField(line, 'invoked'),
+  endedAt: timeField(line),
 })
-const open = { endedAt: Number.POSITIVE_INFINITY, status: 'open' } as const
+const openStatus = { endedAt: Number.POSITIVE_INFINITY, status: 'open' } as const
 
 const inTransaction = (line: Line): { readonly transaction?: number } =>
-  line['transaction'] === undefined ? {} : { transaction: integer(line, 'transaction') }
+  line['transaction'] === undefined ? {} : { transaction: integerField(line, 'transaction') }
 
 /** Only sends to compacted partitions have these fields. */
-function keysOf(line: Line): Pick<Send, 'keys' | 'tombstones'> {
+function parseKeys(line: Line): Pick<Send, 'keys' | 'tombstones'> {
   if (line['keys'] === undefined) return {}
-  const keys = texts(line, 'keys')
-  if (keys.length !== integers(line, 'values').length) {
+  const keys = stringArrayField(line, 'keys')
+  if (keys.length !== integerArrayField(line, 'values').length) {
     throw new HistoryFormatError('"keys" must have one key for each of the "values"')
   }
   return {
     keys,
-    ...(line['tombstones'] === undefined ? {} : { tombstones: integers(line, 'tombstones') }),
+    ...(line['tombstones'] === undefined
+      ? {}
+      : { tombstones: integerArrayField(line, 'tombstones') }),
   }
 }
 
-const sendOf = (line: Line): Send => ({
-  ...who(line),
-  values: integers(line, 'values'),
-  ...keysOf(line),
+const parseSend = (line: Line): Send => ({
+  ...processAndPartition(line),
+  values: integerArrayField(line, 'values'),
+  ...parseKeys(line),
   acks: field(line, 'acks', value => value === -1 || value === 0 || value === 1, '-1, 0 or 1'),
   atMostOnce: line['idempotent'] === true,
-  invokedAt: time(line),
-  ...open,
+  invokedAt: timeField(line),
+  ...openStatus,
   baseOffset: -1,
   ...inTransaction(line),
 })
-const transactionOf = (line: Line): Transaction => ({
-  id: integer(line, 'op'),
-  process: text(line, 'process'),
-  invokedAt: time(line),
-  ...open,
+const parseTransaction = (line: Line): Transaction => ({
+  id: integerField(line, 'op'),
+  process: stringField(line, 'process'),
+  invokedAt: timeField(line),
+  ...openStatus,
 })
-const deletionOf = (line: Line): Deletion => ({
-  ...who(line),
-  offset: integer(line, 'offset'),
-  invokedAt: time(line),
-  ...open,
+const parseDeletion = (line: Line): Deletion => ({
+  ...processAndPartition(line),
+  offset: integerField(line, 'offset'),
+  invokedAt: timeField(line),
+  ...openStatus,
   lowWatermark: -1,
 })
-const commitOf = (line: Line): OffsetCommit => ({
-  ...who(line),
-  group: text(line, 'group'),
-  offset: integer(line, 'offset'),
-  generation: integer(line, 'generation'),
-  invokedAt: time(line),
-  ...open,
+const parseCommit = (line: Line): OffsetCommit => ({
+  ...processAndPartition(line),
+  group: stringField(line, 'group'),
+  offset: integerField(line, 'offset'),
+  generation: integerField(line, 'generation'),
+  invokedAt: timeField(line),
+  ...openStatus,
 })
 
 type Delivered = readonly [number, number, number, Delivery['records'][number]['outcome']]
@@ -324,23 +336,23 @@ const isDelivered = (value: unknown): value is Delivered =>
   value.slice(0, 3).every(isInteger) &&
   ['accept', 'release', 'reject'].includes(value[3])
 
-const deliveryOf = (line: Line): Delivery => ({
-  ...who(line),
-  group: text(line, 'group'),
+const parseDelivery = (line: Line): Delivery => ({
+  ...processAndPartition(line),
+  group: stringField(line, 'group'),
   records: field(
     line,
     'records',
     (value): value is readonly Delivered[] => Array.isArray(value) && value.every(isDelivered),
     'an array of [offset, value, delivery count, "accept", "release" or "reject"]',
   ).map(([offset, value, deliveryCount, outcome]) => ({ offset, value, deliveryCount, outcome })),
-  requestedAt: time(line, 'invoked'),
-  lockMs: time(line, 'lockMs'),
-  invokedAt: time(line),
-  ...open,
+  requestedAt: timeField(line, 'invoked'),
+  lockMs: timeField(line, 'lockMs'),
+  invokedAt: timeField(line),
+  ...openStatus,
 })
-const faultOf = (line: Line): Fault => ({
-  what: text(line, 'what'),
-  node: integer(line, 'node'),
-  at: time(line),
+const parseFault = (line: Line): Fault => ({
+  what: stringField(line, 'what'),
+  node: integerField(line, 'node'),
+  at: timeField(line),
   harms: line['harms'] === true,
 })

@@ -18,7 +18,7 @@ export interface KeyedWrite {
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()
   /** The earliest time at which each value may have been removed. */
-  readonly #goneAt = new Map<number, number>()
+  readonly #removableAt = new Map<number, number>()
   readonly #retentionMs: number
 
   constructor({ retentionMs }: CompactedPartition) {
@@ -39,7 +39,7 @@ export class KeyedLog {
       let laterAt = Infinity
       for (const write of writes.toReversed()) {
         const { value, isTombstone, invokedAt } = write
-        this.#goneAt.set(value, isTombstone ? 0 : Math.min(laterAt, this.expiresAt(write)))
+        this.#removableAt.set(value, isTombstone ? 0 : Math.min(laterAt, this.expiresAt(write)))
         laterAt = Math.min(laterAt, invokedAt)
       }
     }
@@ -55,7 +55,7 @@ export class KeyedLog {
   }
 
   /** Returns true if compaction or retention may have removed the value by the given time. */
-  mayBeGone(value: number, at: number): boolean {
-    return (this.#goneAt.get(value) ?? Infinity) <= at
+  mayBeRemoved(value: number, at: number): boolean {
+    return (this.#removableAt.get(value) ?? Infinity) <= at
   }
 }

@@ -6,15 +6,15 @@ import type { History, LogStart } from './history.ts'
  * epoch. A new leader may have missed a deletion, or lost it in a crash (Kafka checkpoints the log
  * start offset once a minute). Deleted records then reappear, which violates no guarantee.
  */
-export function* logStartsThatGoBack({ logStarts }: History): Generator<Anomaly> {
+export function* logStartOffsetRegressions({ logStarts }: History): Generator<Anomaly> {
   const byLeader = Map.groupBy(
     logStarts,
     ({ partition, leaderEpoch }) => `${partition} ${leaderEpoch}`,
   )
-  for (const reported of byLeader.values()) yield* ofLeader(reported)
+  for (const reported of byLeader.values()) yield* regressionsInEpoch(reported)
 }
 
-function* ofLeader(reported: readonly LogStart[]): Generator<Anomaly> {
+function* regressionsInEpoch(reported: readonly LogStart[]): Generator<Anomaly> {
   const byEnd = reported.toSorted((a, b) => a.endedAt - b.endedAt)
   let ended = 0
   let highest = 0

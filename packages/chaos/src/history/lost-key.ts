@@ -12,7 +12,7 @@ export interface KeyOutcome {
   /** The last write of the key that was found when the partition was read to its end. */
   readonly found: KeyedWrite | undefined
   /** True if the key must still have a record, either `last` or a later one. */
-  readonly mustBeThere: boolean
+  readonly mustExist: boolean
   /** The number of earlier acknowledged writes that compaction removed. */
   readonly cleaned: number
 }
@@ -25,7 +25,7 @@ export function* keyOutcomes(
 ): Generator<KeyOutcome> {
   const isGuaranteed = ({ status, acks }: KeyedWrite): boolean =>
     status === 'acked' && (acks === -1 || (acks === 1 && countLeaderAcks))
-  const readAt = endOf(history)
+  const readAt = lastOperationTime(history)
   for (const [partition, log] of logs) {
     if (log.keyed === null) continue
     if (history.deleted.has(partition) || !history.finallyRead.has(partition)) continue
@@ -38,7 +38,7 @@ export function* keyOutcomes(
         key,
         last,
         found: writes.findLast(({ value }) => log.polled.has(value)),
-        mustBeThere: !mayBeDeleted(writes, last, log, log.keyed, readAt),
+        mustExist: !mayBeDeleted(writes, last, log, log.keyed, readAt),
         cleaned: guaranteed.filter(write => write !== last && !log.polled.has(write.value)).length,
       }
     }
@@ -56,14 +56,14 @@ function mayBeDeleted(
   return (
     last.offset < log.deletedBelow ||
     keyed.expiresAt(last) <= readAt ||
-    writes.some(write => write.isTombstone && mayStandFor(write, last))
+    writes.some(write => write.isTombstone && isSameOrLater(write, last))
   )
 }
 
 /**
  * Returns the time of the last operation, which is no earlier than the last read of any partition.
  */
-function endOf({ polls, sends }: History): number {
+function lastOperationTime({ polls, sends }: History): number {
   let last = 0
   for (const { endedAt } of polls) last = Math.max(last, endedAt)
   for (const { endedAt } of sends) if (endedAt < Infinity) last = Math.max(last, endedAt)
@@ -81,15 +81,15 @@ export function* lostKeys(
   options: LostWriteOptions = { countLeaderAcks: false },
 ): Generator<Anomaly> {
   for (const outcome of keyOutcomes(history, logs, options)) {
-    const { partition, key, last, found, mustBeThere } = outcome
-    if (found === undefined ? !mustBeThere : mayStandFor(found, last)) continue
-    const what = last.isTombstone ? `the tombstone ${last.value}` : `the value ${last.value}`
-    const place = last.offset < Infinity ? `${partition}@${last.offset}` : partition
+    const { partition, key, last, found, mustExist } = outcome
+    if (found === undefined ? !mustExist : isSameOrLater(found, last)) continue
+    const description = last.isTombstone ? `the tombstone ${last.value}` : `the value ${last.value}`
+    const location = last.offset < Infinity ? `${partition}@${last.offset}` : partition
     yield {
       id: 'P1',
       name: found === undefined ? 'lost-key' : 'stale-key',
       what:
-        `${found === undefined ? 'lost key' : 'stale key'}: ${what} of ${key}, acked at ${place}, is missing; ` +
+        `${found === undefined ? 'lost key' : 'stale key'}: ${description} of ${key}, acked at ${location}, is missing; ` +
         (found === undefined
           ? 'the key has no record'
           : `found ${found.value} at ${found.offset} instead`),
@@ -106,5 +106,5 @@ export function* lostKeys(
  * Returns true if the write is `last` or may follow it. If the offset of `last` is unknown, any
  * write may.
  */
-const mayStandFor = (write: KeyedWrite, last: KeyedWrite): boolean =>
+const isSameOrLater = (write: KeyedWrite, last: KeyedWrite): boolean =>
   last.offset === Infinity || write.offset >= last.offset

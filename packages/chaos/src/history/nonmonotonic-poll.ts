@@ -21,7 +21,7 @@ interface Position {
 export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const transactions = transactionsById(history)
   const positions = new Map<string, Position>()
-  const positionOf = (position: Position | undefined, now: number | undefined) => {
+  const startPosition = (position: Position | undefined, now: number | undefined) => {
     const { transaction, last, before } = position ?? {}
     if (transaction === undefined || transaction === now) return last
     const status = transactions.get(transaction)?.status
@@ -31,20 +31,20 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
     const key = `${stream} ${partition}`
     const log = logs.get(partition)
     const position = positions.get(key)
-    const start = positionOf(position, transaction)
+    const start = startPosition(position, transaction)
     let last = start
     for (const [at, { offset, value }] of records.entries()) {
       const previous = last
       last = offset
       if (previous === undefined || offset === previous + 1) continue
-      const goesBack = offset <= previous
+      const isBackward = offset <= previous
       // Control records and deleted records leave gaps that are not losses.
       const from = Math.max(previous, (log?.deletedBelow ?? 0) - 1)
-      if (!goesBack && !skipsRecord(log, from, offset, endedAt)) continue
+      if (!isBackward && !skipsRecord(log, from, offset, endedAt)) continue
       yield {
         id: 'P13',
-        name: nameOf(goesBack, at > 0),
-        what: `${goesBack ? 'nonmonotonic poll' : 'poll skip'}: ${key} reads ${offset} after ${previous}`,
+        name: anomalyName(isBackward, at > 0),
+        what: `${isBackward ? 'nonmonotonic poll' : 'poll skip'}: ${key} reads ${offset} after ${previous}`,
         partition,
         values: [value],
         offsets: [previous, offset],
@@ -60,11 +60,11 @@ function skipsRecord(log: SeenLog | undefined, from: number, to: number, at: num
   if (log === undefined) return false
   const { keyed } = log
   if (keyed === null) return log.knowsBetween(from, to)
-  for (const value of log.between(from, to)) if (!keyed.mayBeGone(value, at)) return true
+  for (const value of log.between(from, to)) if (!keyed.mayBeRemoved(value, at)) return true
   return false
 }
 
-function nameOf(goesBack: boolean, isInternal: boolean): AnomalyName {
-  if (goesBack) return isInternal ? 'int-nonmonotonic-poll' : 'nonmonotonic-poll'
+function anomalyName(isBackward: boolean, isInternal: boolean): AnomalyName {
+  if (isBackward) return isInternal ? 'int-nonmonotonic-poll' : 'nonmonotonic-poll'
   return isInternal ? 'int-poll-skip' : 'poll-skip'
 }

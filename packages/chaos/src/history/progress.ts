@@ -22,7 +22,7 @@ const simultaneousMs = 100
  * next fault.
  */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
-  const harms = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
+  const injections = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
   let lastAt = 0
   const acksByPartition = new Map<string, number[]>()
   for (const { partition, status, endedAt } of sends) {
@@ -36,8 +36,10 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
     partition,
     acks: Float64Array.from(acks).sort(),
   }))
-  return harms.map((fault, at) => {
-    const next = harms.find((other, later) => later > at && other.at - fault.at > simultaneousMs)
+  return injections.map((fault, at) => {
+    const next = injections.find(
+      (other, later) => later > at && other.at - fault.at > simultaneousMs,
+    )
     const until = Math.min(next?.at ?? lastAt, lastAt)
     let worst: FaultCost = { fault, partition: '', silenceMs: 0 }
     for (const { partition, acks } of times) {

@@ -8,19 +8,19 @@ import type { Delivery, History } from './history.ts'
 import { seenLogs } from './seen-log.ts'
 
 /** One record of one delivery. */
-type Handling = Delivery['records'][number] & { readonly delivery: Delivery }
+type DeliveredRecord = Delivery['records'][number] & { readonly delivery: Delivery }
 
-const placeOf = (each: { readonly group: string; readonly partition: string }): string =>
+const groupPartitionKey = (each: { readonly group: string; readonly partition: string }): string =>
   `${each.group} ${each.partition}`
 
 /** Yields the deliveries of each record that had more than one. */
-function* repeated({ deliveries }: History): Generator<readonly Handling[]> {
-  for (const ofPlace of Map.groupBy(deliveries, placeOf).values()) {
-    const handlings = ofPlace
+function* redeliveredRecords({ deliveries }: History): Generator<readonly DeliveredRecord[]> {
+  for (const partitionDeliveries of Map.groupBy(deliveries, groupPartitionKey).values()) {
+    const recordDeliveries = partitionDeliveries
       .filter(({ status }) => status === 'acked')
       .flatMap(delivery => delivery.records.map(record => ({ ...record, delivery })))
-    for (const ofOffset of Map.groupBy(handlings, ({ offset }) => offset).values())
-      if (ofOffset.length > 1) yield ofOffset
+    for (const offsetDeliveries of Map.groupBy(recordDeliveries, ({ offset }) => offset).values())
+      if (offsetDeliveries.length > 1) yield offsetDeliveries
   }
 }
 
@@ -29,22 +29,22 @@ function* repeated({ deliveries }: History): Generator<readonly Handling[]> {
  * rejected, it is never delivered again.
  */
 export function* repeatedDeliveries(history: History): Generator<Anomaly> {
-  for (const handlings of repeated(history)) {
-    for (const [at, later] of handlings.entries()) {
+  for (const recordDeliveries of redeliveredRecords(history)) {
+    for (const [at, later] of recordDeliveries.entries()) {
       const { offset, value, delivery } = later
       const { process, group, partition } = delivery
       const record = { partition, values: [value], offsets: [offset] }
-      const words = `${group} delivered offset ${offset} of ${partition} to ${process}`
-      const before = handlings.slice(0, at)
-      const ending = before.find(
+      const description = `${group} delivered offset ${offset} of ${partition} to ${process}`
+      const before = recordDeliveries.slice(0, at)
+      const finalDelivery = before.find(
         other => other.outcome !== 'release' && other.delivery.endedAt < delivery.requestedAt,
       )
-      const holder = before.find(other => isHeldDuring(other, later))
-      if (ending !== undefined) {
-        const what = `${words}, after ${ending.delivery.process} had ${ending.outcome}ed it`
+      const lockHolder = before.find(other => isHeldDuring(other, later))
+      if (finalDelivery !== undefined) {
+        const what = `${description}, after ${finalDelivery.delivery.process} had ${finalDelivery.outcome}ed it`
         yield { id: 'Q2', name: 'redelivery', what, ...record }
-      } else if (holder !== undefined) {
-        const what = `${words}, while ${holder.delivery.process} held its lock`
+      } else if (lockHolder !== undefined) {
+        const what = `${description}, while ${lockHolder.delivery.process} held its lock`
         yield { id: 'Q1', name: 'two-holders', what, ...record }
       }
     }
@@ -56,7 +56,7 @@ export function* repeatedDeliveries(history: History): Generator<Anomaly> {
  * leader may repeat a count, but the old leader then cannot persist an acknowledgement. An
  * acknowledgement after the lock expired proves nothing.
  */
-const isHeldDuring = (first: Handling, second: Handling): boolean =>
+const isHeldDuring = (first: DeliveredRecord, second: DeliveredRecord): boolean =>
   first.deliveryCount === second.deliveryCount &&
   second.delivery.invokedAt < first.delivery.endedAt &&
   first.delivery.endedAt < first.delivery.requestedAt + first.delivery.lockMs
@@ -65,13 +65,13 @@ const isHeldDuring = (first: Handling, second: Handling): boolean =>
  * A share group delivers the record that the log holds at that offset, and only records visible to
  * read_committed consumers.
  */
-export function* wrongDeliveries(history: History, logs = seenLogs(history)): Generator<Anomaly> {
+export function* invalidDeliveries(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   for (const { process, partition, records } of history.deliveries) {
     const log = logs.get(partition)
     if (log === undefined || !history.finallyRead.has(partition)) continue
     for (const { offset, value } of records) {
-      const isThere = log.offsetOf(value) === offset || log.repeated.get(value)?.has(offset)
-      if (isThere === true || offset < log.deletedBelow || log.keyed !== null) continue
+      const isInLog = log.offsetOf(value) === offset || log.repeated.get(value)?.has(offset)
+      if (isInLog === true || offset < log.deletedBelow || log.keyed !== null) continue
       yield {
         id: 'G1a',
         name: 'aborted-read',
@@ -93,15 +93,15 @@ export function* unconsumedRecords(history: History, logs = seenLogs(history)): 
   for (const { group, partition, deliveryLimit } of history.drained) {
     const log = logs.get(partition)
     if (log === undefined || log.keyed !== null || !history.finallyRead.has(partition)) continue
-    const isHere = (each: { group?: string; partition: string }): boolean =>
+    const isSameGroupPartition = (each: { group?: string; partition: string }): boolean =>
       each.group === group && each.partition === partition
     const done = new Set<number>()
-    for (const { records } of history.polls.filter(isHere))
+    for (const { records } of history.polls.filter(isSameGroupPartition))
       for (const { value } of records) done.add(value)
-    for (const { records, status } of history.deliveries.filter(isHere)) {
+    for (const { records, status } of history.deliveries.filter(isSameGroupPartition)) {
       for (const { value, outcome, deliveryCount } of records) {
-        const isEnded = outcome !== 'release' && status !== 'failed'
-        if (isEnded || deliveryCount >= (deliveryLimit ?? Infinity)) done.add(value)
+        const isCompleted = outcome !== 'release' && status !== 'failed'
+        if (isCompleted || deliveryCount >= (deliveryLimit ?? Infinity)) done.add(value)
       }
     }
     for (const value of log.polled) {

@@ -69,13 +69,13 @@ export class SeenLog {
 
 function recordPair(
   first: Map<number, number>,
-  more: Map<number, Set<number>>,
+  conflicts: Map<number, Set<number>>,
   key: number,
   found: number,
 ): void {
   const known = first.get(key)
   if (known === undefined) first.set(key, found)
-  else if (known !== found) more.set(key, (more.get(key) ?? new Set([known])).add(found))
+  else if (known !== found) conflicts.set(key, (conflicts.get(key) ?? new Set([known])).add(found))
 }
 
 /** Returns every value that any consumer has read. */
@@ -109,7 +109,7 @@ export const transactionsById = ({ transactions }: History): ReadonlyMap<number,
 /** Combines the observations of all clients into one log per partition. */
 export function seenLogs(history: History): Map<PartitionName, SeenLog> {
   const logs = new Map<PartitionName, SeenLog>()
-  const logOf = (partition: PartitionName): SeenLog => {
+  const getOrCreateLog = (partition: PartitionName): SeenLog => {
     const known = logs.get(partition)
     if (known) return known
     const log = new SeenLog()
@@ -117,7 +117,7 @@ export function seenLogs(history: History): Map<PartitionName, SeenLog> {
     return log
   }
   for (const { partition, stream, records } of history.polls) {
-    const log = logOf(partition)
+    const log = getOrCreateLog(partition)
     const isFinal = (history.finalStreams.get(partition) ?? stream) === stream
     for (const { offset, value } of records) {
       log.add(offset, value)
@@ -131,12 +131,14 @@ export function seenLogs(history: History): Map<PartitionName, SeenLog> {
     // An acks=1 record may be overwritten after a failover, and aborted records are invisible to
     // consumers.
     if (statusIn(transactions, send) !== 'acked' || baseOffset < 0 || acks !== -1) continue
-    values.forEach((value, at) => logOf(partition).add(baseOffset + at, value))
+    values.forEach((value, at) => getOrCreateLog(partition).add(baseOffset + at, value))
   }
-  for (const deletion of history.deletions) markDeleted(logOf(deletion.partition), endOf(deletion))
-  for (const { partition, offset } of history.logStarts) markDeleted(logOf(partition), offset)
+  for (const deletion of history.deletions)
+    markDeleted(getOrCreateLog(deletion.partition), deletionEndOffset(deletion))
+  for (const { partition, offset } of history.logStarts)
+    markDeleted(getOrCreateLog(partition), offset)
   for (const [partition, compacted] of history.compacted) {
-    logOf(partition).keyed = new KeyedLog(compacted)
+    getOrCreateLog(partition).keyed = new KeyedLog(compacted)
   }
   if (history.compacted.size > 0) recordKeys(history, logs)
   return logs
@@ -169,7 +171,7 @@ function markDeleted(log: SeenLog, below: number): void {
 }
 
 /** Returns the offset below which a deletion may have removed records. */
-function endOf({ offset, status, lowWatermark }: Deletion): number {
+function deletionEndOffset({ offset, status, lowWatermark }: Deletion): number {
   if (status === 'failed') return 0
   if (offset >= 0) return offset
   return status === 'acked' ? lowWatermark : Infinity

@@ -8,17 +8,19 @@ import type { History, Send } from './history.ts'
  * contiguously.
  */
 export function* sendsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
-  const lastByLine = new Map<string, Send>()
+  const lastByProducer = new Map<string, Send>()
   for (const send of history.sends) {
     const { partition, values, process, status, acks, baseOffset, atMostOnce } = send
     const log = logs.get(partition)
     // The offset of a duplicated record may belong to either copy of its batch. duplicate.ts
     // reports that case.
-    yield* withinBatch(send, value => (log?.repeated.has(value) ? undefined : log?.offsetOf(value)))
+    yield* batchAnomalies(send, value =>
+      log?.repeated.has(value) ? undefined : log?.offsetOf(value),
+    )
     if (status !== 'acked' || acks !== -1 || baseOffset < 0 || !atMostOnce) continue
-    const line = `${process} ${partition}`
-    const last = lastByLine.get(line)
-    lastByLine.set(line, send)
+    const producerKey = `${process} ${partition}`
+    const last = lastByProducer.get(producerKey)
+    lastByProducer.set(producerKey, send)
     if (last === undefined || last.invokedAt > send.invokedAt) continue
     if (last.baseOffset < baseOffset) continue
     // A leader whose log starts after both batches appends a retry of the first one again. See
@@ -35,7 +37,7 @@ export function* sendsOutOfOrder(history: History, logs = seenLogs(history)): Ge
   }
 }
 
-function* withinBatch(
+function* batchAnomalies(
   { partition, values, process, atMostOnce }: Send,
   offsetOf: (value: number) => number | undefined,
 ): Generator<Anomaly> {
@@ -45,10 +47,10 @@ function* withinBatch(
     const [previous, value] = [values[at - 1] as number, values[at] as number]
     const [before, offset] = [offsetOf(previous), offsetOf(value)]
     if (before === undefined || offset === undefined || offset === before + 1) continue
-    const isBack = offset <= before
+    const isBackward = offset <= before
     yield {
       id: 'P12',
-      name: isBack ? 'int-nonmonotonic-send' : 'int-send-skip',
+      name: isBackward ? 'int-nonmonotonic-send' : 'int-send-skip',
       what: `${process} sent ${previous} and ${value} in one batch, but they are at offsets ${before} and ${offset} of ${partition}`,
       partition,
       values: [previous, value],

@@ -13,13 +13,13 @@ export interface Staleness {
 
 export function worstRealtimeLag(history: History): Staleness | null {
   const known = new Map<string, Map<number, number>>()
-  const note = (partition: string, offset: number, at: number): void => {
+  const recordOffset = (partition: string, offset: number, at: number): void => {
     const offsets = known.get(partition) ?? new Map<number, number>()
     known.set(partition, offsets)
     offsets.set(offset, Math.min(offsets.get(offset) ?? Infinity, at))
   }
   for (const { partition, records, endedAt } of history.polls) {
-    for (const { offset } of records) note(partition, offset, endedAt)
+    for (const { offset } of records) recordOffset(partition, offset, endedAt)
   }
   for (const {
     partition,
@@ -33,10 +33,10 @@ export function worstRealtimeLag(history: History): Staleness | null {
     if (status !== 'acked' || acks !== -1 || baseOffset < 0) continue
     // The acknowledgement of a send in a transaction does not make it readable.
     if (transaction !== undefined) continue
-    note(partition, baseOffset + values.length - 1, endedAt)
+    recordOffset(partition, baseOffset + values.length - 1, endedAt)
   }
-  const firstBeyond = new Map<string, (offset: number) => number>()
-  for (const [partition, offsets] of known) firstBeyond.set(partition, suffixMinimum(offsets))
+  const earliestTimeAfter = new Map<string, (offset: number) => number>()
+  for (const [partition, offsets] of known) earliestTimeAfter.set(partition, suffixMinimum(offsets))
   const finalStreams = new Set(history.finalStreams.values())
   const finalReaders = new Set(
     history.polls.filter(({ stream }) => finalStreams.has(stream)).map(({ process }) => process),
@@ -47,7 +47,7 @@ export function worstRealtimeLag(history: History): Staleness | null {
     const last = records.at(-1)
     if (last === undefined || history.finalStreams.get(partition) === stream) continue
     if (finalReaders.has(process) && invokedAt > lastSendAt) continue
-    const lagMs = invokedAt - (firstBeyond.get(partition)?.(last.offset) ?? Infinity)
+    const lagMs = invokedAt - (earliestTimeAfter.get(partition)?.(last.offset) ?? Infinity)
     if (lagMs > (worst?.lagMs ?? 0)) worst = { lagMs, process, partition }
   }
   return worst

@@ -8,12 +8,12 @@ import type { History, PartitionName, Send } from './history.ts'
  */
 export function* brokenTransactions(history: History): Generator<Anomaly> {
   if (history.transactions.length === 0) return
-  const sendsOf = Map.groupBy(
+  const sendsByTransaction = Map.groupBy(
     history.sends.filter(({ transaction }) => transaction !== undefined),
     ({ transaction }) => transaction as number,
   )
   const written = new Map<number, number>()
-  for (const [transaction, sends] of sendsOf) {
+  for (const [transaction, sends] of sendsByTransaction) {
     for (const { values } of sends) for (const value of values) written.set(value, transaction)
   }
   for (const { transaction, partition, records, process } of history.polls) {
@@ -31,10 +31,11 @@ export function* brokenTransactions(history: History): Generator<Anomaly> {
     }
   }
   const read = readsByValue(history)
-  for (const sends of sendsOf.values()) yield* torn(history, sends, value => read.has(value))
+  for (const sends of sendsByTransaction.values())
+    yield* tornTransactionAnomalies(history, sends, value => read.has(value))
 }
 
-function* torn(
+function* tornTransactionAnomalies(
   { finallyRead, deleted, compacted }: History,
   sends: readonly Send[],
   isRead: (value: number) => boolean,
@@ -56,7 +57,7 @@ function* torn(
   yield {
     id: 'T1',
     name: 'torn-transaction',
-    what: `${seen.map(([, one]) => one).join(' ')} were read, but not ${missing.map(([, one]) => one).join(' ')} of the same transaction`,
+    what: `${seen.map(([, recordValue]) => recordValue).join(' ')} were read, but not ${missing.map(([, recordValue]) => recordValue).join(' ')} of the same transaction`,
     partition,
     values: [value],
     offsets: [],

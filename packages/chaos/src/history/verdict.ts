@@ -96,19 +96,19 @@ const evidencePerNameMax = 3
  */
 export function checkHistory(history: History, options: VerdictOptions): Verdict {
   const anomalies: Partial<Record<AnomalyName, number>> = {}
-  const shown: Anomaly[] = []
+  const examples: Anomaly[] = []
   const logs = seenLogs(history)
   for (const anomaly of findAnomalies(history, options, logs)) {
     const count = (anomalies[anomaly.name] ?? 0) + 1
     anomalies[anomaly.name] = count
-    if (count <= evidencePerNameMax) shown.push(anomaly)
+    if (count <= evidencePerNameMax) examples.push(anomaly)
   }
   const records = countRecords(history)
-  const doubts = inconclusiveReasons(history)
-  const each = faultCosts(history)
-  const silencesMs = each.map(cost => cost.silenceMs)
+  const reasons = inconclusiveReasons(history)
+  const costs = faultCosts(history)
+  const unavailableMs = costs.map(cost => cost.silenceMs)
   return {
-    kept: shown.length === 0 && doubts.length === 0,
+    kept: examples.length === 0 && reasons.length === 0,
     records,
     transactions: countTransactions(history),
     groups: countGroups(history),
@@ -117,15 +117,15 @@ export function checkHistory(history: History, options: VerdictOptions): Verdict
     duplicated: anomalies.duplicate ?? 0,
     reordered: reorderings.reduce((sum, name) => sum + (anomalies[name] ?? 0), 0),
     anomalies,
-    doubts,
+    doubts: reasons,
     progress: {
-      faults: each.length,
-      silenceMedianMs: median(silencesMs),
-      silenceMaxMs: silencesMs.reduce((most, next) => Math.max(most, next), 0),
-      each,
+      faults: costs.length,
+      silenceMedianMs: median(unavailableMs),
+      silenceMaxMs: unavailableMs.reduce((most, next) => Math.max(most, next), 0),
+      each: costs,
     },
     stalest: worstRealtimeLag(history),
-    evidence: shown.map(anomaly => evidenceOf(history, anomaly)),
+    evidence: examples.map(anomaly => evidenceOf(history, anomaly)),
   }
 }
 
@@ -142,18 +142,18 @@ function countTransactions({ transactions }: History): Verdict['transactions'] {
 
 function countGroups({ assignments, polls, commits, deliveries }: History): Verdict['groups'] {
   const names = new Set([...assignments, ...deliveries].map(({ group }) => group))
-  const recordsOf = (all: readonly { readonly records: readonly unknown[] }[]): number =>
+  const totalRecords = (all: readonly { readonly records: readonly unknown[] }[]): number =>
     all.reduce((sum, { records }) => sum + records.length, 0)
   return [...names].toSorted().map(group => {
-    const isOwn = (each: { readonly group?: string }): boolean => each.group === group
-    const isStored = (each: { readonly status: string }): boolean => each.status === 'acked'
+    const isInGroup = (costs: { readonly group?: string }): boolean => costs.group === group
+    const isStored = (costs: { readonly status: string }): boolean => costs.status === 'acked'
     return {
       group,
-      generations: new Set(assignments.filter(isOwn).map(({ generation }) => generation)).size,
-      delivered: recordsOf(polls.filter(isOwn)) + recordsOf(deliveries.filter(isOwn)),
+      generations: new Set(assignments.filter(isInGroup).map(({ generation }) => generation)).size,
+      delivered: totalRecords(polls.filter(isInGroup)) + totalRecords(deliveries.filter(isInGroup)),
       confirmed:
-        commits.filter(isOwn).filter(isStored).length +
-        recordsOf(deliveries.filter(isOwn).filter(isStored)),
+        commits.filter(isInGroup).filter(isStored).length +
+        totalRecords(deliveries.filter(isInGroup).filter(isStored)),
     }
   })
 }

@@ -68,7 +68,7 @@ export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
   readonly #orders: Orders
-  readonly #defaultPace: Pace
+  readonly #defaultRate: Pace
   #partitions: readonly PartitionStatus[] = []
   #lessonRun: LessonRun | null = null
   #busyWith: string | null = null
@@ -77,7 +77,7 @@ export class Lab implements LabControls {
 
   constructor(cluster: TemporaryCluster, { pace, onAction }: LabOptions) {
     this.#cluster = cluster
-    this.#defaultPace = pace
+    this.#defaultRate = pace
     this.#nemesis = new Nemesis(
       new LocalTarget(cluster.processes, [topic], cluster.network),
       onAction,
@@ -86,15 +86,17 @@ export class Lab implements LabControls {
   }
 
   async open(): Promise<void> {
-    const wanted = {
+    const newTopic = {
       name: topic,
       partitions,
       replicationFactor: labNodes,
       configs: Object.entries(topicSettings),
     }
-    requireDone(await withClient(this.#clientOptions, client => createTopics(client, [wanted])))
+    requireSuccess(
+      await withClient(this.#clientOptions, client => createTopics(client, [newTopic])),
+    )
     this.#orders.start()
-    void this.#watch()
+    void this.#pollPartitions()
   }
 
   async close(): Promise<void> {
@@ -113,20 +115,20 @@ export class Lab implements LabControls {
       pace: this.#orders.pace,
       tally: this.#orders.tally,
       lessons: lessons.map(({ title }) => title),
-      lesson: this.#lessonRun === null ? null : stateOf(this.#lessonRun),
+      lesson: this.#lessonRun === null ? null : toLessonState(this.#lessonRun),
       busyWith: this.#busyWith,
       failure: this.#failure,
     }
   }
 
   act(action: LabAction, node: number): void {
-    const can = this.state.nodes.find(({ id }) => id === node)?.can
-    if (can === undefined) throw new CliError(`The lab has no node ${node}.`)
-    if (!can.includes(action))
+    const availableActions = this.state.nodes.find(({ id }) => id === node)?.can
+    if (availableActions === undefined) throw new CliError(`The lab has no node ${node}.`)
+    if (!availableActions.includes(action))
       throw new CliError(
-        `Cannot apply ${action} to node ${node} in its current state. Available actions: ${can.join(', ')}.`,
+        `Cannot apply ${action} to node ${node} in its current state. Available actions: ${availableActions.join(', ')}.`,
       )
-    this.#work(`${action} node ${node}`, () => {
+    this.#runExclusive(`${action} node ${node}`, () => {
       // A manual fault cancels the lesson, whose steps assume that only their own faults are
       // active.
       this.#lessonRun = null
@@ -144,16 +146,16 @@ export class Lab implements LabControls {
       throw new CliError(
         `There is no lesson ${number}. Choose a lesson from 1 to ${lessons.length}.`,
       )
-    this.#work('preparing the cluster', async () => {
+    this.#runExclusive('preparing the cluster', async () => {
       this.#lessonRun = null
       await this.#recover()
       if (this.#orders.pace.recordsPerSecond === 0)
-        this.setPace({ ...this.#defaultPace, acks: 'all' })
-      const bench = this.#contextFor(await this.#nemesis.leader(0))
-      const steps = lesson.steps(bench)
+        this.setPace({ ...this.#defaultRate, acks: 'all' })
+      const context = this.#contextFor(await this.#nemesis.leader(0))
+      const steps = lesson.steps(context)
       this.#lessonRun = {
         lesson,
-        bench,
+        bench: context,
         steps,
         sinceMs: Date.now(),
         before: this.#orders.tally,
@@ -168,15 +170,15 @@ export class Lab implements LabControls {
     const step = run?.steps[run.step]
     if (run === null || step === undefined)
       throw new CliError('No lesson is in progress. Choose a lesson.')
-    this.#work(step.button, async () => {
+    this.#runExclusive(step.button, async () => {
       await step.run(run.bench)
-      if (step === run.steps.at(-1)) run.result = await this.#resultOf(run)
+      if (step === run.steps.at(-1)) run.result = await this.#finishLesson(run)
       run.step++
     })
   }
 
   mend(): void {
-    this.#work('reverting all faults', () => {
+    this.#runExclusive('reverting all faults', () => {
       this.#lessonRun = null
       return this.#recover()
     })
@@ -186,9 +188,9 @@ export class Lab implements LabControls {
     return { bootstrapServer: this.#cluster.bootstrapServers }
   }
 
-  #work(what: string, work: () => Promise<void>): void {
+  #runExclusive(description: string, work: () => Promise<void>): void {
     if (this.#busyWith !== null) throw new CliError(`The lab is still busy: ${this.#busyWith}.`)
-    this.#busyWith = what
+    this.#busyWith = description
     this.#failure = null
     void work()
       .catch((error: Error) => (this.#failure = error.message))
@@ -208,17 +210,17 @@ export class Lab implements LabControls {
     await this.#until('the records are counted', this.#orders.auditBarrier())
   }
 
-  async #resultOf({ lesson, before }: LessonRun): Promise<string> {
+  async #finishLesson({ lesson, before }: LessonRun): Promise<string> {
     await this.#recover()
     const now = this.#orders.tally
-    const [lost, twice] = [now.lost - before.lost, now.duplicated - before.duplicated]
+    const [lost, duplicated] = [now.lost - before.lost, now.duplicated - before.duplicated]
     const acknowledged = count(now.acknowledged - before.acknowledged, 'acknowledged record')
-    const fate = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
-    return `In this lesson ${fate}${twice === 0 ? '' : `, and ${twice} were duplicated`}. ${lesson.conclusion}`
+    const lossSummary = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
+    return `In this lesson ${lossSummary}${duplicated === 0 ? '' : `, and ${duplicated} were duplicated`}. ${lesson.conclusion}`
   }
 
   async #configure(settings: Readonly<Record<string, string>>): Promise<void> {
-    requireDone(
+    requireSuccess(
       await withClient(this.#clientOptions, client =>
         alterConfigs(client, [topicResource(topic)], Object.entries(settings)),
       ),
@@ -227,7 +229,7 @@ export class Lab implements LabControls {
 
   #contextFor(leader: number): LessonContext {
     const [first = 0, second = 0] = this.#nemesis.nodes.filter(id => id !== leader)
-    const watched = (): PartitionStatus | undefined =>
+    const watchedPartition = (): PartitionStatus | undefined =>
       this.#partitions.find(({ partition }) => partition === 0)
     return {
       leader,
@@ -241,19 +243,22 @@ export class Lab implements LabControls {
       untilLeaderIsNot: node =>
         this.#until(
           'partition 0 has a new leader',
-          () => ![node, -1].includes(watched()?.leader ?? -1),
+          () => ![node, -1].includes(watchedPartition()?.leader ?? -1),
         ),
       untilOutOfSync: node =>
-        this.#until(`node ${node} has left the ISR`, () => watched()?.isr.includes(node) === false),
+        this.#until(
+          `node ${node} has left the ISR`,
+          () => watchedPartition()?.isr.includes(node) === false,
+        ),
       linger: () => sleep(lingerMs),
     }
   }
 
-  async #until(what: string, holds: () => boolean): Promise<void> {
-    await until(what, () => holds() || this.#isClosed, stepTimeoutMs)
+  async #until(description: string, condition: () => boolean): Promise<void> {
+    await until(description, () => condition() || this.#isClosed, stepTimeoutMs)
   }
 
-  async #watch(): Promise<void> {
+  async #pollPartitions(): Promise<void> {
     for (let offset = -1; !this.#isClosed; await sleep(pollIntervalMs)) {
       const [newest] = await this.#cluster.processes.statuses()
       if (newest === undefined || newest.metadataOffset < offset) continue
@@ -263,7 +268,7 @@ export class Lab implements LabControls {
   }
 }
 
-function requireDone(responses: readonly ResponseStatus[]): void {
+function requireSuccess(responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== 0)
   if (failed !== undefined)
     throw new CliError(
@@ -286,7 +291,7 @@ function actionsFor(faults: ReadonlySet<Fault>): LabAction[] {
   ]
 }
 
-function stateOf({ lesson, steps, step, sinceMs, result }: LessonRun): LessonState {
+function toLessonState({ lesson, steps, step, sinceMs, result }: LessonRun): LessonState {
   return {
     number: lessons.indexOf(lesson) + 1,
     title: lesson.title,

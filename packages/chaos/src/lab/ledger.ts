@@ -4,7 +4,7 @@ import type { Tally } from '@trimaran/console/lab'
  * A lab can run for hours, so only the newest records are rechecked. At 1,000 records per second
  * over six partitions, this covers two minutes.
  */
-const openRecordsMax = 20_000
+const defaultAuditWindow = 20_000
 
 /**
  * Compares the acknowledged records of one partition with its leader's log. Each record has a
@@ -17,7 +17,7 @@ export class Ledger {
    */
   acknowledgedEnd = 0
   auditedEnd = 0
-  readonly #openMax: number
+  readonly #auditWindow: number
   /** The acknowledged offset of each record number. */
   readonly #acknowledgedOffsets = new Map<number, number>()
   /** The number at each offset, from `#start` to `#position`. */
@@ -25,11 +25,11 @@ export class Ledger {
   #start = 0
   #position = 0
   #acknowledged = 0
-  #settled = { lost: 0, duplicated: 0 }
-  #open = { lost: 0, duplicated: 0 }
+  #finalCounts = { lost: 0, duplicated: 0 }
+  #provisionalCounts = { lost: 0, duplicated: 0 }
 
-  constructor(openMax = openRecordsMax) {
-    this.#openMax = openMax
+  constructor(auditWindow = defaultAuditWindow) {
+    this.#auditWindow = auditWindow
   }
 
   /** The next offset to read. */
@@ -40,18 +40,18 @@ export class Ledger {
   get tally(): Tally {
     return {
       acknowledged: this.#acknowledged,
-      lost: this.#settled.lost + this.#open.lost,
-      duplicated: this.#settled.duplicated + this.#open.duplicated,
+      lost: this.#finalCounts.lost + this.#provisionalCounts.lost,
+      duplicated: this.#finalCounts.duplicated + this.#provisionalCounts.duplicated,
     }
   }
 
-  acknowledged(number: number, offset: number): void {
+  recordAcknowledged(number: number, offset: number): void {
     this.#acknowledged++
     this.#acknowledgedOffsets.set(number, offset)
     this.acknowledgedEnd = Math.max(this.acknowledgedEnd, offset + 1)
   }
 
-  found(number: number, offset: number): void {
+  recordFound(number: number, offset: number): void {
     this.#found.set(offset, number)
     this.#position = offset + 1
   }
@@ -64,22 +64,22 @@ export class Ledger {
   }
 
   /** Advances the log start offset. Records deleted by retention do not count as lost. */
-  startsAt(offset: number): void {
-    this.#forgetBelow(offset)
+  setLogStartOffset(offset: number): void {
+    this.#discardBelow(offset)
     this.#position = Math.max(this.#position, offset)
   }
 
-  reachedEnd(): void {
-    if (this.#position - this.#start > 2 * this.#openMax) {
-      const start = this.#position - this.#openMax
+  onReachedEnd(): void {
+    if (this.#position - this.#start > 2 * this.#auditWindow) {
+      const start = this.#position - this.#auditWindow
       const { lost, duplicated } = this.#auditBelow(start)
-      this.#settled = {
-        lost: this.#settled.lost + lost,
-        duplicated: this.#settled.duplicated + duplicated,
+      this.#finalCounts = {
+        lost: this.#finalCounts.lost + lost,
+        duplicated: this.#finalCounts.duplicated + duplicated,
       }
-      this.#forgetBelow(start)
+      this.#discardBelow(start)
     }
-    this.#open = this.#auditBelow(this.#position)
+    this.#provisionalCounts = this.#auditBelow(this.#position)
     this.auditedEnd = this.#position
   }
 
@@ -96,7 +96,7 @@ export class Ledger {
     return { lost, duplicated }
   }
 
-  #forgetBelow(start: number): void {
+  #discardBelow(start: number): void {
     this.#start = Math.max(this.#start, start)
     for (const offset of this.#found.keys()) if (offset < start) this.#found.delete(offset)
     for (const [number, offset] of this.#acknowledgedOffsets)

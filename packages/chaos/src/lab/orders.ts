@@ -9,7 +9,7 @@ import { Subscription } from '@trimaran/client/subscription'
 import type { Pace, Tally } from '@trimaran/console/lab'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server'
-import { errorPauseMs, pauseMsMax, recordsPerSendMax, Sender } from '../load/partition-writer.ts'
+import { errorBackoffMs, sleepMsMax, recordsPerSendMax, Sender } from '../load/partition-writer.ts'
 import { Ledger } from './ledger.ts'
 
 export const topic = 'orders'
@@ -21,7 +21,7 @@ const fetchBytes = 4 * 1024 * 1024
 const clientTimeouts = { retryTimeoutMs: 5000, queryTimeoutMs: 1000, requestTimeoutMs: 2000 }
 const statuses = ['paid', 'paid', 'paid', 'shipped', 'declined']
 
-function orderOf(number: number): OutgoingRecord {
+function createOrder(number: number): OutgoingRecord {
   const order = {
     order: number,
     status: statuses[number % statuses.length],
@@ -31,7 +31,7 @@ function orderOf(number: number): OutgoingRecord {
 }
 
 /** Records produced by the user get negative numbers, which cannot collide with an order's. */
-function numberOf(key: Uint8Array | null, offset: number): number {
+function parseOrderNumber(key: Uint8Array | null, offset: number): number {
   const digits = /^order-(\d{1,15})$/.exec(Buffer.from(key ?? []).toString())?.[1]
   return digits === undefined ? -1 - offset : Number(digits)
 }
@@ -39,21 +39,21 @@ function numberOf(key: Uint8Array | null, offset: number): number {
 export class Orders {
   pace: Pace
   readonly #bootstrapServers: string
-  readonly #partitionsNow: () => readonly PartitionStatus[]
+  readonly #currentPartitions: () => readonly PartitionStatus[]
   readonly #ledgers = Array.from({ length: partitions }, () => new Ledger())
   readonly #clients: ClusterClient[] = []
   #nextNumber = 1
   #isStopped = false
 
-  /** `partitionsNow` returns the topic's partitions from the node with the newest metadata. */
+  /** `currentPartitions` returns the topic's partitions from the node with the newest metadata. */
   constructor(
     bootstrapServers: string,
     pace: Pace,
-    partitionsNow: () => readonly PartitionStatus[],
+    currentPartitions: () => readonly PartitionStatus[],
   ) {
     this.#bootstrapServers = bootstrapServers
     this.pace = pace
-    this.#partitionsNow = partitionsNow
+    this.#currentPartitions = currentPartitions
   }
 
   get tally(): Tally {
@@ -71,12 +71,12 @@ export class Orders {
   }
 
   start(): void {
-    const [shop, auditor] = [this.#client('shop'), this.#client('auditor')]
+    const [producerClient, auditor] = [this.#client('shop'), this.#client('auditor')]
     for (const [partition, ledger] of this.#ledgers.entries()) {
-      void this.#write(shop, partition, ledger)
+      void this.#produce(producerClient, partition, ledger)
       void this.#audit(auditor, partition, ledger)
     }
-    void this.#bill(this.#client(group))
+    void this.#consume(this.#client(group))
   }
 
   async close(): Promise<void> {
@@ -84,11 +84,11 @@ export class Orders {
     await Promise.all(this.#clients.map(client => client.close()))
   }
 
-  async #write(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
+  async #produce(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
     let sender: Sender | null = null
     let { acks } = this.pace
     let due = 0
-    for (let lastMs = performance.now(); !this.#isStopped; await sleep(pauseMsMax)) {
+    for (let lastMs = performance.now(); !this.#isStopped; await sleep(sleepMsMax)) {
       const nowMs = performance.now()
       due = Math.min(
         due + ((nowMs - lastMs) * this.pace.recordsPerSecond) / partitions / 1000,
@@ -106,8 +106,9 @@ export class Orders {
           partition,
           acks: acks === '1' ? 1 : -1,
         })
-        const baseOffset = await sender.send(numbers.map(orderOf))
-        for (const [at, number] of numbers.entries()) ledger.acknowledged(number, baseOffset + at)
+        const baseOffset = await sender.send(numbers.map(createOrder))
+        for (const [at, number] of numbers.entries())
+          ledger.recordAcknowledged(number, baseOffset + at)
       } catch {
         // These records were not acknowledged, so they cannot count as lost. A new producer resets
         // the sequence numbers.
@@ -122,16 +123,16 @@ export class Orders {
    */
   async #audit(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
     for (let leaderEpoch = -1; !this.#isStopped; await sleep(auditEveryMs)) {
-      const now = this.#partitionsNow().find(each => each.partition === partition)
-      if (now === undefined || now.leader < 0) continue
-      if (now.leaderEpoch !== leaderEpoch) ledger.rewind()
-      leaderEpoch = now.leaderEpoch
+      const status = this.#currentPartitions().find(each => each.partition === partition)
+      if (status === undefined || status.leader < 0) continue
+      if (status.leaderEpoch !== leaderEpoch) ledger.rewind()
+      leaderEpoch = status.leaderEpoch
       // A failed fetch is retried in the next iteration.
-      await fetchIntoLedger(client, now, ledger).catch(() => {})
+      await fetchIntoLedger(client, status, ledger).catch(() => {})
     }
   }
 
-  async #bill(client: ClusterClient): Promise<void> {
+  async #consume(client: ClusterClient): Promise<void> {
     const subscription = new Subscription(client, {
       findTopics: async () => [await client.topic(topic)],
       groupId: group,
@@ -144,7 +145,7 @@ export class Orders {
       // Poll errors are expected, since the lab injects faults.
       const records = await subscription.poll().catch(() => [])
       for (const record of records) subscription.done(record)
-      await sleep(errorPauseMs)
+      await sleep(errorBackoffMs)
     }
   }
 
@@ -161,11 +162,11 @@ export class Orders {
 
 async function fetchIntoLedger(
   client: ClusterClient,
-  now: PartitionStatus,
+  status: PartitionStatus,
   ledger: Ledger,
 ): Promise<void> {
-  const { topicId, partition, leader, leaderEpoch: currentLeaderEpoch } = now
-  const wanted = {
+  const { topicId, partition, leader, leaderEpoch: currentLeaderEpoch } = status
+  const fetchPartition = {
     partition,
     currentLeaderEpoch,
     fetchOffset: ledger.position,
@@ -177,18 +178,19 @@ async function fetchIntoLedger(
     minBytes: 0,
     isolationLevel: 0,
     maxBytes: fetchBytes,
-    topics: [{ topic, topicId, partitions: [wanted] }],
+    topics: [{ topic, topicId, partitions: [fetchPartition] }],
     rackId: '',
   })
   const response = responses[0]?.partitions[0]
   if (response === undefined) return
-  if (response.logStartOffset > ledger.position) return ledger.startsAt(response.logStartOffset)
+  if (response.logStartOffset > ledger.position)
+    return ledger.setLogStartOffset(response.logStartOffset)
   if (response.errorCode !== errorCodes.NONE) return
   const { records, nextOffset } = fetchedRecords(
     response.records ?? new Uint8Array(),
     ledger.position,
     null,
   )
-  for (const { key, offset } of records) ledger.found(numberOf(key, offset), offset)
-  if (nextOffset >= response.highWatermark) ledger.reachedEnd()
+  for (const { key, offset } of records) ledger.recordFound(parseOrderNumber(key, offset), offset)
+  if (nextOffset >= response.highWatermark) ledger.onReachedEnd()
 }

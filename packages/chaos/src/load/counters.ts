@@ -15,16 +15,16 @@ export class LoadCounters {
   }
 
   /** Returns record values that are unique within the run. */
-  takeValues(count: number): number[] {
+  nextValues(count: number): number[] {
     return Array.from({ length: count }, () => this.#nextValue++)
   }
 
-  acknowledged(partition: string, count: number): void {
+  recordAcknowledged(partition: string, count: number): void {
     this.#acknowledged += count
     this.#lastAckMs.set(partition, performance.now())
   }
 
-  failed(error: string): void {
+  recordError(error: string): void {
     this.errors++
     this.lastError = error
   }

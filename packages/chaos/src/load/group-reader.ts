@@ -15,8 +15,8 @@ import {
 import { ConsumerMember } from '@trimaran/client/consumer-member'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
-import { errorPauseMs } from './partition-writer.ts'
-import { logOf, recordPolls } from './reading.ts'
+import { errorBackoffMs } from './partition-writer.ts'
+import { historyPartitionName, recordPolls } from './reading.ts'
 
 export interface MemberOptions {
   readonly clientOptions: ClientOptions
@@ -94,8 +94,8 @@ export class GroupReader implements LoadMember {
     const invokedAt = file.now
     const records = await this.#reader.poll(fetchWaitMs)
     recordPolls(this.#options, () => `${process}#${this.#stream}`, invokedAt, records, group)
-    const moved = this.#reader.positions.filter(at => at.nextOffset !== this.#committed.get(at))
-    if (moved.length > 0) await this.#commit(moved)
+    const advanced = this.#reader.positions.filter(at => at.nextOffset !== this.#committed.get(at))
+    if (advanced.length > 0) await this.#commit(advanced)
   }
 
   async leave(): Promise<void> {
@@ -115,7 +115,13 @@ export class GroupReader implements LoadMember {
     this.#mustJoin = true
     const owned = await this.#member.join(() => {})
     const { generationId: generation, memberId } = this.#member
-    file.assign({ process, group, generation, memberId, partitions: owned.map(logOf) })
+    file.assign({
+      process,
+      group,
+      generation,
+      memberId,
+      partitions: owned.map(historyPartitionName),
+    })
     this.#committed.clear()
     this.#stream++
     this.#reader.assign(owned.length === 0 ? [] : await this.#committedPositions(owned))
@@ -132,17 +138,24 @@ export class GroupReader implements LoadMember {
     const invokedAt = file.now
     const found = await fetchCommitted(this.#offsets, group, owned)
     const [endedAt, coordinator] = [file.now, this.#offsets.lastCoordinator]
-    const offsetOf = (at: AssignedPartition): number =>
+    const committedOffsetOf = (at: AssignedPartition): number =>
       found.get(partitionName(at.topic, at.partition)) ?? -1
     const positions = owned.map(at => ({
       ...at,
-      nextOffset: Math.max(0, offsetOf(at)),
+      nextOffset: Math.max(0, committedOffsetOf(at)),
       highWatermark: -1,
     }))
     if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === coordinator) {
       for (const at of owned) {
-        const partition = logOf(at)
-        file.offsetFetch({ process, group, partition, offset: offsetOf(at), invokedAt, endedAt })
+        const partition = historyPartitionName(at)
+        file.offsetFetch({
+          process,
+          group,
+          partition,
+          offset: committedOffsetOf(at),
+          invokedAt,
+          endedAt,
+        })
       }
     }
     return positions
@@ -159,15 +172,15 @@ export class GroupReader implements LoadMember {
       member instanceof ConsumerMember && member.epoch > 0 ? member.epoch : member.generationId
     const offsets = positions.map(at => ({ ...at, offset: at.nextOffset }))
     const ops = offsets.map(({ offset, ...at }) =>
-      file.beginCommit({ process, group, generation, partition: logOf(at), offset }),
+      file.beginCommit({ process, group, generation, partition: historyPartitionName(at), offset }),
     )
     try {
       const { memberId } = member
       await commitOffsets(this.#offsets, group, offsets, { memberId, generationId: generation })
     } catch (error) {
       for (const op of ops) file.end('commit', op, 'info')
-      counters.failed((error as Error).message)
-      await sleep(errorPauseMs)
+      counters.recordError((error as Error).message)
+      await sleep(errorBackoffMs)
       return false
     }
     for (const op of ops) file.end('commit', op, 'ok')

@@ -16,7 +16,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import { GroupReader, type LoadMember } from './group-reader.ts'
-import { errorPauseMs } from './partition-writer.ts'
+import { errorBackoffMs } from './partition-writer.ts'
 import { deliveryLimit, QueueWorker } from './queue-worker.ts'
 import type { LoadTopic } from './topics.ts'
 
@@ -53,7 +53,7 @@ const lifetimeMsMax = 20_000
 /** By default, a dead member keeps its partitions for 45 s, and an acquisition lock lasts 30 s. */
 const drainTimeoutMs = 90_000
 
-const groupOf = (topic: string, type: GroupType): string => `${topic}-${type}`
+const groupIdOf = (topic: string, type: GroupType): string => `${topic}-${type}`
 
 export interface GroupLoadOptions {
   readonly clientOptions: ClientOptions
@@ -78,7 +78,7 @@ export class GroupLoad {
     this.#running = Promise.all(
       options.types.flatMap(type =>
         Array.from({ length: membersPerGroup }, (_, at) =>
-          this.#keepMember(type, `${type}-${at + 1}`, random.fork(at)),
+          this.#runMemberLoop(type, `${type}-${at + 1}`, random.fork(at)),
         ),
       ),
     )
@@ -92,18 +92,18 @@ export class GroupLoad {
     const { types, topic, file, counters } = this.#options
     this.#isDraining = true
     const deadlineMs = performance.now() + drainTimeoutMs
-    const behind: string[] = []
+    const laggingGroups: string[] = []
     const isDone = (type: GroupType): Promise<boolean> =>
       hasReadAll(client, topic, type).catch((error: Error) => {
-        counters.failed(error.message)
+        counters.recordError(error.message)
         return false
       })
     for (const type of types) {
-      const group = groupOf(topic.name, type)
+      const group = groupIdOf(topic.name, type)
       let done: boolean
       while (!(done = await isDone(type)) && performance.now() < deadlineMs)
-        await sleep(errorPauseMs)
-      if (!done) behind.push(`group ${group} did not get to the end`)
+        await sleep(errorBackoffMs)
+      if (!done) laggingGroups.push(`group ${group} did not get to the end`)
       for (let partition = 0; done && partition < topic.partitions; partition++) {
         const limit = type === 'share' ? { deliveryLimit } : {}
         file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })
@@ -111,7 +111,7 @@ export class GroupLoad {
     }
     this.#isStopped = true
     await this.#running
-    return behind
+    return laggingGroups
   }
 
   async close(): Promise<void> {
@@ -120,24 +120,24 @@ export class GroupLoad {
     await this.#running
   }
 
-  async #keepMember(type: GroupType, name: string, random: Prng): Promise<void> {
+  async #runMemberLoop(type: GroupType, name: string, random: Prng): Promise<void> {
     const { topic, file, counters } = this.#options
-    const failed = (error: Error): Promise<void> => {
-      counters.failed(error.message)
-      return sleep(errorPauseMs)
+    const onError = (error: Error): Promise<void> => {
+      counters.recordError(error.message)
+      return sleep(errorBackoffMs)
     }
     for (let incarnation = 1; !this.#isStopped; incarnation++) {
       const process = `${name}.${incarnation}`
       const clientOptions = { ...this.#options.clientOptions, clientId: `chaos-${process}` }
-      const group = groupOf(topic.name, type)
+      const group = groupIdOf(topic.name, type)
       const options = { clientOptions, process, group, topic: topic.name, file, counters }
       const member =
         type === 'share' ? new QueueWorker(options, random.fork(1)) : new GroupReader(type, options)
       this.#members.add(member)
       const untilMs = performance.now() + random.between(lifetimeMsMin, lifetimeMsMax)
       while (!this.#isStopped && (this.#isDraining || performance.now() < untilMs))
-        await member.step().catch(failed)
-      await member.leave().catch(failed)
+        await member.step().catch(onError)
+      await member.leave().catch(onError)
       await member.close()
       this.#members.delete(member)
     }
@@ -149,7 +149,7 @@ async function hasReadAll(
   { name, partitions: length }: LoadTopic,
   type: GroupType,
 ): Promise<boolean> {
-  const groupId = groupOf(name, type)
+  const groupId = groupIdOf(name, type)
   const indexes = Array.from({ length }, (_, partition) => partition)
   const ends = await listOffsets(client, name, indexes, latest, true)
   if (type !== 'share') {
@@ -163,19 +163,19 @@ async function hasReadAll(
   })
   const described = groups[0]?.topics[0]?.partitions ?? []
   const starts = new Map(described.map(each => [each.partitionIndex, each.startOffset]))
-  const rest = [...ends].flatMap(([partition, end]) => {
+  const remaining = [...ends].flatMap(([partition, end]) => {
     const nextOffset = Math.max(0, starts.get(partition) ?? 0)
     return nextOffset < end ? { topic: name, partition, nextOffset, highWatermark: end } : []
   })
-  if (rest.length === 0) return true
+  if (remaining.length === 0) return true
   // The leader skips transaction markers and aborted records, but may not persist the new start
   // offset until the next acknowledgement.
   const reader = new PartitionReader(client, { readCommitted: true })
-  reader.assign(rest)
+  reader.assign(remaining)
   return (await reader.poll(0)).length === 0 && reader.isAtEnd
 }
 
-const heartbeatOf = {
+const heartbeatApis = {
   classic: apis.heartbeat,
   consumer: apis.consumerGroupHeartbeat,
   share: apis.shareGroupHeartbeat,
@@ -184,7 +184,7 @@ const heartbeatOf = {
 /** Returns the group types that the cluster supports, and configures the share group. */
 export async function prepareGroups(client: ClusterClient, topic: string): Promise<GroupType[]> {
   const broker = await client.retry(() => client.anyBroker())
-  const types = groupTypes.filter(type => broker.versionOf(heartbeatOf[type]) !== null)
+  const types = groupTypes.filter(type => broker.versionOf(heartbeatApis[type]) !== null)
   if (types.includes('share')) await configureShareGroup(client, topic, shareGroupConfigs)
   return types
 }
@@ -197,7 +197,7 @@ export async function removeGroups(
   topic: string,
   types: readonly GroupType[],
 ): Promise<void> {
-  for (const groupId of types.map(type => groupOf(topic, type))) {
+  for (const groupId of types.map(type => groupIdOf(topic, type))) {
     await client.retry(async () =>
       (await client.coordinator(groupId)).request(apis.deleteGroups, { groupsNames: [groupId] }),
     )
@@ -211,10 +211,10 @@ async function configureShareGroup(
   topic: string,
   changes: readonly ConfigChange[],
 ): Promise<void> {
-  const resource = { resourceType: groupResourceType, resourceName: groupOf(topic, 'share') }
+  const resource = { resourceType: groupResourceType, resourceName: groupIdOf(topic, 'share') }
   for (const { errorCode, errorMessage } of await alterConfigs(client, [resource], changes)) {
     if (errorCode === errorCodes.NONE) continue
-    const why = outcomeText(errorCode, errorMessage)
-    throw new ClientError(`Cannot configure group ${resource.resourceName}: ${why}`)
+    const reason = outcomeText(errorCode, errorMessage)
+    throw new ClientError(`Cannot configure group ${resource.resourceName}: ${reason}`)
   }
 }

@@ -5,7 +5,7 @@ import type { HistoryFile } from '../history-file.ts'
 import { LoadCounters } from './counters.ts'
 import { GroupLoad, type GroupType } from './groups.ts'
 import { writePartition } from './partition-writer.ts'
-import { awaitStableEnds, follow, readAll } from './reading.ts'
+import { awaitLastStableOffsets, consumeContinuously, readAll } from './reading.ts'
 import type { LoadTopic } from './topics.ts'
 import { TransactionWriter } from './transaction-writer.ts'
 
@@ -31,7 +31,7 @@ export interface LoadOptions {
  * Three times the sum of the workload's transaction timeout (5 s) and Kafka's abort check interval
  * (10 s).
  */
-const hangingAfterMs = 45_000
+const hangingTransactionTimeoutMs = 45_000
 
 const clientTimeouts = {
   /** Short, because the workload's producers and consumers have their own retry loops. */
@@ -97,7 +97,10 @@ export class Load {
     const readers = Array.from({ length: consumers }, (_, consumer) => {
       const process = `consumer-${consumer + 1}`
       const client = this.#client(`chaos-${process}`)
-      return follow({ client, process, topics, file, counters }, () => this.#stopReading)
+      return consumeContinuously(
+        { client, process, topics, file, counters },
+        () => this.#stopReading,
+      )
     })
     if (transactions) this.#transactionWriters = this.#newTransactionWriters(recordsPerSecond)
     this.#startGroups()
@@ -154,7 +157,7 @@ export class Load {
    * description of each phase after the sends.
    */
   async finish(
-    settleMs = hangingAfterMs,
+    settleMs = hangingTransactionTimeoutMs,
     onWait?: (awaited: string) => void,
   ): Promise<readonly string[]> {
     const { topics, transactions, file } = this.#options
@@ -163,17 +166,19 @@ export class Load {
     const client = this.#client('chaos-final')
     const reading = { client, process: 'final', topics, file, counters: this.counters }
     if (transactions) onWait?.('transactions to end')
-    const held = transactions ? await awaitStableEnds(reading, settleMs) : new Set<string>()
+    const blockedPartitions = transactions
+      ? await awaitLastStableOffsets(reading, settleMs)
+      : new Set<string>()
     if (this.#groups !== null) onWait?.('the groups to catch up')
-    const behind = (await this.#groups?.drain(client)) ?? []
+    const laggingGroups = (await this.#groups?.drain(client)) ?? []
     onWait?.('the final read')
-    const unread = await readAll(reading, held)
+    const unread = await readAll(reading, blockedPartitions)
     this.#stopReading = true
     await this.#reading
     return [
       ...unread.map(partition => `${partition} could not be read to its end`),
-      ...behind,
-      ...this.#transactionWriters.flatMap(writer => writer.doubts),
+      ...laggingGroups,
+      ...this.#transactionWriters.flatMap(writer => writer.inconclusiveReasons),
     ]
   }
 

@@ -40,8 +40,8 @@ export const timeouts = {
    */
   deliveryTimeoutMs: 60_000,
 }
-export const errorPauseMs = 100
-export const pauseMsMax = 50
+export const errorBackoffMs = 100
+export const sleepMsMax = 50
 
 /**
  * Sends batches sequentially at the given rate. Each is recorded in the history before it is sent.
@@ -54,14 +54,14 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
   while (!isStopped()) {
     const waitMs = nextDueMs - performance.now()
     if (waitMs > 0) {
-      await sleep(Math.min(waitMs, pauseMsMax))
+      await sleep(Math.min(waitMs, sleepMsMax))
       continue
     }
     try {
       sender ??= await Sender.open(options)
     } catch (error) {
-      counters.failed((error as Error).message)
-      await sleep(errorPauseMs)
+      counters.recordError((error as Error).message)
+      await sleep(errorBackoffMs)
       continue
     }
     const due = Math.floor(-waitMs / intervalMs) + 1
@@ -83,7 +83,7 @@ export async function writeOnce(
   send: (records: readonly OutgoingRecord[]) => Promise<number>,
 ): Promise<boolean> {
   const { process, topic, partition, acks, transaction, file, counters } = options
-  const values = counters.takeValues(count)
+  const values = counters.nextValues(count)
   const name = `${topic.name}/${partition}`
   const keyed = topic.compaction === null ? null : values.map(keyedNumber)
   const op = file.beginSend({
@@ -103,13 +103,13 @@ export async function writeOnce(
   const records = keyed === null ? values.map(plainRecord) : keyed.map(keyedRecord)
   const outcome = await send(records).catch((error: Error) => error)
   if (typeof outcome === 'number') {
-    file.acknowledged(op, outcome)
-    counters.acknowledged(name, count)
+    file.recordAcknowledged(op, outcome)
+    counters.recordAcknowledged(name, count)
     return true
   }
-  file.unknown(op, outcome.message)
+  file.recordUnknown(op, outcome.message)
   counters.unknown += count
-  counters.failed(outcome.message)
+  counters.recordError(outcome.message)
   return false
 }
 

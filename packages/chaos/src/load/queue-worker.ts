@@ -2,8 +2,8 @@ import { type AcquiredRecord, ShareConsumer } from '@trimaran/client'
 import type { Prng } from '@trimaran/common'
 import type { Delivery } from '../history/index.ts'
 import type { LoadMember, MemberOptions } from './group-reader.ts'
-import { logOf } from './reading.ts'
-import { numberOf } from './records.ts'
+import { historyPartitionName } from './reading.ts'
+import { parseRecordNumber } from './records.ts'
 
 /**
  * Kafka's maximum. Faults cause deliveries that no worker receives, and those must not exhaust a
@@ -33,23 +33,26 @@ export class QueueWorker implements LoadMember {
     const { process, group, file, counters } = this.#options
     const records = await this.#consumer.poll(pollWaitMs)
     const ops: (readonly [op: number, partition: string])[] = []
-    for (const fetched of Map.groupBy(records, at => `${logOf(at)} ${at.requestedAtMs}`).values()) {
+    for (const fetched of Map.groupBy(
+      records,
+      at => `${historyPartitionName(at)} ${at.requestedAtMs}`,
+    ).values()) {
       const first = fetched[0] as AcquiredRecord
-      const partition = logOf(first)
+      const partition = historyPartitionName(first)
       const op = file.beginDelivery({
         process,
         group,
         partition,
-        requestedAt: file.timeOf(first.requestedAtMs),
+        requestedAt: file.toHistoryTime(first.requestedAtMs),
         lockMs: first.lockMs,
-        records: fetched.map(record => this.#handle(record)),
+        records: fetched.map(record => this.#acknowledgeRandomly(record)),
       })
       ops.push([op, partition])
     }
     counters.read += records.length
     const failures = await this.#consumer.commit()
-    for (const { reason } of failures) counters.failed(reason)
-    const failed = new Set(failures.map(logOf))
+    for (const { reason } of failures) counters.recordError(reason)
+    const failed = new Set(failures.map(historyPartitionName))
     for (const [op, partition] of ops)
       file.end('deliver', op, failed.has(partition) ? 'info' : 'ok')
   }
@@ -62,12 +65,12 @@ export class QueueWorker implements LoadMember {
     return this.leave()
   }
 
-  #handle(record: AcquiredRecord): Delivery['records'][number] {
+  #acknowledgeRandomly(record: AcquiredRecord): Delivery['records'][number] {
     const { offset, deliveryCount } = record
-    const drawn = this.#random.between(1, 100)
-    const isReleased = drawn <= percent.release && deliveryCount <= releasesMax
-    const outcome = isReleased ? 'release' : drawn > 100 - percent.reject ? 'reject' : 'accept'
+    const roll = this.#random.between(1, 100)
+    const isReleased = roll <= percent.release && deliveryCount <= releasesMax
+    const outcome = isReleased ? 'release' : roll > 100 - percent.reject ? 'reject' : 'accept'
     this.#consumer.acknowledge(record, outcome)
-    return { offset, value: numberOf(record), deliveryCount, outcome }
+    return { offset, value: parseRecordNumber(record), deliveryCount, outcome }
   }
 }

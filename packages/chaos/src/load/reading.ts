@@ -10,7 +10,7 @@ import {
 } from '@trimaran/client'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
-import { numberOf } from './records.ts'
+import { parseRecordNumber } from './records.ts'
 import type { LoadTopic } from './topics.ts'
 
 export interface ReadingOptions {
@@ -21,7 +21,7 @@ export interface ReadingOptions {
   readonly counters: LoadCounters
 }
 
-const errorPauseMs = 100
+const errorBackoffMs = 100
 /** Enough time to read all records of a run, which total a few hundred MB at most. */
 const drainTimeoutMs = 120_000
 /** The final read is retried, because the cluster may not have fully recovered. */
@@ -32,8 +32,10 @@ const drainAttempts = 3
  */
 const rereadOffsets = 1000
 
-export const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
-  `${topic}/${partition}`
+export const historyPartitionName = ({
+  topic,
+  partition,
+}: Pick<Position, 'topic' | 'partition'>): string => `${topic}/${partition}`
 
 export function recordPolls(
   { file, process, counters }: Pick<ReadingOptions, 'file' | 'process' | 'counters'>,
@@ -42,14 +44,14 @@ export function recordPolls(
   records: readonly ConsumedRecord[],
   group?: string,
 ): void {
-  for (const [partition, polled] of Map.groupBy(records, logOf)) {
+  for (const [partition, polled] of Map.groupBy(records, historyPartitionName)) {
     file.poll({
       process,
       ...(group !== undefined && { group }),
       partition,
       stream: streamOf(partition),
       invokedAt,
-      records: polled.map(record => ({ offset: record.offset, value: numberOf(record) })),
+      records: polled.map(record => ({ offset: record.offset, value: parseRecordNumber(record) })),
     })
   }
   counters.read += records.length
@@ -63,14 +65,14 @@ function positionsFromStart(options: ReadingOptions): Promise<Position[]> {
         topic,
         partition,
         highWatermark: -1,
-        nextOffset: (await offsetOf(options, { topic, partition }, earliest)) ?? 0,
+        nextOffset: (await tryListOffset(options, { topic, partition }, earliest)) ?? 0,
       })),
     ),
   )
 }
 
 /** Queries one partition at a time, so that an offline partition does not block the others. */
-async function offsetOf(
+async function tryListOffset(
   { client, counters }: ReadingOptions,
   { topic, partition }: Pick<Position, 'topic' | 'partition'>,
   timestamp: number,
@@ -80,12 +82,12 @@ async function offsetOf(
     const found = await listOffsets(client, topic, [partition], timestamp, readCommitted)
     return found.get(partition) ?? null
   } catch (error) {
-    counters.failed((error as Error).message)
+    counters.recordError((error as Error).message)
     return null
   }
 }
 
-const rewound = (starts: readonly Position[], previous: readonly Position[]): Position[] =>
+const rewindPositions = (starts: readonly Position[], previous: readonly Position[]): Position[] =>
   starts.map((start, at) => ({
     ...start,
     nextOffset: Math.max(start.nextOffset, (previous[at]?.nextOffset ?? 0) - rereadOffsets),
@@ -95,7 +97,10 @@ const rewound = (starts: readonly Position[], previous: readonly Position[]): Po
  * Consumes all partitions during the faults, so that the checker can verify that delivered records
  * never change.
  */
-export async function follow(options: ReadingOptions, isStopped: () => boolean): Promise<void> {
+export async function consumeContinuously(
+  options: ReadingOptions,
+  isStopped: () => boolean,
+): Promise<void> {
   const { client, process, file, counters } = options
   let reader: PartitionReader | null = null
   let positions: readonly Position[] = []
@@ -103,7 +108,7 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
   while (!isStopped()) {
     try {
       if (reader === null) {
-        positions = rewound(await positionsFromStart(options), positions)
+        positions = rewindPositions(await positionsFromStart(options), positions)
         reader = new PartitionReader(client, { readCommitted: true })
         reader.assign(positions)
         stream++
@@ -113,9 +118,9 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
       recordPolls(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
       // Rewind, to verify that the records already read still exist.
-      counters.failed((error as Error).message)
+      counters.recordError((error as Error).message)
       reader = null
-      await sleep(errorPauseMs)
+      await sleep(errorBackoffMs)
     }
   }
 }
@@ -124,52 +129,52 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
  * Waits until no transaction is open, and records each partition's last stable offset in the
  * history. Returns the partitions that still have an open transaction.
  */
-export async function awaitStableEnds(
+export async function awaitLastStableOffsets(
   options: ReadingOptions,
-  settleMs: number,
+  timeoutMs: number,
 ): Promise<ReadonlySet<string>> {
-  const deadlineMs = performance.now() + settleMs
-  const held = new Set<string>()
-  const settle = async (position: Position): Promise<void> => {
-    const partition = logOf(position)
+  const deadlineMs = performance.now() + timeoutMs
+  const blockedPartitions = new Set<string>()
+  const awaitPartition = async (position: Position): Promise<void> => {
+    const partition = historyPartitionName(position)
     for (;;) {
-      const highWatermark = await offsetOf(options, position, latest)
-      const lastStableOffset = await offsetOf(options, position, latest, true)
+      const highWatermark = await tryListOffset(options, position, latest)
+      const lastStableOffset = await tryListOffset(options, position, latest, true)
       // An unavailable partition is reported by the final read.
       if (highWatermark === null || lastStableOffset === null) return
-      const isHeld = lastStableOffset < highWatermark
-      if (!isHeld || performance.now() > deadlineMs) {
-        if (isHeld) held.add(partition)
-        return options.file.stableEnd({ partition, lastStableOffset, highWatermark })
+      const hasOpenTransaction = lastStableOffset < highWatermark
+      if (!hasOpenTransaction || performance.now() > deadlineMs) {
+        if (hasOpenTransaction) blockedPartitions.add(partition)
+        return options.file.recordLastStableOffset({ partition, lastStableOffset, highWatermark })
       }
-      await sleep(errorPauseMs)
+      await sleep(errorBackoffMs)
     }
   }
-  await Promise.all((await positionsFromStart(options)).map(settle))
-  return held
+  await Promise.all((await positionsFromStart(options)).map(awaitPartition))
+  return blockedPartitions
 }
 
 /**
- * Performs the final read of every partition except those in `held`, and records it in the history.
- * Returns the partitions that were not read to the end.
+ * Performs the final read of every partition except those in `blockedPartitions`, and records it in
+ * the history. Returns the partitions that were not read to the end.
  */
 export async function readAll(
   options: ReadingOptions,
-  held: ReadonlySet<string>,
+  blockedPartitions: ReadonlySet<string>,
 ): Promise<readonly string[]> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await readOnce(options, held, `${options.process}#${attempt}`)
+      return await readOnce(options, blockedPartitions, `${options.process}#${attempt}`)
     } catch (error) {
       if (attempt === drainAttempts) throw error
-      options.counters.failed((error as Error).message)
+      options.counters.recordError((error as Error).message)
     }
   }
 }
 
 async function readOnce(
   options: ReadingOptions,
-  held: ReadonlySet<string>,
+  blockedPartitions: ReadonlySet<string>,
   stream: string,
 ): Promise<readonly string[]> {
   const { client, file } = options
@@ -178,8 +183,9 @@ async function readOnce(
   const ends = new Map<Position, number>()
   await Promise.all(
     positions.map(async position => {
-      const end = await offsetOf(options, position, latest)
-      if (end !== null && !held.has(logOf(position))) ends.set(position, end)
+      const end = await tryListOffset(options, position, latest)
+      if (end !== null && !blockedPartitions.has(historyPartitionName(position)))
+        ends.set(position, end)
     }),
   )
   const isBehind = (position: Position): boolean => position.nextOffset < (ends.get(position) ?? 0)
@@ -188,11 +194,14 @@ async function readOnce(
   const restarts = new Map<string, number>()
   const streamOf = (partition: string): string =>
     restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream
-  const tell = (position: Position): void =>
-    void restarts.set(logOf(position), (restarts.get(logOf(position)) ?? 0) + 1)
+  const onOffsetReset = (position: Position): void =>
+    void restarts.set(
+      historyPartitionName(position),
+      (restarts.get(historyPartitionName(position)) ?? 0) + 1,
+    )
   const reader = new PartitionReader(client, {
     readCommitted: true,
-    whenGone: { to: earliest, tell },
+    whenGone: { to: earliest, tell: onOffsetReset },
   })
   reader.assign([...ends.keys()])
   while (positions.some(isBehind) && performance.now() < deadlineMs) {
@@ -201,7 +210,7 @@ async function readOnce(
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {
-    file.readToEnd(logOf(position), streamOf(logOf(position)))
+    file.readToEnd(historyPartitionName(position), streamOf(historyPartitionName(position)))
   }
   return positions
     .filter(position => !isRead(position))

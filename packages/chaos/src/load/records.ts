@@ -29,11 +29,11 @@ const utf8 = new TextDecoder()
  */
 export function keyedNumber(number: number): KeyedNumber {
   // Knuth's multiplicative hash, which gives neighbouring numbers unrelated results.
-  const drawn = Math.imul(number, 0x9e_37_79_b1) >>> 0
-  const isCold = (drawn >>> 8) % coldEvery === 0
-  const key = isCold ? `cold-${(drawn >>> 12) % coldKeys}` : `hot-${(drawn >>> 12) % hotKeys}`
+  const hash = Math.imul(number, 0x9e_37_79_b1) >>> 0
+  const isCold = (hash >>> 8) % coldEvery === 0
+  const key = isCold ? `cold-${(hash >>> 12) % coldKeys}` : `hot-${(hash >>> 12) % hotKeys}`
   const padding = isCold ? coldPadding : hotPadding
-  return { number, key, padding, isTombstone: (drawn >>> 20) % tombstoneEvery === 0 }
+  return { number, key, padding, isTombstone: (hash >>> 20) % tombstoneEvery === 0 }
 }
 
 export const plainRecord = (number: number): OutgoingRecord => ({
@@ -53,14 +53,14 @@ export function keyedRecord({ number, key, padding, isTombstone }: KeyedNumber):
  * Returns the record's number, or -1 (which is never sent) if the workload cannot have written this
  * key and value.
  */
-export function numberOf({ key, value, headers }: ConsumedRecord): number {
+export function parseRecordNumber({ key, value, headers }: ConsumedRecord): number {
   const text = utf8.decode(value ?? headers[0]?.value ?? new Uint8Array())
   const [digits = ''] = text.split(' ', 1)
   if (!/^\d{1,15}$/.test(digits)) return -1
   const number = Number(digits)
   const sent = key === null ? plainRecord(number) : keyedRecord(keyedNumber(number))
-  return isSame(sent.key, key) && isSame(sent.value, value) ? number : -1
+  return equalOrBothNull(sent.key, key) && equalOrBothNull(sent.value, value) ? number : -1
 }
 
-const isSame = (sent: Uint8Array | null, read: Uint8Array | null): boolean =>
+const equalOrBothNull = (sent: Uint8Array | null, read: Uint8Array | null): boolean =>
   sent === null || read === null ? sent === read : Buffer.compare(sent, read) === 0

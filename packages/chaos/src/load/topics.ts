@@ -60,19 +60,19 @@ export function topicsWithCompaction(
   partitions: number,
   configs: Settings,
 ): readonly LoadTopic[] {
-  const few = Math.min(partitionsMax, partitions)
+  const partitionCount = Math.min(partitionsMax, partitions)
   const rolled = Array.from({ length: rolledTopics }, (_, at) =>
-    plainTopic(`${name}-rolled-${at + 1}`, few, { ...smallSegments, ...configs }),
+    plainTopic(`${name}-rolled-${at + 1}`, partitionCount, { ...smallSegments, ...configs }),
   )
   const compacted: LoadTopic = {
     name: `${name}-compacted`,
-    partitions: few,
+    partitions: partitionCount,
     configs: { 'cleanup.policy': 'compact', ...compaction, ...configs },
     compaction: { retentionMs: null },
   }
   const expiring: LoadTopic = {
     name: `${name}-compacted-deleted`,
-    partitions: few,
+    partitions: partitionCount,
     configs: {
       'cleanup.policy': 'compact,delete',
       'retention.ms': String(retentionMs),

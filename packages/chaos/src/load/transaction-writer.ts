@@ -5,8 +5,8 @@ import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import {
-  errorPauseMs,
-  pauseMsMax,
+  errorBackoffMs,
+  sleepMsMax,
   recordsPerSendMax,
   timeouts,
   writeOnce,
@@ -35,7 +35,7 @@ export const transactionSettings = {
 }
 
 /** The relative frequency of each way to end a transaction, out of 500. */
-const endingCounts = {
+const endingWeights = {
   commit: 379,
   abort: 90,
   /** A new producer takes over the transactional ID, and the old one then tries to commit. */
@@ -50,8 +50,8 @@ const endingCounts = {
    */
   vanish: 1,
 }
-type Ending = keyof typeof endingCounts
-const endings = Object.entries(endingCounts).flatMap(([ending, times]) =>
+type Ending = keyof typeof endingWeights
+const endings = Object.entries(endingWeights).flatMap(([ending, times]) =>
   Array.from({ length: times }, () => ending as Ending),
 )
 
@@ -79,7 +79,7 @@ export class TransactionWriter {
   }
 
   /** The run is inconclusive if this writer never committed a transaction. */
-  get doubts(): readonly string[] {
+  get inconclusiveReasons(): readonly string[] {
     if (this.#hasCommitted) return []
     return [`${this.#options.process} committed no transaction (${this.#lastError})`]
   }
@@ -89,21 +89,21 @@ export class TransactionWriter {
     while (!isStopped()) {
       const waitMs = this.#nextDueMs - performance.now()
       if (waitMs > 0) {
-        await sleep(Math.min(waitMs, pauseMsMax))
+        await sleep(Math.min(waitMs, sleepMsMax))
         continue
       }
       try {
-        await this.#transact(this.#producer ?? (await this.#takeOver()))
+        await this.#transact(this.#producer ?? (await this.#openProducer()))
       } catch (error) {
         this.#producer = null
         this.#lastError = (error as Error).message
-        counters.failed(this.#lastError)
-        await sleep(errorPauseMs)
+        counters.recordError(this.#lastError)
+        await sleep(errorBackoffMs)
       }
     }
   }
 
-  async #takeOver(): Promise<TransactionalProducer> {
+  async #openProducer(): Promise<TransactionalProducer> {
     const { client, topics, process, versionMax, compression = 'none' } = this.#options
     const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`
     const options = { ...timeouts, transactionalId, transactionTimeoutMs, versionMax, compression }
@@ -131,7 +131,7 @@ export class TransactionWriter {
           await producer.abort()
           break
         case 'fence':
-          await this.#takeOver()
+          await this.#openProducer()
           // If the cluster accepts the fenced producer's commit, the checker reports its records as
           // lost.
           outcome = await producer.commit().then(
@@ -156,7 +156,7 @@ export class TransactionWriter {
     // The delay lets either request arrive first.
     const committing = sleep(this.#options.random.between(0, 5)).then(() => producer.commit())
     this.#producer = null
-    await Promise.allSettled([committing, this.#takeOver()])
+    await Promise.allSettled([committing, this.#openProducer()])
   }
 
   /**
@@ -164,11 +164,14 @@ export class TransactionWriter {
    */
   async #write(producer: TransactionalProducer, transaction: number): Promise<boolean> {
     const { topics, random, recordsPerSecond } = this.#options
-    const places = topics.flatMap(topic =>
+    const topicPartitions = topics.flatMap(topic =>
       Array.from({ length: topic.partitions }, (_, partition) => ({ topic, partition })),
     )
     const chosen = Array.from({ length: random.between(2, partitionsPerTransactionMax) }).flatMap(
-      () => (places.length === 0 ? [] : places.splice(random.between(0, places.length - 1), 1)),
+      () =>
+        topicPartitions.length === 0
+          ? []
+          : topicPartitions.splice(random.between(0, topicPartitions.length - 1), 1),
     )
     const countMax = Math.min(
       Math.ceil((2 * recordsPerSecond) / batchesPerSecond),

@@ -3,7 +3,7 @@ import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
 
 /** The one-way delay, which gives an intercontinental round-trip time. */
-const slowMs = 100
+const slowLinkDelayMs = 100
 
 const blocksOutbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
 const blocksInbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'deafen'])
@@ -46,7 +46,7 @@ export class LinkNetwork {
   }
 
   /** Settings that make the node and its clients connect through the proxies. */
-  settingsOf({ id }: LocalNode): ReadonlyMap<string, string> {
+  proxySettings({ id }: LocalNode): ReadonlyMap<string, string> {
     const peers = this.#links.filter(({ from }) => from === id)
     return new Map([
       ['test.faults', 'true'],
@@ -64,7 +64,7 @@ export class LinkNetwork {
     return `${host}:${proxy.port}`
   }
 
-  strike(node: number, fault: Fault): void {
+  inject(node: number, fault: Fault): void {
     this.#faults.set(node, fault)
     this.#apply()
   }
@@ -79,11 +79,11 @@ export class LinkNetwork {
    * connection.
    */
   isOpen(from: number, to: number): boolean {
-    const valves = this.#links.flatMap(link => {
+    const directions = this.#links.flatMap(link => {
       if (link.from === from && link.to === to) return [link.proxy.forward]
       return link.from === to && link.to === from ? [link.proxy.backward] : []
     })
-    return valves.every(valve => valve.isOpen)
+    return directions.every(direction => direction.isOpen)
   }
 
   isOpenToClients(node: number): boolean {
@@ -99,8 +99,8 @@ export class LinkNetwork {
   #apply(): void {
     for (const { from, to, proxy } of this.#links) {
       proxy.delayMs = Math.max(this.#delayMs(from), this.#delayMs(to))
-      proxy.forward.isOpen = this.#delivers(from, to)
-      proxy.backward.isOpen = this.#delivers(to, from)
+      proxy.forward.isOpen = this.#isReachable(from, to)
+      proxy.backward.isOpen = this.#isReachable(to, from)
     }
     for (const [node, proxy] of this.#clients) {
       proxy.delayMs = this.#delayMs(node)
@@ -111,10 +111,10 @@ export class LinkNetwork {
   }
 
   #delayMs(node: number): number {
-    return this.#faults.get(node) === 'slow-links' ? slowMs : 0
+    return this.#faults.get(node) === 'slow-links' ? slowLinkDelayMs : 0
   }
 
-  #delivers(from: number, to: number): boolean {
+  #isReachable(from: number, to: number): boolean {
     const [sender, receiver] = [this.#faults.get(from), this.#faults.get(to)]
     return !blocksOutbound.has(sender) && !blocksInbound.has(receiver)
   }

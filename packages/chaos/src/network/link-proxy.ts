@@ -17,7 +17,7 @@ const delayedBytesMax = 1024 * 1024
  * The state of one direction of a proxy, shared by all its connections. While closed, it blocks
  * data, FIN and RST.
  */
-class Valve {
+class DirectionState {
   delayMs = 0
   #isOpen = true
   #waiting: (() => void)[] = []
@@ -44,43 +44,43 @@ class Valve {
  * One direction of one connection. It stops reading while that direction is closed, which applies
  * backpressure.
  */
-class Gate extends Transform {
-  readonly #valve: Valve
+class DelayStream extends Transform {
+  readonly #direction: DirectionState
   #delayedBytes = 0
   /** When the last delayed chunk is due. A later chunk never overtakes it. */
   #lastDueMs = 0
-  #full: (() => void) | null = null
+  #pendingCallback: (() => void) | null = null
 
-  constructor(valve: Valve) {
+  constructor(direction: DirectionState) {
     super()
-    this.#valve = valve
+    this.#direction = direction
   }
 
-  override _transform(chunk: Buffer, _: BufferEncoding, taken: TransformCallback): void {
-    this.#later(chunk.length, () => this.push(chunk))
-    if (this.#delayedBytes <= delayedBytesMax && this.#valve.isOpen) taken()
-    else this.#full = taken
+  override _transform(chunk: Buffer, _: BufferEncoding, callback: TransformCallback): void {
+    this.#schedule(chunk.length, () => this.push(chunk))
+    if (this.#delayedBytes <= delayedBytesMax && this.#direction.isOpen) callback()
+    else this.#pendingCallback = callback
   }
 
   override _flush(ended: TransformCallback): void {
-    this.#later(0, ended)
+    this.#schedule(0, ended)
   }
 
-  #later(sizeBytes: number, action: () => void): void {
+  #schedule(sizeBytes: number, action: () => void): void {
     const nowMs = performance.now()
-    const dueMs = Math.max(nowMs + this.#valve.delayMs, this.#lastDueMs)
+    const dueMs = Math.max(nowMs + this.#direction.delayMs, this.#lastDueMs)
     this.#lastDueMs = dueMs
     this.#delayedBytes += sizeBytes
     const pass = (): void =>
-      this.#valve.whenOpen(() => {
+      this.#direction.whenOpen(() => {
         if (this.destroyed) return
         this.#delayedBytes -= sizeBytes
         action()
         if (this.#delayedBytes > delayedBytesMax) return
         // The callback may synchronously deliver the next chunk and set `#pendingCallback` again.
-        const taken = this.#full
-        this.#full = null
-        taken?.()
+        const callback = this.#pendingCallback
+        this.#pendingCallback = null
+        callback?.()
       })
     if (dueMs <= nowMs) pass()
     else setTimeout(pass, dueMs - nowMs)
@@ -95,8 +95,8 @@ class Gate extends Transform {
  */
 export class LinkProxy {
   /** `forward` is the client-to-target direction, and `backward` is the reverse. */
-  readonly forward = new Valve()
-  readonly backward = new Valve()
+  readonly forward = new DirectionState()
+  readonly backward = new DirectionState()
   readonly #target: HostPort
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
@@ -105,16 +105,16 @@ export class LinkProxy {
     this.#target = target
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, socket => {
       this.#track(socket)
-      this.forward.whenOpen(() => this.#join(socket))
+      this.forward.whenOpen(() => this.#connectTarget(socket))
     })
     this.#server.maxConnections = connectionsMax
   }
 
   static async open(target: HostPort): Promise<LinkProxy> {
     const proxy = new LinkProxy(target)
-    await new Promise<void>((settle, fail) => {
-      proxy.#server.once('error', fail)
-      proxy.#server.listen({ host: '127.0.0.1', port: 0 }, settle)
+    await new Promise<void>((resolve, reject) => {
+      proxy.#server.once('error', reject)
+      proxy.#server.listen({ host: '127.0.0.1', port: 0 }, resolve)
     })
     return proxy
   }
@@ -134,7 +134,7 @@ export class LinkProxy {
     for (const socket of this.#sockets) socket.destroy()
   }
 
-  #join(client: Socket): void {
+  #connectTarget(client: Socket): void {
     if (client.destroyed) return
     const target = connect({ ...this.#target, allowHalfOpen: true, noDelay: true })
     this.#track(target)
@@ -149,12 +149,12 @@ export class LinkProxy {
     socket.on('close', () => this.#sockets.delete(socket))
   }
 
-  #pipe(from: Socket, to: Socket, valve: Valve): void {
-    from.pipe(new Gate(valve)).pipe(to)
+  #pipe(from: Socket, to: Socket, direction: DirectionState): void {
+    from.pipe(new DelayStream(direction)).pipe(to)
     // Propagate a reset or a refused connection to the other side once this direction is open.
-    from.on('close', isBroken => {
-      valve.whenOpen(() => {
-        if (isBroken) to.resetAndDestroy()
+    from.on('close', hadError => {
+      direction.whenOpen(() => {
+        if (hadError) to.resetAndDestroy()
       })
     })
   }

@@ -1,5 +1,5 @@
 import type { Scenario } from './scenario.ts'
-import { anyLeader, injectIntoLeader } from './steps.ts'
+import { randomLeader, injectIntoLeader } from './steps.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
@@ -17,7 +17,7 @@ export const diskFull: Scenario = {
   compacts: true,
   async round(scene) {
     const { nemesis, random, wait } = scene
-    const nodes = random.chance(1, 3) ? nemesis.nodes : [await anyLeader(scene)]
+    const nodes = random.chance(1, 3) ? nemesis.nodes : [await randomLeader(scene)]
     await Promise.all(nodes.map(node => nemesis.inject('fill-disk', node)))
     await wait(500, 5000)
     await Promise.all(nodes.map(node => nemesis.revert('repair-disk', node)))

@@ -8,6 +8,6 @@ export const mixOf = (scenarios: readonly Scenario[]): Scenario => ({
   wants: [...new Set(scenarios.flatMap(({ needs, wants }) => [...needs, ...(wants ?? [])]))],
   round: scene =>
     scene.random
-      .pick(scenarios.filter(({ needs }) => needs.every(need => scene.nemesis.can.has(need))))
+      .pick(scenarios.filter(({ needs }) => needs.every(fault => scene.nemesis.can.has(fault))))
       .round(scene),
 })

@@ -1,6 +1,6 @@
-import { harms, restores, type Harm } from '../faults.ts'
+import { harms, restoreFaults, type Harm } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
-import { anyLeader, shuffled } from './steps.ts'
+import { randomLeader, shuffled } from './steps.ts'
 
 const takeDown = ({ nemesis, random }: Scene, node: number): Promise<void> =>
   nemesis.inject(random.pick(['stop', 'kill'] as const), node)
@@ -8,9 +8,9 @@ const takeDown = ({ nemesis, random }: Scene, node: number): Promise<void> =>
 /**
  * A restore needs an outdated backup. Half of the time, a backup from an earlier round is reused.
  */
-async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
+async function prepareBackup(scene: Scene, fault: Harm, node: number): Promise<void> {
   const { nemesis, random, wait } = scene
-  if (!restores.includes(harm) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
+  if (!restoreFaults.includes(fault) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
   await takeDown(scene, node)
   await nemesis.backUp(node)
   await nemesis.start(node)
@@ -19,12 +19,12 @@ async function prepare(scene: Scene, harm: Harm, node: number): Promise<void> {
 }
 
 /** Applies a file fault to a leader or the controller while the other nodes keep running. */
-export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
+export async function harmOne(scene: Scene, fault: Harm): Promise<void> {
   const { nemesis, random, wait } = scene
-  const node = await (random.chance(1, 3) ? nemesis.controller() : anyLeader(scene))
-  await prepare(scene, harm, node)
+  const node = await (random.chance(1, 3) ? nemesis.controller() : randomLeader(scene))
+  await prepareBackup(scene, fault, node)
   await takeDown(scene, node)
-  await nemesis.inject(harm, node)
+  await nemesis.inject(fault, node)
   await wait(0, 1500)
   await nemesis.start(node)
 }
@@ -34,17 +34,17 @@ export async function harmOne(scene: Scene, harm: Harm): Promise<void> {
  * up to date. That node restarts first, usually followed by the node that stopped first and is
  * furthest behind. These two then form a majority without the most complete replica.
  */
-export async function harmLast(scene: Scene, harm: Harm): Promise<void> {
+export async function harmLast(scene: Scene, fault: Harm): Promise<void> {
   const { nemesis, random, wait } = scene
   const order = shuffled(random, nemesis.nodes)
   const others = order.slice(0, -1)
   const last = order.at(-1) as number
-  await prepare(scene, harm, last)
+  await prepareBackup(scene, fault, last)
   for (const node of order) {
     await takeDown(scene, node)
     await wait(0, 2000)
   }
-  await nemesis.inject(harm, last)
+  await nemesis.inject(fault, last)
   const starts: Promise<void>[] = []
   for (const node of [last, ...(random.chance(3, 4) ? others : others.toReversed())]) {
     if (starts.length > 0) await (starts.length === 1 ? wait(0, 2000) : wait(3000, 7000))

@@ -1,12 +1,12 @@
 import type { Fault } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
-import { anyLeader, injectIntoLeader, waitAroundSession } from './steps.ts'
+import { randomLeader, injectIntoLeader, waitAroundSessionTimeout } from './steps.ts'
 
 /** Isolates a node temporarily, using one of the given faults that the target supports. */
-async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Promise<void> {
+async function isolate(scene: Scene, node: number, faults: readonly Fault[]): Promise<void> {
   const { nemesis, random } = scene
-  await nemesis.inject(random.pick(ways.filter(way => nemesis.can.has(way))), node)
-  await waitAroundSession(scene)
+  await nemesis.inject(random.pick(faults.filter(fault => nemesis.can.has(fault))), node)
+  await waitAroundSessionTimeout(scene)
   await nemesis.reconnect(node)
 }
 
@@ -16,14 +16,14 @@ export const partition: Scenario = {
   needs: ['unplug'],
   compacts: true,
   wants: ['cut'],
-  round: async scene => isolate(scene, await anyLeader(scene), ['unplug', 'cut']),
+  round: async scene => isolate(scene, await randomLeader(scene), ['unplug', 'cut']),
 }
 
 export const oneWayPartition: Scenario = {
   name: 'one-way-partition',
   words: 'traffic between a leader and the other nodes is blocked in one direction',
   needs: ['mute', 'deafen'],
-  round: async scene => isolate(scene, await anyLeader(scene), ['mute', 'deafen']),
+  round: async scene => isolate(scene, await randomLeader(scene), ['mute', 'deafen']),
 }
 
 export const controllerPartition: Scenario = {

@@ -5,13 +5,19 @@ import type { Injector } from './remote-target.ts'
 
 /** Injects faults into the containers of a compose project. */
 export function composeInjector(cluster: ComposeCluster): Injector {
-  const has = { signal: true, proxy: false, files: false, route: cluster.hasFaultRoutes }
+  const supportedMechanisms = {
+    signal: true,
+    proxy: false,
+    files: false,
+    route: cluster.hasFaultRoutes,
+  }
   // Docker can disconnect a container from its network, but cannot block individual links.
-  const isPossible = (fault: Fault): boolean => fault === 'unplug' || has[meansOf(fault)]
+  const isSupported = (fault: Fault): boolean =>
+    fault === 'unplug' || supportedMechanisms[meansOf(fault)]
   return {
     bootstrapServers: cluster.bootstrapServers,
     nodes: cluster.nodes.map(({ id }) => id),
-    can: new Set(faults.filter(isPossible)),
+    can: new Set(faults.filter(isSupported)),
     act: (action, node) => act(cluster, action, node),
   }
 }

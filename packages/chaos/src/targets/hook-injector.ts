@@ -27,10 +27,10 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
     if (command.includes('{}')) continue
     throw new UsageError(`"${command}" has no {} placeholder for the node ID.`)
   }
-  const given = Object.keys(commands).filter(isFault)
+  const configuredFaults = Object.keys(commands).filter(isFault)
   return {
     bootstrapServers,
-    can: new Set(given.filter(fault => commands[remedyOf(fault)] !== undefined)),
+    can: new Set(configuredFaults.filter(fault => commands[remedyOf(fault)] !== undefined)),
     async act(action, node) {
       const command = commands[action]
       if (command === undefined) throw new CliError(`There is no command for ${action}.`)
@@ -71,9 +71,10 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     let stdout = ''
     let stderr = ''
     let hasTimedOut = false
-    const last = (words: string, chunk: Buffer): string => (words + chunk.toString()).slice(-2000)
-    child.stdout.on('data', (chunk: Buffer) => (stdout = last(stdout, chunk)))
-    child.stderr.on('data', (chunk: Buffer) => (stderr = last(stderr, chunk)))
+    const appendTail = (words: string, chunk: Buffer): string =>
+      (words + chunk.toString()).slice(-2000)
+    child.stdout.on('data', (chunk: Buffer) => (stdout = appendTail(stdout, chunk)))
+    child.stderr.on('data', (chunk: Buffer) => (stderr = appendTail(stderr, chunk)))
     const timer = setTimeout(() => {
       hasTimedOut = true
       // Kill the process group. Killing only the shell would leave its child running.
@@ -91,11 +92,11 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       }, outputGraceMs).unref()
     })
     child.once('close', code => {
-      const how = hasTimedOut
+      const failure = hasTimedOut
         ? `timed out after ${timeoutMs / 1000} s`
         : `exited with code ${String(code)}`
       if (code === 0) settle(stdout)
-      else fail(new CliError(`"${text}" ${how}: ${stderr.trim()}`))
+      else fail(new CliError(`"${text}" ${failure}: ${stderr.trim()}`))
     })
   })
 }

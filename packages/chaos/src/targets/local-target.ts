@@ -12,15 +12,15 @@ import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
-import { untilHealed, type Obstacle } from '@trimaran/local-cluster/processes/wait-until'
+import { untilHealed, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
 import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'
-import { quorumObstacle } from './quorum-obstacle.ts'
+import { pendingQuorumCondition } from './quorum-obstacle.ts'
 import type { Leaders, Target } from './target.ts'
 
 /** How long to wait for a killed process to exit. */
-const goneTimeoutMs = 5000
+const exitTimeoutMs = 5000
 /**
  * Simulated power loss truncates every unsynced file before exiting, which is slow on a busy disk.
  */
@@ -29,12 +29,12 @@ const powerCutTimeoutMs = 60_000
  * How long recovery may make no progress. Log recovery and rejoining the ISR are slow on a busy
  * machine.
  */
-const healTimeoutMs = 60_000
+const recoveryStallTimeoutMs = 60_000
 /**
  * The total time limit for recovery. A replica corrupted by power loss is fetched again from the
  * start.
  */
-const healLongestMs = 600_000
+const recoveryTimeoutMs = 600_000
 
 /** A target whose nodes are local processes. */
 export class LocalTarget implements Target {
@@ -61,15 +61,20 @@ export class LocalTarget implements Target {
     this.#network = network
     this.nodes = cluster.nodeIds
     const route = this.nodes.every(node => hasFaultRoutes(cluster.directory, node))
-    const has = { signal: true, proxy: network !== null, route, files: files !== null }
-    this.can = new Set(faults.filter(fault => has[meansOf(fault)]))
+    const supportedMechanisms = {
+      signal: true,
+      proxy: network !== null,
+      route,
+      files: files !== null,
+    }
+    this.can = new Set(faults.filter(fault => supportedMechanisms[meansOf(fault)]))
   }
 
   async act(action: Action, node: number): Promise<void> {
     switch (action) {
       case 'kill':
         signal(this.#cluster.pid(node), 'SIGKILL')
-        return this.#mustEnd(node, action, goneTimeoutMs)
+        return this.#requireExit(node, action, exitTimeoutMs)
       case 'pause':
         return signal(this.#cluster.pid(node), 'SIGSTOP')
       case 'resume':
@@ -83,7 +88,7 @@ export class LocalTarget implements Target {
       case 'mute':
       case 'deafen':
       case 'slow-links':
-        return this.#network?.strike(node, action)
+        return this.#network?.inject(node, action)
       case 'reconnect':
         return this.#network?.reconnect(node)
       case 'slow-disk':
@@ -93,31 +98,36 @@ export class LocalTarget implements Target {
       case 'cut-power':
         // The node dies before it responds.
         await this.#post(node, routes[action]).catch(() => {})
-        return this.#mustEnd(node, action, powerCutTimeoutMs)
+        return this.#requireExit(node, action, powerCutTimeoutMs)
       default:
         if (this.#files === null)
           throw new CliError(
             `${action} requires a temporary cluster and a scenario that lists a file fault in its needs.`,
           )
-        return action === 'back-up' ? this.#files.backUp(node) : this.#files.harm(action, node)
+        return action === 'back-up'
+          ? this.#files.backUp(node)
+          : this.#files.applyFault(action, node)
     }
   }
 
   async healed(onWait?: (awaited: string) => void): Promise<void> {
     const problem = async (): Promise<string | null> => {
-      const obstacle = await this.#obstacle()
-      if (obstacle !== null) onWait?.(obstacle.awaited)
-      return obstacle?.detail ?? null
+      const pending = await this.#pendingCondition()
+      if (pending !== null) onWait?.(pending.awaited)
+      return pending?.detail ?? null
     }
-    do await untilHealed(problem, healTimeoutMs, healLongestMs)
-    while (await this.#files?.fillHoles())
+    do await untilHealed(problem, recoveryStallTimeoutMs, recoveryTimeoutMs)
+    while (await this.#files?.restoreZeroedRanges())
   }
 
-  async #obstacle(): Promise<Obstacle | null> {
+  async #pendingCondition(): Promise<PendingCondition | null> {
     const cluster = this.#cluster
-    if (this.#files === null) return cluster.obstacle({ topics: this.#topics })
+    if (this.#files === null) return cluster.pendingCondition({ topics: this.#topics })
     // File faults also affect the internal topics and the quorum.
-    return (await cluster.obstacle()) ?? quorumObstacle(cluster.bootstrapServers, this.nodes)
+    return (
+      (await cluster.pendingCondition()) ??
+      pendingQuorumCondition(cluster.bootstrapServers, this.nodes)
+    )
   }
 
   async view(): Promise<Leaders> {
@@ -142,7 +152,7 @@ export class LocalTarget implements Target {
     await waitUntilReady(directory, { ...state, nodes: [requireNode(state, node)] })
   }
 
-  async #mustEnd(node: number, action: Action, timeoutMs: number): Promise<void> {
+  async #requireExit(node: number, action: Action, timeoutMs: number): Promise<void> {
     if (await waitUntilGone(this.#cluster.directory, node, timeoutMs)) return
     throw new CliError(`Node ${node} is still running ${timeoutMs / 1000} s after ${action}.`)
   }

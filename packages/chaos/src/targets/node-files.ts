@@ -5,8 +5,8 @@ import { equalBytes, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { Harm } from '../faults.ts'
 
-const quorumFolder = 'quorum'
-const partitionFolder = /^[\w.-]+-\d+$/
+const quorumDirectoryName = 'quorum'
+const partitionDirectoryPattern = /^[\w.-]+-\d+$/
 const segmentFile = /^\d{20}\.log$/
 const pageBytes = 4096
 
@@ -16,7 +16,7 @@ interface Segment {
 }
 
 /** A range of a segment file that was overwritten with zeros, and its original bytes. */
-interface Hole {
+interface ZeroedRange {
   readonly node: number
   readonly path: string
   readonly position: number
@@ -31,7 +31,7 @@ interface Hole {
 export class NodeFiles {
   readonly #directory: string
   readonly #random: Prng
-  readonly #holes: Hole[] = []
+  readonly #zeroedRanges: ZeroedRange[] = []
 
   constructor(directory: string, random: Prng) {
     this.#directory = directory
@@ -40,17 +40,17 @@ export class NodeFiles {
 
   /** Backs up the node's data and quorum directory, replacing the previous backup. */
   async backUp(node: number): Promise<void> {
-    this.#requireDown(node, 'back-up')
-    await rm(this.#backup(node), { recursive: true, force: true })
-    await copy(this.#data(node), this.#backup(node))
-    await this.#logFault(node, 'back-up', [this.#data(node)])
+    this.#requireStopped(node, 'back-up')
+    await rm(this.#backupDirectory(node), { recursive: true, force: true })
+    await copy(this.#dataDirectory(node), this.#backupDirectory(node))
+    await this.#logFault(node, 'back-up', [this.#dataDirectory(node)])
   }
 
-  async harm(harm: Harm, node: number): Promise<void> {
-    this.#requireDown(node, harm)
-    const places = await this.#harm(harm, node)
-    if (places.length === 0) throw new CliError(`Node ${node} has no files for ${harm}.`)
-    await this.#logFault(node, harm, places)
+  async applyFault(fault: Harm, node: number): Promise<void> {
+    this.#requireStopped(node, fault)
+    const affected = await this.#applyFault(fault, node)
+    if (affected.length === 0) throw new CliError(`Node ${node} has no files for ${fault}.`)
+    await this.#logFault(node, fault, affected)
   }
 
   /**
@@ -58,36 +58,44 @@ export class NodeFiles {
    * A node detects corruption in an old segment only when it reads it, so without this the next
    * fault would be a double fault.
    */
-  async fillHoles(): Promise<boolean> {
-    let hasFilled = false
-    for (const hole of this.#holes.splice(0)) {
-      if (!(await fill(hole))) continue
-      await this.#logFault(hole.node, 'filled again', [`${hole.path} at byte ${hole.position}`])
-      hasFilled = true
+  async restoreZeroedRanges(): Promise<boolean> {
+    let hasRestored = false
+    for (const range of this.#zeroedRanges.splice(0)) {
+      if (!(await restoreRange(range))) continue
+      await this.#logFault(range.node, 'filled again', [`${range.path} at byte ${range.position}`])
+      hasRestored = true
     }
-    return hasFilled
+    return hasRestored
   }
 
   /** Applies the fault, and returns a description of each affected file. */
-  async #harm(harm: Harm, node: number): Promise<readonly string[]> {
-    const data = this.#data(node)
-    switch (harm) {
+  async #applyFault(fault: Harm, node: number): Promise<readonly string[]> {
+    const data = this.#dataDirectory(node)
+    switch (fault) {
       case 'remove-partitions':
-        return each(this.#some(await partitionsIn(data)), remove)
+        return mapSequentially(this.#randomSubset(await partitionsIn(data)), remove)
       case 'empty-topic-ids':
-        return each(this.#some(await topicIdFilesIn(data)), path => cut(path, 0))
+        return mapSequentially(this.#randomSubset(await topicIdFilesIn(data)), path =>
+          truncateFile(path, 0),
+        )
       case 'empty-segments':
-        return each(await this.#someSegments(data), ({ path }) => cut(path, 0))
+        return mapSequentially(await this.#randomSegments(data), ({ path }) =>
+          truncateFile(path, 0),
+        )
       case 'shorten-segments':
-        return each(await this.#someSegments(data), ({ path, sizeBytes }) =>
-          cut(path, this.#random.between(1, sizeBytes - 1)),
+        return mapSequentially(await this.#randomSegments(data), ({ path, sizeBytes }) =>
+          truncateFile(path, this.#random.between(1, sizeBytes - 1)),
         )
       case 'zero-pages':
-        return each(await this.#someSegments(data), segment => this.#zeroPage(node, segment))
+        return mapSequentially(await this.#randomSegments(data), segment =>
+          this.#zeroPage(node, segment),
+        )
       case 'remove-quorum':
-        return each((await namesIn(data)).filter(isQuorum), name => remove(join(data, name)))
+        return mapSequentially((await namesIn(data)).filter(isQuorum), name =>
+          remove(join(data, name)),
+        )
       case 'new-disk':
-        return each(await namesIn(data), name => remove(join(data, name)))
+        return mapSequentially(await namesIn(data), name => remove(join(data, name)))
       case 'restore-data':
         return this.#restore(node, name => !isQuorum(name))
       case 'restore-quorum':
@@ -96,19 +104,19 @@ export class NodeFiles {
   }
 
   /** Returns one of the items, about half of them, or all. */
-  #some<T>(items: readonly T[]): readonly T[] {
+  #randomSubset<T>(items: readonly T[]): readonly T[] {
     if (items.length === 0) return []
-    const one = this.#random.pick(items)
+    const guaranteed = this.#random.pick(items)
     const halves = this.#random.between(0, 2)
-    return items.filter(item => item === one || this.#random.chance(halves, 2))
+    return items.filter(item => item === guaranteed || this.#random.chance(halves, 2))
   }
 
   /**
    * Picks some partitions and returns one segment of each: the last non-empty one, or a random one.
    */
-  async #someSegments(data: string): Promise<readonly Segment[]> {
+  async #randomSegments(data: string): Promise<readonly Segment[]> {
     const logs = await Promise.all((await partitionsIn(data)).map(segmentsIn))
-    return this.#some(logs.filter(segments => segments.length > 0)).map(segments =>
+    return this.#randomSubset(logs.filter(segments => segments.length > 0)).map(segments =>
       this.#random.pick(this.#random.chance(1, 2) ? segments.slice(-1) : segments),
     )
   }
@@ -123,51 +131,56 @@ export class NodeFiles {
     } finally {
       await file.close()
     }
-    this.#holes.push({ node, path, position, bytes })
+    this.#zeroedRanges.push({ node, path, position, bytes })
     return `${path} at byte ${position}`
   }
 
   async #restore(node: number, matches: (name: string) => boolean): Promise<readonly string[]> {
-    const [data, backup] = [this.#data(node), this.#backup(node)]
+    const [data, backup] = [this.#dataDirectory(node), this.#backupDirectory(node)]
     const saved = (await namesIn(backup)).filter(matches)
     if (saved.length === 0)
       throw new CliError(`Node ${node} has no backup to restore; call nemesis.backUp first.`)
-    await each((await namesIn(data)).filter(matches), name => remove(join(data, name)))
-    return each(saved, name => copy(join(backup, name), join(data, name)))
+    await mapSequentially((await namesIn(data)).filter(matches), name => remove(join(data, name)))
+    return mapSequentially(saved, name => copy(join(backup, name), join(data, name)))
   }
 
-  #requireDown(node: number, doing: string): void {
+  #requireStopped(node: number, action: string): void {
     if (readPid(this.#directory, node) !== null)
-      throw new CliError(`Node ${node} is running; stop or kill it before ${doing}.`)
+      throw new CliError(`Node ${node} is running; stop or kill it before ${action}.`)
   }
 
   /**
    * The history records only the fault's name. `faults.log` in the node's directory lists the
    * affected files.
    */
-  #logFault(node: number, doing: string, places: readonly string[]): Promise<void> {
-    const own = nodeDirectory(this.#directory, node)
+  #logFault(node: number, action: string, affected: readonly string[]): Promise<void> {
+    const directoryOfNode = nodeDirectory(this.#directory, node)
     const time = new Date().toISOString()
-    const lines = places.map(place => `${time} ${doing} ${relative(own, place)}\n`)
-    return appendFile(join(own, 'faults.log'), lines.join(''))
+    const lines = affected.map(
+      location => `${time} ${action} ${relative(directoryOfNode, location)}\n`,
+    )
+    return appendFile(join(directoryOfNode, 'faults.log'), lines.join(''))
   }
 
-  #data(node: number): string {
+  #dataDirectory(node: number): string {
     return join(nodeDirectory(this.#directory, node), 'data')
   }
 
-  #backup(node: number): string {
+  #backupDirectory(node: number): string {
     return join(nodeDirectory(this.#directory, node), 'backup')
   }
 }
 
-const isQuorum = (name: string): boolean => name === quorumFolder
+const isQuorum = (name: string): boolean => name === quorumDirectoryName
 
 /** Runs `work` on each item sequentially, so that random draws are deterministic for a seed. */
-async function each<T>(items: readonly T[], work: (item: T) => Promise<string>): Promise<string[]> {
-  const places: string[] = []
-  for (const item of items) places.push(await work(item))
-  return places
+async function mapSequentially<T>(
+  items: readonly T[],
+  work: (item: T) => Promise<string>,
+): Promise<string[]> {
+  const affected: string[] = []
+  for (const item of items) affected.push(await work(item))
+  return affected
 }
 
 async function remove(path: string): Promise<string> {
@@ -175,7 +188,7 @@ async function remove(path: string): Promise<string> {
   return path
 }
 
-async function cut(path: string, sizeBytes: number): Promise<string> {
+async function truncateFile(path: string, sizeBytes: number): Promise<string> {
   await truncate(path, sizeBytes)
   return `${path} to ${sizeBytes} bytes`
 }
@@ -186,7 +199,7 @@ async function copy(from: string, to: string): Promise<string> {
 }
 
 /** Returns false if the node has deleted, truncated or overwritten the zeroed range. */
-async function fill({ path, position, bytes }: Hole): Promise<boolean> {
+async function restoreRange({ path, position, bytes }: ZeroedRange): Promise<boolean> {
   const file = await open(path, 'r+').catch(nullIfMissing)
   if (file === null) return false
   try {
@@ -219,7 +232,7 @@ async function namesIn(directory: string, kind?: 'isFile' | 'isDirectory'): Prom
 
 const partitionsIn = async (data: string): Promise<string[]> =>
   (await namesIn(data, 'isDirectory'))
-    .filter(name => partitionFolder.test(name))
+    .filter(name => partitionDirectoryPattern.test(name))
     .map(name => join(data, name))
 
 const filesIn = async (folder: string, matches: (name: string) => boolean): Promise<string[]> =>

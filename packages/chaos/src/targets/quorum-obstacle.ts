@@ -1,5 +1,5 @@
 import { withClient } from '@trimaran/client'
-import type { Obstacle } from '@trimaran/local-cluster/processes/wait-until'
+import type { PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import { apis } from '@trimaran/protocol'
 
 const requestTimeoutMs = 2000
@@ -9,10 +9,10 @@ const requestTimeoutMs = 2000
  * its store serves requests long before that, and /status identifies voters only by node ID, so
  * this uses DescribeQuorum.
  */
-export async function quorumObstacle(
+export async function pendingQuorumCondition(
   bootstrapServer: string,
   nodes: readonly number[],
-): Promise<Obstacle | null> {
+): Promise<PendingCondition | null> {
   const request = {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   }
@@ -21,13 +21,13 @@ export async function quorumObstacle(
       client.request(apis.describeQuorum, request, requestTimeoutMs),
     )
     const quorum = response.topics[0]?.partitions[0]
-    const votes = (node: number): boolean =>
+    const isCaughtUpVoter = (node: number): boolean =>
       quorum !== undefined &&
       quorum.currentVoters.some(
         ({ replicaId, logEndOffset }) => replicaId === node && logEndOffset >= quorum.highWatermark,
       ) &&
       !quorum.observers.some(({ replicaId }) => replicaId === node)
-    const missing = nodes.find(node => !votes(node))
+    const missing = nodes.find(node => !isCaughtUpVoter(node))
     if (missing === undefined) return null
     return {
       awaited: `node ${missing} to be a voter`,

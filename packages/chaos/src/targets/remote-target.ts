@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
-import { untilHealed, type Obstacle } from '@trimaran/local-cluster/processes/wait-until'
+import { untilHealed, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
 
@@ -14,7 +14,7 @@ export interface Injector {
 }
 
 /** A JVM may need this long to recover its log and return to the ISR. */
-const healTimeoutMs = 180_000
+const recoveryTimeoutMs = 180_000
 /** The timeout for metadata queries, so that an unresponsive broker does not hang the run. */
 const queryTimeoutMs = 1000
 
@@ -56,7 +56,7 @@ export class RemoteTarget implements Target {
       security,
       clientId: 'chaos-torture',
       retryTimeoutMs: queryTimeoutMs,
-      queryTimeoutMs: queryTimeoutMs,
+      queryTimeoutMs,
     })
     try {
       const nodes =
@@ -79,13 +79,13 @@ export class RemoteTarget implements Target {
 
   healed(onWait?: (awaited: string) => void): Promise<void> {
     return untilHealed(async () => {
-      const obstacle = await this.#obstacle().catch(({ message }: Error) => ({
+      const pending = await this.#pendingCondition().catch(({ message }: Error) => ({
         awaited: 'a node to respond',
         detail: message,
       }))
-      if (obstacle !== null) onWait?.(obstacle.awaited)
-      return obstacle?.detail ?? null
-    }, healTimeoutMs)
+      if (pending !== null) onWait?.(pending.awaited)
+      return pending?.detail ?? null
+    }, recoveryTimeoutMs)
   }
 
   async view(): Promise<Leaders> {
@@ -96,7 +96,7 @@ export class RemoteTarget implements Target {
     } catch {
       // No broker responded, so no leader is known.
     }
-    return { leaders, controller: await this.#controllerNow() }
+    return { leaders, controller: await this.#activeController() }
   }
 
   close(): Promise<void> {
@@ -107,7 +107,7 @@ export class RemoteTarget implements Target {
    * Metadata responses name an arbitrary broker as the controller, so query the quorum leader
    * instead.
    */
-  async #controllerNow(): Promise<number> {
+  async #activeController(): Promise<number> {
     try {
       const response = await this.#client.request(
         apis.describeQuorum,
@@ -120,10 +120,10 @@ export class RemoteTarget implements Target {
     }
   }
 
-  async #obstacle(): Promise<Obstacle | null> {
+  async #pendingCondition(): Promise<PendingCondition | null> {
     const { brokers, topics } = await this.#client.metadata(this.#topics)
-    const here = new Set(brokers.map(({ nodeId }) => nodeId))
-    const unavailable = this.nodes.filter(node => !here.has(node))
+    const liveBrokers = new Set(brokers.map(({ nodeId }) => nodeId))
+    const unavailable = this.nodes.filter(node => !liveBrokers.has(node))
     if (unavailable.length > 0)
       return {
         awaited: `node ${unavailable[0]} to be ready`,
@@ -131,10 +131,10 @@ export class RemoteTarget implements Target {
       }
     for (const { name, partitions } of topics) {
       for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of partitions) {
-        const behind = replicaNodes.find(node => !isrNodes.includes(node))
-        if (leaderId >= 0 && behind === undefined) continue
+        const outOfSync = replicaNodes.find(node => !isrNodes.includes(node))
+        if (leaderId >= 0 && outOfSync === undefined) continue
         return {
-          awaited: leaderId < 0 ? 'a new leader' : `node ${behind} to rejoin ISRs`,
+          awaited: leaderId < 0 ? 'a new leader' : `node ${outOfSync} to rejoin ISRs`,
           detail: `${name}-${partitionIndex} has leader ${leaderId} and ISR ${isrNodes.join()} of ${replicaNodes.join()}`,
         }
       }

@@ -54,7 +54,7 @@ export class TemporaryCluster {
       directory,
       state,
       state.nodes,
-      node => new Map([...(this.network?.settingsOf(node) ?? []), ...settings]),
+      node => new Map([...(this.network?.proxySettings(node) ?? []), ...settings]),
     )
   }
 

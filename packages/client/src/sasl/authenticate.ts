@@ -22,7 +22,7 @@ export async function authenticate(
   credentials: Credentials,
 ): Promise<number> {
   // Fetch the token before the handshake, since brokers allow only seconds for authentication.
-  const mechanism = await mechanismOf(credentials)
+  const mechanism = await createMechanism(credentials)
   const version = commonVersion(versions, apis.saslAuthenticate)
   await negotiateMechanism(handshake, credentials.mechanism, version === null ? 0 : 1)
   if (version === null)
@@ -43,13 +43,13 @@ export async function authenticate(
     if (!(error instanceof SaslFailure)) throw error
     const reason = printable(error.message.slice(0, reasonCharsMax)).replace(/\.$/, '')
     throw new SaslRejectedError(
-      `SASL authentication with ${handshake.name} failed: ${reason}. ${advice(credentials)}`,
+      `SASL authentication with ${handshake.name} failed: ${reason}. ${troubleshootingHint(credentials)}`,
     )
   }
   return lifetimeMs
 }
 
-async function mechanismOf(credentials: Credentials): Promise<Mechanism> {
+async function createMechanism(credentials: Credentials): Promise<Mechanism> {
   if (credentials.mechanism === 'OAUTHBEARER')
     return (await import('./oauth-bearer.ts')).oauthBearer(credentials)
   if (credentials.mechanism !== 'PLAIN') return scram(credentials)
@@ -75,7 +75,7 @@ async function negotiateMechanism(
   )
 }
 
-function advice(credentials: Credentials): string {
+function troubleshootingHint(credentials: Credentials): string {
   if (credentials.mechanism === 'OAUTHBEARER')
     return "Check the token's issuer, audience and scope against the broker's sasl.oauthbearer settings."
   if (credentials.isDelegationToken === true)

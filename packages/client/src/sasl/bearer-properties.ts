@@ -2,11 +2,11 @@ import { fileURLToPath } from 'node:url'
 import { filled, settingsOf, type Settings } from '@trimaran/security/settings'
 import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'
 import {
-  firstOf,
+  firstSetting,
   isTrue,
-  pemOf,
-  tlsOf,
-  wrongProperty,
+  readPem,
+  loadClientTls,
+  invalidProperty,
   type PropertyReader,
 } from '../tls-properties.ts'
 
@@ -23,16 +23,16 @@ export async function bearerCredentialsOf(
 ): Promise<BearerLogin> {
   const { settings } = reader
   rejectAssertions(settings)
-  const config = pairsOf(settings(`${prefix}config`)?.value, /\s+/)
+  const config = parsePairs(settings(`${prefix}config`)?.value, /\s+/)
   const extensions = new Map([
-    ...pairsOf(settings(`${prefix}extensions`)?.value, /,/),
+    ...parsePairs(settings(`${prefix}extensions`)?.value, /,/),
     ...withPrefix(config, 'extension_'),
     ...withPrefix(jaas, 'extension_'),
     ...withPrefix(jaas, 'unsecuredLoginExtension_'),
   ])
   for (const [name, value] of extensions) {
     if (/^[A-Za-z]+$/.test(name) && name !== 'auth' && /^[\x21-\x7e \t\r\n]+$/.test(value)) continue
-    throw wrongProperty(
+    throw invalidProperty(
       `The SASL extension "${name}"`,
       'the name must contain only letters and must not be "auth", and the value must be printable ASCII.',
     )
@@ -43,24 +43,24 @@ export async function bearerCredentialsOf(
       ? unsecuredTokenOf(jaas, config)
       : url.startsWith('file:')
         ? { file: fileURLToPath(url) }
-        : await endpointOf(url, reader, jaas)
+        : await parseTokenEndpoint(url, reader, jaas)
   return { mechanism: 'OAUTHBEARER', token, extensions: Object.fromEntries(extensions) }
 }
 
 function rejectAssertions(settings: Settings): void {
   const retriever = filled(settings(`${prefix}jwt.retriever.class`))
   const isKnown = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
-  const other =
-    firstOf(settings, `${prefix}assertion.file`, `${prefix}assertion.private.key.file`) ??
+  const unsupportedSetting =
+    firstSetting(settings, `${prefix}assertion.file`, `${prefix}assertion.private.key.file`) ??
     (retriever === undefined || isKnown.test(retriever.value.trim()) ? undefined : retriever)
-  if (other === undefined) return
-  throw wrongProperty(
-    other.key,
+  if (unsupportedSetting === undefined) return
+  throw invalidProperty(
+    unsupportedSetting.key,
     `this is not supported. Use a client id and secret, or a file: URL in ${urlKey}.`,
   )
 }
 
-const pairsOf = (text: string | undefined, separator: RegExp): Options =>
+const parsePairs = (text: string | undefined, separator: RegExp): Options =>
   new Map(
     (text?.split(separator) ?? [])
       .map(pair => pair.trim().split(/=(.*)/s))
@@ -73,7 +73,7 @@ const withPrefix = (options: Options, start: string): (readonly [string, string]
     .filter(([key]) => key.startsWith(start))
     .map(([key, value]) => [key.slice(start.length), value])
 
-async function endpointOf(
+async function parseTokenEndpoint(
   url: string,
   reader: PropertyReader,
   jaas: Options,
@@ -81,13 +81,13 @@ async function endpointOf(
   const { settings } = reader
   const protocol = URL.parse(url)?.protocol
   if (protocol !== 'http:' && protocol !== 'https:')
-    throw wrongProperty(urlKey, 'it must be a URL that begins with https:, http: or file:.')
+    throw invalidProperty(urlKey, 'it must be a URL that begins with https:, http: or file:.')
   const credential = (name: string, option: string): string => {
     const key = `${prefix}client.credentials.client.${name}`
     const value =
-      firstOf(settings, key, `${prefix}client.${name}`)?.value.trim() ?? jaas.get(option)
+      firstSetting(settings, key, `${prefix}client.${name}`)?.value.trim() ?? jaas.get(option)
     if (value === undefined || value === '')
-      throw wrongProperty(
+      throw invalidProperty(
         key,
         `it is required by ${urlKey}. Set it, or set ${option} in sasl.jaas.config.`,
       )
@@ -96,13 +96,17 @@ async function endpointOf(
       : value
   }
   const scope = filled(settings(`${prefix}scope`))?.value.trim() ?? jaas.get('scope')
-  const timeout = firstOf(settings, 'sasl.login.read.timeout.ms', 'sasl.login.connect.timeout.ms')
+  const timeout = firstSetting(
+    settings,
+    'sasl.login.read.timeout.ms',
+    'sasl.login.connect.timeout.ms',
+  )
   return {
     url,
     clientId: credential('id', 'clientId'),
     clientSecret: credential('secret', 'clientSecret'),
     ...(scope !== undefined && { scope }),
-    ...(timeout !== undefined && { timeoutMs: positive(timeout.key, timeout.value) }),
+    ...(timeout !== undefined && { timeoutMs: parsePositiveInteger(timeout.key, timeout.value) }),
     ...(protocol === 'https:' && { tls: await providerTlsOf(reader, jaas) }),
   }
 }
@@ -113,17 +117,18 @@ async function endpointOf(
  */
 async function providerTlsOf(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
   const { settings } = reader
-  const ca = filled(settings('https.ca.pem')) ?? (await pemOf(settings('https.ca.location')))
-  const ofModule = settingsOf(jaas)
-  return tlsOf({
+  const ca = filled(settings('https.ca.pem')) ?? (await readPem(settings('https.ca.location')))
+  const moduleSettings = settingsOf(jaas)
+  return loadClientTls({
     ...reader,
-    settings: key => ofModule(key) ?? (key === 'ssl.truststore.certificates' ? ca : undefined),
+    settings: key =>
+      moduleSettings(key) ?? (key === 'ssl.truststore.certificates' ? ca : undefined),
   })
 }
 
-function positive(key: string, text: string): number {
+function parsePositiveInteger(key: string, text: string): number {
   if (/^\s*[1-9]\d{0,8}\s*$/.test(text)) return Number(text)
-  throw wrongProperty(key, `it must be a positive integer, not "${text}".`)
+  throw invalidProperty(key, `it must be a positive integer, not "${text}".`)
 }
 
 /** `config` has the pairs of librdkafka's `sasl.oauthbearer.config`. */
@@ -142,7 +147,7 @@ function unsecuredTokenOf(jaas: Options, config: Options): UnsecuredToken {
     ]),
   ])
   if (claims[principalClaim] === undefined) {
-    throw wrongProperty(
+    throw invalidProperty(
       urlKey,
       `it is required for OAUTHBEARER. To use an unsigned token in tests, set unsecuredLoginStringClaim_${principalClaim}="NAME" in sasl.jaas.config.`,
     )
@@ -151,6 +156,7 @@ function unsecuredTokenOf(jaas: Options, config: Options): UnsecuredToken {
   const key = config.has('lifeSeconds') ? 'lifeSeconds' : 'unsecuredLoginLifetimeSeconds'
   return {
     claims,
-    lifetimeSeconds: lifetime === undefined ? unsecuredLifetimeSeconds : positive(key, lifetime),
+    lifetimeSeconds:
+      lifetime === undefined ? unsecuredLifetimeSeconds : parsePositiveInteger(key, lifetime),
   }
 }

@@ -3,7 +3,7 @@ import { textOfFile } from '@trimaran/common/text-file'
 import { authenticationError } from '../errors.ts'
 import type { BearerLogin, UnsecuredToken } from '../security.ts'
 import { SaslFailure, type Mechanism } from './mechanism.ts'
-import { grantedToken } from './token-endpoint.ts'
+import { getAccessToken } from './token-endpoint.ts'
 
 const separator = '\u0001'
 
@@ -14,9 +14,9 @@ const separator = '\u0001'
 export async function oauthBearer({ token, extensions = {} }: BearerLogin): Promise<Mechanism> {
   const text =
     'url' in token
-      ? await grantedToken(token)
+      ? await getAccessToken(token)
       : 'file' in token
-        ? await tokenOfFile(token.file)
+        ? await readTokenFile(token.file)
         : unsecuredToken(token)
   const pairs = [`auth=Bearer ${text}`, ...Object.entries(extensions).map(pair => pair.join('='))]
   return async send => {
@@ -28,7 +28,7 @@ export async function oauthBearer({ token, extensions = {} }: BearerLogin): Prom
   }
 }
 
-async function tokenOfFile(file: string): Promise<string> {
+async function readTokenFile(file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw authenticationError(
       `The token file of sasl.oauthbearer.token.endpoint.url cannot be read: ${error.message}`,

@@ -3,7 +3,7 @@ import { textOfFile } from '@trimaran/common/text-file'
 import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'
 import { filled } from '@trimaran/security/settings'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
-import { firstOf, wrongProperty, type PropertyReader } from '../tls-properties.ts'
+import { firstSetting, invalidProperty, type PropertyReader } from '../tls-properties.ts'
 import { bearerCredentialsOf } from './bearer-properties.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
@@ -24,49 +24,49 @@ const classKeys = [
 /** Reads the `sasl.*` properties. */
 export async function credentialsOf(reader: PropertyReader): Promise<PasswordLogin | BearerLogin> {
   const { settings } = reader
-  const named = firstOf(settings, 'sasl.mechanism', 'sasl.mechanisms')
-  const mechanism = mechanisms.find(each => each === named?.value.trim().toUpperCase())
+  const mechanismSetting = firstSetting(settings, 'sasl.mechanism', 'sasl.mechanisms')
+  const mechanism = mechanisms.find(each => each === mechanismSetting?.value.trim().toUpperCase())
   if (mechanism === undefined) {
     const problem =
-      named === undefined
+      mechanismSetting === undefined
         ? 'it is not set, and its default GSSAPI is not supported'
-        : `"${named.value}" is not supported`
-    throw wrongProperty(
-      named?.key ?? 'sasl.mechanism',
+        : `"${mechanismSetting.value}" is not supported`
+    throw invalidProperty(
+      mechanismSetting?.key ?? 'sasl.mechanism',
       `${problem}; use one of ${mechanisms.join(', ')}.`,
     )
   }
   for (const key of classKeys) requireBuiltIn(key, filled(settings(key))?.value.trim())
   const username = filled(settings('sasl.username'))?.value
-  const hasOwn = username !== undefined && mechanism !== 'OAUTHBEARER'
-  const { key, options } = await jaasOf(reader, hasOwn)
+  const hasUsernameProperty = username !== undefined && mechanism !== 'OAUTHBEARER'
+  const { key, options } = await loadJaasOptions(reader, hasUsernameProperty)
   if (mechanism === 'OAUTHBEARER') return bearerCredentialsOf(reader, options)
-  const login = {
+  const credentials = {
     mechanism,
     username: username ?? options.get('username') ?? '',
     password: filled(settings('sasl.password'))?.value ?? options.get('password') ?? '',
   }
-  if (login.username === '' || login.password === '') {
+  if (credentials.username === '' || credentials.password === '') {
     const module = mechanism === 'PLAIN' ? 'plain.Plain' : 'scram.Scram'
-    throw wrongProperty(
+    throw invalidProperty(
       key,
       `${mechanism} requires a username and a password. Set it to org.apache.kafka.common.security.${module}LoginModule required username="…" password="…"; or set sasl.username and sasl.password.`,
     )
   }
-  if (options.get('tokenauth')?.toLowerCase() !== 'true') return login
+  if (options.get('tokenauth')?.toLowerCase() !== 'true') return credentials
   if (mechanism === 'PLAIN')
-    throw wrongProperty(
+    throw invalidProperty(
       key,
       'a delegation token needs sasl.mechanism=SCRAM-SHA-256 or SCRAM-SHA-512.',
     )
-  return { ...login, isDelegationToken: true }
+  return { ...credentials, isDelegationToken: true }
 }
 
 function requireBuiltIn(key: string, className: string | undefined): void {
   if (className === undefined || builtInClass.test(className)) return
   // Print only what looks like a class name: after a missing quote, this could be a password.
   const name = /^(\w+\.){2,}\w+$/.test(className) ? className : 'the configured class'
-  throw wrongProperty(
+  throw invalidProperty(
     key,
     `${name} is a custom Java class, which is not supported; use Kafka's built-in classes.`,
   )
@@ -76,12 +76,12 @@ function requireBuiltIn(key: string, className: string | undefined): void {
  * Returns the JAAS options and their source. Properties take precedence over the JAAS file in
  * KAFKA_OPTS.
  */
-async function jaasOf(
+async function loadJaasOptions(
   { settings, systemProperties }: PropertyReader,
-  hasOwnName: boolean,
+  hasUsername: boolean,
 ): Promise<{ readonly key: string; readonly options: JaasModule['options'] }> {
   const text = filled(settings('sasl.jaas.config'))
-  const path = hasOwnName
+  const path = hasUsername
     ? undefined
     : systemProperties.get(jaasFileKey)?.replace(/^=?(file:(\/\/)?)?/, '')
   if (text === undefined && path === undefined)
@@ -89,7 +89,7 @@ async function jaasOf(
   const key = text?.key ?? `KafkaClient in ${path}`
   const module =
     text === undefined
-      ? await moduleOfFile(path ?? '', systemProperties)
+      ? await readClientLoginModule(path ?? '', systemProperties)
       : parseJaasConfig(key, text.value)
   requireBuiltIn(key, module?.className)
   return module === undefined
@@ -100,12 +100,15 @@ async function jaasOf(
 /**
  * Returns undefined if there is no KafkaClient section, which is common in a broker's container.
  */
-async function moduleOfFile(
+async function readClientLoginModule(
   path: string,
   systemProperties: ReadonlyMap<string, string>,
 ): Promise<JaasModule | undefined> {
   const bytes = await readFile(path).catch((error: Error) => {
-    throw wrongProperty(`${jaasFileKey} of KAFKA_OPTS`, `the file cannot be read: ${error.message}`)
+    throw invalidProperty(
+      `${jaasFileKey} of KAFKA_OPTS`,
+      `the file cannot be read: ${error.message}`,
+    )
   })
   return parseJaasFile(path, textOfFile(bytes), systemProperties).get('KafkaClient')?.[0]
 }

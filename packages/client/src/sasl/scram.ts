@@ -11,7 +11,7 @@ const iterationsMin = 4096
 /** Kafka allows at most 16,384. This limit costs about one second of CPU time. */
 const iterationsMax = 1_000_000
 /** A user has one salt per cluster, or briefly two during a password change. */
-const saltsKeptMax = 4
+const cachedSaltsMax = 4
 
 const saltedPasswords = new WeakMap<PasswordLogin, Map<string, Promise<Buffer>>>()
 
@@ -22,31 +22,31 @@ export interface Challenge {
 }
 
 export const scram =
-  (login: PasswordLogin, clientNonce = randomBytes(24).toString('hex')): Mechanism =>
+  (credentials: PasswordLogin, clientNonce = randomBytes(24).toString('hex')): Mechanism =>
   async send => {
-    const hash = hashOf(login)
+    const hash = hashAlgorithmOf(credentials)
     const hmac = (key: Buffer, text: string): Buffer => createHmac(hash, key).update(text).digest()
-    const name = login.username.replaceAll('=', '=3D').replaceAll(',', '=2C')
-    const first = `n=${name},r=${clientNonce}${login.isDelegationToken === true ? ',tokenauth=true' : ''}`
-    const serverFirst = await send(`n,,${first}`)
+    const name = credentials.username.replaceAll('=', '=3D').replaceAll(',', '=2C')
+    const clientFirstBare = `n=${name},r=${clientNonce}${credentials.isDelegationToken === true ? ',tokenauth=true' : ''}`
+    const serverFirst = await send(`n,,${clientFirstBare}`)
     const challenge = parseChallenge(serverFirst, clientNonce)
-    const salted = await saltedPassword(login, challenge)
-    const final = `c=biws,r=${challenge.nonce}`
-    const signed = `${first},${serverFirst},${final}`
+    const salted = await saltedPassword(credentials, challenge)
+    const clientFinalWithoutProof = `c=biws,r=${challenge.nonce}`
+    const authMessage = `${clientFirstBare},${serverFirst},${clientFinalWithoutProof}`
     const clientKey = hmac(salted, 'Client Key')
-    const signature = hmac(createHash(hash).update(clientKey).digest(), signed)
+    const signature = hmac(createHash(hash).update(clientKey).digest(), authMessage)
     const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] as number)))
-    const serverFinal = await send(`${final},p=${proof.toString('base64')}`)
+    const serverFinal = await send(`${clientFinalWithoutProof},p=${proof.toString('base64')}`)
     if (serverFinal.startsWith('e=')) throw new SaslFailure(serverFinal.slice(2))
     const received = Buffer.from(/^v=([^,]*)/.exec(serverFinal)?.[1] ?? '', 'base64')
-    const expected = hmac(hmac(salted, 'Server Key'), signed)
+    const expected = hmac(hmac(salted, 'Server Key'), authMessage)
     if (received.length !== expected.length || !timingSafeEqual(received, expected))
       throw new SaslFailure(
         'the server signature is invalid, so the broker does not know the password and may be an impostor',
       )
   }
 
-const hashOf = ({ mechanism }: PasswordLogin): string =>
+const hashAlgorithmOf = ({ mechanism }: PasswordLogin): string =>
   mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512'
 
 /** @throws SaslFailure if the text is not a valid server-first-message for this nonce */
@@ -65,17 +65,20 @@ export function parseChallenge(text: string, clientNonce: string): Challenge {
 }
 
 /** PBKDF2 takes milliseconds, so it runs in the thread pool, and once for all connections. */
-function saltedPassword(login: PasswordLogin, { salt, iterations }: Challenge): Promise<Buffer> {
-  const known = saltedPasswords.get(login) ?? new Map<string, Promise<Buffer>>()
-  saltedPasswords.set(login, known)
+function saltedPassword(
+  credentials: PasswordLogin,
+  { salt, iterations }: Challenge,
+): Promise<Buffer> {
+  const known = saltedPasswords.get(credentials) ?? new Map<string, Promise<Buffer>>()
+  saltedPasswords.set(credentials, known)
   const key = `${iterations} ${salt}`
   let salted = known.get(key)
   if (salted === undefined) {
-    if (known.size >= saltsKeptMax) known.clear()
-    const hash = hashOf(login)
+    if (known.size >= cachedSaltsMax) known.clear()
+    const hash = hashAlgorithmOf(credentials)
     const keyBytes = hash === 'sha256' ? 32 : 64
     salted = promisify(pbkdf2)(
-      login.password,
+      credentials.password,
       Buffer.from(salt, 'base64'),
       iterations,
       keyBytes,

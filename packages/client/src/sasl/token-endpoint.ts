@@ -15,9 +15,9 @@ interface Grant {
 const timeoutMs = 10_000
 const responseBytesMax = 1024 * 1024
 /** The backoff before each retry. */
-const pausesMs = [100, 400]
+const retryBackoffsMs = [100, 400]
 /** Lower than the fraction at which a channel re-authenticates, so that it gets a new token. */
-const lifetimeShareUsed = 0.7
+const refreshFraction = 0.7
 /** The assumed lifetime of a token without an expiry time. */
 const unknownLifetimeMs = 60_000
 
@@ -28,7 +28,7 @@ const pendingGrants = new WeakMap<TokenEndpoint, Promise<Grant>>()
  * Returns the token shared by all connections. If a refresh fails, the previous token is used until
  * it expires.
  */
-export async function grantedToken(endpoint: TokenEndpoint): Promise<string> {
+export async function getAccessToken(endpoint: TokenEndpoint): Promise<string> {
   const last = grants.get(endpoint)
   if (last !== undefined && Date.now() < last.renewMs) return last.token
   const pending =
@@ -51,28 +51,28 @@ async function requestGrant(endpoint: TokenEndpoint): Promise<Grant> {
   const name = `${origin}${pathname}`
   for (let attempt = 0; ; attempt++) {
     try {
-      return grantOf(name, await post(endpoint))
+      return parseTokenResponse(name, await post(endpoint))
     } catch (error) {
       if (error instanceof ClientError) throw error
-      const pauseMs = pausesMs[attempt]
+      const backoffMs = retryBackoffsMs[attempt]
       const { message, code, name: kind } = error as NodeJS.ErrnoException
-      if (pauseMs === undefined || kind === 'AbortError') {
+      if (backoffMs === undefined || kind === 'AbortError') {
         throw authenticationError(
           `Cannot get a token from ${name} (${kind === 'AbortError' ? 'timed out' : message || code}). Check sasl.oauthbearer.token.endpoint.url and, for https, the trusted CA certificates.`,
         )
       }
-      await sleep(pauseMs)
+      await sleep(backoffMs)
     }
   }
 }
 
-interface Reply {
+interface HttpResponse {
   readonly status: number
   readonly text: string
 }
 
 /** Does not follow redirects, since the request contains the client secret. */
-async function post(endpoint: TokenEndpoint): Promise<Reply> {
+async function post(endpoint: TokenEndpoint): Promise<HttpResponse> {
   const { url, clientId, clientSecret, scope, tls } = endpoint
   const { request } =
     new URL(url).protocol === 'https:' ? await import('node:https') : await import('node:http')
@@ -88,8 +88,8 @@ async function post(endpoint: TokenEndpoint): Promise<Reply> {
     ...(tls && tlsOptionsOf(tls)),
   }
   const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) })
-  const response = await new Promise<IncomingMessage>((settle, fail) => {
-    request(url, options, settle).on('error', fail).end(form.toString())
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(url, options, resolve).on('error', reject).end(form.toString())
   })
   let text = ''
   for await (const part of response.setEncoding('utf8')) {
@@ -99,9 +99,9 @@ async function post(endpoint: TokenEndpoint): Promise<Reply> {
   return { status: response.statusCode ?? 0, text }
 }
 
-function grantOf(name: string, { status, text }: Reply): Grant {
+function parseTokenResponse(name: string, { status, text }: HttpResponse): Grant {
   if (status >= 500 || status === 429) throw new Error(`HTTP ${status}`)
-  const fields = fieldsOf(text)
+  const fields = parseJsonObject(text)
   if (status >= 300) {
     // The description is left out: it may quote what was sent.
     const code = typeof fields['error'] === 'string' ? `, ${fields['error'].slice(0, 60)}` : ''
@@ -116,15 +116,15 @@ function grantOf(name: string, { status, text }: Reply): Grant {
     )
   }
   const nowMs = Date.now()
-  const { exp } = fieldsOf(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
+  const { exp } = parseJsonObject(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
   const lifetimeMs =
     typeof exp === 'number'
       ? exp * 1000 - nowMs
       : Number(fields['expires_in']) * 1000 || unknownLifetimeMs
-  return { token, renewMs: nowMs + lifetimeMs * lifetimeShareUsed, expiryMs: nowMs + lifetimeMs }
+  return { token, renewMs: nowMs + lifetimeMs * refreshFraction, expiryMs: nowMs + lifetimeMs }
 }
 
-function fieldsOf(json: string): Readonly<Record<string, unknown>> {
+function parseJsonObject(json: string): Readonly<Record<string, unknown>> {
   try {
     return { ...(JSON.parse(json) as object) }
   } catch {

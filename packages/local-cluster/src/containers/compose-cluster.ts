@@ -23,9 +23,9 @@ const responseTimeoutSeconds = 5
 /** Matches the stop grace period in the compose file. */
 const stopTimeoutSeconds = 20
 /** Allows for log recovery at startup, and for log truncation during a simulated power loss. */
-const changeTimeoutMs = 60_000
+const stateChangeTimeoutMs = 60_000
 /** Each poll starts a process in the container, which takes CPU time from the node. */
-const pollPauseMs = 500
+const pollIntervalMs = 500
 
 /** The nodes of a compose project, monitored and controlled through the `docker` client. */
 export class ComposeCluster implements ManagedCluster {
@@ -102,7 +102,7 @@ export class ComposeCluster implements ManagedCluster {
       if ((await this.stateOf(id)).state === 'down') throw await this.#exitedError(id)
       return false
     }
-    await until(`node ${id} is ready`, isReady, changeTimeoutMs, pollPauseMs)
+    await until(`node ${id} is ready`, isReady, stateChangeTimeoutMs, pollIntervalMs)
   }
 
   /**
@@ -142,8 +142,8 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   async waitUntilGone(id: number): Promise<void> {
-    const isGone = async (): Promise<boolean> => (await this.stateOf(id)).state === 'down'
-    await until(`node ${id} has exited`, isGone, changeTimeoutMs, pollPauseMs)
+    const hasExited = async (): Promise<boolean> => (await this.stateOf(id)).state === 'down'
+    await until(`node ${id} has exited`, hasExited, stateChangeTimeoutMs, pollIntervalMs)
   }
 
   #node(id: number): NodeContainer {
@@ -191,9 +191,9 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   async #exitedError(id: number): Promise<CliError> {
-    const why = await this.#fatalError(id)
+    const fatalError = await this.#fatalError(id)
     return new CliError(
-      `Node ${id} has exited${why === null ? '' : ` (${why})`}; see: docker logs ${this.#node(id).name}`,
+      `Node ${id} has exited${fatalError === null ? '' : ` (${fatalError})`}; see: docker logs ${this.#node(id).name}`,
     )
   }
 }

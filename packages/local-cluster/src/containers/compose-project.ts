@@ -23,7 +23,7 @@ const clientPort = '9092/tcp'
 const defaultPorts = [9092, 9093, 9094]
 /** Matches the health check's start period in the compose file. */
 const startTimeoutMs = 20_000
-const startPauseMs = 300
+const startPollIntervalMs = 300
 
 /** The fields of `docker inspect` output that this module uses. */
 interface Inspection {
@@ -84,15 +84,17 @@ export async function findNodeContainers(
   )
   const ids = listed.split('\n').filter(id => id !== '')
   if (ids.length === 0) return []
-  const ownDirectories = ['.', 'deploy', 'deploy/secure'].map(own => realPath(join(directory, own)))
-  const own = (await inspect(ids, timeoutMs)).filter(
+  const projectDirectories = ['.', 'deploy', 'deploy/secure'].map(projectNodes =>
+    realPath(join(directory, projectNodes)),
+  )
+  const projectNodes = (await inspect(ids, timeoutMs)).filter(
     each =>
       each.directory !== null &&
-      ownDirectories.includes(realPath(each.directory)) &&
+      projectDirectories.includes(realPath(each.directory)) &&
       Number.isInteger(each.id) &&
       each.port > 0,
   )
-  const projects = [...Map.groupBy(own, ({ project }) => project).values()]
+  const projects = [...Map.groupBy(projectNodes, ({ project }) => project).values()]
   const alive = projects.filter(nodes => nodes.some(({ state }) => state !== 'down'))
   if (alive.length > 1) {
     const names = alive.map(([first]) => first?.project).join(', ')
@@ -123,9 +125,10 @@ export async function findComposeBrokers(
     const ports = defaultPorts.map(
       (port, at) => Number(process.env[`TRIMARAN_PORT_${at + 1}`]) || port,
     )
-    const guess = addressesOf(ports.map(port => ({ port })))
-    if (error.reason === 'timeout') process.stderr.write(`${error.message} Trying ${guess}.\n`)
-    return { addresses: guess, clientProperties: null }
+    const fallbackAddresses = addressesOf(ports.map(port => ({ port })))
+    if (error.reason === 'timeout')
+      process.stderr.write(`${error.message} Trying ${fallbackAddresses}.\n`)
+    return { addresses: fallbackAddresses, clientProperties: null }
   }
 }
 
@@ -138,17 +141,17 @@ async function waitWhileStarting(
   found: readonly NodeContainer[],
   timeoutMs: number,
 ): Promise<void> {
-  const isComingUp = (nodes: readonly NodeContainer[]): boolean =>
+  const isStartingUp = (nodes: readonly NodeContainer[]): boolean =>
     nodes.every(({ state }) => state === 'running') && nodes.some(({ isStarting }) => isStarting)
-  if (!isComingUp(found)) return
+  if (!isStartingUp(found)) return
   process.stderr.write('Waiting for the containers to become ready…\n')
   const ids = found.map(({ containerId }) => containerId)
   const deadlineMs = performance.now() + startTimeoutMs
-  do await sleep(startPauseMs)
+  do await sleep(startPollIntervalMs)
   // The addresses are already known, so a Docker failure just ends the wait.
   while (
     performance.now() < deadlineMs &&
-    (await inspect(ids, timeoutMs).then(isComingUp, () => false))
+    (await inspect(ids, timeoutMs).then(isStartingUp, () => false))
   )
 }
 
@@ -160,10 +163,10 @@ export async function inspect(
   timeoutMs?: number,
 ): Promise<readonly NodeContainer[]> {
   const text = await docker(['inspect', '--type', 'container', ...containerIds], timeoutMs)
-  return (JSON.parse(text) as readonly Inspection[]).map(containerOf)
+  return (JSON.parse(text) as readonly Inspection[]).map(toNodeContainer)
 }
 
-function containerOf(inspection: Inspection): NodeContainer {
+function toNodeContainer(inspection: Inspection): NodeContainer {
   const { Id, Name, State, Config, HostConfig, NetworkSettings } = inspection
   const labels = Config.Labels ?? {}
   // `docker compose run` creates one-off containers that have a service's labels but are not

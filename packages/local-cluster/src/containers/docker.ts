@@ -4,9 +4,9 @@ import { CliError } from '@trimaran/common/tool'
 /** Covers the 20 s stop timeout, plus delays in a busy Docker daemon. */
 const commandTimeoutMs = 60_000
 /** The timeout for commands run from an exit handler. */
-const lastCommandTimeoutMs = 10_000
+const exitHandlerTimeoutMs = 10_000
 /** The client has no distinct exit code for an unreachable daemon, so match its message. */
-const noEngine = /Cannot connect to the Docker daemon|if the daemon is running/
+const daemonUnreachablePattern = /Cannot connect to the Docker daemon|if the daemon is running/
 
 /** The reason is `absent` if the Docker client is not installed or cannot connect to a daemon. */
 export class DockerError extends CliError {
@@ -50,7 +50,7 @@ export function dockerOutput(
     })
     child.once('close', code => {
       clearTimeout(timer)
-      const reason = noEngine.test(stderr) ? 'absent' : 'failed'
+      const reason = daemonUnreachablePattern.test(stderr) ? 'absent' : 'failed'
       if (code === 0) resolve({ stdout, stderr })
       else reject(new DockerError(`${command} failed: ${stderr.trim()}`, reason))
     })
@@ -59,5 +59,5 @@ export function dockerOutput(
 
 /** Runs the client synchronously and ignores failures, for use in an exit handler. */
 export function dockerSync(args: readonly string[]): void {
-  spawnSync('docker', args, { stdio: 'ignore', timeout: lastCommandTimeoutMs })
+  spawnSync('docker', args, { stdio: 'ignore', timeout: exitHandlerTimeoutMs })
 }

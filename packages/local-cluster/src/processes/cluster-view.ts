@@ -84,7 +84,7 @@ export async function fetchView(
   cluster: ManagedCluster,
   includesTopic: (topic: string) => boolean = () => true,
 ): Promise<ClusterView> {
-  return viewOf(cluster, await cluster.observe(), includesTopic)
+  return buildView(cluster, await cluster.observe(), includesTopic)
 }
 
 export interface ViewWithHealth extends ClusterView {
@@ -104,20 +104,20 @@ export async function fetchViewWithHealth(
   }))
   const events = observations.flatMap(({ status }) => status?.events ?? [])
   const paused = observations.filter(({ state }) => state === 'paused').map(({ id }) => id)
-  const story = new Story(events, { paused, nowMs })
-  const health = healthOf(snapshotOfStatuses(observed, nowMs), story, includesTopic)
-  return { ...viewOf(cluster, observations, includesTopic), health }
+  const eventHistory = new Story(events, { paused, nowMs })
+  const health = healthOf(snapshotOfStatuses(observed, nowMs), eventHistory, includesTopic)
+  return { ...buildView(cluster, observations, includesTopic), health }
 }
 
-function viewOf(
+function buildView(
   cluster: ManagedCluster,
   observations: readonly NodeObservation[],
   includesTopic: (topic: string) => boolean,
 ): ClusterView {
-  const statuses = observations.flatMap(({ status: one }) => (one === null ? [] : [one]))
+  const statuses = observations.flatMap(({ status }) => (status === null ? [] : [status]))
   const newest = mostCurrent(statuses) ?? null
-  const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
-  const topics = known.filter(({ name }) => includesTopic(name))
+  const allTopics = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
+  const topics = allTopics.filter(({ name }) => includesTopic(name))
   const nodes = observations.map(node => nodeView(node, newest))
   const quorum = quorumView(nodes, statuses)
   return withTotals({
@@ -155,38 +155,39 @@ export function isLed(partition: PartitionView, nodes: readonly NodeView[]): boo
 }
 
 function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
-  const { state: process, status: own } = node
+  const { state: process, status: nodeStatus } = node
   const registered = newest?.brokers.find(broker => broker.id === node.id)
-  const hosts = newest?.partitions.filter(partition => partition.replicas.includes(node.id)) ?? []
+  const hostedPartitions =
+    newest?.partitions.filter(partition => partition.replicas.includes(node.id)) ?? []
   return {
     id: node.id,
     pid: node.pid,
-    state: process !== 'running' ? process : liveState(own, registered?.fenced ?? true),
-    roles: own?.roles ?? [],
+    state: process !== 'running' ? process : liveState(nodeStatus, registered?.fenced ?? true),
+    roles: nodeStatus?.roles ?? [],
     port: node.port,
-    leaderOf: hosts.filter(partition => partition.leader === node.id).length,
-    replicaOf: hosts.length,
+    leaderOf: hostedPartitions.filter(partition => partition.leader === node.id).length,
+    replicaOf: hostedPartitions.length,
     // Nodes of the first build of 0.1.0 do not report `diskWaitMs`.
-    diskWaitMs: own?.diskWaitMs ?? 0,
+    diskWaitMs: nodeStatus?.diskWaitMs ?? 0,
     lastWords: node.lastWords,
-    warnings: own?.warnings ?? [],
-    unreachable: own?.unreachable ?? [],
-    isReady: own?.readiness?.isReady ?? null,
-    waitsFor: own?.readiness?.waitsFor ?? [],
-    strays: own?.strays ?? [],
+    warnings: nodeStatus?.warnings ?? [],
+    unreachable: nodeStatus?.unreachable ?? [],
+    isReady: nodeStatus?.readiness?.isReady ?? null,
+    waitsFor: nodeStatus?.readiness?.waitsFor ?? [],
+    strays: nodeStatus?.strays ?? [],
   }
 }
 
-function liveState(own: NodeStatus | null, fenced: boolean): NodeView['state'] {
-  if (own === null) return 'unresponsive'
-  if (own.broker === null) return 'running'
+function liveState(nodeStatus: NodeStatus | null, fenced: boolean): NodeView['state'] {
+  if (nodeStatus === null) return 'unresponsive'
+  if (nodeStatus.broker === null) return 'running'
   if (
-    own.broker.state === 'STARTING' ||
-    own.broker.state === 'RECOVERY' ||
-    own.broker.state === 'NOT_RUNNING'
+    nodeStatus.broker.state === 'STARTING' ||
+    nodeStatus.broker.state === 'RECOVERY' ||
+    nodeStatus.broker.state === 'NOT_RUNNING'
   )
     return 'starting'
-  if (own.broker.state !== 'RUNNING') return 'stopping'
+  if (nodeStatus.broker.state !== 'RUNNING') return 'stopping'
   return fenced ? 'fenced' : 'running'
 }
 
@@ -211,7 +212,7 @@ function topicViews(
     const hosted = [...(locals.get(`${topicId}/${partition}`) ?? [])]
     const localReplicas = hosted.map(([nodeId, local]) => ({ nodeId, ...local }))
     const minInSyncReplicas = localReplicas[0]?.minInSyncReplicas ?? 0
-    const led = localReplicas.find(({ nodeId }) => nodeId === leader)
+    const leaderReplica = localReplicas.find(({ nodeId }) => nodeId === leader)
     return {
       topic,
       topicId,
@@ -220,9 +221,9 @@ function topicViews(
       leaderEpoch,
       replicas,
       isr,
-      highWatermark: led?.highWatermark ?? null,
-      logStartOffset: led?.logStartOffset ?? null,
-      logEndOffset: led?.logEndOffset ?? null,
+      highWatermark: leaderReplica?.highWatermark ?? null,
+      logStartOffset: leaderReplica?.logStartOffset ?? null,
+      logEndOffset: leaderReplica?.logEndOffset ?? null,
       logEndOffsets: Object.fromEntries(
         localReplicas.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),
       ),

@@ -25,9 +25,9 @@ import {
 
 const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
 /** Allows for a slow response on a busy machine. */
-const slowResponseMs = 3_000
+const statusTimeoutMs = 3_000
 /** How long to wait for a killed process to exit. */
-const goneTimeoutMs = 5_000
+const exitTimeoutMs = 5_000
 
 /** Controls the node processes started by `cluster up`, for the other `cluster` commands. */
 export class LocalNodes implements ManagedCluster {
@@ -60,11 +60,11 @@ export class LocalNodes implements ManagedCluster {
       this.nodes.map(async node => {
         const { id, port } = node
         // A paused or stopped node would not respond.
-        const runs = processState(this.directory, id) === 'running'
-        const status = runs ? await fetchStatus(node, slowResponseMs, path) : null
+        const isRunning = processState(this.directory, id) === 'running'
+        const status = isRunning ? await fetchStatus(node, statusTimeoutMs, path) : null
         const { state, pid } = await this.stateOf(id)
-        const words = state === 'down' ? fatalErrorOf(this.directory, id) : null
-        return { id, port, state, pid, status, lastWords: words }
+        const fatalError = state === 'down' ? fatalErrorOf(this.directory, id) : null
+        return { id, port, state, pid, status, lastWords: fatalError }
       }),
     )
   }
@@ -74,7 +74,7 @@ export class LocalNodes implements ManagedCluster {
     if (pid === null) throw new CliError(`Node ${id} is not running.`)
     if (action === 'stop') await stopNodes(this.directory, [id])
     else signal(pid, signals[action])
-    if (action === 'kill') await waitUntilGone(this.directory, id, goneTimeoutMs)
+    if (action === 'kill') await waitUntilGone(this.directory, id, exitTimeoutMs)
     if (action === 'pause') await this.#untilPaused(id)
   }
 
@@ -83,7 +83,7 @@ export class LocalNodes implements ManagedCluster {
    * observed.
    */
   async #untilPaused(id: number): Promise<void> {
-    const deadlineMs = performance.now() + (existsSync('/proc') ? goneTimeoutMs : 0)
+    const deadlineMs = performance.now() + (existsSync('/proc') ? exitTimeoutMs : 0)
     while (processState(this.directory, id) === 'running' && performance.now() < deadlineMs)
       await sleep(5)
   }

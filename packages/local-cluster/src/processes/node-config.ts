@@ -9,7 +9,7 @@ import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
 /** A copy of the generated server.properties, used to detect the user's edits. */
-const writtenFile = (directory: string, id: number): string =>
+const generatedConfigFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
 
 const dataDirectory = (directory: string, id: number): string =>
@@ -69,12 +69,12 @@ export function writeNodeConfig(
   const mode = state.isSecured === true ? 0o700 : 0o777
   mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
   const data = propertiesText([['log.dirs', dataDirectory(directory, node.id)]])
-  const text = `${preface}${serverProperties(state, node, overrides)}${data}`
+  const text = `${fileHeader}${serverProperties(state, node, overrides)}${data}`
   writeFileSync(configFile(directory, node.id), text)
-  writeFileSync(writtenFile(directory, node.id), text)
+  writeFileSync(generatedConfigFile(directory, node.id), text)
 }
 
-const preface = `# Written by trimaran cluster up. A key that you change or add here stays with this node,
+const fileHeader = `# Written by trimaran cluster up. A key that you change or add here stays with this node,
 # except for its ID, roles, quorum, assigned ports and log.dirs. Comments are not kept.
 # For every node: trimaran cluster up --override key=value
 `
@@ -94,13 +94,13 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
   const warnings: string[] = []
   const nodes: LocalNode[] = []
   for (const node of state.nodes) {
-    const edited = await editsOf(directory, node.id)
+    const edited = await readEdits(directory, node.id)
     if (edited.length === 0) {
       nodes.push(node)
       continue
     }
     const { isPublic } = await import('@trimaran/config/known-keys')
-    const own = new Map(Object.entries(node.settings ?? {}))
+    const nodeOverrides = new Map(Object.entries(node.settings ?? {}))
     const before = settingsOf(state, node)
     for (const [key, value] of edited) {
       if (value !== undefined && before.get(key) === value) continue
@@ -112,12 +112,12 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
         )
         continue
       }
-      if (value === undefined) own.delete(key)
-      else own.set(key, escapeValue(value))
-      const shown = isPublic(key) ? `${key}=${value}` : key
-      edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : shown}`)
+      if (value === undefined) nodeOverrides.delete(key)
+      else nodeOverrides.set(key, escapeValue(value))
+      const displayText = isPublic(key) ? `${key}=${value}` : key
+      edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : displayText}`)
     }
-    nodes.push({ ...node, settings: Object.fromEntries(own) })
+    nodes.push({ ...node, settings: Object.fromEntries(nodeOverrides) })
   }
   return { state: { ...state, nodes }, edits, warnings }
 }
@@ -143,21 +143,25 @@ function changeProblem(node: LocalNode, key: string, value: string): string | nu
 const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
 
 /** Returns the keys that were changed, added or removed. A removed key has an undefined value. */
-async function editsOf(
+async function readEdits(
   directory: string,
   id: number,
 ): Promise<readonly (readonly [key: string, value: string | undefined])[]> {
   const file = configFile(directory, id)
-  const [now, written] = [file, writtenFile(directory, id)].map(textOf)
+  const [now, written] = [file, generatedConfigFile(directory, id)].map(readTextIfExists)
   if (now === undefined || written === undefined || now === written) return []
   const { parseProperties, parseServerProperties } =
     await import('@trimaran/config/properties-file')
   const [after, before] = [parseServerProperties(now), parseProperties(written)]
   const data = dataDirectory(directory, id)
-  const wanted = after.get('log.dirs') ?? data
+  const configuredDirectory = after.get('log.dirs') ?? data
   // If the user has moved the data, discarding this edit would start the node without its records.
-  const hasMoved = !isFormatted(data) || isFormatted(wanted)
-  if (wanted !== before.get('log.dirs') && resolve(wanted) !== data && hasMoved) {
+  const hasMoved = !isFormatted(data) || isFormatted(configuredDirectory)
+  if (
+    configuredDirectory !== before.get('log.dirs') &&
+    resolve(configuredDirectory) !== data &&
+    hasMoved
+  ) {
     throw new CliError(
       `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
     )
@@ -176,7 +180,7 @@ export async function settingsInFile(
   id: number,
 ): Promise<ReadonlyMap<string, string>> {
   const { parseProperties } = await import('@trimaran/config/properties-file')
-  return parseProperties(textOf(configFile(directory, id)) ?? '')
+  return parseProperties(readTextIfExists(configFile(directory, id)) ?? '')
 }
 
 /** Throws the error that the node would report for its config file, if any. */
@@ -189,17 +193,17 @@ export async function requireUsableConfig(
   const file = configFile(directory, id)
   try {
     loadConfig({
-      file: textOf(file) ?? '',
+      file: readTextIfExists(file) ?? '',
       environment: { CLUSTER_ID: state.clusterId },
       providerEnvironment: shellEnvironment(),
     })
   } catch (error) {
-    const what = error instanceof Error ? error.message : String(error)
-    throw new CliError(`${file}: ${what}. The node was not restarted.`)
+    const reason = error instanceof Error ? error.message : String(error)
+    throw new CliError(`${file}: ${reason}. The node was not restarted.`)
   }
 }
 
-function textOf(file: string): string | undefined {
+function readTextIfExists(file: string): string | undefined {
   try {
     return textOfFile(readFileSync(file))
   } catch {

@@ -11,10 +11,10 @@ export const lastLogLines = (directory: string, id: number, lines: number): stri
 /** Returns the tail of the node's log, which may start in the middle of a line. */
 export function endOfLog(directory: string, id: number, bytesMax: number): string {
   const path = logFile(directory, id)
-  return bytesFrom(path, Math.max(0, sizeOf(path) - bytesMax)).toString()
+  return bytesFrom(path, Math.max(0, fileSize(path) - bytesMax)).toString()
 }
 
-const sizeOf = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
+const fileSize = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0
 
 function bytesFrom(path: string, position: number): Buffer {
   let file: number
@@ -47,7 +47,7 @@ export function fileLog(directory: string, id: number, firstLines: number): LogR
       position = end
       return [...lastLinesOf(`${path}.1`, firstLines - lines.length).lines, ...lines]
     }
-    const isRotated = sizeOf(path) < position
+    const isRotated = fileSize(path) < position
     const older = isRotated ? completeLines(`${path}.1`, position).lines : []
     const { lines, end } = completeLines(path, isRotated ? 0 : position)
     position = end
@@ -67,7 +67,7 @@ function completeLines(path: string, position: number): { lines: string[]; end: 
 
 function lastLinesOf(path: string, count: number): ReturnType<typeof completeLines> {
   for (let bytes = tailBytes; ; bytes *= 8) {
-    const position = Math.max(0, sizeOf(path) - bytes)
+    const position = Math.max(0, fileSize(path) - bytes)
     const { lines, end } = completeLines(path, position)
     // The first line may be incomplete.
     if (position === 0 || lines.length > count)

@@ -10,7 +10,7 @@ module.enableCompileCache?.()
 // Speeds up startup by skipping most module resolution: relative imports name the exact file, and
 // workspace packages resolve identically from every file. Parent URLs are already real paths, so
 // module URLs are unchanged. The built package has few modules and does not need this hook.
-const ownPackages = new Map<string, ResolveFnOutput>()
+const workspaceResolutions = new Map<string, ResolveFnOutput>()
 if (import.meta.filename.endsWith('.ts')) {
   module.registerHooks?.({
     resolve(specifier, context, next) {
@@ -19,10 +19,10 @@ if (import.meta.filename.endsWith('.ts')) {
         return { url, format: 'module-typescript', shortCircuit: true }
       }
       if (!specifier.startsWith('@trimaran/')) return next(specifier, context)
-      const known = ownPackages.get(specifier)
+      const known = workspaceResolutions.get(specifier)
       if (known !== undefined) return known
       const found = next(specifier, context)
-      ownPackages.set(specifier, { ...found, shortCircuit: true })
+      workspaceResolutions.set(specifier, { ...found, shortCircuit: true })
       return found
     },
   })

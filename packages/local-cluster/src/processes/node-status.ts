@@ -30,20 +30,20 @@ export function fetchText(
   path: StatusPath | '/metrics',
   timeoutMs: number,
 ): Promise<string | null> {
-  return new Promise(settle => {
+  return new Promise(resolve => {
     const request = get(
       { host: '127.0.0.1', port: node.httpPort, path, timeout: timeoutMs },
       response => {
         const chunks: Buffer[] = []
         response.on('data', (chunk: Buffer) => chunks.push(chunk))
-        response.on('error', () => settle(null))
+        response.on('error', () => resolve(null))
         response.on('end', () => {
-          settle(response.statusCode === 200 ? Buffer.concat(chunks).toString() : null)
+          resolve(response.statusCode === 200 ? Buffer.concat(chunks).toString() : null)
         })
       },
     )
     request.on('timeout', () => request.destroy())
-    request.on('error', () => settle(null))
-    request.on('close', () => settle(null))
+    request.on('error', () => resolve(null))
+    request.on('close', () => resolve(null))
   })
 }

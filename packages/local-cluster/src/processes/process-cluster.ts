@@ -4,7 +4,7 @@ import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { signal } from './processes.ts'
 import { bootstrapServersOf, readPid, type LocalCluster } from './state.ts'
-import type { Obstacle } from './wait-until.ts'
+import type { PendingCondition } from './wait-until.ts'
 
 /** Restricts a health check to part of the cluster. By default, the whole cluster is checked. */
 export interface HealthScope {
@@ -76,11 +76,14 @@ export class ProcessCluster {
    * all other nodes, partition leaders and full ISRs.
    */
   async problem(scope: HealthScope = {}): Promise<string | null> {
-    return (await this.obstacle(scope))?.detail ?? null
+    return (await this.pendingCondition(scope))?.detail ?? null
   }
 
   /** Like `problem`, but also returns a short description of the pending condition. */
-  async obstacle({ topics, except = [] }: HealthScope = {}): Promise<Obstacle | null> {
+  async pendingCondition({
+    topics,
+    except = [],
+  }: HealthScope = {}): Promise<PendingCondition | null> {
     const statuses = new Map((await this.statuses()).map(status => [status.nodeId, status]))
     const nodeIds = this.nodeIds.filter(id => !except.includes(id))
     for (const nodeId of nodeIds) {
@@ -97,11 +100,11 @@ export class ProcessCluster {
       for (const each of status.partitions) {
         const { topic, partition, leader, isr, replicas } = each
         if (topics !== undefined && !topics.includes(topic)) continue
-        const behind = replicas.filter(id => !isr.includes(id) && !except.includes(id))
-        if (leader >= 0 && behind.length === 0) continue
-        const progress = behind.map(id => `; node ${id} ${progressText(statuses.get(id), each)}`)
+        const outOfSync = replicas.filter(id => !isr.includes(id) && !except.includes(id))
+        if (leader >= 0 && outOfSync.length === 0) continue
+        const progress = outOfSync.map(id => `; node ${id} ${progressText(statuses.get(id), each)}`)
         return {
-          awaited: leader < 0 ? 'a new leader' : `node ${behind[0]} to rejoin ISRs`,
+          awaited: leader < 0 ? 'a new leader' : `node ${outOfSync[0]} to rejoin ISRs`,
           detail: `${topic}-${partition} has leader ${leader} and ISR ${isr.join()} of ${replicas.join()}${progress.join('')}`,
         }
       }
@@ -121,8 +124,10 @@ function progressText(
   status: NodeStatus | undefined,
   { topicId, partition }: PartitionStatus,
 ): string {
-  const own = status?.partitions.find(
+  const replicaStatus = status?.partitions.find(
     each => each.topicId === topicId && each.partition === partition,
   )
-  return own?.local ? `is at offset ${own.local.logEndOffset}` : 'has no replica yet'
+  return replicaStatus?.local
+    ? `is at offset ${replicaStatus.local.logEndOffset}`
+    : 'has no replica yet'
 }

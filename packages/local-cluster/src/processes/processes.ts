@@ -73,12 +73,16 @@ function joinArguments(directory: string, { nodes }: LocalCluster, id: number): 
  * directly.
  */
 export function spawnNode(directory: string, state: LocalCluster, id: number): number {
-  const own = nodeDirectory(directory, id)
+  const directoryOfNode = nodeDirectory(directory, id)
   const log = openSync(logFile(directory, id), 'a')
   try {
     const child = spawn(
       process.execPath,
-      [nodeProcess, resolve(own, 'server.properties'), ...joinArguments(directory, state, id)],
+      [
+        nodeProcess,
+        resolve(directoryOfNode, 'server.properties'),
+        ...joinArguments(directory, state, id),
+      ],
       {
         detached: true,
         stdio: ['ignore', log, log],
@@ -95,7 +99,7 @@ export function spawnNode(directory: string, state: LocalCluster, id: number): n
 }
 
 /** How long to wait for a killed process to exit. */
-const goneSyncTimeoutMs = 2000
+const exitSyncTimeoutMs = 2000
 
 /**
  * Kills the node if it is still running, and spawns it again. Synchronous, for use in an exit
@@ -104,7 +108,7 @@ const goneSyncTimeoutMs = 2000
 export function respawnSync(directory: string, state: LocalCluster, id: number): void {
   const pid = readPid(directory, id)
   if (pid !== null) signal(pid, 'SIGKILL')
-  const deadlineMs = performance.now() + goneSyncTimeoutMs
+  const deadlineMs = performance.now() + exitSyncTimeoutMs
   while (processState(directory, id) !== 'down' && performance.now() < deadlineMs)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
   spawnNode(directory, state, id)
@@ -158,7 +162,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
 }
 
 /** Returns the error code from binding the port, or null if the port is free. */
-export function portTaken(port: number): Promise<string | null> {
+export function probePort(port: number): Promise<string | null> {
   return new Promise(settle => {
     const probe = createServer()
     probe.once('error', (error: NodeJS.ErrnoException) => settle(error.code ?? error.message))

@@ -42,7 +42,7 @@ export function quorumFault(
   const unresponsive = voters.filter(id => !answering.includes(id))
   if (voters.length === 0 || answering.length * 2 > voters.length)
     return `NO CONTROLLER: an election is in progress. ${effect}`
-  const why = unresponsive.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
+  const details = unresponsive.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
   const verb = answering.length === 1 ? 'is responding' : 'are responding'
-  return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${why}). ${effect}`
+  return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${details}). ${effect}`
 }

@@ -17,10 +17,10 @@ const secretPaths = (directory: string): string[] => [
 
 /** A new cluster must not adopt existing files, because `cluster down --wipe` would delete them. */
 export function requireNoSecrets(directory: string): void {
-  const taken = secretPaths(directory).find(exists)
-  if (taken !== undefined)
+  const existing = secretPaths(directory).find(exists)
+  if (existing !== undefined)
     throw new UsageError(
-      `--secure needs to create ${taken}, which already exists. Move it, or use a different --dir.`,
+      `--secure needs to create ${existing}, which already exists. Move it, or use a different --dir.`,
     )
 }
 

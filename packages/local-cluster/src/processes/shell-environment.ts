@@ -1,4 +1,4 @@
-const isOfKafka = (name: string): boolean => name.startsWith('KAFKA_')
+const isKafkaVariable = (name: string): boolean => name.startsWith('KAFKA_')
 
 /**
  * Returns the environment for a node, without `KAFKA_*` variables, which would override its config
@@ -6,26 +6,26 @@ const isOfKafka = (name: string): boolean => name.startsWith('KAFKA_')
  * the same ID.
  */
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)))
+  Object.fromEntries(Object.entries(process.env).filter(([name]) => !isKafkaVariable(name)))
 
 /**
  * Returns the variables that map to broker configs. Others, such as `KAFKA_HOME`, have no effect on
  * a node.
  */
-async function ignoredNames(): Promise<readonly string[]> {
-  const names = Object.keys(process.env).filter(isOfKafka)
+async function ignoredVariables(): Promise<readonly string[]> {
+  const names = Object.keys(process.env).filter(isKafkaVariable)
   if (names.length === 0) return []
   const { brokerConfigDef } = await import('@trimaran/metadata')
-  const keyOf = (name: string): string =>
+  const toConfigKey = (name: string): string =>
     name
       .replace(/^KAFKA_(CFG_)?/, '')
       .toLowerCase()
       .replaceAll('_', '.')
-  return names.filter(name => brokerConfigDef(keyOf(name)) !== undefined)
+  return names.filter(name => brokerConfigDef(toConfigKey(name)) !== undefined)
 }
 
 export async function printIgnored(): Promise<void> {
-  const names = await ignoredNames()
+  const names = await ignoredVariables()
   if (names.length === 0) return
   process.stderr.write(
     `notice: ignoring ${names.join(', ')} from the environment; configure the nodes with --override key=value.\n`,

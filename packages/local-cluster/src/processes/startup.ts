@@ -5,7 +5,7 @@ import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'
-import { portTaken, spawnNode, stopNodes } from './processes.ts'
+import { probePort, spawnNode, stopNodes } from './processes.ts'
 import { settingsOf, type Settings } from './settings.ts'
 import {
   httpPortOffset,
@@ -19,7 +19,7 @@ import {
 
 /** How long after spawning the nodes the cluster may take to accept writes. */
 const readyTimeoutMs = 30_000
-const readyPauseMs = 25
+const readyPollIntervalMs = 25
 
 export function newCluster(nodes: number, port: number): LocalCluster {
   return {
@@ -43,9 +43,9 @@ export async function startNodes(
   nodes: readonly LocalNode[],
   overridesOf: (node: LocalNode) => ReadonlyMap<string, string>,
 ): Promise<void> {
-  await Promise.all(nodes.map(requirePorts))
+  await Promise.all(nodes.map(requireFreePorts))
   writeState(directory, state)
-  const security = await securityOf(directory, state)
+  const security = await securitySettings(directory, state)
   for (const node of nodes) {
     writeNodeConfig(directory, state, node, new Map([...security, ...overridesOf(node)]))
     spawnNode(directory, state, node.id)
@@ -71,27 +71,35 @@ export async function joinNode(
     joined: true,
     settings,
   }
-  await requirePorts(node)
-  const grown = { ...state, nodes: [...state.nodes, node] }
-  const security = await securityOf(directory, state)
-  writeState(directory, grown)
-  writeNodeConfig(directory, grown, node, new Map([...security, ...settingsOf(grown, node)]))
-  spawnNode(directory, grown, node.id)
-  await waitUntilReady(directory, { ...grown, nodes: [node] })
+  await requireFreePorts(node)
+  const expandedState = { ...state, nodes: [...state.nodes, node] }
+  const security = await securitySettings(directory, state)
+  writeState(directory, expandedState)
+  writeNodeConfig(
+    directory,
+    expandedState,
+    node,
+    new Map([...security, ...settingsOf(expandedState, node)]),
+  )
+  spawnNode(directory, expandedState, node.id)
+  await waitUntilReady(directory, { ...expandedState, nodes: [node] })
   return node
 }
 
-async function securityOf(directory: string, state: LocalCluster): Promise<Map<string, string>> {
+async function securitySettings(
+  directory: string,
+  state: LocalCluster,
+): Promise<Map<string, string>> {
   if (state.isSecured !== true) return new Map()
   return (await import('./secured.ts')).prepareSecurity(directory, state)
 }
 
-async function requirePorts(node: LocalNode): Promise<void> {
+async function requireFreePorts(node: LocalNode): Promise<void> {
   for (const port of [node.port, node.nodePort, node.httpPort]) {
-    const taken = await portTaken(port)
-    if (taken !== null) {
+    const bindError = await probePort(port)
+    if (bindError !== null) {
       throw new CliError(
-        `Port ${port} for node ${node.id} cannot be used (${taken}). Choose other ports with --port, or stop the process that is using it.`,
+        `Port ${port} for node ${node.id} cannot be used (${bindError}). Choose other ports with --port, or stop the process that is using it.`,
       )
     }
   }
@@ -110,7 +118,7 @@ export async function waitUntilReady(directory: string, state: LocalCluster): Pr
           `The cluster did not become ready in ${readyTimeoutMs / 1000} s; see ${logFile(directory, node.id)}.`,
         )
       }
-      await sleep(readyPauseMs)
+      await sleep(readyPollIntervalMs)
     }
   }
 }

@@ -74,7 +74,7 @@ export function requireState(directory: string): LocalCluster {
  * Creates the directory with a .gitignore. A directory that the user created may contain other
  * files, so it gets none.
  */
-function makeDirectory(directory: string): void {
+function createClusterDirectory(directory: string): void {
   const isNew = mkdirSync(directory, { recursive: true }) !== undefined
   const isDefault = resolve(directory) === resolve(defaultDirectory)
   const file = join(isDefault ? dirname(resolve(directory)) : directory, '.gitignore')
@@ -82,7 +82,7 @@ function makeDirectory(directory: string): void {
 }
 
 export function writeState(directory: string, state: LocalCluster): void {
-  makeDirectory(directory)
+  createClusterDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
   writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`, {
     // The settings may hold passwords.
@@ -118,10 +118,12 @@ export function readPid(directory: string, id: number): number | null {
   const file = pidFile(directory, id)
   if (!existsSync(file)) return null
   const pid = Number(readFileSync(file, 'utf8'))
-  return Number.isInteger(pid) && pid > 0 && isNode(pid, nodeDirectory(directory, id)) ? pid : null
+  return Number.isInteger(pid) && pid > 0 && isNodeProcess(pid, nodeDirectory(directory, id))
+    ? pid
+    : null
 }
 
-function isNode(pid: number, ownDirectory: string): boolean {
+function isNodeProcess(pid: number, ownDirectory: string): boolean {
   try {
     process.kill(pid, 0)
   } catch {

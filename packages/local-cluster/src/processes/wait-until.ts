@@ -8,54 +8,54 @@ type NotYet = false | null | undefined
  * until".
  */
 export async function until<T>(
-  what: string,
+  description: string,
   attempt: () => T | NotYet | Promise<T | NotYet>,
   timeoutMs = 30_000,
-  pauseMs = 20,
+  intervalMs = 20,
 ): Promise<T> {
   const deadlineMs = performance.now() + timeoutMs
   for (;;) {
     const result = await attempt()
     if (result !== false && result !== null && result !== undefined) return result
     if (performance.now() > deadlineMs)
-      throw new CliError(`Timed out after ${timeoutMs / 1000} s waiting until ${what}.`)
-    await sleep(pauseMs)
+      throw new CliError(`Timed out after ${timeoutMs / 1000} s waiting until ${description}.`)
+    await sleep(intervalMs)
   }
 }
 
 /** A condition that keeps a cluster from being healthy. */
-export interface Obstacle {
+export interface PendingCondition {
   /** A few words that complete "waiting for". */
   readonly awaited: string
   readonly detail: string
 }
 
 /** The poll interval. Status requests take CPU time from recovering nodes. */
-export const statusPauseMs = 50
+export const statusPollIntervalMs = 50
 
 /**
  * Polls `problem` until it returns null. A changing description counts as progress: `timeoutMs` is
- * measured from the last change, and `longestMs` from the start. The timeout error includes the
- * last description.
+ * measured from the last change, and `totalTimeoutMs` from the start. The timeout error includes
+ * the last description.
  */
 export async function untilHealed(
   problem: () => Promise<string | null>,
   timeoutMs: number,
-  longestMs = timeoutMs,
+  totalTimeoutMs = timeoutMs,
 ): Promise<void> {
   const startedMs = performance.now()
   let changedMs = startedMs
-  let before: string | null = null
+  let previousProblem: string | null = null
   for (;;) {
-    const why = await problem()
-    if (why === null) return
+    const currentProblem = await problem()
+    if (currentProblem === null) return
     const nowMs = performance.now()
-    if (why !== before) changedMs = nowMs
-    before = why
-    if (nowMs - changedMs > timeoutMs || nowMs - startedMs > longestMs) {
+    if (currentProblem !== previousProblem) changedMs = nowMs
+    previousProblem = currentProblem
+    if (nowMs - changedMs > timeoutMs || nowMs - startedMs > totalTimeoutMs) {
       const seconds = Math.round((nowMs - startedMs) / 1000)
-      throw new CliError(`The cluster did not recover within ${seconds} s: ${why}.`)
+      throw new CliError(`The cluster did not recover within ${seconds} s: ${currentProblem}.`)
     }
-    await sleep(statusPauseMs)
+    await sleep(statusPollIntervalMs)
   }
 }

@@ -59,7 +59,7 @@ export const credentialsOf = (login: Login): Credentials => ({
 
 function forKafkajs(login: Login): Credentials['kafkajs'] {
   const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
-  const tls = ca === undefined ? {} : { ssl: { ca, ...present({ cert, key }) } }
+  const tls = ca === undefined ? {} : { ssl: { ca, ...omitUndefined({ cert, key }) } }
   if (mechanism === undefined) return tls
   if (mechanism !== 'OAUTHBEARER') {
     const name = mechanism.toLowerCase() as Lowercase<typeof mechanism>
@@ -72,7 +72,7 @@ function forKafkajs(login: Login): Credentials['kafkajs'] {
 export function forPlatformatic(login: Login): object {
   const { mechanism, username, password } = login
   const secret = mechanism === 'OAUTHBEARER' ? { token: password } : { username, password }
-  return present({ tls: forKafkajs(login).ssl, sasl: mechanism && { mechanism, ...secret } })
+  return omitUndefined({ tls: forKafkajs(login).ssl, sasl: mechanism && { mechanism, ...secret } })
 }
 
 /**
@@ -82,15 +82,15 @@ export function forPlatformatic(login: Login): object {
 export function forConfluent(login: Login): object {
   const { ssl, sasl } = forKafkajs(login)
   if (sasl?.mechanism === 'oauthbearer') return forLibrdkafka(login)
-  return { ...certificatesOf(login), kafkaJS: present({ ssl: ssl && true, sasl }) }
+  return { ...certificatesOf(login), kafkaJS: omitUndefined({ ssl: ssl && true, sasl }) }
 }
 
 const certificatesOf = ({ ca, certificate, key }: Login): Record<string, string> =>
-  present({ 'ssl.ca.pem': ca, 'ssl.certificate.pem': certificate, 'ssl.key.pem': key })
+  omitUndefined({ 'ssl.ca.pem': ca, 'ssl.certificate.pem': certificate, 'ssl.key.pem': key })
 
 export function forLibrdkafka(login: Login): Record<string, string> {
   const { protocol, mechanism, username, password } = login
-  return present({
+  return omitUndefined({
     'security.protocol': protocol,
     'sasl.mechanism': mechanism,
     ...(mechanism === 'OAUTHBEARER'
@@ -110,7 +110,7 @@ export function forJava(login: Login): Record<string, string> {
     mechanism === 'OAUTHBEARER'
       ? { unsecuredLoginStringClaim_sub: username }
       : { username, password }
-  return present({
+  return omitUndefined({
     'security.protocol': protocol,
     'sasl.mechanism': mechanism,
     'sasl.jaas.config': mechanism && jaasConfig(mechanism, options),
@@ -137,17 +137,17 @@ export function jaasConfig(
   return formatJaasConfig({ className, options: new Map(Object.entries(options)) })
 }
 
-const onOneLine = (text: string): string =>
+const escapeLineBreaks = (text: string): string =>
   text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
 
 /** Java reads properties files as Latin-1, so non-ASCII characters are escaped. */
 export const propertiesOf = (settings: Readonly<Record<string, string>>): string =>
   Object.entries(settings)
-    .map(([key, value]) => `${key}=${onOneLine(value.trim())}\n`)
+    .map(([key, value]) => `${key}=${escapeLineBreaks(value.trim())}\n`)
     .join('')
     .replaceAll(/[^\n -~]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-function present<Value>(fields: Record<string, Value | undefined>): Record<string, Value> {
+function omitUndefined<Value>(fields: Record<string, Value | undefined>): Record<string, Value> {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined)
   return Object.fromEntries(entries) as Record<string, Value>
 }

@@ -25,20 +25,23 @@ export function createSecrets(
   users: readonly string[],
   hosts: readonly string[] = [],
 ): void {
-  const files = secretsOf(users, hosts)
+  const files = generateSecretFiles(users, hosts)
   const path = resolve(directory)
   mkdirSync(dirname(path), { recursive: true })
-  const draft = mkdtempSync(`${path}.new-`)
+  const temporary = mkdtempSync(`${path}.new-`)
   try {
     for (const [name, text] of files)
-      writeFileSync(join(draft, name), text, { mode: 0o600, flush: true })
-    renameSync(draft, path)
+      writeFileSync(join(temporary, name), text, { mode: 0o600, flush: true })
+    renameSync(temporary, path)
   } finally {
-    rmSync(draft, { recursive: true, force: true })
+    rmSync(temporary, { recursive: true, force: true })
   }
 }
 
-function secretsOf(users: readonly string[], hosts: readonly string[]): Map<string, string> {
+function generateSecretFiles(
+  users: readonly string[],
+  hosts: readonly string[],
+): Map<string, string> {
   const notAfter = new Date(Date.now() + validityMs)
   const authority = createAuthority({ notAfter })
   const node = issueCertificate(authority, {
@@ -46,12 +49,12 @@ function secretsOf(users: readonly string[], hosts: readonly string[]): Map<stri
     hosts: [...new Set([...loopbackHosts, ...hosts])],
     notAfter,
   })
-  const logins = users.map(username => ({
+  const userCredentials = users.map(username => ({
     ...defaultAuthentication,
     username,
     password: randomPassword(),
   }))
-  const credentials = logins.map(({ mechanism, username, password }) =>
+  const credentials = userCredentials.map(({ mechanism, username, password }) =>
     credentialTextOf(mechanism, username, password),
   )
   return new Map([
@@ -59,7 +62,7 @@ function secretsOf(users: readonly string[], hosts: readonly string[]): Map<stri
     [secretFiles.authority, authority.certificate],
     [secretFiles.node, node.key + node.certificate],
     [secretFiles.users, propertiesOf({ 'initial.scram.credentials': credentials.join(';') })],
-    ...logins.flatMap((login): [string, string][] => [
+    ...userCredentials.flatMap((login): [string, string][] => [
       [
         `${login.username}.properties`,
         propertiesOf(forJava({ ...login, ca: authority.certificate })),

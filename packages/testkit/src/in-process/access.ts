@@ -9,7 +9,7 @@ import {
 } from '@trimaran/metadata'
 import type { Image } from '@trimaran/metadata'
 import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
-import { type Admin, mustSucceed } from './admin.ts'
+import { type Admin, requireSuccess } from './admin.ts'
 
 export interface UserCredential extends ScramCredential {
   readonly name: string
@@ -26,7 +26,7 @@ export interface Grants {
 /** Creates a cluster's users, ACLs and quotas, and reverts changes that tests make to them. */
 export class Access {
   readonly #admin: Admin
-  #atStart: Grants = { acls: [], credentials: [], quotas: [] }
+  #initialGrants: Grants = { acls: [], credentials: [], quotas: [] }
 
   constructor(admin: Admin) {
     this.#admin = admin
@@ -36,25 +36,28 @@ export class Access {
    * An on-disk cluster may have grants from previous runs. Grants for users not listed in `users`
    * are kept.
    */
-  async begin(users: readonly string[], own: Grants = this.#atStart): Promise<void> {
+  async begin(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
     const { acls, credentials, quotas } = grantsOf(this.#admin.members.image)
-    const isOther = (user: unknown): boolean => !users.includes(user as string)
-    this.#atStart = {
-      acls: [...acls.filter(each => isOther(each.principal.replace(/^User:/, ''))), ...own.acls],
-      credentials: [...credentials.filter(({ name }) => isOther(name)), ...own.credentials],
-      quotas: [...quotas.filter(({ entity }) => isOther(entity.user)), ...own.quotas],
+    const isUnmanaged = (user: unknown): boolean => !users.includes(user as string)
+    this.#initialGrants = {
+      acls: [
+        ...acls.filter(each => isUnmanaged(each.principal.replace(/^User:/, ''))),
+        ...managed.acls,
+      ],
+      credentials: [...credentials.filter(({ name }) => isUnmanaged(name)), ...managed.credentials],
+      quotas: [...quotas.filter(({ entity }) => isUnmanaged(entity.user)), ...managed.quotas],
     }
     await this.restore()
   }
 
   async restore(): Promise<void> {
     const admin = this.#admin
-    const wanted = this.#atStart
-    const changes = changesTo(wanted, admin.members.image)
-    if (isNone(changes)) return
+    const desired = this.#initialGrants
+    const changes = diffGrants(desired, admin.members.image)
+    if (isEmpty(changes)) return
     const { creations, filters, upsertions, deletions, entries } = changes
     const check = (response: CallOutcome & { readonly results: readonly CallOutcome[] }): void => {
-      for (const outcome of [response, ...response.results]) mustSucceed('security', outcome)
+      for (const outcome of [response, ...response.results]) requireSuccess('security', outcome)
     }
     await Promise.all([
       filters.length > 0 && admin.request('deleteAcls', { filters }).then(check),
@@ -71,8 +74,8 @@ export class Access {
         return isNeeded && admin.request('alterScramCredentials', request).then(check)
       }),
     ])
-    await admin.propagated(
-      image => isNone(changesTo(wanted, image)),
+    await admin.awaitPropagation(
+      image => isEmpty(diffGrants(desired, image)),
       'the users, ACLs and quotas did not propagate to all nodes',
     )
   }
@@ -86,21 +89,21 @@ const grantsOf = (image: Image | undefined): Grants => ({
   quotas: [...(image?.clientQuotas.values() ?? [])],
 })
 
-const isNone = (changes: ReturnType<typeof changesTo>): boolean =>
+const isEmpty = (changes: ReturnType<typeof diffGrants>): boolean =>
   Object.values(changes).every(list => list.length === 0)
 
-function changesTo(wanted: Grants, image: Image | undefined) {
+function diffGrants(desired: Grants, image: Image | undefined) {
   const now = grantsOf(image)
   const withCode = (each: UserCredential) => ({
     ...each,
     mechanism: scramMechanisms[each.mechanism],
   })
   return {
-    creations: missingFrom(wanted.acls, now.acls, aclKey),
-    filters: missingFrom(now.acls, wanted.acls, aclKey).map(filterOf),
-    upsertions: missingFrom(wanted.credentials, now.credentials, credentialKey).map(withCode),
-    deletions: missingFrom(now.credentials, wanted.credentials, userKey).map(withCode),
-    entries: quotaChanges(wanted.quotas, now.quotas),
+    creations: missingFrom(desired.acls, now.acls, aclKey),
+    filters: missingFrom(now.acls, desired.acls, aclKey).map(toAclFilter),
+    upsertions: missingFrom(desired.credentials, now.credentials, credentialKey).map(withCode),
+    deletions: missingFrom(now.credentials, desired.credentials, userKey).map(withCode),
+    entries: quotaChanges(desired.quotas, now.quotas),
   }
 }
 
@@ -114,7 +117,7 @@ function missingFrom<T>(
   return items.filter(item => !known.has(keyOf(item)))
 }
 
-const filterOf = (acl: Acl) => ({
+const toAclFilter = (acl: Acl) => ({
   resourceTypeFilter: acl.resourceType,
   resourceNameFilter: acl.resourceName,
   patternTypeFilter: acl.patternType,
@@ -124,14 +127,14 @@ const filterOf = (acl: Acl) => ({
   permissionType: acl.permissionType,
 })
 
-const aclKey = (acl: Acl): string => JSON.stringify(filterOf(acl))
+const aclKey = (acl: Acl): string => JSON.stringify(toAclFilter(acl))
 const userKey = ({ mechanism, name }: UserCredential): string => `${mechanism} ${name}`
 const credentialKey = (each: UserCredential): string => `${each.storedKey.join()} ${userKey(each)}`
 
-function quotaChanges(wanted: readonly ClientQuota[], now: readonly ClientQuota[]) {
+function quotaChanges(desired: readonly ClientQuota[], now: readonly ClientQuota[]) {
   const byEntity = (quotas: readonly ClientQuota[]) =>
     new Map(quotas.map(quota => [quotaEntityKey(quota.entity), quota]))
-  const [after, before] = [byEntity(wanted), byEntity(now)]
+  const [after, before] = [byEntity(desired), byEntity(now)]
   return [...new Map([...before, ...after])].flatMap(([id, { entity }]) => {
     const [values, old] = [after.get(id)?.values, before.get(id)?.values]
     if (isDeepStrictEqual(values, old)) return []

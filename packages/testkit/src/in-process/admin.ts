@@ -30,7 +30,7 @@ export class Admin {
     }
     const response = first.controllerChannel.request(kind, request, requestTimeoutMs)
     return this.waits.for(
-      this.members.of(first).unlessDown(response),
+      this.members.of(first).abortOnStop(response),
       `the controller did not respond to ${kind}`,
     )
   }
@@ -39,24 +39,24 @@ export class Admin {
    * Resolves when the metadata satisfies the condition on every node that is connected to the
    * controller.
    */
-  async propagated(
+  async awaitPropagation(
     condition: Parameters<ClusterNode['whenImage']>[0],
-    what: string,
+    description: string,
   ): Promise<void> {
     await this.waits.for(
       this.members.onEach(this.connected, node => node.whenImage(condition)),
-      what,
+      description,
     )
   }
 
   /** Resolves when every live node sees all brokers as unfenced. */
-  allUnfenced(what: string): Promise<unknown> {
+  awaitAllUnfenced(description: string): Promise<unknown> {
     const { members } = this
     const brokerCount = members.ids.length
     const isComplete = (image: Image): boolean =>
       [...image.brokers.values()].filter(({ fenced }) => !fenced).length >= brokerCount
-    const waits = members.live.map(node => members.of(node).unlessDown(node.whenImage(isComplete)))
-    return this.waits.for(Promise.all(waits), what)
+    const waits = members.live.map(node => members.of(node).abortOnStop(node.whenImage(isComplete)))
+    return this.waits.for(Promise.all(waits), description)
   }
 
   /** The nodes whose links with the controller work in both directions. */
@@ -65,9 +65,11 @@ export class Admin {
   }
 }
 
-export function mustSucceed(what: string, outcome: CallOutcome | undefined): void {
+export function requireSuccess(description: string, outcome: CallOutcome | undefined): void {
   const { errorCode = errorCodes.UNKNOWN_SERVER_ERROR, errorMessage = null } = outcome ?? {}
   if (errorCode === errorCodes.NONE) return
   const { name, text } = errorInfo(errorCode)
-  throw new ClusterError('BAD_CONFIG', `${what}: ${errorMessage ?? text}`, { kafkaError: name })
+  throw new ClusterError('BAD_CONFIG', `${description}: ${errorMessage ?? text}`, {
+    kafkaError: name,
+  })
 }

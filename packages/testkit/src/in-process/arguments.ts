@@ -1,6 +1,6 @@
 import { ClusterError } from '@trimaran/common'
 import { nearestOf } from '@trimaran/config/known-keys'
-import { shown, warn } from '../warnings.ts'
+import { formatValue, warn } from '../warnings.ts'
 
 /** A string is an error that fails the call. A warning lets it continue. */
 export type Problem = string | { readonly warning: string }
@@ -15,9 +15,9 @@ export type Rule = (value: unknown, name: string) => readonly Problem[]
 export type Rules<T> = { readonly [K in keyof Required<T>]: Rule }
 
 export const is =
-  (what: string, holds: (value: unknown) => boolean): Rule =>
+  (expected: string, predicate: (value: unknown) => boolean): Rule =>
   (value, name) =>
-    holds(value) ? [] : [`${name} must be ${what}, got ${shown(value)}`]
+    predicate(value) ? [] : [`${name} must be ${expected}, got ${formatValue(value)}`]
 
 export const optional =
   (rule: Rule): Rule =>
@@ -30,24 +30,31 @@ export const required =
     value === undefined ? [`${name} is missing`] : rule(value, name)
 
 /** Downgrades errors to warnings for invalid values that an earlier release accepted. */
-export const tolerating =
+export const warnOnlyIf =
   (wasAccepted: (value: unknown) => boolean, rule: Rule): Rule =>
   (value, name) =>
-    rule(value, name).map(problem => (wasAccepted(value) ? { warning: textOf(problem) } : problem))
+    rule(value, name).map(problem =>
+      wasAccepted(value) ? { warning: problemText(problem) } : problem,
+    )
 
-export const integer = (what: string, min = 0, max = Infinity): Rule =>
-  is(what, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
+export const integer = (expected: string, min = 0, max = Infinity): Rule =>
+  is(expected, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
 
-export const text = (what: string): Rule =>
-  is(what, value => typeof value === 'string' && value !== '')
+export const text = (expected: string): Rule =>
+  is(expected, value => typeof value === 'string' && value !== '')
 
 /** Applies `rule` to each entry of an object. `rule` returns the entry's problem, or null. */
 export const each =
   (rule: (key: string, value: unknown) => Problem | null): Rule =>
   (value, name) =>
     isObject(value)
-      ? Object.entries(value).flatMap(([key, own]) => rule(key, own) ?? [])
-      : [notAnObject(value, `${name} must be an object of keys and values, got ${shown(value)}`)]
+      ? Object.entries(value).flatMap(([key, entryValue]) => rule(key, entryValue) ?? [])
+      : [
+          notAnObject(
+            value,
+            `${name} must be an object of keys and values, got ${formatValue(value)}`,
+          ),
+        ]
 
 /** Earlier releases treated a value without keys as an empty object, so that is only a warning. */
 const notAnObject = (value: unknown, text: string): Problem =>
@@ -55,42 +62,42 @@ const notAnObject = (value: unknown, text: string): Problem =>
 
 /**
  * Validates a method's options and reports all problems together. Unknown options are ignored with
- * a warning. `otherNames` maps the option names of other libraries to ours, for suggestions.
+ * a warning. `aliases` maps the option names of other libraries to ours, for suggestions.
  */
 export function check<T extends object>(
   method: string,
   rules: Rules<T>,
   given: T,
-  otherNames: Readonly<Record<string, keyof T & string>> = {},
+  aliases: Readonly<Record<string, keyof T & string>> = {},
 ): void {
   const names = Object.keys(rules)
   if (!isObject(given)) {
     throw badConfig(method, [
-      `expected an options object such as { ${names[0]}: … }, got ${shown(given)}`,
+      `expected an options object such as { ${names[0]}: … }, got ${formatValue(given)}`,
     ])
   }
   const values: Readonly<Record<string, unknown>> = given
   const unknown = Object.keys(values).filter(key => !names.includes(key))
-  const found = (name: string, rule: Rule): readonly Problem[] => {
+  const findProblems = (name: string, rule: Rule): readonly Problem[] => {
     const problems = rule(values[name], name)
-    const isMisnamed = values[name] === undefined && unknown.some(key => otherNames[key] === name)
+    const isMisnamed = values[name] === undefined && unknown.some(key => aliases[key] === name)
     // The unknown-option message already explains this. An empty problem still fails the call.
     return isMisnamed ? problems.map(() => '') : problems
   }
   report(method, [
-    ...unknown.map(key => ({ warning: unknownName(key, names, otherNames[key]) })),
-    ...Object.entries<Rule>(rules).flatMap(([name, rule]) => found(name, rule)),
+    ...unknown.map(key => ({ warning: unknownName(key, names, aliases[key]) })),
+    ...Object.entries<Rule>(rules).flatMap(([name, rule]) => findProblems(name, rule)),
   ])
 }
 
 /** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
 export function report(method: string, problems: readonly Problem[]): void {
-  const texts = problems.map(textOf).filter(text => text !== '')
+  const texts = problems.map(problemText).filter(text => text !== '')
   if (problems.some(problem => typeof problem === 'string')) throw badConfig(method, texts)
   for (const text of texts) warn(`${method}: ${text}`)
 }
 
-const textOf = (problem: Problem): string =>
+const problemText = (problem: Problem): string =>
   typeof problem === 'string' ? problem : problem.warning
 
 export const badConfig = (method: string, problems: readonly string[]): ClusterError =>
@@ -100,11 +107,11 @@ export const badConfig = (method: string, problems: readonly string[]): ClusterE
 export function unknownName(
   key: string,
   names: Iterable<string>,
-  meant: string | undefined = nearestOf(key, names) ?? undefined,
+  suggestion: string | undefined = nearestOf(key, names) ?? undefined,
 ): string {
-  const instead =
-    meant === undefined ? `valid names are ${[...names].join(', ')}` : `use '${meant}'`
-  return `unknown option '${key}', ${instead}`
+  const advice =
+    suggestion === undefined ? `valid names are ${[...names].join(', ')}` : `use '${suggestion}'`
+  return `unknown option '${key}', ${advice}`
 }
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

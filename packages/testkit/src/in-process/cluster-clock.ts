@@ -8,7 +8,7 @@ import { SerialQueue } from './serial-queue.ts'
  */
 const stepMsMax = 50
 
-interface Wake {
+interface ScheduledTimer {
   readonly deadlineMs: number
   readonly wake: () => void
   cancel: () => void
@@ -21,7 +21,7 @@ export class ClusterClock implements Clock {
   #aheadMs = 0
   /** The offset from `jump`, which affects only the wall clock. */
   #jumpedMs = 0
-  readonly #waiting = new Set<Wake>()
+  readonly #waiting = new Set<ScheduledTimer>()
   readonly #advances = new SerialQueue()
 
   /** How far the wall clock is ahead of system time. */
@@ -38,7 +38,7 @@ export class ClusterClock implements Clock {
   }
 
   wakeAt(deadlineMs: number, wake: () => void): () => void {
-    const entry: Wake = { deadlineMs, wake, cancel: () => {} }
+    const entry: ScheduledTimer = { deadlineMs, wake, cancel: () => {} }
     this.#waiting.add(entry)
     this.#arm(entry)
     return () => {
@@ -52,32 +52,32 @@ export class ClusterClock implements Clock {
   }
 
   /**
-   * Advances time in steps. Concurrent calls are serialized. `settled` resolves when the nodes have
-   * finished processing a step.
+   * Advances time in steps. Concurrent calls are serialized. `awaitIdle` resolves when the nodes
+   * have finished processing a step.
    */
-  advance(byMs: number, settled: () => Promise<void>): Promise<void> {
-    return this.#advances.run(() => this.#advance(byMs, settled))
+  advance(byMs: number, awaitIdle: () => Promise<void>): Promise<void> {
+    return this.#advances.run(() => this.#advance(byMs, awaitIdle))
   }
 
-  async #advance(byMs: number, settled: () => Promise<void>): Promise<void> {
+  async #advance(byMs: number, awaitIdle: () => Promise<void>): Promise<void> {
     for (let leftMs = byMs; leftMs > 0; leftMs -= stepMsMax) {
       this.#aheadMs += Math.min(stepMsMax, leftMs)
       const nowMs = this.monotonicMs()
       this.#rearm(entry => entry.deadlineMs <= nowMs)
-      await settled()
+      await awaitIdle()
     }
     this.#rearm(() => true)
   }
 
-  #rearm(which: (entry: Wake) => boolean): void {
-    const due = [...this.#waiting].filter(which).toSorted((a, b) => a.deadlineMs - b.deadlineMs)
+  #rearm(matches: (entry: ScheduledTimer) => boolean): void {
+    const due = [...this.#waiting].filter(matches).toSorted((a, b) => a.deadlineMs - b.deadlineMs)
     for (const entry of due) {
       entry.cancel()
       this.#arm(entry)
     }
   }
 
-  #arm(entry: Wake): void {
+  #arm(entry: ScheduledTimer): void {
     entry.cancel = systemClock.wakeAt(entry.deadlineMs - this.#aheadMs, () => {
       this.#waiting.delete(entry)
       entry.wake()

@@ -13,7 +13,7 @@ import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
 import { type Credentials, credentialsOf } from '@trimaran/local-cluster/secure/credentials'
 import { administrator } from '@trimaran/local-cluster/secure/users'
-import { warn, warnOfExtraArguments } from '../warnings.ts'
+import { warn, warnAboutExtraArguments } from '../warnings.ts'
 import { Access } from './access.ts'
 import { Admin } from './admin.ts'
 import { argumentCounts } from './argument-counts.ts'
@@ -42,7 +42,7 @@ import { SecurityFailures } from './refusals.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
-import { settled } from './settled.ts'
+import { awaitIdle } from './settled.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { Maintenance } from './maintenance.ts'
@@ -86,16 +86,16 @@ export class Cluster implements AsyncDisposable {
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
   /** The initial voters of the quorum. */
   readonly #initialVoterIds: readonly NodeId[]
-  #endWatch: () => void = () => {}
+  #cancelStopWarning: () => void = () => {}
   #starting: Promise<void> | null = null
   #stopping: Promise<void> | null = null
 
   static {
-    warnOfExtraArguments(Cluster.prototype, argumentCounts)
+    warnAboutExtraArguments(Cluster.prototype, argumentCounts)
   }
 
   constructor(options: StartClusterOptions) {
-    warnOfExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
+    warnAboutExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
     checkStart(options)
     const { directory, inMemory = true, nodes: count = 3, security = false } = options
     this.#options = options
@@ -112,11 +112,11 @@ export class Cluster implements AsyncDisposable {
       hasConsole: options.console === true,
       clock: this.#clock,
       random,
-      logEvent: this.#securityFailures.watching(this.#logEvent),
+      logEvent: this.#securityFailures.wrapLogger(this.#logEvent),
       onEvent: this.#events.add,
       links: this.#links,
       requests: this.#requests,
-      failed: (nodeId: NodeId, error: unknown) => this.#failed(nodeId, error),
+      failed: (nodeId: NodeId, error: unknown) => this.#onNodeFailed(nodeId, error),
     }
     for (let nodeId = 1; nodeId <= count; nodeId++) {
       const config = memberConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
@@ -150,7 +150,7 @@ export class Cluster implements AsyncDisposable {
    */
   #prepareToStart(): void {
     if (this.#stopping !== null) throw stoppedError()
-    this.#waits.restarted()
+    this.#waits.onRestarted()
   }
 
   /** The events since the start or the last `reset`. */
@@ -223,12 +223,12 @@ export class Cluster implements AsyncDisposable {
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason
     for (const member of members) member.start(this.#votersFor(member.nodeId))
-    await this.#admin.allUnfenced('the cluster did not start')
-    this.#settings.remember()
+    await this.#admin.awaitAllUnfenced('the cluster did not start')
+    this.#settings.saveInitialState()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#clearEvents()
     this.throwIfStopped()
-    this.#endWatch = warnIfNotStopped(this.brokers)
+    this.#cancelStopWarning = warnIfNotStopped(this.brokers)
   }
 
   /** Returns the running node. Throws if it is down or does not exist. */
@@ -259,10 +259,10 @@ export class Cluster implements AsyncDisposable {
     await member.restart(() => this.#votersFor(nodeId))
     if (this.#links.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
     await this.#waits.for(
-      member.unlessDown(
+      member.abortOnStop(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
       ),
-      `node ${nodeId} did not rejoin the cluster (${this.#members.downText})`,
+      `node ${nodeId} did not rejoin the cluster (${this.#members.describeDownNodes})`,
     )
   }
 
@@ -273,13 +273,13 @@ export class Cluster implements AsyncDisposable {
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
-    const others = this.#members.bootstrapServersOf(contacts)
+    const bootstrapServers = this.#members.bootstrapServersOf(contacts)
     const options = {
       ...this.#options,
       nodes: this.#initialVoterIds.length,
       secured: this.#security,
     }
-    const config = memberConfig(nodeId, options, this.#logEvent, others)
+    const config = memberConfig(nodeId, options, this.#logEvent, bootstrapServers)
     const isInMemory = this.#options.inMemory ?? true
     this.#members.add(new Member(nodeId, config, isInMemory, this.#context))
     await this.restart(nodeId)
@@ -326,8 +326,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   async #stopAll(): Promise<void> {
-    this.#endWatch()
-    this.#waits.stopped()
+    this.#cancelStopWarning()
+    this.#waits.onStopped()
     await this.closeClients()
     this.#requests.cancelAll()
     const isOnDisk = this.#options.inMemory === false
@@ -356,7 +356,7 @@ export class Cluster implements AsyncDisposable {
     for (const member of this.#members.all) member.resume()
     const down = this.#members.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
-    await this.#admin.allUnfenced('not all nodes rejoined the cluster')
+    await this.#admin.awaitAllUnfenced('not all nodes rejoined the cluster')
     await this.#settings.restore()
     await this.#access.restore()
     await endTransactions(this.#members, this.#waits)
@@ -428,7 +428,7 @@ export class Cluster implements AsyncDisposable {
       return this.#waits.for(
         this.#clock.advance(byMs, async () => {
           this.throwIfStopped()
-          await settled(this.#members, this.#links)
+          await awaitIdle(this.#members, this.#links)
         }),
         'the clock did not advance',
         Infinity,
@@ -588,9 +588,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Kills a node that hit a fatal error, and rejects all pending waits. */
-  #failed(nodeId: NodeId, error: unknown): void {
+  #onNodeFailed(nodeId: NodeId, error: unknown): void {
     this.#logEvent('error', 'node failed', { nodeId, err: error })
     void this.kill(nodeId)
-    this.#waits.crashed(nodeId, error)
+    this.#waits.onNodeCrashed(nodeId, error)
   }
 }

@@ -132,7 +132,7 @@ export function explain(sources: {
   const transactions = transactionsOf(members)
   const nowMs = Date.now() + clockAheadMs
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
-  const story = new Story(sources.events, { paused, nowMs })
+  const eventHistory = new Story(sources.events, { paused, nowMs })
   const observed = nodes.map(({ nodeId: id, status }) => ({
     id,
     status: paused.includes(id) ? null : status,
@@ -140,7 +140,7 @@ export function explain(sources: {
   }))
   const report = {
     clusterId,
-    health: healthOf(snapshotOfStatuses(observed, nowMs), story),
+    health: healthOf(snapshotOfStatuses(observed, nowMs), eventHistory),
     controller,
     nodes,
     partitions: partitionsOf(nodes, controller !== null, each =>
@@ -161,12 +161,12 @@ export function explain(sources: {
   }
   const groups = table(groupColumns, groupRows(members))
   const groupsText = groups.length === 0 ? '' : `\n\n${groups.join('\n')}`
-  const toString = (): string => textOf(report) + groupsText + storyText(story)
+  const toString = (): string => formatReport(report) + groupsText + recentEventsText(eventHistory)
   return { ...report, toString }
 }
 
-function storyText(story: Story): string {
-  const text = incidentsText(story, { incidentsMax })
+function recentEventsText(eventHistory: Story): string {
+  const text = incidentsText(eventHistory, { incidentsMax })
   return text === '' ? '' : `\n\nRecent events (UTC):\n${text}`
 }
 
@@ -181,7 +181,7 @@ const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>
 function partitionsOf(
   nodes: readonly NodeReport[],
   hasController: boolean,
-  openIn: (partition: PartitionStatus) => OpenTransactionReport[],
+  openTransactionsOf: (partition: PartitionStatus) => OpenTransactionReport[],
 ): PartitionReport[] {
   const reported = nodes.flatMap(({ nodeId, status }) =>
     status === null ? [] : [{ nodeId, status }],
@@ -203,9 +203,9 @@ function partitionsOf(
   const bootstrapServers = bootstrapServersOf(nodes)
   return partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
-    const here = locals.get(`${topicId}/${partition}`) ?? []
-    const led = here.find(({ nodeId }) => nodeId === leader)
-    const localReplicas = here.map(({ nodeId, local }) => ({ nodeId, ...local }))
+    const hostedReplicas = locals.get(`${topicId}/${partition}`) ?? []
+    const led = hostedReplicas.find(({ nodeId }) => nodeId === leader)
+    const localReplicas = hostedReplicas.map(({ nodeId, local }) => ({ nodeId, ...local }))
     return {
       topic,
       partition,
@@ -215,7 +215,7 @@ function partitionsOf(
       isr,
       highWatermark: led?.local.highWatermark ?? null,
       lastStableOffset: led?.local.lastStableOffset ?? null,
-      openTransactions: openIn(each),
+      openTransactions: openTransactionsOf(each),
       logEndOffsets: localReplicas.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
       leading: localReplicas.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
       leaderless: explainStatus({
@@ -231,7 +231,7 @@ function partitionsOf(
 
 // Text formatting
 
-function textOf(report: Omit<ClusterReport, 'toString'>): string {
+function formatReport(report: Omit<ClusterReport, 'toString'>): string {
   const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = report
   const quorum = nodes.find(({ nodeId }) => nodeId === controller)?.status?.quorum
   const led =
@@ -240,7 +240,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
       : `controller ${controller}, epoch ${quorum.epoch}, metadata committed up to ${quorum.highWatermark}`
   const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
   const leaderless = leaderlessLines(
-    partitions.flatMap(one => one.leaderless ?? []),
+    partitions.flatMap(partitionReport => partitionReport.leaderless ?? []),
     bootstrapServersOf(nodes),
   )
   return [
@@ -260,7 +260,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
     ...(partitions.length === 0 ? [] : ['']),
     ...table(
       ['TOPIC', 'PARTITION', 'LEADER', 'EPOCH', 'REPLICAS', 'ISR', 'HW', 'ENDS', ''],
-      partitions.map(one => partitionRow(one, states)),
+      partitions.map(partitionReport => partitionRow(partitionReport, states)),
     ),
     ...(leaderless.length === 0 ? [] : ['', ...leaderless]),
     ...transactionLines(report.transactions, partitions),
@@ -303,22 +303,27 @@ function nodeRow({ nodeId, state, address, clients, status }: NodeReport): strin
   ]
 }
 
-function partitionRow(one: PartitionReport, states: ReadonlyMap<NodeId, MemberState>): string[] {
-  const ends = one.logEndOffsets.map(({ nodeId, logEndOffset }) => `${nodeId}:${logEndOffset}`)
+function partitionRow(
+  partitionReport: PartitionReport,
+  states: ReadonlyMap<NodeId, MemberState>,
+): string[] {
+  const endOffsets = partitionReport.logEndOffsets.map(
+    ({ nodeId, logEndOffset }) => `${nodeId}:${logEndOffset}`,
+  )
   return [
-    one.topic,
-    String(one.partition),
-    one.leader < 0 ? 'none' : String(one.leader),
-    String(one.leaderEpoch),
-    one.replicas.join(','),
-    one.isr.join(','),
-    one.highWatermark === null ? '-' : String(one.highWatermark),
-    ends.join(' '),
-    remarks(one, states).join('; '),
+    partitionReport.topic,
+    String(partitionReport.partition),
+    partitionReport.leader < 0 ? 'none' : String(partitionReport.leader),
+    String(partitionReport.leaderEpoch),
+    partitionReport.replicas.join(','),
+    partitionReport.isr.join(','),
+    partitionReport.highWatermark === null ? '-' : String(partitionReport.highWatermark),
+    endOffsets.join(' '),
+    partitionWarnings(partitionReport, states).join('; '),
   ]
 }
 
-function remarks(
+function partitionWarnings(
   { leader, replicas, isr, leading }: PartitionReport,
   states: ReadonlyMap<NodeId, MemberState>,
 ): string[] {
@@ -348,21 +353,23 @@ function transactionLines(
       ['TRANSACTION', 'STATE', 'COORDINATOR', 'PRODUCER', 'EPOCH', 'TIMEOUT', 'PARTITIONS'],
       rows,
     ),
-    ...partitions.filter(one => one.lastStableOffset !== one.highWatermark).map(heldBackText),
+    ...partitions
+      .filter(partitionReport => partitionReport.lastStableOffset !== partitionReport.highWatermark)
+      .map(blockedConsumersText),
   ]
   return lines.length === 0 ? [] : ['', ...lines]
 }
 
-function heldBackText(one: PartitionReport): string {
-  const { topic, partition, lastStableOffset, highWatermark, openTransactions } = one
-  const holder = openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0))
-  return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${holderText(holder)}.`
+function blockedConsumersText(partitionReport: PartitionReport): string {
+  const { topic, partition, lastStableOffset, highWatermark, openTransactions } = partitionReport
+  const blocker = openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0))
+  return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${blockerText(blocker)}.`
 }
 
-function holderText(holder: OpenTransactionReport | undefined): string {
-  if (holder === undefined) return 'a marker that is not replicated yet'
-  if (holder.transactionalId !== null) return `transaction ${printable(holder.transactionalId)}`
-  return `a transaction of producer ${holder.producerId} that is unknown to the running coordinators`
+function blockerText(blocker: OpenTransactionReport | undefined): string {
+  if (blocker === undefined) return 'a marker that is not replicated yet'
+  if (blocker.transactionalId !== null) return `transaction ${printable(blocker.transactionalId)}`
+  return `a transaction of producer ${blocker.producerId} that is unknown to the running coordinators`
 }
 
 function failingText({ api, error, left, nodeId, topic }: FailingReport): string {

@@ -87,8 +87,8 @@ export function failingRule(options: FailNextOptions): FailingRule {
   if (failing === undefined)
     throw badConfig('failNext', [`${definition.name} requests are not supported`])
   if (topic !== undefined && failing.topics === null) {
-    const why = `${definition.name} has no per-topic errors; omit topic`
-    throw badConfig('failNext', [why])
+    const reason = `${definition.name} has no per-topic errors; omit topic`
+    throw badConfig('failNext', [reason])
   }
   const errorCode = errorCodeOf(error) ?? null
   return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }

@@ -11,14 +11,14 @@ const tickTimeoutMs = 200
  */
 export async function requireRunningTimers(): Promise<void> {
   if (!('clock' in setTimeout)) return
-  let isMoving = false
+  let hasFired = false
   setTimeout(() => {
-    isMoving = true
+    hasFired = true
   }, 1)
   if (!('clock' in realSetTimeout)) {
     await new Promise(resolve => realSetTimeout(resolve, tickTimeoutMs))
   }
-  if (isMoving) return
+  if (hasFired) return
   const text =
     'fake timers have frozen the cluster, which runs in this process; fake only the date, ' +
     "with vi.useFakeTimers({ toFake: ['Date'] })"

@@ -16,7 +16,11 @@ export function groupRows(members: Members): string[][] {
     for (const { groupId, groupType, groupState } of groups) {
       for (const { memberId, assigned, target } of coordinator.holdingsOf(groupId)) {
         if (rows.length === rowsMax) return [...rows, groupColumns.map(() => '…')]
-        const lists = [textOf(assigned, []), textOf(assigned, target), textOf(target, assigned)]
+        const lists = [
+          formatPartitions(assigned, []),
+          formatPartitions(assigned, target),
+          formatPartitions(target, assigned),
+        ]
         rows.push([groupId, groupType, groupState, memberId, ...lists])
       }
     }
@@ -25,11 +29,11 @@ export function groupRows(members: Members): string[][] {
 }
 
 /** Formats the partitions that are not in `except`, as `orders:0,1;payments:3`. */
-function textOf(topics: Holding['assigned'], except: Holding['assigned']): string {
+function formatPartitions(topics: Holding['assigned'], except: Holding['assigned']): string {
   const texts = topics.flatMap(({ topicName, partitions }) => {
     const excepted = new Set(except.find(each => each.topicName === topicName)?.partitions)
-    const left = partitions.filter(each => !excepted.has(each))
-    return left.length === 0 ? [] : `${topicName}:${left.join(',')}`
+    const remaining = partitions.filter(each => !excepted.has(each))
+    return remaining.length === 0 ? [] : `${topicName}:${remaining.join(',')}`
   })
   return texts.join(';') || '-'
 }

@@ -4,8 +4,8 @@ import { type GroupCoordinator, partitionFor, ShareGroups } from '@trimaran/coor
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
-import { mustSucceed } from './admin.ts'
-import { committedLag, mayHaveBegun, shareGroupLag } from './lag.ts'
+import { requireSuccess } from './admin.ts'
+import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
@@ -65,7 +65,7 @@ export class Groups {
     const known = this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND
     const errorMessage = isMissing ? `there is no such group; ${known}` : null
-    mustSucceed(`group ${groupId}`, { errorCode, errorMessage })
+    requireSuccess(`group ${groupId}`, { errorCode, errorMessage })
   }
 
   /** Ignores groups that are deleted concurrently. */
@@ -117,10 +117,10 @@ export class Groups {
   #topicsOf(coordinator: GroupCoordinator | null, groupId: string): string[] {
     const names = coordinator?.topicsOf(groupId) ?? new Set()
     if (!isShareGroup(coordinator, groupId)) return [...names]
-    const begun = [...(this.#members.image?.topicsByName.values() ?? [])].filter(
-      topic => !internalTopics.has(topic.name) && mayHaveBegun(this.#members, groupId, topic),
+    const consumedTopics = [...(this.#members.image?.topicsByName.values() ?? [])].filter(
+      topic => !internalTopics.has(topic.name) && mayHaveConsumed(this.#members, groupId, topic),
     )
-    return [...new Set([...names, ...begun.map(({ name }) => name)])]
+    return [...new Set([...names, ...consumedTopics.map(({ name }) => name)])]
   }
 
   #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {

@@ -45,27 +45,28 @@ export interface Split {
   readonly failing: Body
   /** The request with the remaining topics, or null if nothing needs to reach the broker. */
   readonly rest: Body | null
-  readonly isHit: (item: Body) => boolean
+  readonly isAffected: (item: Body) => boolean
 }
 
 /** Returns null if the rule fails nothing in this request. */
-export function splitOf(
+export function splitRequest(
   { failing, topic }: FailingRule,
   request: Body,
   metadata: Image,
 ): Split | null {
   const { topics } = failing
-  if (topics === null) return { failing: request, rest: null, isHit: () => true }
-  const isHit = (item: Body): boolean => topic === undefined || nameOf(item, metadata) === topic
+  if (topics === null) return { failing: request, rest: null, isAffected: () => true }
+  const isAffected = (item: Body): boolean =>
+    topic === undefined || topicNameOf(item, metadata) === topic
   const requested = (request[topics.requestField] as readonly Body[] | null) ?? allTopics(metadata)
-  const hit = requested.filter(isHit)
-  const others = requested.filter(item => !isHit(item))
-  if (hit.length === 0) return null
+  const affected = requested.filter(isAffected)
+  const others = requested.filter(item => !isAffected(item))
+  if (affected.length === 0) return null
   const rest = { ...request, ...topics.restFields, [topics.requestField]: others }
   return {
-    failing: { ...request, [topics.requestField]: hit },
+    failing: { ...request, [topics.requestField]: affected },
     rest: others.length > 0 || topics.needsRest === true ? rest : null,
-    isHit,
+    isAffected,
   }
 }
 
@@ -73,13 +74,13 @@ const allTopics = (metadata: Image): Body[] =>
   [...metadata.topicsByName.keys()].map(name => ({ name, topicId: zeroUuid }))
 
 /** Returns the name of a topic in a request. Some request versions carry only the topic ID. */
-function nameOf(item: Body, metadata: Image): unknown {
+function topicNameOf(item: Body, metadata: Image): unknown {
   const name = item['name'] ?? item['topic']
   if (name !== undefined && name !== null && name !== '') return name
   return metadata.topicsById.get(item['topicId'] as TopicId)?.name
 }
 
-const encoded = (
+const encodeInjected = (
   { failing }: FailingRule,
   { header }: FailingRequest,
   body: Body,
@@ -95,33 +96,37 @@ export async function injectedResponse(options: {
   readonly split: Split
   readonly metadata: Image
   /** Passes `frame` to the node, or the original request if `frame` is omitted. */
-  readonly ask: (frame?: Uint8Array) => PendingResponse
+  readonly callNode: (frame?: Uint8Array) => PendingResponse
   readonly sleep: (delayMs: number) => Promise<void>
 }): PendingResponse {
-  const { rule, request, split, metadata, ask, sleep } = options
+  const { rule, request, split, metadata, callNode, sleep } = options
   const { errorCode, isStored, delayMs } = rule
-  const isWhole = isStored || errorCode === null
-  const real = isWhole ? await ask() : await forwardRest(rule, request, split, ask)
+  const forwardsAll = isStored || errorCode === null
+  const nodeResponse = forwardsAll
+    ? await callNode()
+    : await forwardRest(rule, request, split, callNode)
   if (delayMs > 0) await sleep(delayMs)
   if (errorCode === null) {
     if (isStored) throw new CloseConnection('response dropped by failNext')
-    return real
+    return nodeResponse
   }
   // A producer with acks=0 gets no response. As in Kafka, an error is signaled by closing the
   // connection.
-  if (wantsNoResponse(rule, request.body))
-    throw new CloseConnection('acks=0 request failed by failNext')
+  if (isAcksZero(rule, request.body)) throw new CloseConnection('acks=0 request failed by failNext')
   const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
-  if (real === null || topics === null) return encoded(rule, request, failed)
-  const reader = responseReader(Buffer.concat(real).subarray(sizeBytes))
+  if (nodeResponse === null || topics === null) return encodeInjected(rule, request, failed)
+  const reader = responseReader(Buffer.concat(nodeResponse).subarray(sizeBytes))
   const { api } = rule.failing
   const body = decodeResponse(api, request.header.apiVersion, reader).body as Body
   const { responseField: list } = topics
   const served = (body[list] as readonly Body[]).filter(item =>
-    rule.topic === undefined ? false : !split.isHit(item),
+    rule.topic === undefined ? false : !split.isAffected(item),
   )
-  return encoded(rule, request, { ...body, [list]: [...served, ...(failed[list] as Body[])] })
+  return encodeInjected(rule, request, {
+    ...body,
+    [list]: [...served, ...(failed[list] as Body[])],
+  })
 }
 
 /** Passes the non-failing part of a request to the node. Resolves with null if there is none. */
@@ -138,5 +143,5 @@ function forwardRest(
 
 const sizeBytes = 4
 
-const wantsNoResponse = ({ failing }: FailingRule, request: Body): boolean =>
+const isAcksZero = ({ failing }: FailingRule, request: Body): boolean =>
   failing.api.key === apis.produce.key && request['acks'] === 0

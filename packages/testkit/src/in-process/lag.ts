@@ -35,7 +35,7 @@ export const committedLag = (
   topic: TopicImage,
   committed: ReadonlyMap<number, number>,
 ): number =>
-  sumOver(members, topic, log => recordsFrom(log, committed.get(log.partition) ?? -1, true))
+  sumOver(members, topic, log => countRecordsFrom(log, committed.get(log.partition) ?? -1, true))
 
 /**
  * Returns the number of records that a share group has neither acknowledged nor archived, or
@@ -57,18 +57,18 @@ export function shareGroupLag(members: Members, groupId: string, topic: TopicIma
     const [compared] = log.broker.shareState.endOffsets({ partitions }).logs
     const validEnd = compared?.truncation?.offset ?? Infinity
     const from = (offset: number): number =>
-      recordsFrom(log, Math.min(offset, validEnd), isolationLevel === 'read_committed')
+      countRecordsFrom(log, Math.min(offset, validEnd), isolationLevel === 'read_committed')
     return progress.stateBatches
       .filter(({ deliveryState }) => deliveryState !== deliveryStates.available)
       .reduce(
-        (left, done) => left - (from(done.firstOffset) - from(done.lastOffset + 1)),
+        (remaining, done) => remaining - (from(done.firstOffset) - from(done.lastOffset + 1)),
         from(progress.startOffset),
       )
   })
 }
 
 /** Returns false only if the share group has definitely received nothing from the topic. */
-export const mayHaveBegun = (members: Members, groupId: string, topic: TopicImage): boolean =>
+export const mayHaveConsumed = (members: Members, groupId: string, topic: TopicImage): boolean =>
   topic.partitions.some(
     ({ partition }) =>
       progressOf(members, { groupId, topicId: topic.id, partition })?.startOffset !== -1,
@@ -86,12 +86,15 @@ const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => numbe
     const broker = members.liveNode(leader)?.broker
     if (!broker) return Infinity
     const at = { topicId: topic.id, partition }
-    const [start, end] = [endOf(broker, at, earliestTimestamp), endOf(broker, at, latestTimestamp)]
+    const [start, end] = [
+      listOffset(broker, at, earliestTimestamp),
+      listOffset(broker, at, latestTimestamp),
+    ]
     return start === null || end === null ? Infinity : sum + lagOf({ ...at, broker, start, end })
   }, 0)
 
 /** Returns null if the leader cannot currently serve the request. */
-function endOf(broker: Broker, at: TopicPartitionId, timestamp: number): number | null {
+function listOffset(broker: Broker, at: TopicPartitionId, timestamp: number): number | null {
   const isolation = 'readUncommitted'
   const found = broker.replicas.reads.listOffset({
     ...at,
@@ -103,16 +106,16 @@ function endOf(broker: Broker, at: TopicPartitionId, timestamp: number): number 
 }
 
 /** Tests wait for this to reach 0, so it counts only what a consumer can receive. */
-function recordsFrom(log: Log, offset: number, skipsAborted: boolean): number {
+function countRecordsFrom(log: Log, offset: number, skipsAborted: boolean): number {
   const unread = consumerLag({ ...log, offset }).unread ?? 0
-  return Math.max(0, unread - skippedFrom(log, log.end - unread, skipsAborted))
+  return Math.max(0, unread - countSkippedFrom(log, log.end - unread, skipsAborted))
 }
 
 /**
  * Counts transaction markers and aborted records. Consumers never receive them, so most do not
  * commit past trailing ones.
  */
-function skippedFrom(
+function countSkippedFrom(
   { broker, topicId, partition }: Log,
   from: number,
   skipsAborted: boolean,

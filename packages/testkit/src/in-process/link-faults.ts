@@ -14,7 +14,7 @@ import type { PauseGate } from './pause-gate.ts'
  * How many bytes are buffered for a paused node, like kernel socket buffers. Further frames are
  * dropped.
  */
-const heldBytesMax = 64 * 1024 * 1024
+const bufferedBytesMax = 64 * 1024 * 1024
 
 /** A blocked direction of the link between two nodes. */
 export interface Cut {
@@ -30,19 +30,19 @@ const keyOf = (from: NodeId, to: NodeId): string => `${from}→${to}`
  * the partition heals.
  */
 export class LinkFaults {
-  readonly #cuts = new Map<string, Cut>()
-  readonly #ends = new Map<NodeId, FaultyLinks>()
+  readonly #blockedLinks = new Map<string, Cut>()
+  readonly #nodeLinks = new Map<NodeId, FaultyLinks>()
   /** Frames sent and not received yet. */
   readonly #inFlight = new Map<string, number>()
 
   wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
     const end = new FaultyLinks(nodeId, links, gate, this)
-    this.#ends.set(nodeId, end)
+    this.#nodeLinks.set(nodeId, end)
     return end
   }
 
   get cuts(): readonly Cut[] {
-    return [...this.#cuts.values()]
+    return [...this.#blockedLinks.values()]
   }
 
   get framesInFlight(): number {
@@ -51,55 +51,55 @@ export class LinkFaults {
     return count
   }
 
-  isCut(from: NodeId, to: NodeId): boolean {
-    return this.#cuts.has(keyOf(from, to))
+  isBlocked(from: NodeId, to: NodeId): boolean {
+    return this.#blockedLinks.has(keyOf(from, to))
   }
 
   cut(from: NodeId, to: NodeId): void {
-    if (from !== to) this.#cuts.set(keyOf(from, to), { from, to })
+    if (from !== to) this.#blockedLinks.set(keyOf(from, to), { from, to })
   }
 
   heal(): void {
-    const healed = this.cuts
-    this.#cuts.clear()
+    const onHealed = this.cuts
+    this.#blockedLinks.clear()
     const pairs = new Map<string, Cut>()
-    for (const { from, to } of healed) {
+    for (const { from, to } of onHealed) {
       pairs.set(keyOf(from, to), { from, to })
       pairs.set(keyOf(to, from), { from: to, to: from })
     }
-    for (const { from, to } of pairs.values()) this.#ends.get(to)?.healed(from)
+    for (const { from, to } of pairs.values()) this.#nodeLinks.get(to)?.healed(from)
   }
 
   /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
-  resumed(nodeId: NodeId): void {
-    for (const end of this.#ends.values()) end.deliverPending(nodeId)
+  onResumed(nodeId: NodeId): void {
+    for (const end of this.#nodeLinks.values()) end.deliverPending(nodeId)
   }
 
   /** Frames in flight from or to a killed node are lost. */
-  killed(nodeId: NodeId): void {
-    this.#ends.delete(nodeId)
-    for (const other of this.#ends.keys()) this.lost(nodeId, other)
+  onKilled(nodeId: NodeId): void {
+    this.#nodeLinks.delete(nodeId)
+    for (const second of this.#nodeLinks.keys()) this.clearInFlight(nodeId, second)
   }
 
   isPaused(nodeId: NodeId): boolean {
-    return this.#ends.get(nodeId)?.isPaused === true
+    return this.#nodeLinks.get(nodeId)?.isPaused === true
   }
 
-  sent(from: NodeId, to: NodeId): void {
+  onFrameSent(from: NodeId, to: NodeId): void {
     const key = keyOf(from, to)
     this.#inFlight.set(key, (this.#inFlight.get(key) ?? 0) + 1)
   }
 
-  received(from: NodeId, to: NodeId): void {
+  onFrameReceived(from: NodeId, to: NodeId): void {
     const key = keyOf(from, to)
     const left = (this.#inFlight.get(key) ?? 0) - 1
     if (left > 0) this.#inFlight.set(key, left)
     else this.#inFlight.delete(key)
   }
 
-  lost(one: NodeId, other: NodeId): void {
-    this.#inFlight.delete(keyOf(one, other))
-    this.#inFlight.delete(keyOf(other, one))
+  clearInFlight(first: NodeId, second: NodeId): void {
+    this.#inFlight.delete(keyOf(first, second))
+    this.#inFlight.delete(keyOf(second, first))
   }
 }
 
@@ -113,7 +113,7 @@ class FaultyLinks implements PeerLinks {
   /** Peer connection changes that a fault still hides from this node. */
   readonly #pendingEvents = new Map<NodeId, 'gone' | 'reachable'>()
   #receiver: PeerReceiver | null = null
-  #heldBytes = 0
+  #bufferedBytes = 0
 
   constructor(nodeId: NodeId, links: PeerLinks, gate: PauseGate, faults: LinkFaults) {
     this.#nodeId = nodeId
@@ -148,25 +148,26 @@ class FaultyLinks implements PeerLinks {
 
   send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {
     // Work that was in progress at the time of the pause may still complete. Hold what it sends.
-    if (this.#gate.isPaused) return this.#hold(totalLength(frame), () => this.send(to, frame, lane))
-    if (this.#faults.isCut(this.#nodeId, to)) return true
+    if (this.#gate.isPaused)
+      return this.#buffer(totalLength(frame), () => this.send(to, frame, lane))
+    if (this.#faults.isBlocked(this.#nodeId, to)) return true
     const isSent = this.#links.send(to, frame, lane)
-    if (isSent) this.#faults.sent(this.#nodeId, to)
+    if (isSent) this.#faults.onFrameSent(this.#nodeId, to)
     return isSent
   }
 
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
     this.#links.start({
-      frame: (from, frame) => this.#received(from, frame),
+      frame: (from, frame) => this.#onFrame(from, frame),
       gone: nodeId => {
-        this.#faults.lost(this.#nodeId, nodeId)
+        this.#faults.clearInFlight(this.#nodeId, nodeId)
         this.#linked.delete(nodeId)
         this.#pendingEvents.set(nodeId, 'gone')
         this.deliverPending(nodeId)
       },
       reachable: nodeId => {
-        this.#faults.lost(this.#nodeId, nodeId)
+        this.#faults.clearInFlight(this.#nodeId, nodeId)
         this.#linked.add(nodeId)
         this.#pendingEvents.set(nodeId, 'reachable')
         this.deliverPending(nodeId)
@@ -191,8 +192,8 @@ class FaultyLinks implements PeerLinks {
    */
   deliverPending(peer: NodeId): void {
     const event = this.#pendingEvents.get(peer)
-    if (event === undefined || this.#faults.isCut(peer, this.#nodeId)) return
-    const isUnreachable = this.#faults.isCut(this.#nodeId, peer) || this.#faults.isPaused(peer)
+    if (event === undefined || this.#faults.isBlocked(peer, this.#nodeId)) return
+    const isUnreachable = this.#faults.isBlocked(this.#nodeId, peer) || this.#faults.isPaused(peer)
     if (event === 'reachable' && isUnreachable) return
     this.#pendingEvents.delete(peer)
     // Partitions and pauses do not break connections, so a broken link means that the peer has
@@ -200,18 +201,18 @@ class FaultyLinks implements PeerLinks {
     this.#gate.run(() => this.#receiver?.[event](peer, true))
   }
 
-  #received(from: NodeId, frame: Uint8Array): void {
-    this.#faults.received(from, this.#nodeId)
-    if (this.#faults.isCut(from, this.#nodeId)) return
-    if (this.#gate.isPaused) this.#hold(frame.length, () => this.#receiver?.frame(from, frame))
+  #onFrame(from: NodeId, frame: Uint8Array): void {
+    this.#faults.onFrameReceived(from, this.#nodeId)
+    if (this.#faults.isBlocked(from, this.#nodeId)) return
+    if (this.#gate.isPaused) this.#buffer(frame.length, () => this.#receiver?.frame(from, frame))
     else this.#gate.run(() => this.#receiver?.frame(from, frame))
   }
 
-  #hold(sizeBytes: number, action: () => void): boolean {
-    if (this.#heldBytes + sizeBytes > heldBytesMax) return false
-    this.#heldBytes += sizeBytes
+  #buffer(sizeBytes: number, action: () => void): boolean {
+    if (this.#bufferedBytes + sizeBytes > bufferedBytesMax) return false
+    this.#bufferedBytes += sizeBytes
     this.#gate.run(() => {
-      this.#heldBytes -= sizeBytes
+      this.#bufferedBytes -= sizeBytes
       action()
     })
     return true

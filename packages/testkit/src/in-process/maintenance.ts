@@ -30,8 +30,10 @@ export class Maintenance {
     const topic = this.#topic('compact', name, 'compact')
     const { members, waits, connected } = this.#admin
     const compacted = topic.partitions.map(({ partition, leader }) => {
-      const led = members.liveNode(leader)?.broker?.replicas.partition(topic.id, partition)
-      const upTo = led?.highWatermark ?? 0
+      const leaderPartition = members
+        .liveNode(leader)
+        ?.broker?.replicas.partition(topic.id, partition)
+      const upTo = leaderPartition?.highWatermark ?? 0
       return members.onEach(connected, node =>
         node.broker?.replicas.compact(topic.id, partition, upTo),
       )
@@ -63,7 +65,7 @@ export class Maintenance {
   }
 
   #topic(method: string, name: string, policy: 'compact' | 'delete'): TopicImage {
-    const topic = this.#topics.named(method, name)
+    const topic = this.#topics.requireTopic(method, name)
     const { members } = this.#admin
     const properties = members.all[0]?.properties ?? new Map<string, string>()
     const { cleanupPolicy } = effectiveTopicConfig(members.image ?? emptyImage, properties, name)

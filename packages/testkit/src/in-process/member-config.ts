@@ -23,7 +23,7 @@ export function memberConfig(
   },
   logEvent: LogEvent,
   /** Addresses of other nodes, `host:port,…`, for a node that joins a running cluster. */
-  joins: string | null = null,
+  bootstrapServers: string | null = null,
 ): ServerConfig {
   const { directory, config, ports, inMemory = true, secured } = options
   const given = asText(config)
@@ -63,7 +63,7 @@ export function memberConfig(
       'process.roles': 'broker,controller',
       listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
       'controller.listener.names': 'CONTROLLER',
-      ...(joins !== null && { 'controller.quorum.bootstrap.servers': joins }),
+      ...(bootstrapServers !== null && { 'controller.quorum.bootstrap.servers': bootstrapServers }),
       ...(inMemory ? {} : { 'log.dirs': dataDirectoryOf(directory ?? '', nodeId) }),
     },
   })
@@ -73,7 +73,7 @@ export function memberConfig(
 }
 
 /** Returns the configuration for a restart, with the ports that the node got at its first start. */
-export const onPorts = (config: ServerConfig, ports: MemberPorts): ServerConfig => ({
+export const withPorts = (config: ServerConfig, ports: MemberPorts): ServerConfig => ({
   ...config,
   listeners: config.listeners.map(listener => ({ ...listener, port: ports.client })),
   advertised: config.advertised.map(listener => ({ ...listener, port: ports.client })),

@@ -13,7 +13,7 @@ export class MemberConsole {
   #hasKey = false
   #port = 0
   #server: HttpServer | null = null
-  #door: LazyConsole | null = null
+  #console: LazyConsole | null = null
 
   get url(): string {
     return `http://${loopbackHost}:${this.#port}`
@@ -28,10 +28,17 @@ export class MemberConsole {
       import('@trimaran/server/http/http-server'),
       import('@trimaran/server/http/http-access'),
     ])
-    const own = must(consoleConfigOf(config), 'a member with a console has its settings')
-    this.#hasKey = own.hasKey
-    const key = own.hasKey ? this.#key : null
-    this.#door = new LazyConsole({ config, own, host, key, startedBy: 'unknown', logEvent })
+    const consoleConfig = must(consoleConfigOf(config), 'a member with a console has its settings')
+    this.#hasKey = consoleConfig.hasKey
+    const key = consoleConfig.hasKey ? this.#key : null
+    this.#console = new LazyConsole({
+      config,
+      own: consoleConfig,
+      host,
+      key,
+      startedBy: 'unknown',
+      logEvent,
+    })
     const address = { host: loopbackHost, port: this.#port }
     const access = await httpAccessOf(config, logEvent)
     this.#server = await serveHttp(
@@ -39,7 +46,7 @@ export class MemberConsole {
       () => host.node,
       null,
       access,
-      () => this.#door,
+      () => this.#console,
     )
     this.#port = this.#server.port
     host.warningSources.add(this.#server)
@@ -47,10 +54,10 @@ export class MemberConsole {
   }
 
   async close(): Promise<void> {
-    const door = this.#door
+    const lazyConsole = this.#console
     this.#server?.close()
     this.#server = null
-    this.#door = null
-    await door?.close()
+    this.#console = null
+    await lazyConsole?.close()
   }
 }

@@ -7,7 +7,7 @@ import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
 import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
 import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
-import { loopbackHost, type MemberPorts, onPorts } from './member-config.ts'
+import { loopbackHost, type MemberPorts, withPorts } from './member-config.ts'
 import { MemberConsole } from './member-console.ts'
 import { PauseGate } from './pause-gate.ts'
 import type { RequestFaults } from './request-faults.ts'
@@ -95,7 +95,7 @@ export class Member {
   /**
    * Settles like `work`, or with the result of `onDown` if the node stops first and abandons it.
    */
-  async unlessDown<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
+  async abortOnStop<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
     const { promise: down, resolve } = Promise.withResolvers<void>()
     this.#onDown.add(resolve)
     try {
@@ -145,12 +145,12 @@ export class Member {
     const gate = new PauseGate()
     this.#gate = gate
     const host = await NodeHost.open({
-      config: this.#ports.node === 0 ? this.#config : onPorts(this.#config, this.#ports),
+      config: this.#ports.node === 0 ? this.#config : withPorts(this.#config, this.#ports),
       clusterId,
       // Links wait for the kernel, so their timeouts use the machine's time.
       clock: systemClock,
       random,
-      logEvent: (level, phrase, fields) => logEvent(level, phrase, { nodeId, ...fields }),
+      logEvent: (level, message, fields) => logEvent(level, message, { nodeId, ...fields }),
       openStorage: async () => {
         const storage = await this.#openStorage()
         storage.journal.subscribe(this.#context.onEvent)
@@ -166,8 +166,8 @@ export class Member {
     })
     this.#ports = { client: host.boundPorts.clients[0] ?? 0, node: host.boundPorts.nodes }
     try {
-      await this.console?.open(this.#config, host, (level, phrase, fields) =>
-        logEvent(level, phrase, { nodeId, ...fields }),
+      await this.console?.open(this.#config, host, (level, message, fields) =>
+        logEvent(level, message, { nodeId, ...fields }),
       )
       if (this.#stopCount !== stopCount) this.#throwStopped()
       this.#host = host
@@ -184,7 +184,7 @@ export class Member {
   }
 
   kill(): Promise<void> {
-    const host = this.#takeHost() ?? this.#draining?.host
+    const host = this.#detachHost() ?? this.#draining?.host
     this.#draining?.interrupt()
     this.#draining = null
     if (host === undefined) return this.#track(Promise.resolve())
@@ -194,7 +194,7 @@ export class Member {
 
   async #kill(host: NodeHost): Promise<void> {
     this.#gate.discard()
-    this.#context.links.killed(this.nodeId)
+    this.#context.links.onKilled(this.nodeId)
     await Promise.all([host.kill(), this.console?.close()])
   }
 
@@ -203,7 +203,7 @@ export class Member {
       const text = `node ${this.nodeId} is paused and cannot shut down gracefully: resume it first, or kill it`
       throw new ClusterError('STOPPING', text)
     }
-    const host = this.#takeHost()
+    const host = this.#detachHost()
     this.#state = 'stopped'
     await this.#track(
       Promise.all(host === null ? [] : [this.#drain(host, options), this.console?.close()]),
@@ -218,7 +218,7 @@ export class Member {
     this.#draining = null
     await host.shutdown(options)
     // The links had to stay up until now for the leadership transfer.
-    this.#context.links.killed(this.nodeId)
+    this.#context.links.onKilled(this.nodeId)
   }
 
   pause(): void {
@@ -228,11 +228,11 @@ export class Member {
   resume(): void {
     if (this.#host === null || !this.#gate.isPaused) return
     this.#gate.resume()
-    this.#context.links.resumed(this.nodeId)
+    this.#context.links.onResumed(this.nodeId)
   }
 
   /** Marks the node as down, which cancels a start in progress. */
-  #takeHost(): NodeHost | null {
+  #detachHost(): NodeHost | null {
     const host = this.#host
     this.#host = null
     this.#restarting = null

@@ -3,7 +3,7 @@ import { ClusterError, must, type NodeId } from '@trimaran/common'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import type { Image } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
-import { shown } from '../warnings.ts'
+import { formatValue } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { Member } from './member.ts'
 import { loopbackHost } from './member-config.ts'
@@ -54,10 +54,10 @@ export class Members {
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
     const isConnected = (member: Member): boolean =>
       member.state === 'running' &&
-      !this.#links.isCut(nodeId, member.nodeId) &&
-      !this.#links.isCut(member.nodeId, nodeId)
-    const centre = this.#byId.get(nodeId)
-    if (centre?.state !== 'running') return []
+      !this.#links.isBlocked(nodeId, member.nodeId) &&
+      !this.#links.isBlocked(member.nodeId, nodeId)
+    const target = this.#byId.get(nodeId)
+    if (target?.state !== 'running') return []
     return this.all.filter(isConnected).flatMap(({ node }) => node ?? [])
   }
 
@@ -90,7 +90,7 @@ export class Members {
   /** Runs `work` on each node, and stops waiting for a node that goes down. */
   onEach(nodes: readonly ClusterNode[], work: (node: ClusterNode) => unknown): Promise<unknown> {
     return Promise.all(
-      nodes.map(node => this.of(node).unlessDown(Promise.resolve(work(node)), () => {})),
+      nodes.map(node => this.of(node).abortOnStop(Promise.resolve(work(node)), () => {})),
     )
   }
 
@@ -126,7 +126,7 @@ export class Members {
     )
   }
 
-  get downText(): string {
+  get describeDownNodes(): string {
     const down = this.all.filter(({ state }) => state !== 'running')
     if (down.length === 0) return 'all nodes are running'
     return down.map(({ nodeId, state }) => `node ${nodeId} is ${state}`).join(', ')
@@ -138,7 +138,7 @@ function invalidNodeText(given: unknown): string {
   if (given === null)
     return 'expected a node ID, got null (leaderOf, coordinatorOf and controller return null for an unknown name, or if no running node has the role)'
   if (types.isPromise(given)) return 'expected a node ID, got a promise (is an await missing?)'
-  return `expected a numeric node ID, got ${shown(given)}`
+  return `expected a numeric node ID, got ${formatValue(given)}`
 }
 
 const epochOf = ({ node }: Member): number => node?.raft.status.epoch ?? -1

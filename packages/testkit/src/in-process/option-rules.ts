@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import type { LogLevel } from '@trimaran/common'
 import { groupConfigs, parseConfigValue, topicConfigs } from '@trimaran/metadata'
 import { kindOfKey, nearestKey } from '@trimaran/config/known-keys'
-import { shown, warn } from '../warnings.ts'
+import { formatValue, warn } from '../warnings.ts'
 import {
   badConfig,
   check,
@@ -13,7 +13,7 @@ import {
   required,
   report,
   text,
-  tolerating,
+  warnOnlyIf,
   unknownName,
   integer,
 } from './arguments.ts'
@@ -38,7 +38,7 @@ const isValue = (value: unknown): boolean =>
 
 const brokerConfig = each((key, value) => {
   if (!isValue(value))
-    return { warning: `${key} must be a string, number or boolean, got ${shown(value)}` }
+    return { warning: `${key} must be a string, number or boolean, got ${formatValue(value)}` }
   if (kindOfKey(key) !== 'unknown') return null
   const nearest = nearestKey(key)
   return {
@@ -49,7 +49,8 @@ const brokerConfig = each((key, value) => {
 const topicConfig = each((key, value) => {
   const def = topicConfigs.get(key)
   if (def === undefined) return unknownName(key, topicConfigs.keys())
-  if (!isValue(value)) return `${key} must be a string, number or boolean, got ${shown(value)}`
+  if (!isValue(value))
+    return `${key} must be a string, number or boolean, got ${formatValue(value)}`
   const parsed = parseConfigValue(def, String(value))
   if (parsed.ok) return null
   return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
@@ -59,10 +60,10 @@ const always = (): boolean => true
 const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d*$/.test(value)
 
 /** As in Kafka, −1 selects the default. */
-const countOrDefault = (what: string): Rule =>
-  tolerating(
+const countOrDefault = (kind: string): Rule =>
+  warnOnlyIf(
     value => value === null || isDigits(value),
-    is(what, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
+    is(kind, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
   )
 
 const nodeIds = is(
@@ -73,7 +74,9 @@ const nodeIds = is(
 export function checkStart(options: StartClusterOptions): void {
   const given: unknown = options
   if (given !== null && !isObject(given)) {
-    warn(`startCluster: expected an options object such as { nodes: … }, got ${shown(options)}`)
+    warn(
+      `startCluster: expected an options object such as { nodes: … }, got ${formatValue(options)}`,
+    )
     return
   }
   check<StartClusterOptions>(
@@ -81,14 +84,14 @@ export function checkStart(options: StartClusterOptions): void {
     {
       nodes: optional(integer('a positive integer', 1)),
       inMemory: optional(
-        tolerating(
+        warnOnlyIf(
           always,
           is('true or false', value => typeof value === 'boolean'),
         ),
       ),
-      directory: optional(tolerating(value => value === '', text('a directory path'))),
+      directory: optional(warnOnlyIf(value => value === '', text('a directory path'))),
       ports: optional(
-        tolerating(
+        warnOnlyIf(
           always,
           is(
             'an array of ports',
@@ -102,7 +105,7 @@ export function checkStart(options: StartClusterOptions): void {
       security: optional(security),
       console: optional(is('true or false', value => typeof value === 'boolean')),
       logLevel: optional(
-        tolerating(
+        warnOnlyIf(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
           is('a log level', isLogLevel),
         ),
@@ -152,7 +155,7 @@ export function checkNewTopic(options: NewTopicOptions): void {
 }
 
 export function checkCut(cut: OneWayCut): void {
-  const side = required(tolerating(types.isSet, nodeIds))
+  const side = required(warnOnlyIf(types.isSet, nodeIds))
   check<OneWayCut>('partitionOneWay', { from: side, to: side }, cut)
 }
 
@@ -171,10 +174,10 @@ export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void
 
 export function checkName(
   method: string,
-  what: 'topic' | 'group' | 'transaction',
+  kind: 'topic' | 'group' | 'transaction',
   name: string,
 ): void {
-  report(method, required(text(`a ${what} name`))(name, what))
+  report(method, required(text(`a ${kind} name`))(name, kind))
 }
 
 /** The controller validates the values, because their bounds depend on the cluster's config. */
@@ -182,7 +185,9 @@ export function checkGroupSettings(group: string, settings: unknown): void {
   checkName('configureGroup', 'group', group)
   const known = each((key, value) => {
     if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
-    return isValue(value) ? null : `${key} must be a string, number or boolean, got ${shown(value)}`
+    return isValue(value)
+      ? null
+      : `${key} must be a string, number or boolean, got ${formatValue(value)}`
   })
   report('configureGroup', required(known)(settings, 'settings'))
 }
@@ -201,7 +206,9 @@ const earliestMs = Date.UTC(2000, 0)
 export function checkDate(method: string, to: Date | number): number {
   const ms = types.isDate(to) ? to.getTime() : to
   if (!Number.isFinite(ms))
-    throw badConfig(method, [`expected a Date or a timestamp in milliseconds, got ${shown(to)}`])
+    throw badConfig(method, [
+      `expected a Date or a timestamp in milliseconds, got ${formatValue(to)}`,
+    ])
   if (typeof to === 'number' && ms < earliestMs) {
     const when = new Date(ms).toISOString()
     throw badConfig(method, [`${to} is ${when}; to jump by a duration, add it to clock.nowMs()`])
@@ -221,7 +228,7 @@ export function checkPartition(method: string, topic: string, partition: number)
 /** Only warns, because `leaderOf` returns null for anything that is not a partition. */
 export function checkLeaderOf(topic: string, partition: number): void {
   report('leaderOf', [
-    ...tolerating(always, partitionRules.topic)(topic, 'topic'),
-    ...tolerating(always, partitionRules.partition)(partition, 'partition'),
+    ...warnOnlyIf(always, partitionRules.topic)(topic, 'topic'),
+    ...warnOnlyIf(always, partitionRules.partition)(partition, 'partition'),
   ])
 }

@@ -10,11 +10,11 @@ type NodeGroups = readonly (readonly NodeId[])[]
  */
 export function partitionSides(members: Members, groups: NodeGroups): NodeGroups {
   checkGroupsOfNodes(groups)
-  const named = groups.flat()
-  for (const nodeId of named) members.get(nodeId)
-  const twice = named.find((nodeId, at) => named.indexOf(nodeId) !== at)
-  if (twice !== undefined)
-    throw new ClusterError('BAD_CONFIG', `node ${twice} is listed twice in the partition`)
-  const rest = members.ids.filter(nodeId => !named.includes(nodeId))
+  const listed = groups.flat()
+  for (const nodeId of listed) members.get(nodeId)
+  const duplicate = listed.find((nodeId, at) => listed.indexOf(nodeId) !== at)
+  if (duplicate !== undefined)
+    throw new ClusterError('BAD_CONFIG', `node ${duplicate} is listed twice in the partition`)
+  const rest = members.ids.filter(nodeId => !listed.includes(nodeId))
   return groups.length === 1 ? [...groups, rest] : groups
 }

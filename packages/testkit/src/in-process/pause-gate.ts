@@ -7,7 +7,7 @@ import type { QuorumStore } from '@trimaran/raft'
  * opens.
  */
 export class PauseGate {
-  #held: (() => void)[] = []
+  #queued: (() => void)[] = []
   #isPaused = false
   #isDraining = false
   #writesInFlight = 0
@@ -31,7 +31,7 @@ export class PauseGate {
     this.#isDraining = true
     // An action may pause the node again.
     while (!this.#isPaused) {
-      const action = this.#held.shift()
+      const action = this.#queued.shift()
       if (action === undefined) break
       action()
     }
@@ -41,16 +41,16 @@ export class PauseGate {
   /** Discards all queued inputs when the node is killed. */
   discard(): void {
     this.#isPaused = false
-    this.#held = []
+    this.#queued = []
   }
 
   run(action: () => void): void {
-    if (this.#isPaused || this.#isDraining) this.#held.push(action)
+    if (this.#isPaused || this.#isDraining) this.#queued.push(action)
     else action()
   }
 
   /** Forwards a result. If the node is paused, its response is held until the gate opens. */
-  async passOut<T>(result: Promise<T>): Promise<T> {
+  async deferResult<T>(result: Promise<T>): Promise<T> {
     const value = await result
     if (this.#isPaused) await new Promise<void>(resolve => this.run(resolve))
     return value

@@ -50,14 +50,14 @@ export class SecurityFailures {
     this.#seen.clear()
   }
 
-  watching(logEvent: LogEvent): LogEvent {
-    return (level, phrase, fields = {}) => {
-      const failure = failureOf(
-        phrase === 'log line suppressed' ? String(fields['line']) : phrase,
+  wrapLogger(logEvent: LogEvent): LogEvent {
+    return (level, message, fields = {}) => {
+      const failure = parseFailure(
+        message === 'log line suppressed' ? String(fields['line']) : message,
         fields,
       )
       if (failure !== null) this.#record(failure)
-      logEvent(level, phrase, fields)
+      logEvent(level, message, fields)
     }
   }
 
@@ -70,17 +70,17 @@ export class SecurityFailures {
   }
 }
 
-function failureOf(
-  phrase: string,
+function parseFailure(
+  message: string,
   fields: Readonly<Record<string, unknown>>,
 ): SecurityFailure | null {
   const text = (name: string): string => String(fields[name])
-  if (authenticationMessages.has(phrase)) return { kind: 'login', reason: text('reason') }
-  if (tlsMessages.has(phrase)) {
+  if (authenticationMessages.has(message)) return { kind: 'login', reason: text('reason') }
+  if (tlsMessages.has(message)) {
     const details = ['reason', 'hint'].filter(name => typeof fields[name] === 'string').map(text)
-    return { kind: 'login', reason: [phrase, ...details].join('; ') }
+    return { kind: 'login', reason: [message, ...details].join('; ') }
   }
-  if (phrase !== 'operation denied') return null
+  if (message !== 'operation denied') return null
   return {
     kind: 'denied',
     principal: text('principal'),

@@ -3,7 +3,7 @@ import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
-import { injectedResponse, decode, splitOf } from './injected-response.ts'
+import { injectedResponse, decode, splitRequest } from './injected-response.ts'
 import type { FailingRule } from './failing-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
 
@@ -59,11 +59,11 @@ export class RequestFaults {
     return this.#rules
   }
 
-  failNext(what: FailingRule): Failure {
+  failNext(failingRule: FailingRule): Failure {
     const happened = Promise.withResolvers<void>()
     // A caller that does not wait for the promise must not cause an unhandled rejection.
     happened.promise.catch(() => {})
-    const rule: Rule = { ...what, left: what.times, completed: 0, happened }
+    const rule: Rule = { ...failingRule, left: failingRule.times, completed: 0, happened }
     this.#rules.push(rule)
     return {
       get left() {
@@ -88,19 +88,27 @@ export class RequestFaults {
 
   handle(incoming: IncomingRequest): PendingResponse {
     const { gate } = incoming
-    if (!gate.isPaused) return gate.passOut(this.#respond(incoming))
+    if (!gate.isPaused) return gate.deferResult(this.#respond(incoming))
     return new Promise((resolve, reject) => {
       gate.run(() => {
-        gate.passOut(this.#respond(incoming)).then(resolve, reject)
+        gate.deferResult(this.#respond(incoming)).then(resolve, reject)
       })
     })
   }
 
   #respond(incoming: IncomingRequest): PendingResponse {
-    return this.#failed(incoming) ?? incoming.node.handle(incoming.connection, incoming.frame)
+    return (
+      this.#injectFailure(incoming) ?? incoming.node.handle(incoming.connection, incoming.frame)
+    )
   }
 
-  #failed({ nodeId, connection, frame, node, image }: IncomingRequest): PendingResponse | null {
+  #injectFailure({
+    nodeId,
+    connection,
+    frame,
+    node,
+    image,
+  }: IncomingRequest): PendingResponse | null {
     if (this.#rules.length === 0 || frame.length < 2) return null
     const apiKey = new Reader(frame).int16()
     // An unauthenticated client must not get a response to any other API, even an injected one.
@@ -113,7 +121,7 @@ export class RequestFaults {
     if (request === null || metadata === undefined) return null
     if (request.header.clientId === testkitClientId) return null
     for (const rule of rules) {
-      const split = splitOf(rule, request.body, metadata)
+      const split = splitRequest(rule, request.body, metadata)
       if (split === null) continue
       rule.left--
       if (rule.left === 0) this.#rules = this.#rules.filter(other => other !== rule)
@@ -122,7 +130,7 @@ export class RequestFaults {
         request,
         split,
         metadata,
-        ask: (other = frame) => node.handle(connection, other),
+        callNode: (other = frame) => node.handle(connection, other),
         sleep: delayMs => pause(this.#clock, delayMs),
       }).finally(() => {
         rule.completed++

@@ -6,7 +6,7 @@ import {
   type QuotaOptions,
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
-import { shown } from '../warnings.ts'
+import { formatValue } from '../warnings.ts'
 import { is, isObject, optional, type Rule, type Rules, unknownName, integer } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
@@ -15,14 +15,14 @@ import type { SecurityOptions } from './options.ts'
  * permissions. A malformed value is not printed, because it may contain a password.
  */
 const fields =
-  <T>(rules: Rules<T>, otherNames: Readonly<Record<string, keyof T & string>> = {}): Rule =>
+  <T>(rules: Rules<T>, aliases: Readonly<Record<string, keyof T & string>> = {}): Rule =>
   (value, name) => {
     const names = Object.keys(rules)
     if (!isObject(value)) return [`${name} must be an object with the fields ${names.join(', ')}`]
     return [
       ...Object.keys(value)
         .filter(key => !names.includes(key))
-        .map(key => `${name}: ${unknownName(key, names, otherNames[key])}`),
+        .map(key => `${name}: ${unknownName(key, names, aliases[key])}`),
       ...Object.entries<Rule>(rules).flatMap(([key, rule]) =>
         optional(rule)(value[key], `${name}.${key}`),
       ),
@@ -34,7 +34,7 @@ const oneOf =
   (value, name) =>
     choices.includes(value as string)
       ? []
-      : [`${name} must be one of ${choices.join(', ')}, got ${shown(value)}`]
+      : [`${name} must be one of ${choices.join(', ')}, got ${formatValue(value)}`]
 
 const oneOrMore =
   (rule: Rule): Rule =>
@@ -100,7 +100,7 @@ const securityFields = fields<SecurityOptions>(
     mechanism: oneOf(['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN', 'OAUTHBEARER']),
     users: (value, name) =>
       isObject(value)
-        ? Object.entries(value).flatMap(([key, own]) => user(own, `${name}.${key}`))
+        ? Object.entries(value).flatMap(([key, userOptions]) => user(userOptions, `${name}.${key}`))
         : [
             `${name} must be an object keyed by user name, such as { alice: {}, bob: { password: '…' } }`,
           ],
@@ -111,11 +111,11 @@ const securityFields = fields<SecurityOptions>(
 export const security: Rule = (value, name) => {
   if (typeof value === 'boolean') return []
   const problems = securityFields(value, name)
-  return problems.length > 0 ? problems : withoutEffect(value as SecurityOptions, name)
+  return problems.length > 0 ? problems : ineffectiveOptions(value as SecurityOptions, name)
 }
 
 /** Reports options that are well formed but cannot take effect. */
-function withoutEffect(
+function ineffectiveOptions(
   { protocol, mechanism, users = {} }: SecurityOptions,
   name: string,
 ): string[] {
@@ -126,10 +126,10 @@ function withoutEffect(
   if (users[administrator]?.acls !== undefined)
     problems.push(`${name}.users.${administrator}.acls: ACLs do not apply to the super user`)
   // A distinguished name escapes these characters, so the principal would not match the user name.
-  const unfit = isByCertificate ? /^[ #]| $|[\p{Cc},+"\\<>;=]/u : /\p{Cc}/u
+  const invalidCharacters = isByCertificate ? /^[ #]| $|[\p{Cc},+"\\<>;=]/u : /\p{Cc}/u
   for (const [key, { password }] of Object.entries(users)) {
-    if (key === '' || key === '*' || unfit.test(key))
-      problems.push(`${name}.users: ${shown(key)} is not a valid user name`)
+    if (key === '' || key === '*' || invalidCharacters.test(key))
+      problems.push(`${name}.users: ${formatValue(key)} is not a valid user name`)
     if (password !== undefined && (isByCertificate || mechanism === 'OAUTHBEARER'))
       problems.push(
         `${name}.users.${key}.password: ${mechanism ?? protocol} does not use passwords`,

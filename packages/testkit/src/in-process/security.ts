@@ -24,7 +24,7 @@ import {
   randomPassword,
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
-import { shown } from '../warnings.ts'
+import { formatValue } from '../warnings.ts'
 import type { Grants, UserCredential } from './access.ts'
 import { badConfig, isObject } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
@@ -81,7 +81,9 @@ export class ClusterSecurity {
     return {
       acls: users.flatMap(([name, user]) => aclsOf(name, user)),
       credentials: isScram
-        ? await Promise.all(users.map(([name, user]) => scramOf(mechanism, name, user.password)))
+        ? await Promise.all(
+            users.map(([name, user]) => deriveScramCredential(mechanism, name, user.password)),
+          )
         : [],
       quotas: users.flatMap(([user, { quotas = {} }]) => {
         const values = new Map(Object.entries(quotas).filter(([, value]) => value !== undefined))
@@ -96,18 +98,23 @@ export class ClusterSecurity {
     const password = this.#users.get(user)?.password
     if (password === undefined)
       throw badConfig('login', [
-        `there is no user ${shown(user)}; the users are ${this.userNames.join(', ')}`,
+        `there is no user ${formatValue(user)}; the users are ${this.userNames.join(', ')}`,
       ])
     const username = user
     if (this.#mechanism === 'OAUTHBEARER')
       return this.#withPassword({ username, password: unsignedToken(username, nowMs) })
     if (this.#mechanism !== null || this.#authority === null)
       return this.#withPassword({ username, password })
-    const own =
+    const userCertificate =
       this.#certificates.get(username) ??
       issueCertificate(this.#authority, { subject: username, usages: ['client'] })
-    this.#certificates.set(username, own)
-    return { protocol: this.protocol, username, ca: this.#authority.certificate, ...own }
+    this.#certificates.set(username, userCertificate)
+    return {
+      protocol: this.protocol,
+      username,
+      ca: this.#authority.certificate,
+      ...userCertificate,
+    }
   }
 
   #withPassword(user: unknown): Login {
@@ -153,7 +160,7 @@ export class ClusterSecurity {
   }
 }
 
-async function scramOf(
+async function deriveScramCredential(
   mechanism: ScramMechanism,
   name: string,
   password: string,

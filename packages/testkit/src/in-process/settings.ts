@@ -5,7 +5,7 @@ import {
   type Image,
   switchedFeatures,
 } from '@trimaran/metadata'
-import { type Admin, mustSucceed } from './admin.ts'
+import { type Admin, requireSuccess } from './admin.ts'
 import { checkGroupSettings } from './option-rules.ts'
 import { asText, type ConfigValues } from './options.ts'
 import { SerialQueue } from './serial-queue.ts'
@@ -19,48 +19,48 @@ const resourcesPerRequest = 500
  */
 export class Settings {
   readonly #admin: Admin
-  #atStart: Image | undefined
+  #initialImage: Image | undefined
   readonly #updates = new SerialQueue()
 
   constructor(admin: Admin) {
     this.#admin = admin
   }
 
-  remember(): void {
-    this.#atStart = this.#admin.members.image ?? undefined
+  saveInitialState(): void {
+    this.#initialImage = this.#admin.members.image ?? undefined
   }
 
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
     checkGroupSettings(groupId, settings)
-    const wanted = new Map(Object.entries(asText(settings)))
+    const desired = new Map(Object.entries(asText(settings)))
     // Each update waits to see its own values, which a concurrent one could overwrite first.
-    await this.#updates.run(() => this.#updateGroup(groupId, wanted))
+    await this.#updates.run(() => this.#updateGroup(groupId, desired))
   }
 
-  async #updateGroup(groupId: string, wanted: ReadonlyMap<string, string>): Promise<void> {
+  async #updateGroup(groupId: string, desired: ReadonlyMap<string, string>): Promise<void> {
     const resource = { resourceType: 'group', resourceName: groupId } as const
     const { resources } = await this.#admin.request('alterConfigs', {
       validateOnly: false,
-      resources: [{ ...resource, changes: changes(undefined, wanted) }],
+      resources: [{ ...resource, changes: diffConfigs(undefined, desired) }],
     })
-    mustSucceed(`group ${groupId}`, resources[0])
+    requireSuccess(`group ${groupId}`, resources[0])
     const key = configKey('group', groupId)
-    await this.#admin.propagated(
-      ({ configs }) => [...wanted].every(([name, value]) => configs.get(key)?.get(name) === value),
+    await this.#admin.awaitPropagation(
+      ({ configs }) => [...desired].every(([name, value]) => configs.get(key)?.get(name) === value),
       `the configs of group ${groupId} did not propagate to all nodes`,
     )
   }
 
   async restore(): Promise<void> {
     const now = this.#admin.members.image ?? undefined
-    const before = this.#atStart
+    const before = this.#initialImage
     if (now === undefined || before === undefined) return
     await this.#restoreFeatures(now, before)
     if (now.configs === before.configs) return
     const resources = [...new Set([...now.configs.keys(), ...before.configs.keys()])]
       .map(key => ({
         ...configResourceOf(key),
-        changes: changes(now.configs.get(key), before.configs.get(key)),
+        changes: diffConfigs(now.configs.get(key), before.configs.get(key)),
       }))
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
     for (let at = 0; at < resources.length; at += resourcesPerRequest) {
@@ -70,13 +70,13 @@ export class Settings {
         resources: part,
       })
       for (const outcome of response.resources)
-        mustSucceed(`settings of ${outcome.resourceType}s`, outcome)
+        requireSuccess(`settings of ${outcome.resourceType}s`, outcome)
     }
-    await this.#admin.propagated(
+    await this.#admin.awaitPropagation(
       ({ configs }) =>
         resources.every(({ resourceType, resourceName }) => {
           const key = configKey(resourceType, resourceName)
-          return changes(configs.get(key), before.configs.get(key)).length === 0
+          return diffConfigs(configs.get(key), before.configs.get(key)).length === 0
         }),
       'the restored configs did not propagate to all nodes',
     )
@@ -90,11 +90,11 @@ export class Settings {
         ({ name, level }) => now.featureLevels.has(name) && featureLevelOf(now, name) !== level,
       )
     if (updates.length === 0) return
-    mustSucceed(
+    requireSuccess(
       'features',
       await this.#admin.request('updateFeatures', { validateOnly: false, updates }),
     )
-    await this.#admin.propagated(
+    await this.#admin.awaitPropagation(
       image => updates.every(({ name, level }) => featureLevelOf(image, name) === level),
       'the feature levels did not propagate to all nodes',
     )
@@ -103,7 +103,7 @@ export class Settings {
 
 type Values = ReadonlyMap<string, string> | undefined
 
-function changes(
+function diffConfigs(
   now: Values,
   before: Values,
 ): {

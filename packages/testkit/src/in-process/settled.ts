@@ -5,14 +5,15 @@ import type { Members } from './members.ts'
 /** The nodes are idle after this many event loop iterations with no frame or write in flight. */
 const idleIterationsMin = 3
 /** Bounds the wait, because some frames never arrive. */
-const settleMsMax = 100
+const idleTimeoutMs = 100
 
 /** Resolves when the nodes have finished processing a step of the clock. */
-export async function settled(members: Members, links: LinkFaults): Promise<void> {
-  const untilMs = systemClock.monotonicMs() + settleMsMax
-  for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < untilMs;) {
+export async function awaitIdle(members: Members, links: LinkFaults): Promise<void> {
+  const deadlineMs = systemClock.monotonicMs() + idleTimeoutMs
+  for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < deadlineMs;) {
     await new Promise(resolve => setImmediate(resolve))
-    const isIdle = links.framesInFlight === 0 && members.all.every(one => one.writesInFlight === 0)
+    const isIdle =
+      links.framesInFlight === 0 && members.all.every(member => member.writesInFlight === 0)
     idle = isIdle ? idle + 1 : 0
   }
 }

@@ -2,7 +2,7 @@ import { internalTopics } from '@trimaran/broker'
 import { ClusterError, type NodeId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { type Admin, mustSucceed } from './admin.ts'
+import { type Admin, requireSuccess } from './admin.ts'
 import { asText, type NewTopicOptions } from './options.ts'
 import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
 
@@ -19,7 +19,7 @@ export class Topics {
   }
 
   /** Throws if the topic does not exist. The error lists the existing topics. */
-  named(method: string, name: string): TopicImage {
+  requireTopic(method: string, name: string): TopicImage {
     const topic = this.#admin.members.image?.topicsByName.get(name)
     if (topic !== undefined) return topic
     const names =
@@ -55,8 +55,8 @@ export class Topics {
         },
       ],
     })
-    mustSucceed(`topic ${name}`, topics[0])
-    await this.#admin.propagated(
+    requireSuccess(`topic ${name}`, topics[0])
+    await this.#admin.awaitPropagation(
       image => image.topicsByName.has(name),
       `topic ${name} did not propagate to all nodes`,
     )
@@ -64,13 +64,13 @@ export class Topics {
 
   async delete(name: string): Promise<void> {
     checkName('deleteTopic', 'topic', name)
-    this.named('deleteTopic', name)
+    this.requireTopic('deleteTopic', name)
     const { topics } = await this.#admin.request('deleteTopics', {
       topics: [{ name, topicId: null }],
       client: null,
     })
-    mustSucceed(`topic ${name}`, topics[0])
-    await this.#deletionPropagated(topics.map(({ topicId }) => topicId))
+    requireSuccess(`topic ${name}`, topics[0])
+    await this.#awaitDeletion(topics.map(({ topicId }) => topicId))
   }
 
   /** Ignores topics that are deleted concurrently. */
@@ -83,13 +83,13 @@ export class Topics {
     })
     for (const topic of topics) {
       if (topic.errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-        mustSucceed(`topic ${topic.name}`, topic)
+        requireSuccess(`topic ${topic.name}`, topic)
     }
-    await this.#deletionPropagated(topics.map(({ topicId }) => topicId))
+    await this.#awaitDeletion(topics.map(({ topicId }) => topicId))
   }
 
-  #deletionPropagated(topicIds: readonly string[]): Promise<void> {
-    return this.#admin.propagated(
+  #awaitDeletion(topicIds: readonly string[]): Promise<void> {
+    return this.#admin.awaitPropagation(
       image => topicIds.every(id => !image.topicsById.has(id)),
       'the topic deletion did not propagate to all nodes',
     )

@@ -40,11 +40,11 @@ export function transactionsOf({ all, image }: Members): TransactionReport[] {
     if (coordinator === undefined) return []
     // A deposed coordinator that has not yet seen its successor may still list completed
     // transactions.
-    const isOwn = (id: string): boolean =>
+    const isCoordinatedHere = (id: string): boolean =>
       partitions[coordinator.partitionFor(id)]?.leader === nodeId
     return coordinator
       .describeOpen()
-      .filter(({ transactionalId }) => isOwn(transactionalId))
+      .filter(({ transactionalId }) => isCoordinatedHere(transactionalId))
       .map(each => ({
         transactionalId: each.transactionalId,
         state: each.transactionState,
@@ -101,7 +101,7 @@ export function openTransactionsIn(
  */
 export async function endTransactions(members: Members, waits: Waits): Promise<void> {
   if (members.image?.topicsByName.has(transactionStateTopic) !== true) return
-  const anything = {
+  const noFilters = {
     stateFilters: [],
     producerIdFilters: [],
     durationFilter: -1,
@@ -112,7 +112,7 @@ export async function endTransactions(members: Members, waits: Waits): Promise<v
       ({ broker }) => broker?.transactions.coordinator ?? [],
     )
     // A coordinator that is still loading returns an error here.
-    const lists = await Promise.all(coordinators.map(each => each.list(anything)))
+    const lists = await Promise.all(coordinators.map(each => each.list(noFilters)))
     const open = transactionsOf(members)
     for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {
       const request = { transactionalId, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }

@@ -1,7 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import { warn } from '../warnings.ts'
 
-const checkEveryMs = 2_500
+const checkIntervalMs = 2_500
 /**
  * The warning needs this many consecutive idle checks. A test that is waiting for its cluster shows
  * other activity in between.
@@ -28,14 +28,16 @@ const clusterResources: ReadonlySet<string> = new Set([
  */
 export function warnIfNotStopped(
   brokers: readonly string[],
-  intervalMs = checkEveryMs,
+  intervalMs = checkIntervalMs,
 ): () => void {
   // Test runners terminate their workers regardless of open handles.
   if (!isMainThread || process.connected) return () => {}
   let idleChecks = 0
   const timer = setInterval(() => {
-    const isAlone = process.getActiveResourcesInfo().every(name => clusterResources.has(name))
-    idleChecks = isAlone ? idleChecks + 1 : 0
+    const hasOnlyClusterResources = process
+      .getActiveResourcesInfo()
+      .every(name => clusterResources.has(name))
+    idleChecks = hasOnlyClusterResources ? idleChecks + 1 : 0
     if (idleChecks < idleChecksMax) return
     clearInterval(timer)
     warn(

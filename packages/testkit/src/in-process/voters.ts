@@ -1,26 +1,26 @@
 import { ClusterError, type NodeId, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { type Admin, mustSucceed } from './admin.ts'
+import { type Admin, requireSuccess } from './admin.ts'
 import { loopbackHost } from './member-config.ts'
 
 export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const { node, ports } = admin.members.get(nodeId)
   if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
   const { directoryId } = node.raft.core.state.config
-  const place = { host: loopbackHost, port: ports.node, waitsForCommit: true }
-  await change(admin, 'addRaftVoter', { clusterId: null, nodeId, directoryId, ...place })
+  const endpoint = { host: loopbackHost, port: ports.node, waitsForCommit: true }
+  await changeVoters(admin, 'addRaftVoter', { clusterId: null, nodeId, directoryId, ...endpoint })
 }
 
 export async function removeVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const voters = admin.members.newest?.raft.status.voters
   const voter = voters?.find(each => each.nodeId === nodeId)
   const directoryId = voter?.directoryId ?? zeroUuid
-  await change(admin, 'removeRaftVoter', { clusterId: null, nodeId, directoryId })
+  await changeVoters(admin, 'removeRaftVoter', { clusterId: null, nodeId, directoryId })
 }
 
 /** Retries the request until it completes, for example while a new voter catches up. */
-async function change<K extends 'addRaftVoter' | 'removeRaftVoter'>(
+async function changeVoters<K extends 'addRaftVoter' | 'removeRaftVoter'>(
   admin: Admin,
   kind: K,
   request: ControllerRequests[K]['request'],
@@ -31,5 +31,5 @@ async function change<K extends 'addRaftVoter' | 'removeRaftVoter'>(
     const response = await admin.request(kind, request)
     return response.errorCode === errorCodes.REQUEST_TIMED_OUT ? null : response
   }, 'the voters did not change')
-  mustSucceed(kind, outcome)
+  requireSuccess(kind, outcome)
 }

@@ -4,7 +4,7 @@ import { requireRunningTimers } from './fake-timers.ts'
 
 const defaultTimeoutMs = 30_000
 /** The cause of a failed attempt is usually over within a few round trips. */
-const retryMs = 5
+const retryBackoffMs = 5
 
 export const stoppedError = (): ClusterError =>
   new ClusterError('STOPPING', 'the cluster was stopped while this call waited for it')
@@ -27,13 +27,13 @@ export class Waits {
   }
 
   /**
-   * Rejects after the timeout with an error that starts with `what`, such as 'the cluster did not
-   * start'. Rejects immediately if a node crashes or the test has frozen the timers.
+   * Rejects after the timeout with an error that starts with `description`, such as 'the cluster
+   * did not start'. Rejects immediately if a node crashes or the test has frozen the timers.
    */
-  for<T>(done: Promise<T>, what: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
+  for<T>(done: Promise<T>, description: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
-      reject(this.error('RPC_TIMEOUT', `${what} within ${timeoutMs} ms`))
+      reject(this.error('RPC_TIMEOUT', `${description} within ${timeoutMs} ms`))
     })
     if (this.#isStopped) reject(stoppedError())
     requireRunningTimers().catch(reject)
@@ -48,36 +48,36 @@ export class Waits {
   }
 
   /** Repeats `attempt` until it has a result that is not null. */
-  async until<T>(attempt: () => Promise<T | null> | T | null, what: string): Promise<T> {
-    let isOver = false
-    const again = async (): Promise<T> => {
+  async until<T>(attempt: () => Promise<T | null> | T | null, description: string): Promise<T> {
+    let isFinished = false
+    const retryLoop = async (): Promise<T> => {
       for (;;) {
         const result = await attempt()
-        if (result !== null || isOver) return result as T
-        await new Promise(resolve => setTimeout(resolve, retryMs))
+        if (result !== null || isFinished) return result as T
+        await new Promise(resolve => setTimeout(resolve, retryBackoffMs))
       }
     }
     try {
-      return await this.for(again(), what)
+      return await this.for(retryLoop(), description)
     } finally {
-      isOver = true
+      isFinished = true
     }
   }
 
-  crashed(nodeId: NodeId, cause: unknown): void {
-    const why = cause instanceof Error ? cause.message : String(cause)
+  onNodeCrashed(nodeId: NodeId, cause: unknown): void {
+    const reason = cause instanceof Error ? cause.message : String(cause)
     this.#crash = cause
-    const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${why}`)
+    const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${reason}`)
     for (const reject of this.#waiting) reject(error)
   }
 
   /** Rejects all pending and future waits, which a stopped cluster cannot satisfy. */
-  stopped(): void {
+  onStopped(): void {
     this.#isStopped = true
     for (const reject of this.#waiting) reject(stoppedError())
   }
 
-  restarted(): void {
+  onRestarted(): void {
     this.#isStopped = false
   }
 

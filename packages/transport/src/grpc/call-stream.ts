@@ -2,7 +2,7 @@ import type { Http2Stream } from 'node:http2'
 import { ClusterError, free, markOwned } from '@trimaran/common'
 import { noteDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
-import { frameMessages, Gathered, MessageReader } from './message-framing.ts'
+import { frameMessages, GatheredMessage, MessageReader } from './message-framing.ts'
 
 /** The interface that grpc-js server and client calls share. */
 export interface Call {
@@ -35,10 +35,10 @@ const joinedBytesMax = 64 * 1024
 export class CallStream implements LinkStream {
   readonly #options: CallStreamOptions
   #stream: Http2Stream | null = null
-  #hasBegun = false
+  #hasHeaders = false
   /** Messages that grpc-js has not written yet. No later one may overtake them. */
-  #heldByCallCount = 0
-  #waiting: Gathered[] = []
+  #grpcPendingCount = 0
+  #waiting: GatheredMessage[] = []
   #waitingBytes = 0
   #queuedBytes = 0
   #receive: ((message: Buffer) => void) | null = null
@@ -64,15 +64,15 @@ export class CallStream implements LinkStream {
    * Call when the response headers have been sent or received. After that, grpc-js does not retry
    * on another stream.
    */
-  begun(): void {
-    this.#hasBegun = true
+  onHeaders(): void {
+    this.#hasHeaders = true
   }
 
   write(pieces: readonly Uint8Array[]): void {
     if (this.#isFinished) return
-    const message = new Gathered(pieces)
+    const message = new GatheredMessage(pieces)
     this.#queuedBytes += message.length
-    if (this.#stream === null || !this.#hasBegun || this.#heldByCallCount > 0)
+    if (this.#stream === null || !this.#hasHeaders || this.#grpcPendingCount > 0)
       return this.#writeThroughCall(message)
     // Messages produced by the same event share one system call, and wake the peer once.
     if (this.#waiting.push(message) === 1) process.nextTick(this.#flush)
@@ -80,14 +80,14 @@ export class CallStream implements LinkStream {
     if (this.#waitingBytes >= joinedBytesMax) this.#flush()
   }
 
-  #writeThroughCall(message: Gathered): void {
+  #writeThroughCall(message: GatheredMessage): void {
     const joined = Buffer.allocUnsafe(message.length)
     message.copy(joined, 0)
-    this.#heldByCallCount++
+    this.#grpcPendingCount++
     this.#options.call.write(joined, () => {
       noteDeadBuffers(joined.length)
       this.#queuedBytes -= message.length
-      this.#heldByCallCount--
+      this.#grpcPendingCount--
     })
   }
 

@@ -14,7 +14,7 @@ export const servicePath = '/trimaran.Peer/'
 /** Both calls of a link carry the same value under this key of their metadata. */
 export const linkIdKey = 'trimaran-link-id'
 
-interface Created {
+interface StreamCreatedEvent {
   readonly stream: Http2Stream
   readonly headers: Readonly<Record<string, unknown>>
 }
@@ -27,7 +27,7 @@ const keyOf = (path: unknown, linkId: unknown): string => `${String(path)} ${Str
  */
 const accepted = new Map<string, Http2Stream | null>()
 const dialled = new Map<string, (stream: Http2Stream) => void>()
-const raised = new WeakSet<Http2Session>()
+const enlargedSessions = new WeakSet<Http2Session>()
 let userCount = 0
 
 /**
@@ -60,26 +60,26 @@ export function onDialledStream(
 }
 
 function onServerStream(message: unknown): void {
-  const { stream, headers } = message as Created
+  const { stream, headers } = message as StreamCreatedEvent
   if (!String(headers[':path']).startsWith(servicePath)) return
   const key = keyOf(headers[':path'], headers[linkIdKey])
   accepted.set(key, accepted.has(key) ? null : stream)
   // grpc-js calls the handler within this event loop iteration.
   setImmediate(() => accepted.delete(key))
-  raiseWindows(stream.session)
+  enlargeWindows(stream.session)
 }
 
 function onClientStream(message: unknown): void {
-  const { stream, headers } = message as Created
+  const { stream, headers } = message as StreamCreatedEvent
   const created = dialled.get(keyOf(headers[':path'], headers[linkIdKey]))
   // Wait until grpc-js has added its listeners, which it does after creating the stream.
   if (created !== undefined) queueMicrotask(() => created(stream))
 }
 
 /** grpc-js has an option for the windows of a client but none for those of a server. */
-function raiseWindows(session: Http2Session | undefined): void {
-  if (session === undefined || raised.has(session)) return
-  raised.add(session)
+function enlargeWindows(session: Http2Session | undefined): void {
+  if (session === undefined || enlargedSessions.has(session)) return
+  enlargedSessions.add(session)
   session.settings({ initialWindowSize: windowBytes })
   session.setLocalWindowSize(windowBytes)
 }

@@ -10,7 +10,7 @@ const prefixBytes = 5
 /**
  * A message made of several buffers. Those marked with `markOwned` are freed after they are copied.
  */
-export class Gathered {
+export class GatheredMessage {
   readonly length: number
   readonly #pieces: readonly Uint8Array[]
 
@@ -32,7 +32,7 @@ export class Gathered {
 }
 
 /** Concatenates the messages, each with its prefix. The caller owns the buffer. */
-export function frameMessages(messages: readonly Gathered[]): Buffer {
+export function frameMessages(messages: readonly GatheredMessage[]): Buffer {
   let sizeBytes = 0
   for (const message of messages) sizeBytes += prefixBytes + message.length
   const framed = Buffer.allocUnsafe(sizeBytes)

@@ -22,7 +22,7 @@ export interface LinkAuthMethod extends Passwords {
   readonly scopes: readonly LinkScope[]
   readonly tls: LinkTls | null
   /** Whether the initiator verifies the certificate before it proves a guessable password. */
-  readonly needsTrust: boolean
+  readonly requiresTrustedPeer: boolean
   /** Whether the initiator needs a trusted certificate, of any name, besides its password. */
   readonly requiresClientCertificate: boolean
   /** Whether Kafka would compare this host with the certificate. */
@@ -39,8 +39,8 @@ export interface LinkAuthMethod extends Passwords {
  */
 export async function loadAuthMethods(config: LinkConfig): Promise<readonly LinkAuthMethod[]> {
   const secrets = await readSecrets(config.properties, 'node.link.secret')
-  const pairs = [await methodPairOf(config, secrets)]
-  if (config.links.hasSecretFallback) pairs.push(await methodPairOf(config, []))
+  const pairs = [await loadMethodPair(config, secrets)]
+  if (config.links.hasSecretFallback) pairs.push(await loadMethodPair(config, []))
   return allScopes.flatMap(listener => pairs.flatMap(pair => pair[listener] ?? []))
 }
 
@@ -48,20 +48,22 @@ export async function loadAuthMethods(config: LinkConfig): Promise<readonly Link
  * The inter-broker method combines the security of both listeners. The controller method exists for
  * dedicated controllers, which may have no configuration for the inter-broker listener.
  */
-async function methodPairOf(
+async function loadMethodPair(
   config: LinkConfig,
   secrets: readonly string[],
 ): Promise<Partial<Record<LinkScope, LinkAuthMethod | null>>> {
   const { links: plan, roles } = config
   const isControllerSecured = plan.controller.protocol !== 'PLAINTEXT'
   const controller =
-    isControllerSecured || secrets.length > 0 ? await methodOf('controller', config, secrets) : null
+    isControllerSecured || secrets.length > 0
+      ? await loadMethod('controller', config, secrets)
+      : null
   if (isControllerSecured && (!roles.broker || plan.interBroker.protocol === 'PLAINTEXT'))
     return { controller }
   try {
     return {
       controller,
-      'inter-broker': await methodOf('inter-broker', config, secrets, controller),
+      'inter-broker': await loadMethod('inter-broker', config, secrets, controller),
     }
   } catch (error) {
     // Kafka's controllers ignore the inter-broker listener's settings, so on a controller they may
@@ -77,14 +79,14 @@ function scopesOfControllerMethod(
   { links: { interBroker, controller }, roles }: LinkConfig,
   hasSecret: boolean,
 ): readonly LinkScope[] {
-  const isEnough = hasSecret
+  const coversInterBroker = hasSecret
     ? !usesTls(interBroker.protocol) || usesTls(controller.protocol)
     : interBroker.protocol === 'PLAINTEXT'
   // A dedicated controller stores no records, and cannot verify inter-broker credentials.
-  return isEnough || !roles.broker ? allScopes : ['controller']
+  return coversInterBroker || !roles.broker ? allScopes : ['controller']
 }
 
-async function methodOf(
+async function loadMethod(
   listener: LinkScope,
   config: LinkConfig,
   secrets: readonly string[],
@@ -95,33 +97,38 @@ async function methodOf(
   const isInterBroker = listener === 'inter-broker'
   const listeners = isInterBroker ? [plan.interBroker, plan.controller] : [plan.controller]
   const scopes = isInterBroker ? allScopes : scopesOfControllerMethod(config, hasSecret)
-  const ofTls = listeners.find(({ protocol }) => usesTls(protocol))
-  const ofSasl = listeners.filter(({ protocol }) => usesSasl(protocol))
+  const tlsListener = listeners.find(({ protocol }) => usesTls(protocol))
+  const saslListeners = listeners.filter(({ protocol }) => usesSasl(protocol))
   // With a secret, or if neither listener uses SASL, TLS is used whenever a key store is
   // configured.
-  const mayUseAny = isInterBroker && (hasSecret || ofSasl.length === 0)
-  const tls = ofTls !== undefined || mayUseAny ? await tlsOf(ofTls, config) : null
+  const mayUseAnyKeyStore = isInterBroker && (hasSecret || saslListeners.length === 0)
+  const tls =
+    tlsListener !== undefined || mayUseAnyKeyStore ? await loadLinkTls(tlsListener, config) : null
   const passwords = hasSecret
     ? await secretPasswords(secrets, scopes)
-    : await jaasPasswords(ofSasl, scopes, config)
+    : await jaasPasswords(saslListeners, scopes, config)
   const hasKeys = passwords.ownKeys.length > 0
-  if (tls === null && !hasKeys) throw missingCredentials(ofSasl[0], plan)
-  const isCertified =
+  if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
+  const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
   // A certificate can replace a password only if its name is checked, and public CAs issue
   // certificates to anyone.
   const mayBeOpen =
-    ofTls === undefined ? tls?.hasOwnTrustStore === true : hasKeys || ofSasl.length === 0
+    tlsListener === undefined
+      ? tls?.hasOwnTrustStore === true
+      : hasKeys || saslListeners.length === 0
   const certificates =
-    isCertified && tls !== null ? certificateRule(plan, tls.ownIdentity, mayBeOpen) : null
-  const ofControllers = isInterBroker ? (controllerMethod?.tls ?? null) : tls
+    usesCertificateIdentity && tls !== null
+      ? certificateRule(plan, tls.ownIdentity, mayBeOpen)
+      : null
+  const controllerTls = isInterBroker ? (controllerMethod?.tls ?? null) : tls
   const verifiesControllers =
-    ofControllers?.material.verifiesHostNames === true &&
-    ofControllers.material.options.cert === tls?.material.options.cert
+    controllerTls?.material.verifiesHostNames === true &&
+    controllerTls.material.options.cert === tls?.material.options.cert
   const verifiesAll =
-    ofTls !== undefined &&
+    tlsListener !== undefined &&
     discovery?.ensemble != null &&
-    discovery.sharedListener?.name === ofTls.name
+    discovery.sharedListener?.name === tlsListener.name
   // These words form the negotiated method name, so they must not change.
   const parts = [
     tls && 'TLS',
@@ -136,8 +143,9 @@ async function methodOf(
     name: `${listener} ${parts.filter(Boolean).join('+')}`,
     scopes,
     tls,
-    needsTrust: tls !== null && !hasSecret,
-    requiresClientCertificate: !hasSecret && ofSasl.some(each => requiresMutualTls(each, config)),
+    requiresTrustedPeer: tls !== null && !hasSecret,
+    requiresClientCertificate:
+      !hasSecret && saslListeners.some(each => requiresMutualTls(each, config)),
     verifiesHost: host =>
       verifiesAll
         ? tls?.material.verifiesHostNames === true
@@ -159,13 +167,13 @@ const hasKeyStore = (settings: Settings): boolean =>
  * A broker that only connects to the controller listener may have no key store for it. In that
  * case, another listener's key store is used.
  */
-async function tlsOf(
-  asking: NodeListener | undefined,
+async function loadLinkTls(
+  requiringListener: NodeListener | undefined,
   config: LinkConfig,
 ): Promise<LinkTls | null> {
   const { links, listeners, properties } = config
   const names = [
-    asking ?? links.interBroker,
+    requiringListener ?? links.interBroker,
     links.interBroker,
     links.controller,
     ...listeners,
@@ -175,18 +183,21 @@ async function tlsOf(
     .find(hasKeyStore)
   if (settings !== undefined)
     return (await import('./link-tls.ts')).LinkTls.load(settings, config.jvmTrustStore)
-  if (asking === undefined) return null
+  if (requiringListener === undefined) return null
   throw badConfig(
-    `listener ${asking.name} requires TLS between nodes, so each node needs a certificate; set ssl.keystore.location`,
+    `listener ${requiringListener.name} requires TLS between nodes, so each node needs a certificate; set ssl.keystore.location`,
   )
 }
 
-function missingCredentials(ofSasl: NodeListener | undefined, { mode }: LinkPlan): ClusterError {
+function missingCredentials(
+  saslListeners: NodeListener | undefined,
+  { mode }: LinkPlan,
+): ClusterError {
   const secret =
     "set the same node.link.secret on all nodes (generate one with 'openssl rand -base64 32')"
   return badConfig(
-    ofSasl === undefined
+    saslListeners === undefined
       ? `node.link.security=${mode} needs credentials for inter-node authentication; ${secret}, or set ssl.keystore.location`
-      : `listener ${ofSasl.name} requires SASL between nodes, but its JAAS config for ${ofSasl.mechanismKey} has no username and password; add them, or ${secret}`,
+      : `listener ${saslListeners.name} requires SASL between nodes, but its JAAS config for ${saslListeners.mechanismKey} has no username and password; add them, or ${secret}`,
   )
 }

@@ -5,10 +5,10 @@ import type { Connected } from './link-guard.ts'
 
 export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
 
-export interface Securing {
+export interface SecuredCredentials {
   readonly credentials: Grpc.ChannelCredentials
   /** The rejection reason, kept here because gRPC would wrap it in its own text. */
-  refusal: string | null
+  rejection: string | null
   /**
    * Returns false, and sets `rejection`, unless the handshake has run. A grpc-js that ignored the
    * private `_createSecureConnector` would connect in plaintext.
@@ -21,7 +21,7 @@ export interface Securing {
 /**
  * Returns credentials that make one gRPC client run the link handshake in place of a TLS handshake.
  */
-export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing {
+export function securedCredentials(grpc: typeof Grpc, secure: Secure): SecuredCredentials {
   const inProgress = new Set<AbortController>()
   let isAborted = false
   let hasRun = false
@@ -36,13 +36,13 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
       return { socket: connected.socket, secure: false }
     } catch (error) {
       const { message } = error as Error
-      if (message.startsWith(rejectionPrefix)) securing.refusal = message
+      if (message.startsWith(rejectionPrefix)) secured.rejection = message
       throw error
     } finally {
       inProgress.delete(handshake)
     }
   }
-  const securing: Securing = {
+  const secured: SecuredCredentials = {
     credentials: Object.assign(grpc.credentials.createInsecure(), {
       _createSecureConnector: (): Grpc.experimental.SecureConnector => ({
         connect,
@@ -51,10 +51,10 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
         destroy: () => {},
       }),
     }),
-    refusal: null,
+    rejection: null,
     checkHandshake() {
       if (!hasRun)
-        securing.refusal = `${unauthenticatedPrefix}@grpc/grpc-js has skipped the link handshake; install the version that Trimaran pins`
+        secured.rejection = `${unauthenticatedPrefix}@grpc/grpc-js has skipped the link handshake; install the version that Trimaran pins`
       return hasRun
     },
     abort() {
@@ -62,5 +62,5 @@ export function securedCredentials(grpc: typeof Grpc, secure: Secure): Securing 
       for (const handshake of inProgress) handshake.abort()
     },
   }
-  return securing
+  return secured
 }

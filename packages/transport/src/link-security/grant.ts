@@ -11,13 +11,13 @@ export interface LinkGrant {
   /** In the order of `allScopes`. */
   readonly scopes: readonly LinkScope[]
   /** Whether a new handshake, started by this node, could grant the missing scope. */
-  mayGain(scope: LinkScope): boolean
+  canGainByReauthenticating(scope: LinkScope): boolean
 }
 
 export const plaintextGrant = (scopes: readonly LinkScope[] = allScopes): LinkGrant => ({
   isAuthenticated: false,
   scopes,
-  mayGain: () => false,
+  canGainByReauthenticating: () => false,
 })
 
 /** The two connections of a link must have grants with the same key. */

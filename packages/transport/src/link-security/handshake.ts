@@ -12,8 +12,8 @@ import { securedPreface } from '@trimaran/listener/node-port'
 import type { Claim } from '../rpc/objections.ts'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import {
-  choiceOfNone,
-  frameOf,
+  noMethodChoice,
+  encodeFrame,
   handshakeVersion,
   messages,
   type Proofs,
@@ -36,7 +36,7 @@ export class WrongPeerError extends Error {}
 const printable = (text: string, lengthMax = 500): string =>
   text.slice(0, lengthMax).replaceAll(/\p{C}/gu, '?')
 
-export const namesOf = (methods: readonly LinkAuthMethod[]): string =>
+export const formatMethodNames = (methods: readonly LinkAuthMethod[]): string =>
   methods.map(({ name }) => `'${name}'`).join(' or ')
 
 export interface Authenticated extends Proved {
@@ -67,9 +67,9 @@ export async function initiateHandshake(
   initiator: Initiator,
 ): Promise<Authenticated> {
   const { claim, host } = initiator
-  const rejection = (why: string): LinkAuthError =>
-    new LinkAuthError(`node ${claim.nodeId} rejected this peer: ${why}`)
-  const offer = frameOf(messages.offer, {
+  const rejection = (reason: string): LinkAuthError =>
+    new LinkAuthError(`node ${claim.nodeId} rejected this peer: ${reason}`)
+  const offer = encodeFrame(messages.offer, {
     ...claim,
     nonce: randomBytes(nonceBytes),
     methods: methods.map(({ name }) => name),
@@ -81,7 +81,7 @@ export async function initiateHandshake(
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {
     throw new UnsecuredPeerError(
-      `the peer's links are not secured, but node ${claim.nodeId} requires ${namesOf(methods)}; give the peer the same ssl.* keys, JAAS config or node.link.secret, and node.link.security=require`,
+      `the peer's links are not secured, but node ${claim.nodeId} requires ${formatMethodNames(methods)}; give the peer the same ssl.* keys, JAAS config or node.link.secret, and node.link.security=require`,
     )
   }
   const secured =
@@ -91,7 +91,7 @@ export async function initiateHandshake(
         `the TLS handshake failed (${error.code}); compare ssl.enabled.protocols and ssl.cipher.suites`,
       )
     })) ?? null
-  const problem = method.needsTrust ? certificateProblem(method, secured, host) : null
+  const problem = method.requiresTrustedPeer ? certificateProblem(method, secured, host) : null
   if (problem !== null) throw rejection(problem)
   const connection = secured ?? socket
   const exchange = { connection, method, image, transcript: transcriptOf(offer, frame, secured) }
@@ -106,8 +106,8 @@ export interface Acceptor {
   /** Why this node has no authentication method. */
   readonly unavailableReason: string
   /** Returns the reason to reject a peer even though it has authenticated, or null. */
-  objectionTo(claim: Claim): string | null
-  refused(claim: Claim, reason: string): void
+  rejectionReason(claim: Claim): string | null
+  onRejected(claim: Claim, reason: string): void
 }
 
 /**
@@ -120,21 +120,21 @@ export async function acceptHandshake(
   acceptor: Acceptor,
 ): Promise<Authenticated | null> {
   const { message: offer, frame } = await readMessage(socket, messages.offer)
-  const rejectionOf = (why: string): string => {
-    acceptor.refused(offer, why)
-    return `the peer rejected node ${offer.nodeId}: ${why}`
+  const reject = (reason: string): string => {
+    acceptor.onRejected(offer, reason)
+    return `the peer rejected node ${offer.nodeId}: ${reason}`
   }
   const method = methods.find(({ name }) => offer.methods.includes(name))
   if (method === undefined) {
     const offered = printable(offer.methods.join("' or '"), 120)
-    const why =
+    const reason =
       methods.length === 0
         ? acceptor.unavailableReason
-        : `it offers '${offered}', but ${namesOf(methods)} is required; use the same inter-node security protocols on all nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
-    socket.resume().end(choiceOfNone(rejectionOf(why)))
+        : `it offers '${offered}', but ${formatMethodNames(methods)} is required; use the same inter-node security protocols on all nodes, and set node.link.secret.fallback=true while only some have node.link.secret`
+    socket.resume().end(noMethodChoice(reject(reason)))
     return null
   }
-  const choice = frameOf(messages.choice, {
+  const choice = encodeFrame(messages.choice, {
     nonce: randomBytes(nonceBytes),
     method: method.name,
     refusal: '',
@@ -149,9 +149,9 @@ export async function acceptHandshake(
   const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
   const result =
     proved === null
-      ? { ...emptyResult, refusal: rejectionOf(problem ?? wrongKeyText(method, proofs)) }
-      : { ...proved.result, objection: printable(acceptor.objectionTo(offer) ?? '') }
-  await send(connection, frameOf(messages.result, result))
+      ? { ...emptyResult, refusal: reject(problem ?? wrongKeyText(method, proofs)) }
+      : { ...proved.result, objection: printable(acceptor.rejectionReason(offer) ?? '') }
+  await send(connection, encodeFrame(messages.result, result))
   if (proved !== null && result.objection === '')
     return { socket: connection, scopes: proved.scopes, scram: proved.scram }
   connection.resume().end()

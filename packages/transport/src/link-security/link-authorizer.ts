@@ -13,13 +13,13 @@ import { allScopes, type LinkScope } from './grant.ts'
 /** Denied requests are retried more often than this, so a warning lasts as long as its cause. */
 const warningMs = 30_000
 
-type Requirement = LinkScope | 'any'
+type RequiredScope = LinkScope | 'any'
 type Call = Extract<Envelope, { call: PeerRequestKind }>
 
 const isControllerCall = (call: PeerRequestKind): call is keyof ControllerRequests =>
   Object.hasOwn(controllerCalls, call)
 
-function requirementOfCall({ kind, call, body }: Call, direction: Direction): Requirement {
+function requiredScopeOfCall({ kind, call, body }: Call, direction: Direction): RequiredScope {
   if (isControllerCall(call)) return 'controller'
   switch (call) {
     case 'replicaFetch':
@@ -40,11 +40,11 @@ function requirementOfCall({ kind, call, body }: Call, direction: Direction): Re
   }
 }
 
-function requirementOf(envelope: Envelope, direction: Direction): Requirement | null {
+function requiredScope(envelope: Envelope, direction: Direction): RequiredScope | null {
   switch (envelope.kind) {
     case 'request':
     case 'response':
-      return requirementOfCall(envelope, direction)
+      return requiredScopeOfCall(envelope, direction)
     case 'quorum':
       return 'controller'
     // Safe because `GrpcLinks` ignores the addresses in the Hello of a peer without the controller
@@ -57,7 +57,7 @@ function requirementOf(envelope: Envelope, direction: Direction): Requirement | 
   }
 }
 
-function decoded(frame: readonly Uint8Array[]): Envelope | null {
+function tryDecode(frame: readonly Uint8Array[]): Envelope | null {
   try {
     return decodeEnvelope(frame.length === 1 ? (frame[0] as Uint8Array) : concatBytes(frame))
   } catch (error) {
@@ -90,10 +90,10 @@ export class LinkAuthorizer {
     if (missing === undefined) return true
     // Quorum messages can be large, and their first byte is enough.
     const isQuorum = frame[0] !== undefined && isQuorumFrame(frame[0])
-    const envelope = isQuorum ? null : decoded(frame)
-    const required = isQuorum ? 'controller' : envelope && requirementOf(envelope, direction)
+    const envelope = isQuorum ? null : tryDecode(frame)
+    const required = isQuorum ? 'controller' : envelope && requiredScope(envelope, direction)
     if (required === 'any' || grant.scopes.some(scope => scope === required)) return true
-    if (grant.mayGain(missing)) {
+    if (grant.canGainByReauthenticating(missing)) {
       // The sender of the frame must not see the link close within its own call.
       queueMicrotask(() => link.stream.destroy('reconnecting to authenticate again'))
       return false

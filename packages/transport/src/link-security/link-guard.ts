@@ -14,13 +14,13 @@ import {
   initiateHandshake,
   type Initiator,
   LinkAuthError,
-  namesOf,
+  formatMethodNames,
   UnsecuredPeerError,
   WrongPeerError,
 } from './handshake.ts'
 
 /** A handshake normally takes milliseconds. This matches the timeout of a slow dial. */
-const handshakeMaxMs = 10_000
+const handshakeTimeoutMs = 10_000
 /**
  * Each unauthenticated connection can hold a 4 KiB message or a TLS handshake. Over the limit, the
  * oldest is closed.
@@ -32,7 +32,7 @@ const unauthenticatedMax = 256
  */
 const rejectionLinesMax = 10
 const rejectionLinesIntervalMs = 60_000
-const filesIntervalMs = 10_000
+const reloadIntervalMs = 10_000
 
 type Entries = readonly (readonly [key: string, value: string])[]
 
@@ -79,7 +79,7 @@ export class LinkGuard {
     this.#logEvent = logEvent
     this.#methods = typeof methodsOrReason === 'string' ? [] : methodsOrReason
     this.#unavailableReason = typeof methodsOrReason === 'string' ? methodsOrReason : ''
-    this.#timer = setInterval(() => void this.reload(), filesIntervalMs).unref()
+    this.#timer = setInterval(() => void this.reload(), reloadIntervalMs).unref()
     const hasNoSubject = this.#methods.some(
       ({ tls, certificates }) =>
         certificates?.isOpen === false && tls?.ownIdentity.principal === null,
@@ -100,7 +100,7 @@ export class LinkGuard {
    */
   async accept(
     socket: Socket,
-    objectionTo: (claim: Claim) => string | null,
+    rejectionReason: (claim: Claim) => string | null,
   ): Promise<Connected | null> {
     const { remoteAddress } = socket
     this.watchUnauthenticated(socket)
@@ -108,12 +108,12 @@ export class LinkGuard {
     try {
       const secured = await acceptHandshake(socket, this.#credentials(), {
         unavailableReason: this.#unavailableReason,
-        objectionTo,
-        refused: ({ nodeId }, reason) => this.#logRejection(nodeId, remoteAddress, reason),
+        rejectionReason,
+        onRejected: ({ nodeId }, reason) => this.#logRejection(nodeId, remoteAddress, reason),
       })
       if (secured === null) return null
       this.#unauthenticated.get(socket)?.()
-      return this.#granted(secured, 'acceptor')
+      return this.#createGrant(secured, 'acceptor')
     } catch {
       // Nothing that an unauthenticated peer sends may affect more than its own connection.
       socket.destroy()
@@ -125,12 +125,12 @@ export class LinkGuard {
    * Closes the connection if it does not authenticate in time, or if too many newer ones arrive.
    */
   watchUnauthenticated(socket: Socket): void {
-    const timer = setTimeout(() => socket.destroy(), handshakeMaxMs).unref()
-    const forget = (): void => {
+    const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref()
+    const untrack = (): void => {
       clearTimeout(timer)
       this.#unauthenticated.delete(socket)
     }
-    this.#unauthenticated.set(socket.once('close', forget), forget)
+    this.#unauthenticated.set(socket.once('close', untrack), untrack)
     const [oldest] = this.#unauthenticated
     if (oldest === undefined || this.#unauthenticated.size <= unauthenticatedMax) return
     oldest[1]()
@@ -139,12 +139,12 @@ export class LinkGuard {
 
   /** Returns the rejection message for a node that connected in plaintext. */
   rejectPlaintext(nodeId: NodeId, remoteAddress: string): string {
-    const why =
+    const reason =
       this.#methods.length === 0
         ? this.#unavailableReason
-        : `it connected in plaintext, but ${namesOf(this.#methods)} is required; give it the same ssl.* keys, JAAS config or node.link.secret as the other nodes, or set node.link.security=accept on them`
-    this.#logRejection(nodeId, remoteAddress, why)
-    return `${unauthenticatedPrefix}the peer rejected node ${nodeId}: ${why}`
+        : `it connected in plaintext, but ${formatMethodNames(this.#methods)} is required; give it the same ssl.* keys, JAAS config or node.link.secret as the other nodes, or set node.link.security=accept on them`
+    this.#logRejection(nodeId, remoteAddress, reason)
+    return `${unauthenticatedPrefix}the peer rejected node ${nodeId}: ${reason}`
   }
 
   /**
@@ -156,23 +156,23 @@ export class LinkGuard {
     const { toNodeId } = dial.claim
     signal.addEventListener('abort', () => socket.destroy())
     socket.on('error', () => {})
-    let hasAnswered = false
+    let hasResponded = false
     const answered = (): void => {
-      hasAnswered = true
+      hasResponded = true
       dial.answered()
     }
     try {
       if (this.#methods.length === 0) throw new LinkAuthError(this.#unavailableReason)
       const secured = await initiateHandshake(socket, this.#credentials(), { ...dial, answered })
       this.#fallbacks.delete(toNodeId)
-      return this.#granted(secured, 'initiator')
+      return this.#createGrant(secured, 'initiator')
     } catch (error) {
       socket.destroy()
       if (error instanceof WrongPeerError)
         throw new Error(`${rejectionPrefix}${error.message}`, { cause: error })
       // Releases without secured links read the preface as an oversized Kafka request, and close
       // the connection.
-      const isUnsecured = error instanceof UnsecuredPeerError || !hasAnswered
+      const isUnsecured = error instanceof UnsecuredPeerError || !hasResponded
       const mayFallBack =
         this.acceptsPlaintext ||
         (isUnsecured && dial.mayBeController && this.#dialsPlainControllers())
@@ -203,7 +203,7 @@ export class LinkGuard {
       lines.push(
         'node.link.security=accept lets anyone act as a node. Set it to require when no link is in plaintext.',
       )
-    const verified = this.#methods.filter(({ needsTrust }) => needsTrust)
+    const verified = this.#methods.filter(({ requiresTrustedPeer }) => requiresTrustedPeer)
     for (const problem of new Set(verified.flatMap(({ tls }) => tls?.validityProblem() ?? [])))
       lines.push(`New inter-node links will fail: ${problem}.`)
     if (this.#config.links.hasSecretFallback)
@@ -243,7 +243,10 @@ export class LinkGuard {
     return { methods: this.#methods, image: () => this.#image() }
   }
 
-  #granted({ socket, scopes, scram }: Authenticated, side: 'initiator' | 'acceptor'): Connected {
+  #createGrant(
+    { socket, scopes, scram }: Authenticated,
+    side: 'initiator' | 'acceptor',
+  ): Connected {
     // As in Kafka, a controller knows a broker's password, but the broker need not know the
     // controller's. In that case, the controller scope can be proved only on a connection that the
     // broker opens.
@@ -252,7 +255,7 @@ export class LinkGuard {
       isAuthenticated: true,
       // With `accept`, a peer has every scope even without credentials.
       scopes: this.acceptsPlaintext ? allScopes : scopes,
-      mayGain: scope =>
+      canGainByReauthenticating: scope =>
         (scope === 'controller' && mustInitiate) || scram.some(each => each.isOutdated()),
     }
     return { socket, grant }

@@ -23,7 +23,7 @@ import { noBytes, type Transcript } from './transcript.ts'
 const hashing = hashingWith(systemRandom())
 const saltPassword = sequentialPasswordSalter()
 
-type Salting = Pick<ScramCredential, 'salt' | 'iterations'>
+type SaltAndIterations = Pick<ScramCredential, 'salt' | 'iterations'>
 
 export interface ScramContext {
   readonly transcript: Transcript
@@ -69,13 +69,13 @@ export class LinkScram {
   }
 
   /** Returns the initiator's proof, which is empty if the challenge is out of range. */
-  async respond(challenge: Salting, { transcript }: ScramContext): Promise<ScramProof> {
+  async respond(challenge: SaltAndIterations, { transcript }: ScramContext): Promise<ScramProof> {
     const proof = await this.#proof(challenge, transcript.initiator)
     return { listener: this.listener, user: this.user, proof, signature: noBytes }
   }
 
-  verifyInitiator(shown: ScramProof, context: ScramContext): ScramResult {
-    return this.#verify(shown, context.transcript.initiator, context)
+  verifyInitiator(presented: ScramProof, context: ScramContext): ScramResult {
+    return this.#verify(presented, context.transcript.initiator, context)
   }
 
   /** Returns the acceptor's proof, with a server signature if the initiator's user was verified. */
@@ -93,16 +93,16 @@ export class LinkScram {
 
   /** A node with an empty disk can verify only the signature, which lets it fetch the metadata. */
   async verifyAcceptor(
-    shown: ScramProof,
-    challenge: Salting,
+    presented: ScramProof,
+    challenge: SaltAndIterations,
     context: ScramContext,
   ): Promise<ScramResult> {
     const signed = context.transcript.acceptor
-    const result = this.#verify(shown, signed, context)
+    const result = this.#verify(presented, signed, context)
     const salted = await this.#saltedPassword(challenge)
     if (result.scopes.length > 0 || salted === null) return result
     const { serverKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
-    if (!hashing.equal(shown.signature, this.#hmac(serverKey, signed))) return result
+    if (!hashing.equal(presented.signature, this.#hmac(serverKey, signed))) return result
     return { ...result, scopes: this.scopes.filter(scope => scope === 'controller') }
   }
 
@@ -120,15 +120,15 @@ export class LinkScram {
     }
   }
 
-  async #proof(salting: Salting, signed: Uint8Array): Promise<Uint8Array> {
-    const salted = await this.#saltedPassword(salting)
+  async #proof(saltAndIterations: SaltAndIterations, signed: Uint8Array): Promise<Uint8Array> {
+    const salted = await this.#saltedPassword(saltAndIterations)
     if (salted === null) return noBytes
     const { storedKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
     const clientKey = this.#hmac(salted, Buffer.from('Client Key'))
     return this.#hmac(storedKey, signed).map((byte, at) => byte ^ (clientKey[at] as number))
   }
 
-  async #saltedPassword({ salt, iterations }: Salting): Promise<Uint8Array | null> {
+  async #saltedPassword({ salt, iterations }: SaltAndIterations): Promise<Uint8Array | null> {
     // An unauthenticated peer must not make a proof cheap to guess or slow to compute.
     if (iterations < scramIterationsMin || iterations > scramIterationsMax) return null
     const { mechanism, login } = this.#options

@@ -25,7 +25,10 @@ const offer = {
   nodeId: int<NodeId>(4),
   toNodeId: int<NodeId>(5),
 }
-/** The acceptor's reply: a method, a rejection, or neither if its links are not secured. */
+/**
+ * The acceptor's reply: a method, a rejection reason (`refusal`), or neither if its links are not
+ * secured.
+ */
 const choice = { nonce: nonceField, method: text(2), refusal: text(3), version: int(4) }
 const scramChallenge = { listener: text(1), salt: bytes(2), iterations: int(3) }
 const scramProof = { listener: text(1), user: text(2), proof: bytes(3), signature: bytes(4) }
@@ -37,10 +40,11 @@ const proofs = {
 }
 const result = {
   mac: bytes(1),
+  /** The rejection reason if authentication failed. */
   refusal: text(2),
   /**
-   * Set if the proofs were valid, but the initiator belongs to another cluster or dialed another
-   * node.
+   * The rejection reason if the proofs were valid, but the initiator belongs to another cluster or
+   * dialed another node.
    */
   objection: text(3),
   otherMacs: list(4, { mac: bytes(1) }),
@@ -68,7 +72,7 @@ const sizeFieldBytes = 2
 const messageBytesMax = 4_096
 
 /** Returns the encoded message with its size prefix. */
-export function frameOf<T>(codec: MessageCodec<T>, message: T): Buffer {
+export function encodeFrame<T>(codec: MessageCodec<T>, message: T): Buffer {
   const body = concatBytes(encodePieces(writer => codec.encode(writer, message)))
   const frame = Buffer.concat([Buffer.alloc(sizeFieldBytes), body])
   frame.writeUInt16BE(body.length)
@@ -116,8 +120,8 @@ function readBytes(socket: Socket, count: number): Promise<Buffer> {
   })
 }
 
-export const choiceOfNone = (refusal: string): Buffer =>
-  frameOf(messages.choice, {
+export const noMethodChoice = (refusal: string): Buffer =>
+  encodeFrame(messages.choice, {
     nonce: Buffer.alloc(0),
     method: '',
     refusal,
@@ -126,8 +130,8 @@ export const choiceOfNone = (refusal: string): Buffer =>
 
 /** Responds to a secured node's offer when this node's links are not secured. */
 export function declineOffer(socket: Socket): void {
-  socket.setTimeout(declinedMs, () => socket.destroy())
-  socket.resume().end(choiceOfNone(''))
+  socket.setTimeout(declineTimeoutMs, () => socket.destroy())
+  socket.resume().end(noMethodChoice(''))
 }
 
-const declinedMs = 1_000
+const declineTimeoutMs = 1_000

@@ -14,9 +14,11 @@ export const secureLinksHint =
 
 /** Throws BAD_CONFIG if the node has peers and lacks the credentials that its settings require. */
 export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity> {
-  const { mode, isEnabled: isAsked, isAnythingSecured, peers } = config.links
+  const { mode, isEnabled, isAnythingSecured, peers } = config.links
   try {
-    const methods = isAsked ? await (await import('./auth-methods.ts')).loadAuthMethods(config) : []
+    const methods = isEnabled
+      ? await (await import('./auth-methods.ts')).loadAuthMethods(config)
+      : []
     if (methods.length > 0) return { kind: 'secured', methods }
   } catch (error) {
     // Kafka starts a single node even if no second node could authenticate with its configuration.

@@ -34,7 +34,7 @@ export interface Passwords {
 /** SCRAM's default, so that an offline dictionary attack is no cheaper than against Kafka. */
 const iterations = 4_096
 
-const keyOf = async (
+const deriveKey = async (
   { user, password }: UserCredential,
   scopes: readonly LinkScope[],
 ): Promise<SharedKey> => ({
@@ -48,7 +48,7 @@ export async function secretPasswords(
   secrets: readonly string[],
   scopes: readonly LinkScope[],
 ): Promise<Passwords> {
-  const keys = await Promise.all(secrets.map(password => keyOf({ user: '', password }, scopes)))
+  const keys = await Promise.all(secrets.map(password => deriveKey({ user: '', password }, scopes)))
   return { ownKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
 }
 
@@ -70,30 +70,38 @@ export async function jaasPasswords(
     .filter(({ own, users }) => own !== null || users.length > 0)
   const ownPrincipals = configured.flatMap(({ own }) => (own ? [userPrincipal(own.user)] : []))
   if (ownPrincipals.length === 0) return { ownKeys: [], keys: [], scram: [], openTo: null }
-  const listed = principalRule(plan, ownPrincipals, true)
+  const jaasUserRule = principalRule(plan, ownPrincipals, true)
   // SCRAM users are not tied to a listener, so with an authorizer only the listed ones are nodes.
-  const stored = principalRule(plan, ownPrincipals, plan.authorizer === null)
+  const scramUserRule = principalRule(plan, ownPrincipals, plan.authorizer === null)
   const ownKeys: SharedKey[] = []
   const otherKeys: SharedKey[] = []
   const scram: LinkScram[] = []
   for (const { listener, own, users } of configured) {
     const scope: LinkScope = listener === plan.controller ? 'controller' : 'inter-broker'
-    const isOnlyLogin = own !== null && ownPrincipals.length === 1
-    const scopes = isOnlyLogin ? methodScopes : [scope]
-    const nodes = users.filter(({ user }) => listed.isNode(userPrincipal(user)))
-    otherKeys.push(...(await Promise.all(nodes.map(login => keyOf(login, scopes)))))
+    const isOnlyCredential = own !== null && ownPrincipals.length === 1
+    const scopes = isOnlyCredential ? methodScopes : [scope]
+    const nodes = users.filter(({ user }) => jaasUserRule.isNode(userPrincipal(user)))
+    otherKeys.push(...(await Promise.all(nodes.map(login => deriveKey(login, scopes)))))
     if (own === null) continue
-    ownKeys.push(await keyOf(own, scopes))
+    ownKeys.push(await deriveKey(own, scopes))
     const mechanism = mechanismOf(properties, listener)
     if (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512')
       scram.push(
-        new LinkScram({ listener: scope, mechanism, login: own, scopes, isNode: stored.isNode }),
+        new LinkScram({
+          listener: scope,
+          mechanism,
+          login: own,
+          scopes,
+          isNode: scramUserRule.isNode,
+        }),
       )
   }
   const hasOtherUsers = otherKeys.some(({ user }) => !ownPrincipals.includes(userPrincipal(user)))
   const openTo = [
-    listed.isOpen && hasOtherUsers && 'every user in the JAAS config of the inter-node listeners',
-    stored.isOpen && scram.length > 0 && 'every SCRAM user',
+    jaasUserRule.isOpen &&
+      hasOtherUsers &&
+      'every user in the JAAS config of the inter-node listeners',
+    scramUserRule.isOpen && scram.length > 0 && 'every SCRAM user',
   ]
   const keys = [...ownKeys, ...otherKeys]
   return { ownKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }

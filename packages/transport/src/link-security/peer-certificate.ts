@@ -24,7 +24,7 @@ export function trustedCertificateOf(
   const code = String(socket.authorizationError)
   // OpenSSL reports only the last verification error, so this one may hide an unknown issuer.
   const isOnlyForServers = code === 'INVALID_PURPOSE'
-  if (isOnlyForServers && leadsToTrust(chain, ca ?? rootCertificates)) return certificate
+  if (isOnlyForServers && chainsToTrustedCa(chain, ca ?? rootCertificates)) return certificate
   if (/EXPIRED|NOT_YET_VALID/.test(code))
     return `its certificate is expired or not yet valid (${code})`
   return `its certificate is not from an issuer in the trust store (${code})`
@@ -60,8 +60,11 @@ const hasIssued = (issuer: X509Certificate, certificate: X509Certificate): boole
  * broker. OpenSSL rejects such a certificate from the connecting side, and Node has no API to
  * verify a chain for another purpose, so this verifies the chain itself.
  */
-function leadsToTrust(chain: readonly X509Certificate[], trustedPems: readonly string[]): boolean {
-  const trusted = parsed(trustedPems)
+function chainsToTrustedCa(
+  chain: readonly X509Certificate[],
+  trustedPems: readonly string[],
+): boolean {
+  const trusted = parseCertificates(trustedPems)
   for (const [at, certificate] of chain.entries()) {
     if (!isValidNow(certificate)) return false
     if (trusted.some(each => each.raw.equals(certificate.raw) || hasIssued(each, certificate)))
@@ -74,7 +77,7 @@ function leadsToTrust(chain: readonly X509Certificate[], trustedPems: readonly s
 
 const parsedStores = new WeakMap<readonly string[], readonly X509Certificate[]>()
 
-function parsed(pems: readonly string[]): readonly X509Certificate[] {
+function parseCertificates(pems: readonly string[]): readonly X509Certificate[] {
   const certificates = parsedStores.get(pems) ?? pems.map(pem => new X509Certificate(pem))
   parsedStores.set(pems, certificates)
   return certificates

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import { allScopes, type LinkScope, unionOfScopes } from './grant.ts'
 import type { ScramContext, ScramResult } from './link-scram.ts'
-import { frameOf, messages, readMessage, send } from './messages.ts'
+import { encodeFrame, messages, readMessage, send } from './messages.ts'
 import type { HandshakeResult, Proofs, ScramProof } from './messages.ts'
 import type { SharedKey } from './passwords.ts'
 import { noBytes } from './transcript.ts'
@@ -38,16 +38,18 @@ function provedKeys(
   signed: Buffer,
 ): readonly SharedKey[] {
   // A node has one password per listener, so a connection gets no more guesses than that.
-  const shown = proofs.slice(0, allScopes.length)
+  const presented = proofs.slice(0, allScopes.length)
   // Every key is computed, so that the time does not reveal which users exist.
   return keys.filter(key => {
     const expected = macOf(key, signed)
-    return shown.some(({ mac }) => mac.length === expected.length && timingSafeEqual(mac, expected))
+    return presented.some(
+      ({ mac }) => mac.length === expected.length && timingSafeEqual(mac, expected),
+    )
   })
 }
 
 /** In a method without keys, TLS has authenticated both sides. */
-const provedBy = (
+const grantedScopes = (
   method: LinkAuthMethod,
   keys: readonly SharedKey[],
   scram: readonly ScramResult[],
@@ -78,7 +80,7 @@ export async function sendProofs(
 ): Promise<Proved & { readonly result: HandshakeResult }> {
   const { connection, method, transcript } = exchange
   const request = async (message: Proofs): Promise<HandshakeResult> => {
-    await send(connection, frameOf(messages.proofs, message))
+    await send(connection, encodeFrame(messages.proofs, message))
     return (await readMessage(connection, messages.result)).message
   }
   const ownKeys = acceptorVersion === 0 ? keysForVersion0(method) : method.ownKeys
@@ -91,9 +93,9 @@ export async function sendProofs(
       signature: noBytes,
     })),
   })
-  const challenged = method.scram.flatMap(login => {
-    const challenge = entryFor(first.challenges, login.listener)
-    return challenge === undefined ? [] : [{ login, challenge }]
+  const challenged = method.scram.flatMap(scramUser => {
+    const challenge = entryFor(first.challenges, scramUser.listener)
+    return challenge === undefined ? [] : [{ login: scramUser, challenge }]
   })
   const responses = await Promise.all(
     challenged.map(({ login, challenge }) => login.respond(challenge, exchange)),
@@ -101,11 +103,12 @@ export async function sendProofs(
   const result = responses.length === 0 ? first : await request({ proofs: [], scram: responses })
   const scram: ScramResult[] = []
   for (const { login, challenge } of challenged) {
-    const shown = entryFor(result.scram, login.listener)
-    if (shown !== undefined) scram.push(await login.verifyAcceptor(shown, challenge, exchange))
+    const presented = entryFor(result.scram, login.listener)
+    if (presented !== undefined)
+      scram.push(await login.verifyAcceptor(presented, challenge, exchange))
   }
   const keys = provedKeys(ownKeys, [result, ...result.otherMacs], transcript.acceptor)
-  return { ...provedBy(method, keys, scram), result }
+  return { ...grantedScopes(method, keys, scram), result }
 }
 
 /**
@@ -121,22 +124,28 @@ export async function verifyProofs(
   const keys = provedKeys(method.keys, first.proofs, transcript.initiator)
   const byKeys = unionOfScopes(keys)
   const needed = method.scram.filter(({ scopes }) => scopes.some(each => !byKeys.includes(each)))
-  const challenges = needed.flatMap(login => {
-    const claimed = entryFor(first.scram, login.listener)
-    return claimed === undefined ? [] : [login.challenge(claimed.user, clusterId, exchange)]
+  const challenges = needed.flatMap(scramUser => {
+    const claimed = entryFor(first.scram, scramUser.listener)
+    return claimed === undefined ? [] : [scramUser.challenge(claimed.user, clusterId, exchange)]
   })
   let responses: readonly ScramProof[] = []
   if (challenges.length > 0) {
-    await send(connection, frameOf(messages.result, { ...emptyResult, challenges }))
+    await send(connection, encodeFrame(messages.result, { ...emptyResult, challenges }))
     responses = (await readMessage(connection, messages.proofs)).message.scram
   }
-  const checked = needed.flatMap(login => {
-    const shown = entryFor(responses, login.listener)
-    return shown === undefined
+  const checked = needed.flatMap(scramUser => {
+    const presented = entryFor(responses, scramUser.listener)
+    return presented === undefined
       ? []
-      : [{ login, user: shown.user, ...login.verifyInitiator(shown, exchange) }]
+      : [
+          {
+            login: scramUser,
+            user: presented.user,
+            ...scramUser.verifyInitiator(presented, exchange),
+          },
+        ]
   })
-  const proved = provedBy(method, keys, checked)
+  const proved = grantedScopes(method, keys, checked)
   if (proved.scopes.length === 0) return null
   const scram = await Promise.all(
     checked.map(({ login, user, scopes }) =>

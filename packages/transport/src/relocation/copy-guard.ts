@@ -95,7 +95,7 @@ export class CopyGuard {
   }
 
   /** Returns why the sender is rejected, or null. */
-  objectionTo({ nodeId, relocation }: Hello): string | null {
+  rejectionReason({ nodeId, relocation }: Hello): string | null {
     const last = this.#peers.get(nodeId)?.lastStart ?? null
     if (last === null || relocation === null || relocation.lineage === null) return null
     const { location, lineage } = relocation
@@ -112,22 +112,27 @@ export class CopyGuard {
   /** Processes a Hello from a connected peer, either the first or a repeated one. */
   onHello({ nodeId, host, port, relocation }: Hello): void {
     // A settled peer, or one of a release without this guard, dials stored addresses anyway.
-    const theirs = relocation?.state ?? 'settled'
+    const peerState = relocation?.state ?? 'settled'
     const before = this.#state
-    if (theirs === 'settled' || before === 'empty') this.#state = theirs
-    const isNews = this.#remember({ nodeId, host, port, lastStart: latestStart(relocation) })
-    if (isNews || this.#state !== before) this.#changed()
+    if (peerState === 'settled' || before === 'empty') this.#state = peerState
+    const hasChanged = this.#upsertPeer({ nodeId, host, port, lastStart: latestStart(relocation) })
+    if (hasChanged || this.#state !== before) this.#persist()
   }
 
   /** Records addresses at which nodes of this cluster are currently running. */
   confirm(peers: readonly PeerAddress[]): void {
     const changed = peers.filter(({ nodeId, host, port }) =>
-      this.#remember({ nodeId, host, port, lastStart: this.#peers.get(nodeId)?.lastStart ?? null }),
+      this.#upsertPeer({
+        nodeId,
+        host,
+        port,
+        lastStart: this.#peers.get(nodeId)?.lastStart ?? null,
+      }),
     )
-    if (changed.length > 0) this.#changed()
+    if (changed.length > 0) this.#persist()
   }
 
-  #remember(peer: KnownPeer): boolean {
+  #upsertPeer(peer: KnownPeer): boolean {
     const known = this.#peers.get(peer.nodeId)
     this.#peers.delete(peer.nodeId)
     this.#peers.set(peer.nodeId, peer)
@@ -137,7 +142,7 @@ export class CopyGuard {
     return known.lastStart?.startId !== peer.lastStart?.startId
   }
 
-  #changed(): void {
+  #persist(): void {
     this.#save({ ...this.#record, state: this.#state, peers: [...this.#peers.values()] })
   }
 }

@@ -8,8 +8,8 @@ type SenderField = 'replicaId' | 'brokerId' | 'brokerEpoch' | 'incarnationId'
  */
 export function checkSender(from: NodeId, body: object): void {
   const request: Partial<Record<SenderField, unknown>> = body
-  const speaksForBroker = 'brokerEpoch' in request || 'incarnationId' in request
-  const claimed = request.replicaId ?? (speaksForBroker ? request.brokerId : from)
+  const identifiesBroker = 'brokerEpoch' in request || 'incarnationId' in request
+  const claimed = request.replicaId ?? (identifiesBroker ? request.brokerId : from)
   if (claimed === from) return
   throw new ClusterError(
     'RPC_INVALID',

@@ -33,7 +33,7 @@ const response = {
  * Queued frames share one limit with replication, so a response above this size is rejected while
  * another is being sent.
  */
-const largeBytes = 4 << 20
+const largeResponseBytes = 4 << 20
 const responseBytesMax = 64 << 20
 
 export const clientRequest = { number: 40, request, response }
@@ -75,9 +75,9 @@ export async function serveRelayed(
     return closedFor(
       `the link to node ${from} is not secured, so its console requests are rejected`,
     )
-  const answer =
+  const relayedResponse =
     (await node.answerClient?.(relayed)) ?? closedFor('this node does not serve console requests')
-  const { length } = answer.frame
+  const { length } = relayedResponse.frame
   // The console, including that of earlier releases, parses "the answer has N bytes" to report a
   // batch that is too large to relay, so that phrase must not change.
   if (length > responseBytesMax)
@@ -85,7 +85,7 @@ export async function serveRelayed(
       `the answer has ${length} bytes, and a console gets ${responseBytesMax} from another node`,
     )
   const isBusy = node.links.transfer?.(from, 'clients', 'outgoing')?.isUnfinished === true
-  return isBusy && length > largeBytes
+  return isBusy && length > largeResponseBytes
     ? closedFor('the link is busy with another response')
-    : answer
+    : relayedResponse
 }

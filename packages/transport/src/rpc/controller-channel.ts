@@ -2,7 +2,7 @@ import { backoffMs, type Clock, ClusterError, type NodeId } from '@trimaran/comm
 import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { PeerRpc } from './peer-rpc.ts'
-import { responseOfRepeated } from './repeated-request.ts'
+import { adjustRetriedResponse } from './repeated-request.ts'
 
 /** The backoff between retries to the same leader. A new leader is tried immediately. */
 const retryBackoffMs = 20
@@ -35,9 +35,9 @@ interface Call {
    */
   attempt: number
   /** How many attempts may have been executed by a leader, even if no response arrived. */
-  asked: number
+  possibleExecutions: number
   /** The latest attempt is still in flight. */
-  isAwaited: boolean
+  isInFlight: boolean
   failures: number
   cancelRetry: () => void
   lastError: ClusterError
@@ -74,8 +74,8 @@ export class PeerControllerChannel implements ControllerChannel {
         request: request as never,
         deadlineMs,
         attempt: 0,
-        asked: 0,
-        isAwaited: false,
+        possibleExecutions: 0,
+        isInFlight: false,
         failures: 0,
         cancelRetry: () => {},
         lastError: new ClusterError('RPC_UNAVAILABLE', 'no quorum leader is known'),
@@ -116,18 +116,21 @@ export class PeerControllerChannel implements ControllerChannel {
     const attempt = ++call.attempt
     const leaderId = this.#leaderId
     if (leaderId === null) return
-    call.asked++
-    call.isAwaited = true
+    call.possibleExecutions++
+    call.isInFlight = true
     this.#request(leaderId, call).then(
       response => {
         if (!this.#calls.has(call) || call.attempt !== attempt) return
         this.#finish(call)
-        const answer = call.asked > 1 ? responseOfRepeated(call.kind, response as never) : response
-        call.settle.resolve(answer as never)
+        const result =
+          call.possibleExecutions > 1
+            ? adjustRetriedResponse(call.kind, response as never)
+            : response
+        call.settle.resolve(result as never)
       },
       (error: unknown) => {
         if (!this.#calls.has(call) || call.attempt !== attempt) return
-        this.#failed(call, error)
+        this.#onAttemptFailed(call, error)
       },
     )
   }
@@ -138,15 +141,15 @@ export class PeerControllerChannel implements ControllerChannel {
     return rpc.request(leaderId, call.kind, call.request, call.deadlineMs - clock.monotonicMs())
   }
 
-  #failed(call: Call, error: unknown): void {
-    call.isAwaited = false
+  #onAttemptFailed(call: Call, error: unknown): void {
+    call.isInFlight = false
     if (!(error instanceof ClusterError) || !error.retriable) {
       this.#finish(call)
       call.settle.reject(error as ClusterError)
       return
     }
     // The node is not the controller, so it did not execute the request.
-    if (error.code === 'NOT_CONTROLLER') call.asked--
+    if (error.code === 'NOT_CONTROLLER') call.possibleExecutions--
     call.lastError = error
     const { clock } = this.#options
     const delayMs = backoffMs(retryBackoffMs, call.failures++, retryBackoffMaxMs)
@@ -154,7 +157,7 @@ export class PeerControllerChannel implements ControllerChannel {
   }
 
   #expire(call: Call): void {
-    if (!this.#calls.has(call) || this.#waitsForTransfer(call)) return
+    if (!this.#calls.has(call) || this.#extendForTransfer(call)) return
     this.#finish(call)
     const { code, message } = call.lastError
     const text = `${call.kind} timed out: ${message}`
@@ -162,9 +165,9 @@ export class PeerControllerChannel implements ControllerChannel {
   }
 
   /** Extends the deadline if the call is still being transferred over a slow link. */
-  #waitsForTransfer(call: Call): boolean {
+  #extendForTransfer(call: Call): boolean {
     const { clock, rpc } = this.#options
-    if (!call.isAwaited || this.#leaderId === null) return false
+    if (!call.isInFlight || this.#leaderId === null) return false
     const nowMs = clock.monotonicMs()
     if (rpc.transferDeadlineMs(this.#leaderId, call.kind) <= nowMs) return false
     call.deadlineMs = nowMs + retryBackoffMaxMs

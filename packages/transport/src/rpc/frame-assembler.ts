@@ -18,19 +18,19 @@ export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uin
   if (sizeBytes <= pieceBytesMax) return [frame]
   const messages: (readonly Uint8Array[])[] = []
   let chunk: Uint8Array[] = []
-  let room = pieceBytesMax
+  let remainingBytes = pieceBytesMax
   for (const piece of frame) {
     for (let at = 0; at < piece.length;) {
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
-      const part = lend(piece.subarray(at, at + room))
+      const part = lend(piece.subarray(at, at + remainingBytes))
       chunk.push(part)
       at += part.length
-      room -= part.length
-      if (room > 0) continue
+      remainingBytes -= part.length
+      if (remainingBytes > 0) continue
       messages.push(encodeChunk(sizeBytes, chunk))
       chunk = []
-      room = pieceBytesMax
+      remainingBytes = pieceBytesMax
     }
   }
   if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk))
@@ -45,7 +45,7 @@ export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uin
  */
 export class PieceJoiner {
   readonly #bytesMax: number
-  #early: Uint8Array[] = []
+  #buffered: Uint8Array[] = []
   #frame: Uint8Array | null = null
   #sizeBytes = 0
   #announcedBytes = 0
@@ -67,16 +67,16 @@ export class PieceJoiner {
     if (piece.length === sizeBytes && !this.isUnfinished) return piece
     this.#sizeBytes += piece.length
     if (this.#sizeBytes > sizeBytes) throw invalid('the pieces exceed the announced frame size')
-    this.#early.push(piece)
+    this.#buffered.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
-    let at = this.#sizeBytes - totalLength(this.#early)
-    for (const each of this.#early) {
+    let at = this.#sizeBytes - totalLength(this.#buffered)
+    for (const each of this.#buffered) {
       frame.set(each, at)
       at += each.length
       free(each)
     }
-    this.#early = []
+    this.#buffered = []
     if (this.#sizeBytes < sizeBytes) return null
     this.#frame = null
     this.#sizeBytes = 0
@@ -104,4 +104,4 @@ export class FrameAssembler {
   }
 }
 
-export const invalid = (what: string): ClusterError => new ClusterError('RPC_INVALID', what)
+export const invalid = (problem: string): ClusterError => new ClusterError('RPC_INVALID', problem)

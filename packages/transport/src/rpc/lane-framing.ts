@@ -60,36 +60,36 @@ export function latestTransfer(
 }
 
 /** A frame that is written part by part. */
-class Outgoing {
+class OutgoingFrame {
   readonly pieces: readonly Uint8Array[]
   readonly sizeBytes: number
-  leftBytes: number
+  unsentBytes: number
   #index = 0
   #at = 0
 
   constructor(pieces: readonly Uint8Array[], sizeBytes: number) {
     this.pieces = pieces
     this.sizeBytes = sizeBytes
-    this.leftBytes = sizeBytes
+    this.unsentBytes = sizeBytes
   }
 
   /** Returns the next bytes. Nothing is copied. */
   take(bytesMax: number): Uint8Array[] {
     const taken: Uint8Array[] = []
-    for (let room = Math.min(bytesMax, this.leftBytes); room > 0;) {
+    for (let remainingBytes = Math.min(bytesMax, this.unsentBytes); remainingBytes > 0;) {
       const piece = this.pieces[this.#index] as Uint8Array
-      const view = piece.subarray(this.#at, this.#at + room)
+      const view = piece.subarray(this.#at, this.#at + remainingBytes)
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
       taken.push(lend(view))
-      room -= view.length
-      this.leftBytes -= view.length
+      remainingBytes -= view.length
+      this.unsentBytes -= view.length
       this.#at += view.length
       if (this.#at < piece.length) continue
       this.#index++
       this.#at = 0
     }
-    if (this.leftBytes === 0) for (const piece of this.pieces) free(piece)
+    if (this.unsentBytes === 0) for (const piece of this.pieces) free(piece)
     return taken
   }
 }
@@ -97,7 +97,7 @@ class Outgoing {
 class LaneState {
   readonly name: Lane
   readonly number: number
-  readonly queue: Outgoing[] = []
+  readonly queue: OutgoingFrame[] = []
   queuedBytes = 0
   /** Unacknowledged parts of multi-part frames. */
   partsInFlight = 0
@@ -131,7 +131,7 @@ export class LaneFraming implements Framing {
    * For each outstanding receipt, the lane whose transfer it advances; null if the part was a
    * complete frame.
    */
-  readonly #awaited: (LaneState | null)[] = []
+  readonly #pendingReceipts: (LaneState | null)[] = []
   /** The round-robin queue of lanes with frames to write. */
   readonly #readyLanes: LaneState[] = []
   readonly #chunks = new FrameAssembler()
@@ -161,7 +161,7 @@ export class LaneFraming implements Framing {
     const nowMs = this.#ports.clock.monotonicMs()
     const wasSending = lane.isSending
     if (first === undefined) this.#readyLanes.push(lane)
-    lane.queue.push(new Outgoing(frame, sizeBytes))
+    lane.queue.push(new OutgoingFrame(frame, sizeBytes))
     lane.queuedBytes += sizeBytes
     this.#writeParts(nowMs)
     if (!wasSending && lane.isSending) lane.deliveredMs = nowMs
@@ -171,10 +171,10 @@ export class LaneFraming implements Framing {
   receive(message: Uint8Array): Uint8Array | null {
     if (isPart(message)) return this.#receivePart(message)
     if (!isReceipt(message)) return this.#chunks.add(message)
-    const lane = this.#awaited.shift()
+    const lane = this.#pendingReceipts.shift()
     if (lane === undefined) throw invalid('received an unexpected receipt')
     const nowMs = this.#ports.clock.monotonicMs()
-    this.#window.received(decodeReceipt(message).arrivedMs, nowMs)
+    this.#window.onReceipt(decodeReceipt(message).arrivedMs, nowMs)
     if (lane !== null) {
       lane.partsInFlight--
       lane.deliveredMs = nowMs
@@ -195,7 +195,7 @@ export class LaneFraming implements Framing {
   #waitingBytes(): number {
     let sizeBytes = 0
     for (const { queuedBytes, queue } of this.#readyLanes)
-      sizeBytes += queuedBytes - (queue[0]?.leftBytes ?? 0)
+      sizeBytes += queuedBytes - (queue[0]?.unsentBytes ?? 0)
     return sizeBytes
   }
 
@@ -205,23 +205,23 @@ export class LaneFraming implements Framing {
 
   #writeParts(nowMs: number): void {
     while (this.#readyLanes.length > 0) {
-      const roomBytes = this.#window.room(nowMs)
-      if (roomBytes === 0) return
+      const availableBytes = this.#window.availableBytes(nowMs)
+      if (availableBytes === 0) return
       const lane = this.#readyLanes.shift() as LaneState
-      const frame = lane.queue[0] as Outgoing
-      const { sizeBytes, leftBytes } = frame
-      const partBytes = Math.min(leftBytes, roomBytes)
-      const isWhole = partBytes === sizeBytes
+      const frame = lane.queue[0] as OutgoingFrame
+      const { sizeBytes, unsentBytes } = frame
+      const partBytes = Math.min(unsentBytes, availableBytes)
+      const isUnsplit = partBytes === sizeBytes
       lane.queuedBytes -= partBytes
-      if (partBytes === leftBytes) lane.queue.shift()
+      if (partBytes === unsentBytes) lane.queue.shift()
       if (lane.queue.length > 0) this.#readyLanes.push(lane)
-      if (isWhole && this.#window.trySendWithoutReceipt(sizeBytes, nowMs)) {
+      if (isUnsplit && this.#window.trySendWithoutReceipt(sizeBytes, nowMs)) {
         this.#ports.write(frame.pieces)
         continue
       }
-      this.#window.sent(partBytes, nowMs)
-      this.#awaited.push(isWhole ? null : lane)
-      if (!isWhole) lane.partsInFlight++
+      this.#window.onSent(partBytes, nowMs)
+      this.#pendingReceipts.push(isUnsplit ? null : lane)
+      if (!isUnsplit) lane.partsInFlight++
       this.#ports.write(encodePart(lane.number, sizeBytes, frame.take(partBytes)))
     }
   }
@@ -230,11 +230,11 @@ export class LaneFraming implements Framing {
     const { lane: number, sizeBytes, piece } = decodePart(message)
     const lane = this.#lanes[number]
     if (lane === undefined) throw invalid(`received a part for unknown lane ${number}`)
-    const isWhole = piece.length === sizeBytes
+    const isUnsplit = piece.length === sizeBytes
     const frame = lane.joiner.add(sizeBytes, piece)
     const nowMs = this.#ports.clock.monotonicMs()
     this.#ports.write(encodeReceipt(Math.round(nowMs)))
-    if (!isWhole) lane.receivedMs = nowMs
+    if (!isUnsplit) lane.receivedMs = nowMs
     if (frame === null && lane.name === 'quorum') this.#ports.quorumFrameMoved('incoming')
     return frame
   }

@@ -29,7 +29,7 @@ export const restoredCopyText = 'runs on a copy of the data'
  * Returns the reason to reject the sender, or null. `expected` is the node that this side dialed,
  * if known.
  */
-export function objectionTo(
+export function claimRejectionReason(
   claim: Claim,
   { clusterId, nodeId }: Omit<Claim, 'toNodeId'>,
   expected: NodeId | null = null,

@@ -156,13 +156,15 @@ export class PeerRpc {
           return
         }
         this.#recordResponse(pending, envelope.id)
-        this.#take(envelope.id)?.resolve(envelope.body as never)
+        this.#removePending(envelope.id)?.resolve(envelope.body as never)
         return
       }
       case 'failure': {
         const { id, code, message } = envelope.failure
         if (this.#pending.get(id)?.to !== from) return
-        this.#take(id)?.reject(new ClusterError(knownCode(code), `node ${from}: ${message}`))
+        this.#removePending(id)?.reject(
+          new ClusterError(knownCode(code), `node ${from}: ${message}`),
+        )
         return
       }
       case 'hello':
@@ -179,7 +181,7 @@ export class PeerRpc {
    * sent.
    */
   reachable(nodeId: NodeId): void {
-    for (const [id, pending] of this.#of(nodeId)) {
+    for (const [id, pending] of this.#pendingTo(nodeId)) {
       if (pending.frame === null) this.#fail(id, nodeId)
       else if (this.#options.send(nodeId, pending.frame, requestLane(pending.call)))
         pending.frame = null
@@ -187,14 +189,14 @@ export class PeerRpc {
   }
 
   gone(nodeId: NodeId): void {
-    for (const [id] of this.#of(nodeId)) this.#fail(id, nodeId)
+    for (const [id] of this.#pendingTo(nodeId)) this.#fail(id, nodeId)
   }
 
   stop(): void {
     this.#stopped = true
     this.#timers.stop()
     for (const id of this.#pending.keys()) {
-      this.#take(id)?.reject(new ClusterError('STOPPING', 'the node is stopping'))
+      this.#removePending(id)?.reject(new ClusterError('STOPPING', 'the node is stopping'))
     }
   }
 
@@ -214,9 +216,9 @@ export class PeerRpc {
   }
 
   #recordResponse({ to, call }: Pending, id: number): void {
-    let answered = this.#lastResponseIds.get(to)
-    if (answered === undefined) this.#lastResponseIds.set(to, (answered = new Map()))
-    if (id > (answered.get(call) ?? -1)) answered.set(call, id)
+    let lastIds = this.#lastResponseIds.get(to)
+    if (lastIds === undefined) this.#lastResponseIds.set(to, (lastIds = new Map()))
+    if (id > (lastIds.get(call) ?? -1)) lastIds.set(call, id)
   }
 
   #expire(id: number): void {
@@ -237,15 +239,15 @@ export class PeerRpc {
       text = `${call} to node ${to} made no progress for ${socketTimeoutMs} ms (replica.socket.timeout.ms)`
       logEvent('warn', 'transfer stalled', { peer: to, reason: text })
     }
-    this.#take(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
+    this.#removePending(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
   }
 
-  #of(nodeId: NodeId): [number, Pending][] {
+  #pendingTo(nodeId: NodeId): [number, Pending][] {
     return [...this.#pending].filter(([, pending]) => pending.to === nodeId)
   }
 
   #fail(id: number, nodeId: NodeId): void {
-    this.#take(id)?.reject(
+    this.#removePending(id)?.reject(
       new ClusterError(
         'RPC_UNAVAILABLE',
         `the link to node ${nodeId} broke before the response arrived`,
@@ -253,7 +255,7 @@ export class PeerRpc {
     )
   }
 
-  #take(id: number): Pending | undefined {
+  #removePending(id: number): Pending | undefined {
     const pending = this.#pending.get(id)
     if (pending === undefined) return undefined
     this.#pending.delete(id)
@@ -268,9 +270,9 @@ export class PeerRpc {
     const reply = (envelope: Envelope): void => {
       if (!this.#stopped) this.#options.send(from, encodeEnvelope(envelope), responseLane(call))
     }
-    const own = this.#options.history()
-    if (history !== undefined && history !== own) {
-      const message = `its quorum history is ${own ?? 'none'}, not ${history}`
+    const ownHistory = this.#options.history()
+    if (history !== undefined && history !== ownHistory) {
+      const message = `its quorum history is ${ownHistory ?? 'none'}, not ${history}`
       reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
       return
     }

@@ -5,19 +5,19 @@ import type { ControllerCall, ControllerRequests, CallOutcome } from '@trimaran/
 type Kind = keyof ControllerRequests
 type Response<K extends Kind> = ControllerRequests[K]['response']
 
-const done: CallOutcome = { errorCode: errorCodes.NONE, errorMessage: null }
+const success: CallOutcome = { errorCode: errorCodes.NONE, errorMessage: null }
 
 /**
  * Adjusts the response to a retried request whose earlier attempt got no response. If the change
  * already exists, the earlier attempt most likely made it, so the error is replaced with success.
  */
-export function responseOfRepeated<K extends Kind>(kind: K, response: Response<K>): Response<K> {
+export function adjustRetriedResponse<K extends Kind>(kind: K, response: Response<K>): Response<K> {
   const { doneIf = [] }: ControllerCall = controllerCalls[kind]
-  const correct = <O extends CallOutcome>(outcome: O): O =>
-    doneIf.includes(outcome.errorCode) ? { ...outcome, ...done } : outcome
+  const adjustOutcome = <O extends CallOutcome>(outcome: O): O =>
+    doneIf.includes(outcome.errorCode) ? { ...outcome, ...success } : outcome
   if ('results' in response)
-    return { ...response, results: (response.results as CallOutcome[]).map(correct) }
+    return { ...response, results: (response.results as CallOutcome[]).map(adjustOutcome) }
   return 'topics' in response
-    ? { ...response, topics: (response.topics as CallOutcome[]).map(correct) }
-    : correct(response as Response<K> & CallOutcome)
+    ? { ...response, topics: (response.topics as CallOutcome[]).map(adjustOutcome) }
+    : adjustOutcome(response as Response<K> & CallOutcome)
 }

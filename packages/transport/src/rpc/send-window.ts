@@ -31,8 +31,8 @@ export class SendWindow {
   /**
    * Unacknowledged sends, oldest first. `isProbe` means that nothing was in flight before the send.
    */
-  readonly #awaited: { sizeBytes: number; sentMs: number; isProbe: boolean }[] = []
-  #awaitedBytes = 0
+  readonly #unacknowledged: { sizeBytes: number; sentMs: number; isProbe: boolean }[] = []
+  #unacknowledgedBytes = 0
   /** Bytes sent since a receipt was last requested, and when the first of them was sent. */
   #noReceiptBytes = 0
   #noReceiptSinceMs = 0
@@ -50,9 +50,9 @@ export class SendWindow {
   }
 
   /** Returns the maximum size of the next message; 0 if it must wait for a receipt. */
-  room(nowMs: number): number {
-    this.#forgetUnused(nowMs)
-    return this.#awaitedBytes < this.#windowBytes ? this.#partBytes : 0
+  availableBytes(nowMs: number): number {
+    this.#shrinkIfIdle(nowMs)
+    return this.#unacknowledgedBytes < this.#windowBytes ? this.#partBytes : 0
   }
 
   /**
@@ -73,20 +73,24 @@ export class SendWindow {
    * Counts bytes that the peer will acknowledge. The receipt also covers everything sent before
    * them.
    */
-  sent(sizeBytes: number, nowMs: number): void {
+  onSent(sizeBytes: number, nowMs: number): void {
     if (nowMs - this.#noReceiptSinceMs > this.#limits.queueingMs) this.#noReceiptBytes = 0
     const total = sizeBytes + this.#noReceiptBytes
-    this.#awaited.push({ sizeBytes: total, sentMs: nowMs, isProbe: this.#awaited.length === 0 })
-    this.#awaitedBytes += total
+    this.#unacknowledged.push({
+      sizeBytes: total,
+      sentMs: nowMs,
+      isProbe: this.#unacknowledged.length === 0,
+    })
+    this.#unacknowledgedBytes += total
     this.#noReceiptBytes = 0
   }
 
   /** Processes the oldest outstanding receipt. `arrivedMs` is on the peer's clock. */
-  received(arrivedMs: number, nowMs: number): void {
-    const oldest = this.#awaited.shift()
+  onReceipt(arrivedMs: number, nowMs: number): void {
+    const oldest = this.#unacknowledged.shift()
     if (oldest === undefined) return
     const { sizeBytes, sentMs, isProbe } = oldest
-    this.#awaitedBytes -= sizeBytes
+    this.#unacknowledgedBytes -= sizeBytes
     this.#received.push({ sizeBytes, atMs: nowMs })
     this.#receivedBytes += sizeBytes
     this.#roundTripMs = nowMs - sentMs
@@ -111,7 +115,7 @@ export class SendWindow {
    * Shrinks a window that has not been used recently, because it no longer reflects the link's
    * capacity.
    */
-  #forgetUnused(nowMs: number): void {
+  #shrinkIfIdle(nowMs: number): void {
     const fromMs = nowMs - this.#limits.queueingMs - 2 * this.#roundTripMs
     while ((this.#received[0]?.atMs ?? Infinity) < fromMs)
       this.#receivedBytes -= this.#received.shift()?.sizeBytes ?? 0

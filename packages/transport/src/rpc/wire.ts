@@ -21,7 +21,7 @@ interface FieldCodec<T> {
   readonly absent: T
   encode(writer: Writer, value: T): void
   /** `previous` is what was decoded so far. Lists append to it. */
-  decode(reader: Reader, before: T): T
+  decode(reader: Reader, previous: T): T
 }
 
 /**
@@ -46,7 +46,7 @@ function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unk
   }
   if (form === 'list') return type === 'int' ? ints(number) : texts(number)
   const codec: FieldCodec<unknown> =
-    typeof type === 'string' ? scalars[type](number) : word(number, type.words)
+    typeof type === 'string' ? scalars[type](number) : enumCodec(number, type.words)
   if (form === 'single') return codec
   assert(type !== 'bytes', `${name}: bytes are empty, never null`)
   return nullable(number, codec)
@@ -66,8 +66,8 @@ function compile<T>(
 ): MessageCodec<T> {
   for (const [key] of [...entries, ...constants])
     assert(keyPattern.test(key), `${name} has the invalid field name ${key}`)
-  const lines = (of: (key: string, field: Field, at: number) => string): string =>
-    entries.map(([key, field], at) => of(key, field, at)).join('\n')
+  const lines = (render: (key: string, field: Field, at: number) => string): string =>
+    entries.map(([key, field], at) => render(key, field, at)).join('\n')
   const text = `'use strict'
 ${lines((_, __, at) => `const { encode: encode${at}, decode: decode${at}, absent: absent${at} } = fields[${at}]`)}
 return {
@@ -184,7 +184,7 @@ const scalars = {
 }
 
 /** Encodes one of a fixed list of strings as a protobuf enum. */
-function word(number: number, words: readonly string[]): FieldCodec<string> {
+function enumCodec(number: number, words: readonly string[]): FieldCodec<string> {
   return {
     absent: words[0] as string,
     encode(writer, value) {
@@ -215,12 +215,12 @@ function nullable<T>(number: number, codec: FieldCodec<T>): FieldCodec<T | null>
   }
 }
 
-const nothing: readonly never[] = Object.freeze([])
+const emptyList: readonly never[] = Object.freeze([])
 
-function grown<T>(before: readonly T[], value: T): readonly T[] {
-  if (before === nothing) return [value]
-  ;(before as T[]).push(value)
-  return before
+function append<T>(previous: readonly T[], value: T): readonly T[] {
+  if (previous === emptyList) return [value]
+  ;(previous as T[]).push(value)
+  return previous
 }
 
 const messages = {
@@ -239,34 +239,34 @@ const messages = {
     decode: reader => readMessage(reader, codec),
   }),
   list: <T>(number: number, codec: MessageCodec<T>): FieldCodec<readonly T[]> => ({
-    absent: nothing,
+    absent: emptyList,
     encode(writer, values) {
       for (const value of values) writeMessage(writer, number, codec, value)
     },
-    decode: (reader, before) => grown(before, readMessage(reader, codec)),
+    decode: (reader, previous) => append(previous, readMessage(reader, codec)),
   }),
 }
 
 const texts = (number: number): FieldCodec<readonly string[]> => ({
-  absent: nothing,
+  absent: emptyList,
   encode(writer, values) {
     for (const value of values) writer.uint32(delimitedTag(number)).string(value)
   },
-  decode: (reader, before) => grown(before, reader.string()),
+  decode: (reader, previous) => append(previous, reader.string()),
 })
 
 /** Lists of integers are packed: they have one tag and one length. */
 const ints = (number: number): FieldCodec<readonly number[]> => ({
-  absent: nothing,
+  absent: emptyList,
   encode(writer, values) {
     if (values.length === 0) return
     writer.uint32(delimitedTag(number)).fork()
     for (const value of values) writeInt(writer, value)
     writer.ldelim()
   },
-  decode(reader, before) {
+  decode(reader, previous) {
     const end = endOfDelimited(reader)
-    const values = [...before]
+    const values = [...previous]
     while (reader.pos < end) values.push(readInt(reader))
     return values
   },
