@@ -1,4 +1,6 @@
 /**
+ * - `hasRoom`: the volume has free space above its reserve. Nodes report this name, so it is
+ *   stable.
  * - `full`: only the reserve is left. The node rejects produce requests, but still accepts
  *   coordinator writes.
  * - `exhausted`: the reserve is used up too. The remaining space is kept for the quorum,

@@ -95,11 +95,11 @@ export interface LocalFacts extends QuorumFacts {
   /** The process was paused for `cost.pauseMs`, more than a second. `time` is when it resumed. */
   'node.paused': Record<never, never>
 
-  /** A link broke and reconnecting failed. `isRefused` means that the connection was refused. */
+  /** A link broke and reconnecting failed. `isRefused` means ECONNREFUSED. */
   'peer.gone': { readonly isRefused: boolean }
   /** Connection attempts to a peer have failed for five seconds. */
   'peer.unreachable': { readonly reason: string }
-  /** The link to a peer was restored. */
+  /** The link to a peer was restored after `awayMs` of downtime. */
   'peer.back': { readonly awayMs: number }
   /** The node has known no quorum leader for 2 to 3 s, or for 10 s after startup. */
   'quorum.lost': { readonly voters: readonly NodeId[] }
@@ -118,7 +118,7 @@ export interface LocalFacts extends QuorumFacts {
   'disk.full': DiskFacts & { readonly state: 'full' | 'exhausted' }
   /** Space is available again. Ends `disk.full` or `disk.low`. */
   'disk.freed': DiskFacts & { readonly was: 'low' | 'full' }
-  /** A write operation has been pending for a second. */
+  /** A write operation has been pending for a second. `doing` names the operation. */
   'disk.slow': { readonly doing: string; readonly waitMs: number }
   /** No write operation has been slow for 10 s. Ends `disk.slow`. */
   'disk.recovered': { readonly slowMs: number }

@@ -13,7 +13,10 @@ export interface WonElection {
   readonly wonAtMs: number
 }
 
-/** A control entry written by the quorum itself. The controller reports it in its next stamp. */
+/**
+ * A control entry written by the quorum itself. The controller copies it into the event metadata of
+ * its next batch, from which the journal derives an event.
+ */
 export type QuorumChange =
   | {
       readonly kind: 'leader'

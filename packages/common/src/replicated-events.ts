@@ -20,17 +20,21 @@ interface ReplicaStates {
   readonly replicaStates: readonly ReplicaStateName[]
 }
 
-/** The client that `by` sent the request from. Absent for automatic changes. */
+/**
+ * The client from which the principal in the event's `by` field sent the request. Absent for
+ * automatic changes.
+ */
 export interface Asked {
   readonly client?: { readonly id: string; readonly host: string }
 }
 
 export type QuorumLeaderReason =
-  /** The quorum had no leader before. */
+  /** The quorum was bootstrapped, so it had no leader before. */
   | 'founded'
   /** The new leader had found no leader since it started. */
   | 'started'
   | 'linkBroken'
+  /** The previous leader was unresponsive. */
   | 'silent'
   /** The previous leader was shutting down. */
   | 'handedOver'
@@ -52,14 +56,18 @@ export type QuorumLeaderReason =
 export type FenceReason =
   | 'linkBroken'
   | 'sessionTimeout'
-  /** It was unresponsive for much longer than usual, and failed a probe. */
+  /** The broker was unresponsive for much longer than usual, and failed a probe. */
   | 'silent'
   | 'controlledShutdown'
   /** A new process registered before the old one's failure was detected. */
   | 'restarted'
+  /** The broker requested its own fencing. */
   | 'asked'
 
-/** Why a replica cannot stay in the ISR, as reported by its leader or by the replica itself. */
+/**
+ * Why a replica cannot stay in the ISR, as reported by its leader or by the replica itself.
+ * `damaged` means that its log is corrupt.
+ */
 export type ReplicaTrouble = 'lagging' | 'lostLog' | 'diskFull' | 'damaged'
 
 /** What made the controller change the leader or the ISR of partitions. */
@@ -122,8 +130,8 @@ export interface ReplicatedFacts {
   'node.lost': { readonly reason: 'linkBroken' | 'silent' }
 
   /**
-   * The quorum elected a leader. `cost.pauseMs` is the time without one. `votes` is empty if the
-   * reason is `unknown`.
+   * The quorum elected a leader, and `former` is the previous one. `cost.pauseMs` is the time
+   * without a leader. `votes` is empty if the reason is `unknown`.
    */
   'quorum.leader': {
     readonly leader: NodeId
@@ -133,8 +141,8 @@ export interface ReplicatedFacts {
     readonly votes: readonly NodeId[]
   }
   /**
-   * The voter set changed. A voter that lost its disk is removed, and added again when it has
-   * caught up.
+   * The voter set changed, on an operator's request (`asked`) or automatically. A voter that lost
+   * its disk is removed, and added again when it has caught up.
    */
   'quorum.voters': Asked & {
     readonly voters: readonly NodeId[]
@@ -147,7 +155,10 @@ export interface ReplicatedFacts {
 
   /** A broker registered. `previous` is how its last process ended, or `none` for a new broker. */
   'broker.registered': { readonly previous: 'none' | 'clean' | 'unclean' | 'newDisk' }
-  /** A broker was unfenced. `awayMs` is null if the controller knows of no earlier fencing. */
+  /**
+   * A broker was unfenced after `awayMs` of downtime, which is null if the controller knows of no
+   * earlier fencing.
+   */
   'broker.unfenced': ReplicaStates & { readonly awayMs: number | null }
   /** A broker requested a controlled shutdown. */
   'broker.stopping': ReplicaStates
@@ -159,8 +170,8 @@ export interface ReplicatedFacts {
     readonly reason: FenceReason
     readonly silentMs: number | null
     /**
-     * The failure detection timeout, if the reason is `silent`. `silentMs` then counts from the
-     * broker's last message.
+     * The failure detection timeout, if the broker was fenced as unresponsive (`silent`).
+     * `silentMs` then counts from the broker's last message.
      */
     readonly patienceMs?: number
   }
@@ -188,7 +199,8 @@ export interface ReplicatedFacts {
     readonly lagRecords: number | null
   }
   /**
-   * The replicas of one node have caught up, and neither its return nor a reassignment explains it.
+   * The replicas of one node have caught up, and the cause is neither the node's return nor a
+   * reassignment.
    */
   'replica.caughtUp': Record<never, never>
   /** Replicas of deleted topics are being deleted, are deleted, or wait for their node. */

@@ -46,5 +46,6 @@ export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string,
 export const figure = (value: number): string =>
   String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
+/** Formats an amount with its noun, such as `1,234 records`. */
 export const count = (amount: number, singular: string, plural = `${singular}s`): string =>
   `${figure(amount)} ${amount === 1 ? singular : plural}`

@@ -165,7 +165,10 @@ export class AuthorizedView {
     this.clusterId = metadata.clusterId
   }
 
-  /** Not filtered: any client can list the brokers and find out which of them respond. */
+  /**
+   * Not filtered by ACLs, because any client can list the brokers and find out which of them
+   * respond.
+   */
   get brokers(): Sample['brokers'] {
     return this.#sample.brokers
   }
@@ -204,7 +207,8 @@ export class AuthorizedView {
   }
 
   /**
-   * Returns the replicas of deleted topics that nodes have yet to remove. `client` is the user's.
+   * Returns the replicas of deleted topics that nodes have yet to remove. `client` must act as the
+   * user.
    */
   async deletions(client: ClusterClient): Promise<SampledNode['deletions']> {
     const live = [...this.#sample.nodes.values()].filter(node => !node.isSilent)

@@ -16,7 +16,10 @@ export interface HttpRequest {
   readonly forwardedFor: string
   /** True if the server listens only on loopback and the request did not pass through a proxy. */
   readonly isLocal: boolean
-  /** Unlike `isLocal`, this also holds through a published container port. */
+  /**
+   * True if the Host header names localhost. Unlike `isLocal`, this also holds through a published
+   * container port.
+   */
   readonly isAddressedToLocalhost: boolean
   /**
    * True if the browser uses HTTPS or localhost, so a password does not cross the network in

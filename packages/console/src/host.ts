@@ -69,7 +69,7 @@ export interface Host {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
   readonly memory: SessionStore
-  /** Called after each change to `memory`. */
+  /** Called after each change to the session store, so that the host can persist it. */
   remember?(): void
   assets(): Promise<Assets>
   /**

@@ -11,6 +11,7 @@ export const labActions = [
   'start',
   'pause',
   'resume',
+  // Isolates a node from the others.
   'cut',
   'reconnect',
   'slow-disk',
@@ -19,11 +20,13 @@ export const labActions = [
 ] as const
 export type LabAction = (typeof labActions)[number]
 
+/** The load that the lab's producer generates. */
 export interface Pace {
   readonly recordsPerSecond: number
   readonly acks: 'all' | '1'
 }
 
+/** The record counts of the lab's delivery check. */
 export interface Tally {
   readonly acknowledged: number
   readonly lost: number

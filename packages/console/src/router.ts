@@ -254,7 +254,7 @@ export class Router {
         yield `${jsonText(failed(error))}\n`
       }
     }
-    // Without the second header, nginx buffers the stream.
+    // Disable nginx's response buffering, which would delay the lines.
     const headers = { 'content-type': linesType, 'x-accel-buffering': 'no' }
     return { status: 200, headers, body: body() }
   }

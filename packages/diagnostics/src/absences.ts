@@ -1,20 +1,21 @@
 /**
  * No node can know that a peer was killed, paused or partitioned: it only sees a broken link or
  * missed heartbeats. This module merges those observations, and the affected node's own events,
- * into one synthetic `node.away` event per absence.
+ * into one synthetic `node.away` event per node outage.
  */
 import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
 import { ascending } from './words.ts'
 
 export interface AbsenceFacts {
   /**
+   * The failure mode. `died` is an exit on a fatal error, and `cutOff` a network partition.
    * `silent` (unresponsive) is how a paused, partitioned or powered-off node looks to its peers.
    */
   readonly how: 'shutDown' | 'died' | 'killed' | 'paused' | 'cutOff' | 'silent'
   readonly seenBy: readonly NodeId[]
   /** The fatal error, if the node exited with one. */
   readonly error: string | null
-  /** When the node returned, or null if it is still down. */
+  /** The recovery time: when the node returned, or null if it is still down. */
   readonly backTime: number | null
 }
 
@@ -28,10 +29,10 @@ export type StoryEvent = ClusterEvent | Absence
 
 export interface Absences {
   readonly absences: readonly Absence[]
-  /** Maps an event to the absence that replaces it. */
+  /** Maps an event to the outage that replaces it. */
   readonly standsFor: ReadonlyMap<EventId, EventId>
   /**
-   * Maps an event to the absence that caused it or that it ends. Used if the event has no cause.
+   * Maps an event to the outage that caused it or that it ends. Used if the event has no cause.
    */
   readonly explains: ReadonlyMap<EventId, EventId>
 }
@@ -42,12 +43,12 @@ interface Draft {
   endMs: number | null
   /** The events that show the node to be down. */
   signs: ClusterEvent[]
-  /** What the node itself reported about its peers and the quorum during the absence. */
+  /** What the node itself reported about its peers and the quorum during the outage. */
   readonly ownView: ClusterEvent[]
   readonly returns: ClusterEvent[]
 }
 
-/** Timeouts and clock skew can spread the evidence of one absence over this interval. */
+/** Timeouts and clock skew can spread the evidence of one outage over this interval. */
 const slackMs = 3000
 /** Heartbeats are sent every two seconds, and a link times out after four or more. */
 const unresponsiveMs = 3500
@@ -185,8 +186,8 @@ function draftsOf(events: readonly ClusterEvent[], nowMs: number): Draft[] {
 const confirmedWithinMs = 30_000
 
 /**
- * An unresponsive quorum leader is replaced after two seconds. If it recovers before anything else
- * times out, no event marks its return.
+ * Ends an outage whose only evidence is an election. An unresponsive quorum leader is replaced
+ * after two seconds, and if it recovers before anything else times out, no event marks its return.
  */
 function endIfBrief(draft: Draft, nowMs: number): void {
   const lastMs = draft.signs.at(-1)?.time ?? nowMs
@@ -208,7 +209,7 @@ const isUnnoticedRestart = (event: ClusterEvent): boolean =>
 /** Log recovery can take this long between a node's start and its registration. */
 const returnsWithinMs = 3_600_000
 
-/** Returns true if the event is part of the node's return from this absence, not a later one. */
+/** Returns true if the event is part of the node's return from this outage, not a later one. */
 function mayEnd({ endMs, signs, returns }: Draft, { kind, time }: ClusterEvent): boolean {
   if (kind !== 'peer.back' && returns.some(each => each.kind === kind)) return false
   if (endMs === null) return true
@@ -223,8 +224,8 @@ function mayEnd({ endMs, signs, returns }: Draft, { kind, time }: ClusterEvent):
 }
 
 /**
- * Only the process that lost a peer reports its return. After a restart, the new process reports
- * the peer again if it is still down.
+ * Ends an outage whose only observer has restarted. Only the process that lost a peer reports its
+ * return, and the new process reports the peer again if it is still down.
  */
 function endIfUnwitnessed(draft: Draft, start: ClusterEvent): void {
   if (draft.signs.every(each => isOfPeer(each) && each.node === start.node))
@@ -252,15 +253,15 @@ const isDuring = ({ startMs, endMs }: Draft, timeMs: number): boolean =>
   startMs <= timeMs && timeMs <= (endMs ?? Infinity) + slackMs
 
 /**
- * To a partitioned node, all peers appear to be down. Those false absences are folded into the
- * node's own absence.
+ * To a partitioned node, all peers appear to be down. Those false outages are folded into the
+ * node's own outage.
  */
 function withoutFalseAbsences(drafts: readonly Draft[], events: readonly ClusterEvent[]): Draft[] {
   const byNode = Map.groupBy(drafts, ({ node }) => node)
   const ownAbsenceAt = ({ node, time }: ClusterEvent): Draft | undefined => {
     const draft = byNode.get(node)?.findLast(({ startMs }) => startMs <= time)
     if (draft === undefined || !isDuring(draft, time)) return undefined
-    // After a restart, the node's observations no longer belong to this absence.
+    // After a restart, the node's observations no longer belong to this outage.
     return draft.returns.some(each => each.kind === 'node.started' && each.time <= time)
       ? undefined
       : draft
@@ -305,6 +306,7 @@ function absenceOf(draft: Draft, paused: readonly NodeId[]): Absence {
     by: null,
     facts: {
       how: how === 'silent' && endMs === null && paused.includes(node) ? 'paused' : how,
+      /** The nodes that observed the outage. */
       seenBy: witnessesOf(draft),
       error: death === undefined ? null : (death.facts.error ?? death.facts.code),
       backTime: endMs,

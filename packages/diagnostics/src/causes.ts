@@ -107,7 +107,7 @@ export class Causes {
       subjectOf(fault) === subjectOf(event) &&
       actions.test(fault.facts.action) &&
       (this.#faultEndsMs.get(fault.id) ?? Infinity) + slackMs >= event.time
-    // An unresponsive node's absence starts at its last heartbeat, which precedes the fault.
+    // An unresponsive node's outage starts at its last heartbeat, which precedes the fault.
     const untilMs = event.time + (kind === 'node.away' ? 2 * slackMs : 0)
     const faults = (this.#events.get('fault.injected') ?? []).filter(
       each => each.time <= untilMs && lasted(each),

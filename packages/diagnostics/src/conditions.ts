@@ -24,7 +24,7 @@ export interface Condition {
   readonly event: StoryEvent
   /** The most recent event that reported this condition. */
   latest: StoryEvent
-  /** Both are null while the condition is active. An absence ends without an event. */
+  /** Both are null while the condition is active. An outage ends without an event. */
   endMs: number | null
   endedBy: StoryEvent | null
 }

@@ -38,7 +38,10 @@ export interface NodeSnapshot {
   /** The host name that other nodes use to reach it. */
   readonly host: string | null
   readonly rack: string | null
-  /** Null for a node that was not queried, such as a controller without a client listener. */
+  /**
+   * Whether the node responded. Null for a node that was not queried, such as a controller without
+   * a client listener.
+   */
   readonly answers: boolean | null
   readonly unchecked: UncheckedReason | null
   /** False if the node reports that it has no contact with a quorum leader. */
@@ -87,8 +90,8 @@ export interface PartitionSnapshot {
 }
 
 /**
- * Takes a Raft role. The leader id is not enough, because a candidate still reports its last
- * leader.
+ * Returns true if a node with this Raft role is in contact with a leader. The leader id is not
+ * enough, because a candidate still reports its last leader.
  */
 export const knowsQuorumLeader = (role: string): boolean => role === 'leader' || role === 'follower'
 

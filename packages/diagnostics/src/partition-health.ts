@@ -23,7 +23,11 @@ export const isAtMinIsr = (partition: Partition, minInSync: number | null): bool
   !isUnderMinIsr(partition, minInSync) &&
   partition.isr.length <= (minInSync ?? 1)
 
-/** From worst to best. */
+/**
+ * From worst to best. The console API returns these names: `leaderSilent` is an unresponsive
+ * leader, `refusing` under min ISR, `noSpare` at min ISR, `lacking` under-replicated, and `well`
+ * healthy.
+ */
 export const partitionHealths = [
   'offline',
   'leaderSilent',

@@ -1,4 +1,6 @@
-/** The cluster's history: the events of all nodes, deduplicated and linked to their causes. */
+/**
+ * The cluster's event history: the events of all nodes, deduplicated and linked to their causes.
+ */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { absencesOf, subjectOf, type StoryEvent } from './absences.ts'
 import { Causes } from './causes.ts'

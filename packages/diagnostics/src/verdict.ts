@@ -100,7 +100,7 @@ function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: numb
     facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
   const stops = absences.filter(isStop).map(({ time }) => time)
   const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
-  // Nodes that are killed together report each other as gone, but no quorum remains to fence them.
+  // Nodes that are killed together report each other as down, but no quorum remains to fence them.
   const wave = absences.filter(
     each =>
       each.time > endMs - stopSpanMs &&

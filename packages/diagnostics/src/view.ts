@@ -24,7 +24,10 @@ export interface Situation {
   readonly away: readonly NodeId[]
   readonly offline: readonly TopicPartitions[]
   readonly refusing: readonly TopicPartitions[]
-  /** The under-replicated partitions. `behind` lists the nodes of their out-of-sync replicas. */
+  /**
+   * The under-replicated partitions. `outOfSyncNodes` lists the nodes of their out-of-sync
+   * replicas.
+   */
   readonly short: readonly TopicPartitions[]
   readonly behind: readonly NodeId[]
 }

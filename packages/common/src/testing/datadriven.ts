@@ -1,7 +1,7 @@
 /**
- * Scripts as tests: a block is a command, `----` and what it printed; blocks are parted by a blank
- * line. Rewriting the file with new output and comparing are one act (`toMatchFileSnapshot`), so
- * `vitest -u` accepts a change.
+ * Data-driven tests. A script consists of blocks separated by blank lines, and each block has a
+ * command, `----` and the expected output. Tests compare the rewritten script with
+ * `toMatchFileSnapshot`, so `vitest -u` accepts new output.
  *
  * ```
  * # What this shows.

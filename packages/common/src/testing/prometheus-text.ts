@@ -19,7 +19,7 @@ export interface PrometheusFamily {
  */
 export function readPrometheusText(text: string): Map<string, PrometheusFamily> {
   const families = new Map<string, PrometheusFamily & { readonly samples: Sample[] }>()
-  if (text !== '' && !text.endsWith('\n')) throw new Error('the last line does not end')
+  if (text !== '' && !text.endsWith('\n')) throw new Error('the last line has no newline')
   const seen = new Set<string>()
   let help: readonly [name: string, text: string] | null = null
   let family: (PrometheusFamily & { readonly samples: Sample[] }) | null = null

@@ -63,6 +63,7 @@ export const clientRoutes = {
           (a, b) => weightOf(b) - weightOf(a) || (namesOf(a).join() < namesOf(b).join() ? -1 : 1),
         )
       const omitted = [...nodes.values()].reduce((sum, each) => sum + each.omittedClientCount, 0)
+      // `silent` lists the unresponsive nodes, and `unable` those without DescribeNode.
       return { ...pageOf(rows, page), omitted, silent, unable, atMs: Date.now() }
     },
   }),

@@ -52,9 +52,11 @@ const transactions = get({
       }))
     return {
       ...pageOf(rows, page),
+      /** The open transactions that block the last stable offset of a partition. */
       holds: holds.slice(0, rowsMax),
       holdCount: holds.length,
       isComplete: survey.isComplete,
+      /** The unresponsive nodes. */
       silent: round.silent,
       atMs: Date.now(),
     }

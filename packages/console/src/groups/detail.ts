@@ -102,6 +102,7 @@ export async function groupDetail(
         isMigrating,
         partitions: own.length,
         lag: totalLag(own.map(consumerLag)).lagMax,
+        /** The current assignment, the partitions being revoked, and the pending assignment. */
         owns: shortText(own),
         givesUp: shortText(seen(givesUp)),
         waitsFor: shortText(seen(waitsFor)),

@@ -4,13 +4,16 @@ import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
 import type { Age } from './unread-ages.ts'
 
-/** A group's lag status and trend. The web console and the cluster diagnosis turn it into text. */
+/**
+ * A group's lag status and trend, which the API returns as `outlook`. The web console turns it into
+ * text.
+ */
 export type Outlook =
   /** Retention or DeleteRecords removed `records` records before the group consumed them. */
   | { readonly kind: 'overtaken'; readonly records: number }
   /**
-   * The group has members and lag, but is not committing. `held` means that an open transaction
-   * blocks it.
+   * The group has members and lag, but is not committing (`stuck`), or an open transaction blocks
+   * it (`held`).
    */
   | {
       readonly kind: 'stuck' | 'held'

@@ -23,11 +23,11 @@ export interface GroupRow extends Lag {
   /** The number of partitions in the group's topics; `owned` counts those assigned to a member. */
   readonly partitions: number
   readonly owned: number
-  /** The age of the oldest unread record; null if it has not been fetched. */
+  /** The time lag: the age of the oldest unread record, or null if it has not been fetched. */
   readonly behindMs: number | null
   /** The user lacks READ on a topic, which `behindMs` needs. */
   readonly isAgeDenied: boolean
-  /** The longest time that any partition has had unread records without a commit. */
+  /** The stall time: the longest that any partition has had unread records without a commit. */
   readonly stillMs: number
   readonly readPerSecond: number | null
   readonly outlook: Outlook

@@ -8,7 +8,10 @@ import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
 import type { State } from '../topics/states.ts'
 import { quorumOf, type QuorumSummary } from './quorum.ts'
 
-/** Replica counts for the topics visible to the user. Each replica is in exactly one category. */
+/**
+ * Replica counts for the topics visible to the user. Each replica is in exactly one category;
+ * `follows` counts the in-sync followers.
+ */
 export interface ReplicaCounts {
   /** Leaders that accept writes. */
   readonly leads: number
@@ -19,8 +22,8 @@ export interface ReplicaCounts {
 }
 
 /**
- * `silent` is unresponsive but not fenced, and `down` is both. Without a quorum, a node is never
- * fenced.
+ * `cutOff` is isolated from the other nodes, `silent` is unresponsive but not fenced, and `down` is
+ * both unresponsive and fenced. Without a quorum, a node is never fenced.
  */
 export type NodeHealth =
   | 'up'

@@ -58,7 +58,9 @@ async function overviewOf(context: RequestContext) {
     verdict,
     /** The number of events in the incident that explains the cluster status. */
     eventCount: incidents.find(({ id }) => id === verdict.incidentId)?.eventCount ?? 0,
+    /** The most recent incidents, newest first. */
     lately: incidents.slice(-latelyShown).map(summaryOf).reverse(),
+    /** The nodes whose journal could not be read. */
     silent,
     nodes: 'failure' in sight ? [] : nodeRowsOf(sight),
     quorum: 'failure' in sight ? null : quorumOf(sight),

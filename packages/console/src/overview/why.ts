@@ -192,13 +192,16 @@ async function whyOf(
     incidents: incidents.slice(-incidentsShown).map(summaryOf).reverse(),
     incidentCount: incidents.length,
     subjects: subjectsOf(diagnosis),
+    /** The nodes whose journals were read. `silent` lists those that did not respond. */
     tellers,
     silent,
+    /** The nodes that respond, but have no event journal. */
     unable: view.nodes
       .filter(
         ({ id, answers }) => answers === true && !tellers.includes(id) && !silent.includes(id),
       )
       .map(({ id }) => id),
+    /** True if the list was truncated, so older events are missing. */
     isCut,
     command: equivalentCommand(context, 'why'),
   }

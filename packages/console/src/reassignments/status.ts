@@ -83,6 +83,7 @@ function progressOf(
     partition: move.partition,
     from,
     to,
+    /** The target replicas that are not in sync yet. */
     waitsFor,
     down: waitsFor.filter(id => !live.includes(id)),
     totalBytes: copy?.totalBytes ?? null,
@@ -142,6 +143,7 @@ export async function movesStatus(context: RequestContext, page: Input<typeof pa
             intervalMs: Number(schedule.get(intervalKey)) * 1000,
           },
     whyNot: await context.whyNot([['alter', 'cluster']]),
+    /** The unresponsive nodes. */
     silent: round.silent,
     atMs: Date.now(),
   }

@@ -46,7 +46,9 @@ export class Content {
   #unescaped: string | undefined
   #tree: { readonly value: unknown } | undefined
   #treeWithDigits: { readonly value: unknown } | undefined
-  /** The reason why a filter could not search the fields, if one tried. */
+  /**
+   * The reason why a filter could not search the fields. Null if it could, or if no filter tried.
+   */
   unsearched: string | null = null
 
   /** `decode` is provided if the bytes have a schema. */

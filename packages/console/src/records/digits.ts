@@ -3,7 +3,10 @@
  * price like 1249.00 matter.
  */
 
-/** The result of `JSON.rawJSON`, which `JSON.stringify` writes back unchanged. */
+/**
+ * A number with its original digits: the result of `JSON.rawJSON`, which `JSON.stringify` writes
+ * back unchanged.
+ */
 export interface Digits {
   readonly rawJSON: string
 }

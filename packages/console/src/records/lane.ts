@@ -1,6 +1,6 @@
 /**
- * A lane reads an offset range of one partition, forwards or backwards. Kafka fetches only
- * forwards, so a backward lane fetches one window at a time.
+ * A lane is a reader for an offset range of one partition, forwards or backwards. Kafka fetches
+ * only forwards, so a backward lane fetches one window at a time.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
@@ -59,7 +59,7 @@ interface Found<Row> {
   readonly row: Row
   readonly timeMs: number
   /**
-   * The lane's `edge` and `searched` before this record, which are reported if the row is not
+   * The lane's boundary and scanned count before this record, which are reported if the row is not
    * consumed.
    */
   readonly edge: number
@@ -86,8 +86,8 @@ export class Lane<Row> {
   #high: number
   #at: number
   /**
-   * The position just past the last record or marker. `#at` may be further along, past empty
-   * offsets.
+   * The position just past the last record or marker. The read position may be further along, past
+   * empty offsets.
    */
   #edge: number
   #gap = 0
@@ -248,7 +248,9 @@ export class Lane<Row> {
     return isFailed ? null : records
   }
 
-  /** Advances the edge over occupied offsets, and adds the empty offsets before them to the gap. */
+  /**
+   * Advances the boundary over occupied offsets, and adds the empty offsets before them to the gap.
+   */
   #pass(from: number, to: number): void {
     const { isBackward } = this.#scan
     this.#gap += Math.max(0, isBackward ? this.#edge - to : from - this.#edge)

@@ -52,7 +52,8 @@ export interface Coverage {
 export interface Ending extends Coverage {
   readonly kind: 'end'
   /**
-   * `unread` means that only unreadable partitions remain; null means that the search is complete.
+   * Why the search paused. `unread` means that only unreadable partitions remain, and null that the
+   * search is complete.
    */
   readonly pause: Pause | 'unread' | null
 }

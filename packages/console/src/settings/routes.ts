@@ -218,7 +218,7 @@ const changeSettings = action({
         input,
         changes.map(([key, value]) => [key, value !== null && isSecret(key) ? 'SECRET' : value]),
       ),
-      /** The command that restores the old values; null if they are not known. */
+      /** The rollback command, which restores the old values; null if they are not known. */
       wayBack:
         known === null || changes.some(([key]) => isSecret(key))
           ? null

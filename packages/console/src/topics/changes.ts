@@ -55,6 +55,7 @@ const becauseOf = (reason: string | null | undefined, left: readonly NodeId[]): 
 
 function changeOf(event: ClusterEvent): Change | null {
   const change = (
+    /** The summary of the change, such as `Leader elected`. */
     what: string,
     reason: keyof typeof partitionReasons,
     left: readonly NodeId[],

@@ -33,7 +33,7 @@ export interface PartitionRow {
   /** The leader's records above the high watermark. */
   readonly uncommitted: number | null
   readonly sizeBytes: number | null
-  /** The committed records that each replica outside the ISR lacks. */
+  /** The lag of each replica outside the ISR, in committed records. */
   readonly lacks: readonly { readonly nodeId: NodeId; readonly records: number | null }[]
 }
 

@@ -82,6 +82,7 @@ const topics = get({
       partitionCount: sum(rows.map(row => row.partitionCount)),
       rates: totalOf(rows.map(row => row.rates)),
       deletions: deletions.sort(byName).slice(0, input.limit),
+      /** The unresponsive nodes. */
       silent: sight.silent,
       sampledMs: sight.sampledMs,
       curvesSinceMs: sight.curvesSinceMs,

@@ -18,7 +18,7 @@ import { toast } from './toasts.tsx'
 interface DialogProps {
   readonly title: string
   readonly onClose: () => void
-  /** `large` is 900 px wide. */
+  /** The CSS class. `large` is 900 px wide. */
   readonly class?: string | undefined
   readonly hidesTitle?: boolean
   readonly children: ComponentChildren
@@ -203,7 +203,7 @@ const Confirmation = (props: {
 
 interface DialogButtonProps {
   readonly label: string
-  /** `main`, `small`, `bad`, or several. */
+  /** The CSS classes: `main`, `small`, `bad`, or several. */
   readonly class?: string
   /**
    * The reason why the user cannot perform the action. If set, a click shows it instead of the

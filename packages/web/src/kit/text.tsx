@@ -38,7 +38,9 @@ export function UserText({ children, keepsLines = false }: UserTextProps): VNode
   return <bdi dir="ltr">{parts}</bdi>
 }
 
-/** The kit passes every string that it is given through this. */
+/**
+ * Wraps a string in `UserText`. The components pass every string that they are given through this.
+ */
 export const safe = (content: ComponentChildren): ComponentChildren =>
   typeof content === 'string' ? <UserText>{content}</UserText> : content
 

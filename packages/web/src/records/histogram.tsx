@@ -11,8 +11,8 @@ const unsearchedShareMax = 0.4
 const labelPx = 130
 
 /**
- * Counts the rows in each bar. `left` bars represent the unsearched range, which extends back to
- * `startMs` if that is known.
+ * Counts the rows in each bar. The first `left` bars represent the unsearched range, which extends
+ * back to `startMs` if that is known.
  */
 function barsOf(found: Found, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}

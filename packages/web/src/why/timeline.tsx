@@ -15,7 +15,7 @@ const grounds = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
 const inks = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
 const ranks = { good: 0, plain: 1, warn: 2, bad: 3 }
 
-/** These lanes show a thin line while nothing is wrong. */
+/** Returns true for the lanes that show a thin line while nothing is wrong. */
 const hasLine = (key: string): boolean => key.startsWith('node-') || key === 'inSync'
 
 interface Scale {
