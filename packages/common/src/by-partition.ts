@@ -14,20 +14,20 @@ export class ByPartition<Value> {
   }
 
   set(topicId: TopicId, partition: number, value: Value): void {
-    let ofTopic = this.#byTopic.get(topicId)
-    if (ofTopic === undefined) {
-      ofTopic = new Map()
-      this.#byTopic.set(topicId, ofTopic)
+    let partitions = this.#byTopic.get(topicId)
+    if (partitions === undefined) {
+      partitions = new Map()
+      this.#byTopic.set(topicId, partitions)
     }
-    if (!ofTopic.has(partition)) this.#size++
-    ofTopic.set(partition, value)
+    if (!partitions.has(partition)) this.#size++
+    partitions.set(partition, value)
   }
 
   delete(topicId: TopicId, partition: number): boolean {
-    const ofTopic = this.#byTopic.get(topicId)
-    if (ofTopic?.delete(partition) !== true) return false
+    const partitions = this.#byTopic.get(topicId)
+    if (partitions?.delete(partition) !== true) return false
     this.#size--
-    if (ofTopic.size === 0) this.#byTopic.delete(topicId)
+    if (partitions.size === 0) this.#byTopic.delete(topicId)
     return true
   }
 
@@ -36,7 +36,7 @@ export class ByPartition<Value> {
   }
 
   *values(): Generator<Value> {
-    for (const ofTopic of this.#byTopic.values()) yield* ofTopic.values()
+    for (const partitions of this.#byTopic.values()) yield* partitions.values()
   }
 
   clear(): void {

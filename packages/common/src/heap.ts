@@ -26,21 +26,21 @@ export class Heap<Item extends HeapItem> {
   /** Inserts the item, or repositions it after its key has changed. */
   put(item: Item): void {
     if (item.place < 0) item.place = this.#items.push(item) - 1
-    this.#rise(item)
-    this.#sink(item)
+    this.#siftUp(item)
+    this.#siftDown(item)
   }
 
   /** Does nothing if the item is in no heap. */
   remove(item: Item): void {
-    const hole = item.place
-    if (hole < 0) return
+    const vacatedIndex = item.place
+    if (vacatedIndex < 0) return
     item.place = -1
     const last = this.#items.pop() as Item
     if (last === item) return
-    last.place = hole
-    this.#items[hole] = last
-    this.#rise(last)
-    this.#sink(last)
+    last.place = vacatedIndex
+    this.#items[vacatedIndex] = last
+    this.#siftUp(last)
+    this.#siftDown(last)
   }
 
   clear(): void {
@@ -48,7 +48,7 @@ export class Heap<Item extends HeapItem> {
     this.#items.length = 0
   }
 
-  #rise(item: Item): void {
+  #siftUp(item: Item): void {
     while (item.place > 0) {
       const parent = this.#items[(item.place - 1) >> 1] as Item
       if (!this.#isBefore(item, parent)) return
@@ -56,7 +56,7 @@ export class Heap<Item extends HeapItem> {
     }
   }
 
-  #sink(item: Item): void {
+  #siftDown(item: Item): void {
     for (;;) {
       const at = item.place * 2 + 1
       const left = this.#items[at]

@@ -4,26 +4,26 @@ import type { Random } from './ports.ts'
  * Branded types. A plain number is assignable to any of them, but an epoch is not assignable to an
  * offset.
  */
-type Flavour<T, Name extends string> = T & { readonly __flavour?: Name }
+type Branded<T, Name extends string> = T & { readonly __flavour?: Name }
 
 /** A node of the cluster, whatever its roles; a broker's id is its node's id. */
-export type NodeId = Flavour<number, 'NodeId'>
+export type NodeId = Branded<number, 'NodeId'>
 export type BrokerId = NodeId
 /** Sixteen bytes as 22 characters of base64url, the way Kafka prints them. */
-export type Uuid = Flavour<string, 'Uuid'>
-export type TopicId = Flavour<string, 'Uuid'>
+export type Uuid = Branded<string, 'Uuid'>
+export type TopicId = Branded<string, 'Uuid'>
 /**
  * Position in a partition's log or in the metadata log. Ends are exclusive unless named `last…`.
  */
-export type Offset = Flavour<number, 'Offset'>
+export type Offset = Branded<number, 'Offset'>
 /** The epoch of the metadata quorum. Each epoch has at most one leader. */
-export type QuorumEpoch = Flavour<number, 'QuorumEpoch'>
-export type LeaderEpoch = Flavour<number, 'LeaderEpoch'>
+export type QuorumEpoch = Branded<number, 'QuorumEpoch'>
+export type LeaderEpoch = Branded<number, 'LeaderEpoch'>
 /** Version of a partition's state; grows with every change. */
-export type PartitionEpoch = Flavour<number, 'PartitionEpoch'>
+export type PartitionEpoch = Branded<number, 'PartitionEpoch'>
 /** One incarnation of a broker: the metadata offset of its registration. */
-export type BrokerEpoch = Flavour<number, 'BrokerEpoch'>
-export type ProducerId = Flavour<number, 'ProducerId'>
+export type BrokerEpoch = Branded<number, 'BrokerEpoch'>
+export type ProducerId = Branded<number, 'ProducerId'>
 
 export const noLeader = -1
 export const noEpoch = -1

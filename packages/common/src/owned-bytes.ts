@@ -29,7 +29,7 @@ export function markOwned<T extends Uint8Array>(bytes: T): T {
 export const isOwned = (bytes: Uint8Array): boolean => bytes.length > 0 && owned.has(bytes.buffer)
 
 /** Reference counts of buffers that are still being read, for example by a pending disk write. */
-const holds = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
+const referenceCounts = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
 /** Each of these views holds its buffer until it is freed. */
 const lent = new WeakSet<Uint8Array>()
 
@@ -39,26 +39,26 @@ const lent = new WeakSet<Uint8Array>()
  */
 export function free(bytes: Uint8Array): void {
   const { buffer } = bytes
-  const held = holds.get(buffer)
-  if (held === undefined) {
+  const references = referenceCounts.get(buffer)
+  if (references === undefined) {
     if (owned.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
   } else if (lent.delete(bytes)) release(bytes)
-  else held.isFreed = true
+  else references.isFreed = true
 }
 
 /** Keeps the bytes valid until `release`, even if their owner frees them first. */
 export function retain({ buffer }: Uint8Array): void {
   if (!owned.has(buffer)) return
-  const held = holds.get(buffer)
-  if (held === undefined) holds.set(buffer, { count: 1, isFreed: false })
-  else held.count++
+  const references = referenceCounts.get(buffer)
+  if (references === undefined) referenceCounts.set(buffer, { count: 1, isFreed: false })
+  else references.count++
 }
 
 export function release(bytes: Uint8Array): void {
-  const held = holds.get(bytes.buffer)
-  if (held === undefined || --held.count > 0) return
-  holds.delete(bytes.buffer)
-  if (held.isFreed) free(bytes)
+  const references = referenceCounts.get(bytes.buffer)
+  if (references === undefined || --references.count > 0) return
+  referenceCounts.delete(bytes.buffer)
+  if (references.isFreed) free(bytes)
 }
 
 /**

@@ -5,22 +5,25 @@ import { shellWord } from './shell-word.ts'
 
 /** Control characters, plus line separators and bidirectional overrides. */
 const unprintable = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu
-const named: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
+const namedEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
 const hex = (character: string, digits: number): string =>
   character.charCodeAt(0).toString(16).padStart(digits, '0')
 
-const escaped = (character: string): string =>
-  named[character] ?? (character > '\xff' ? `\\u${hex(character, 4)}` : `\\x${hex(character, 2)}`)
+const escapeCharacter = (character: string): string =>
+  namedEscapes[character] ??
+  (character > '\xff' ? `\\u${hex(character, 4)}` : `\\x${hex(character, 2)}`)
 
 /**
  * Escapes text for one terminal line: ESC becomes `\x1b`, a line break `\n`. Add colors afterwards.
  */
-export const printable = (text: string): string => text.replaceAll(unprintable, escaped)
+export const printable = (text: string): string => text.replaceAll(unprintable, escapeCharacter)
 
 /** Like `printable`, but keeps line breaks and tabs. */
 export const printableLines = (text: string): string =>
-  text.replaceAll(unprintable, each => (each === '\n' || each === '\t' ? each : escaped(each)))
+  text.replaceAll(unprintable, each =>
+    each === '\n' || each === '\t' ? each : escapeCharacter(each),
+  )
 
 /**
  * Escapes what `JSON.stringify` leaves, such as the one-byte CSI. The parsed value is unchanged.
@@ -33,7 +36,7 @@ export const printableJson = (json: string): string =>
  */
 export function printableWord(text: string): string {
   if (printable(text) === text) return shellWord(text)
-  const bytesOf = (each: string): string =>
-    named[each] ?? encodeURIComponent(each).toLowerCase().replaceAll('%', '\\x')
-  return `$'${text.replaceAll(/['\\]/g, '\\$&').replaceAll(unprintable, bytesOf)}'`
+  const escapeBytes = (each: string): string =>
+    namedEscapes[each] ?? encodeURIComponent(each).toLowerCase().replaceAll('%', '\\x')
+  return `$'${text.replaceAll(/['\\]/g, '\\$&').replaceAll(unprintable, escapeBytes)}'`
 }

@@ -68,11 +68,11 @@ export type FenceReason =
  * Why a replica cannot stay in the ISR, as reported by its leader or by the replica itself.
  * `damaged` means that its log is corrupt.
  */
-export type ReplicaTrouble = 'lagging' | 'lostLog' | 'diskFull' | 'damaged'
+export type ReplicaFailureReason = 'lagging' | 'lostLog' | 'diskFull' | 'damaged'
 
 /** What made the controller change the leader or the ISR of partitions. */
 export type PartitionReason =
-  | ReplicaTrouble
+  | ReplicaFailureReason
   | 'fenced'
   | 'controlledShutdown'
   | 'restarted'
@@ -194,7 +194,7 @@ export interface ReplicatedFacts {
 
   /** The replicas of one node cannot stay in sync. The lags are maximums, or null if unknown. */
   'replica.failing': {
-    readonly reason: ReplicaTrouble | 'unknown'
+    readonly reason: ReplicaFailureReason | 'unknown'
     readonly lagMs: number | null
     readonly lagRecords: number | null
   }

@@ -4,7 +4,7 @@
  */
 export class SharedSync {
   readonly #sync: () => Promise<void>
-  #underWay: Promise<void> | null = null
+  #inFlight: Promise<void> | null = null
   #next: Promise<void> | null = null
 
   constructor(sync: () => Promise<void>) {
@@ -12,13 +12,13 @@ export class SharedSync {
   }
 
   request(): Promise<void> {
-    if (this.#underWay === null) {
-      this.#underWay = this.#sync().finally(() => {
-        this.#underWay = null
+    if (this.#inFlight === null) {
+      this.#inFlight = this.#sync().finally(() => {
+        this.#inFlight = null
       })
-      return this.#underWay
+      return this.#inFlight
     }
-    this.#next ??= this.#underWay.then(
+    this.#next ??= this.#inFlight.then(
       () => this.#startNext(),
       () => this.#startNext(),
     )

@@ -2,8 +2,8 @@
 export class Slots {
   #free: number
   /** A queue built from two stacks, because `shift` is O(n) on a long array. */
-  #arrived: (() => void)[] = []
-  #leaving: (() => void)[] = []
+  #inbox: (() => void)[] = []
+  #outbox: (() => void)[] = []
 
   constructor(count: number) {
     this.#free = count
@@ -21,17 +21,17 @@ export class Slots {
 
   /** Acquires a slot. Returns null if one was free, and otherwise a promise to wait on. */
   take(): Promise<void> | null {
-    if (this.#free === 0) return new Promise(go => this.#arrived.push(go))
+    if (this.#free === 0) return new Promise(resolve => this.#inbox.push(resolve))
     this.#free--
     return null
   }
 
   giveBack(): void {
-    if (this.#leaving.length === 0 && this.#arrived.length > 0) {
-      this.#leaving = this.#arrived.reverse()
-      this.#arrived = []
+    if (this.#outbox.length === 0 && this.#inbox.length > 0) {
+      this.#outbox = this.#inbox.reverse()
+      this.#inbox = []
     }
-    const next = this.#leaving.pop()
+    const next = this.#outbox.pop()
     if (next === undefined) this.#free++
     else next()
   }

@@ -1,21 +1,21 @@
 import { printable } from './printable.ts'
 
-type Paint = (text: string) => string
+type Colorize = (text: string) => string
 
 /** A cell's color is separate from its text, because control characters in the text are escaped. */
-export type Cell = string | number | { readonly text: string; readonly paint: Paint }
+export type Cell = string | number | { readonly text: string; readonly paint: Colorize }
 
 export interface TextTableOptions {
   /**
    * A column is aligned to the right if all its cells match this; by default if they are numbers.
    */
   readonly rightAligned?: RegExp
-  readonly paintTitle?: Paint
+  readonly paintTitle?: Colorize
 }
 
-const plain: Paint = text => text
+const plain: Colorize = text => text
 
-const shown = (cell: Cell): Exclude<Cell, string | number> =>
+const toPrintableCell = (cell: Cell): Exclude<Cell, string | number> =>
   typeof cell === 'object'
     ? { text: printable(cell.text), paint: cell.paint }
     : { text: printable(String(cell)), paint: plain }
@@ -25,16 +25,16 @@ export function textTable(
   rows: readonly (readonly Cell[])[],
   { rightAligned = /^-?[\d.,]*$/, paintTitle = plain }: TextTableOptions = {},
 ): string[] {
-  const cells = rows.map(row => row.map(shown))
-  const isRight = head.map(
+  const cells = rows.map(row => row.map(toPrintableCell))
+  const isRightAligned = head.map(
     (_, at) => cells.length > 0 && cells.every(row => rightAligned.test(row[at]?.text ?? '')),
   )
   const widths = head.map((title, at) =>
-    cells.reduce((most, row) => Math.max(most, row[at]?.text.length ?? 0), title.length),
+    cells.reduce((widest, row) => Math.max(widest, row[at]?.text.length ?? 0), title.length),
   )
-  const pad = ({ text, paint }: ReturnType<typeof shown>, at: number): string => {
+  const pad = ({ text, paint }: ReturnType<typeof toPrintableCell>, at: number): string => {
     const gap = ' '.repeat((widths[at] ?? 0) - text.length)
-    return isRight[at] === true ? gap + paint(text) : paint(text) + gap
+    return isRightAligned[at] === true ? gap + paint(text) : paint(text) + gap
   }
   const titles = head.map((text, at) => pad({ text, paint: paintTitle }, at))
   return [titles, ...cells.map(row => row.map(pad))].map(row => row.join('  ').trimEnd())

@@ -74,10 +74,10 @@ export class TimerQueue {
     if (this.#isStopped) return
     timer.deadlineMs = deadlineMs
     this.#heap.put(timer)
-    this.#wakeInTime()
+    this.#scheduleWake()
   }
 
-  #wakeInTime(): void {
+  #scheduleWake(): void {
     const deadlineMs = this.#heap.first?.deadlineMs ?? Infinity
     if (deadlineMs >= this.#wakesAtMs) return
     this.#cancelWake()
@@ -94,7 +94,7 @@ export class TimerQueue {
       this.#heap.remove(timer)
       timer.fire()
     }
-    this.#wakeInTime()
+    this.#scheduleWake()
   }
 }
 

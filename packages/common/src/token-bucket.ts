@@ -38,8 +38,8 @@ export class TokenBucket {
    */
   waitMs(nowMs: number, tokens = 0): number {
     this.#refill(nowMs)
-    const lacking = tokens - this.#tokens
-    return lacking <= 0 ? 0 : Math.ceil((lacking * 1000) / this.#perSecond)
+    const deficit = tokens - this.#tokens
+    return deficit <= 0 ? 0 : Math.ceil((deficit * 1000) / this.#perSecond)
   }
 
   /** A full bucket is equivalent to a new one, so it can be dropped. */
@@ -48,8 +48,8 @@ export class TokenBucket {
   }
 
   #refill(nowMs: number): void {
-    const gained = (Math.max(0, nowMs - this.#atMs) * this.#perSecond) / 1000
-    this.#tokens = Math.min(this.#burst, this.#tokens + gained)
+    const accrued = (Math.max(0, nowMs - this.#atMs) * this.#perSecond) / 1000
+    this.#tokens = Math.min(this.#burst, this.#tokens + accrued)
     this.#atMs = Math.max(this.#atMs, nowMs)
   }
 }
@@ -79,13 +79,13 @@ export class TokenBuckets<B extends TokenBucket = TokenBucket> {
     return [...this.#buckets.values(), ...this.#shared.values()]
   }
 
-  get(key: string, sharedKey: string, nowMs: number, make: (isShared: boolean) => B): B {
-    const own = this.#buckets.get(key)
-    if (own !== undefined) return own
+  get(key: string, sharedKey: string, nowMs: number, create: (isShared: boolean) => B): B {
+    const existing = this.#buckets.get(key)
+    if (existing !== undefined) return existing
     if (this.#buckets.size >= bucketsMax && nowMs - this.#sweptMs >= sweepIntervalMs)
       this.#sweep(nowMs)
     const isShared = this.#buckets.size >= bucketsMax
-    const bucket = (isShared ? this.#shared.get(sharedKey) : undefined) ?? make(isShared)
+    const bucket = (isShared ? this.#shared.get(sharedKey) : undefined) ?? create(isShared)
     if (isShared) this.#shared.set(sharedKey, bucket)
     else this.#buckets.set(key, bucket)
     return bucket

@@ -17,8 +17,8 @@ import type { Operation } from './permissions.ts'
 import type { RequestContext } from './route.ts'
 import {
   samplerOf,
-  steer,
-  type Curves,
+  preferHealthyNodes,
+  type RateHistory,
   type Sample,
   type SampledNode,
   type Sampler,
@@ -31,7 +31,7 @@ import {
 export interface TopicStats {
   readonly minInSyncReplicas: number | null
   /** The partitions under min ISR, whose leader rejects writes with `acks=all`. */
-  readonly refusing: ReadonlySet<number>
+  readonly underMinIsr: ReadonlySet<number>
   /** The total size of all replicas; `leaderBytes` counts only the leaders. */
   readonly sizeBytes: number | null
   readonly leaderBytes: number | null
@@ -72,31 +72,33 @@ async function loadView(
 ): Promise<AuthorizedView> {
   const sampler = context.shared(samplerOf)
   const sample = await sampler.latest()
-  steer(context.client, sample)
-  const own = await ownView(context.client, names)
+  preferHealthyNodes(context.client, sample)
+  const userMetadata = await fetchUserMetadata(context.client, names)
   const isReported = [...sample.nodes.values()].some(
-    node => !node.isSilent && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
+    node =>
+      !node.isUnresponsive && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
   )
-  const minimums = isReported
+  const minIsrByTopic = isReported
     ? new Map()
-    : await minimumsOf(context.client, own.metadata.topics, names !== null)
-  return new AuthorizedView(sampler, sample, own, minimums)
+    : await fetchMinIsrs(context.client, userMetadata.metadata.topics, names !== null)
+  return new AuthorizedView(sampler, sample, userMetadata, minIsrByTopic)
 }
 
 /**
  * Brokers without DescribeNode report min.insync.replicas only as a config. Lists need it only for
  * under-replicated topics.
  */
-async function minimumsOf(
+async function fetchMinIsrs(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
-  isForAll: boolean,
+  includesAllTopics: boolean,
 ): Promise<Map<string, number>> {
   const resources = topics
     .filter(topic => allows(topic.topicAuthorizedOperations, 'describeConfigs'))
     .filter(
       ({ partitions }) =>
-        isForAll || partitions.some(each => each.isrNodes.length < each.replicaNodes.length),
+        includesAllTopics ||
+        partitions.some(each => each.isrNodes.length < each.replicaNodes.length),
     )
     .map(({ name }) => topicResource(name ?? ''))
   if (resources.length === 0) return new Map()
@@ -108,7 +110,7 @@ async function minimumsOf(
   )
 }
 
-async function ownView(client: ClusterClient, names: readonly string[] | null) {
+async function fetchUserMetadata(client: ClusterClient, names: readonly string[] | null) {
   const broker = await client.quickestBroker()
   const hasClusterBits = broker.versionOf(apis.describeCluster) !== null
   const [metadata, cluster] = await Promise.all([
@@ -143,25 +145,25 @@ export class AuthorizedView {
   /** True with DESCRIBE on the cluster. */
   readonly seesCluster: boolean
   readonly clusterId: string | null
-  readonly #seesConfigs: boolean
+  readonly #canDescribeConfigs: boolean
   readonly #sampler: Sampler
   readonly #sample: Sample
   readonly #requested: readonly TopicMetadata[]
-  readonly #minimums: ReadonlyMap<string, number>
+  readonly #minIsrByTopic: ReadonlyMap<string, number>
 
   constructor(
     sampler: Sampler,
     sample: Sample,
-    { metadata, seesCluster, seesConfigs }: Awaited<ReturnType<typeof ownView>>,
-    minimums: ReadonlyMap<string, number>,
+    { metadata, seesCluster, seesConfigs }: Awaited<ReturnType<typeof fetchUserMetadata>>,
+    minIsrByTopic: ReadonlyMap<string, number>,
   ) {
-    this.#minimums = minimums
+    this.#minIsrByTopic = minIsrByTopic
     this.#sampler = sampler
     this.#sample = sample
     this.#requested = metadata.topics
     this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
     this.seesCluster = seesCluster
-    this.#seesConfigs = seesConfigs
+    this.#canDescribeConfigs = seesConfigs
     this.clusterId = metadata.clusterId
   }
 
@@ -173,8 +175,8 @@ export class AuthorizedView {
     return this.#sample.brokers
   }
 
-  get silent(): readonly NodeId[] {
-    return this.#sample.silent
+  get unresponsive(): readonly NodeId[] {
+    return this.#sample.unresponsive
   }
 
   /**
@@ -182,12 +184,14 @@ export class AuthorizedView {
    * nodes still serve clients; only the console cannot query them, since older versions do not
    * accept requests from a peer's console.
    */
-  get missing(): readonly NodeId[] {
-    const { nodes, silent, quorum, timeMs } = this.#sample
-    if (silent.length === 0) return silent
-    const facts = [...nodes.values()].flatMap(node => (node.isSilent ? [] : (node.facts ?? [])))
-    const heard = quorumContactsOf(facts, quorum, timeMs)
-    return silent.filter(nodeId => !heard.has(nodeId))
+  get downNodes(): readonly NodeId[] {
+    const { nodes, unresponsive, quorum, timeMs } = this.#sample
+    if (unresponsive.length === 0) return unresponsive
+    const facts = [...nodes.values()].flatMap(node =>
+      node.isUnresponsive ? [] : (node.facts ?? []),
+    )
+    const quorumContacts = quorumContactsOf(facts, quorum, timeMs)
+    return unresponsive.filter(nodeId => !quorumContacts.has(nodeId))
   }
 
   get stale(): readonly NodeId[] {
@@ -211,7 +215,7 @@ export class AuthorizedView {
    * user.
    */
   async deletions(client: ClusterClient): Promise<SampledNode['deletions']> {
-    const live = [...this.#sample.nodes.values()].filter(node => !node.isSilent)
+    const live = [...this.#sample.nodes.values()].filter(node => !node.isUnresponsive)
     const [newest] = live.toSorted(
       (a, b) => (b.facts?.metadataOffset ?? 0) - (a.facts?.metadataOffset ?? 0),
     )
@@ -220,8 +224,10 @@ export class AuthorizedView {
     const { topics } = await client.metadata([
       ...new Set(newest.deletions.map(each => each.topicName)),
     ])
-    const seen = new Set(topics.filter(each => !isDenial(each.errorCode)).map(each => each.name))
-    return newest.deletions.filter(each => seen.has(each.topicName))
+    const visibleNames = new Set(
+      topics.filter(each => !isDenial(each.errorCode)).map(each => each.name),
+    )
+    return newest.deletions.filter(each => visibleNames.has(each.topicName))
   }
 
   /**
@@ -240,24 +246,24 @@ export class AuthorizedView {
   }
 
   node(nodeId: NodeId):
-    | (Pick<SampledNode, 'timeMs' | 'isSilent' | 'facts' | 'disk' | 'traffic'> & {
+    | (Pick<SampledNode, 'timeMs' | 'isUnresponsive' | 'facts' | 'disk' | 'traffic'> & {
         readonly rates: Rates
       })
     | null {
     const node = this.seesCluster ? this.#sample.nodes.get(nodeId) : undefined
     if (node === undefined) return null
-    const { timeMs, isSilent, disk, traffic, rates } = node
+    const { timeMs, isUnresponsive, disk, traffic, rates } = node
     const facts =
-      node.facts === null || this.#seesConfigs
+      node.facts === null || this.#canDescribeConfigs
         ? node.facts
         : { ...node.facts, warnings: redactOverrideWarnings(node.facts.warnings) }
-    return { timeMs, isSilent, facts, disk, traffic, rates: rates.all }
+    return { timeMs, isUnresponsive, facts, disk, traffic, rates: rates.all }
   }
 
   statsOf(topic: TopicMetadata): TopicStats {
     const name = topic.name ?? ''
     const parts = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
-      const part = node.isSilent ? undefined : node.topics.get(name)
+      const part = node.isUnresponsive ? undefined : node.topics.get(name)
       return part?.topicId === topic.topicId
         ? [{ ...part, nodeId, rates: node.rates.topics.get(name) as Rates }]
         : []
@@ -266,25 +272,27 @@ export class AuthorizedView {
       const known = parts.map(each => each[key]).filter(value => value >= 0)
       return known.length === 0 ? null : sum(known)
     }
-    const set = Math.min(
-      this.#minimums.get(name) ?? -1,
+    const configuredMinIsr = Math.min(
+      this.#minIsrByTopic.get(name) ?? -1,
       topic.partitions[0]?.replicaNodes.length ?? 0,
     )
-    const minimum = Math.max(set, ...parts.map(each => each.minInSyncReplicas))
-    const seesMinimum = minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
-    const refusing = new Set<number>()
+    const minimum = Math.max(configuredMinIsr, ...parts.map(each => each.minInSyncReplicas))
+    const isMinIsrVisible =
+      minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
+    const underMinIsr = new Set<number>()
     for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
       // Trust only the current leader's report, since an isolated node may still act as leader. The
       // ISR is newer than the sample.
       const isBelowMinimum =
-        !seesMinimum &&
+        !isMinIsrVisible &&
         parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))
       const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
-      if (isUnderMinIsr(partition, seesMinimum ? minimum : null)) refusing.add(partitionIndex)
+      if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
+        underMinIsr.add(partitionIndex)
     }
     return {
-      minInSyncReplicas: seesMinimum ? minimum : null,
-      refusing,
+      minInSyncReplicas: isMinIsrVisible ? minimum : null,
+      underMinIsr,
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       records: total('leaderRecords'),
@@ -301,20 +309,24 @@ export class AuthorizedView {
     return part?.topicId === topic.topicId && part.sizeBytes >= 0 ? part.sizeBytes : null
   }
 
-  topicCurves(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
-    return seriesOf(this.#sampler.curvesOfTopic(topic.topicId, topic.name ?? ''), spanMs, countMax)
+  topicRateSeries(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
+    return seriesOf(this.#sampler.topicHistory(topic.topicId, topic.name ?? ''), spanMs, countMax)
   }
 
-  nodeCurves(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
+  nodeRateSeries(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
     return seriesOf(
-      this.seesCluster ? this.#sampler.curvesOfNode(nodeId) : undefined,
+      this.seesCluster ? this.#sampler.nodeHistory(nodeId) : undefined,
       spanMs,
       countMax,
     )
   }
 }
 
-const seriesOf = (curves: Curves | undefined, spanMs: number, countMax: number): RateSeries => ({
+const seriesOf = (
+  curves: RateHistory | undefined,
+  spanMs: number,
+  countMax: number,
+): RateSeries => ({
   records: curves?.records.points(spanMs, countMax) ?? [],
   bytesIn: curves?.bytesIn.points(spanMs, countMax) ?? [],
   bytesOut: curves?.bytesOut.points(spanMs, countMax) ?? [],

@@ -10,22 +10,22 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
 import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
-import { watchGroups, type GroupSnapshot } from './groups/watch.ts'
+import { startGroupMonitor, type GroupSnapshot } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
 import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './reassignments/status.ts'
 import { HttpError } from './http-error.ts'
 import { get } from './route.ts'
 
-const ofCluster = { cluster: text() }
-const ofTopic = { ...ofCluster, topic: text() }
+const clusterFields = { cluster: text() }
+const topicFields = { ...clusterFields, topic: text() }
 /**
  * KF is CMAK's type for groups with offsets in Kafka. ZooKeeper-based groups (ZK) do not exist
  * here.
  */
-const ofGroup = { ...ofCluster, group: text(), type: oneOf('KF') }
+const groupFields = { ...clusterFields, group: text(), type: oneOf('KF') }
 
-const percentOf = (part: number, whole: number): number =>
-  whole === 0 ? 0 : Math.floor((100 * part) / whole)
+const percentOf = (part: number, total: number): number =>
+  total === 0 ? 0 : Math.floor((100 * part) / total)
 const numbersOf = (partitions: readonly PlacedPartition[]): number[] =>
   partitions.map(each => each.partition)
 const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
@@ -67,8 +67,8 @@ function identityOf(
     isPreferredLeader: each.leader === each.replicas[0],
     isUnderReplicated: isUnderReplicated(each),
   }))
-  const shareOf = <T>(items: readonly T[], has: (item: T) => boolean): number =>
-    percentOf(items.filter(has).length, items.length)
+  const percentWhere = <T>(items: readonly T[], predicate: (item: T) => boolean): number =>
+    percentOf(items.filter(predicate).length, items.length)
   return {
     topic: topic.name,
     partitions: partitions.length,
@@ -77,10 +77,10 @@ function identityOf(
     replicationFactor,
     partitionsByBroker: brokers,
     summedTopicOffsets: partitionsIdentity.reduce((sum, each) => sum + (each.latestOffset ?? 0), 0),
-    preferredReplicasPercentage: shareOf(partitionsIdentity, each => each.isPreferredLeader),
-    underReplicatedPercentage: shareOf(partitionsIdentity, each => each.isUnderReplicated),
+    preferredReplicasPercentage: percentWhere(partitionsIdentity, each => each.isPreferredLeader),
+    underReplicatedPercentage: percentWhere(partitionsIdentity, each => each.isUnderReplicated),
     topicBrokers: brokers.length,
-    brokersSkewPercentage: shareOf(brokers, each => each.isSkewed),
+    brokersSkewPercentage: percentWhere(brokers, each => each.isSkewed),
     brokersSpreadPercentage: percentOf(brokers.length, numBrokers),
   }
 }
@@ -135,24 +135,24 @@ async function summariesOf(
 const partitionsWhere = async (
   client: ClusterClient,
   topic: string,
-  has: (partition: PlacedPartition) => boolean,
-) => numbersOf(placedPartitionsOf([await client.topic(topic)]).filter(has))
+  predicate: (partition: PlacedPartition) => boolean,
+) => numbersOf(placedPartitionsOf([await client.topic(topic)]).filter(predicate))
 
 export const cmakRoutes = {
   '/api/status/clusters': get({
     input: {},
-    async answer({ client }) {
+    async handle({ client }) {
       const { clusterId } = await client.metadata([])
       return { clusters: { active: [{ name: clusterId ?? 'kafka', enabled: true }], pending: [] } }
     },
   }),
   '/api/status/:cluster/brokers': get({
-    input: ofCluster,
-    answer: async ({ client }) => ({ brokers: nodeIdsOf(await client.metadata([])) }),
+    input: clusterFields,
+    handle: async ({ client }) => ({ brokers: nodeIdsOf(await client.metadata([])) }),
   }),
   '/api/status/:cluster/brokers/extended': get({
-    input: ofCluster,
-    async answer({ client }) {
+    input: clusterFields,
+    async handle({ client }) {
       const { brokers } = await client.metadata([])
       return {
         brokers: brokers
@@ -162,35 +162,35 @@ export const cmakRoutes = {
     },
   }),
   '/api/status/:cluster/topics': get({
-    input: ofCluster,
-    async answer({ client }) {
+    input: clusterFields,
+    async handle({ client }) {
       const { topics } = await client.metadata(null)
       return { topics: topics.map(({ name }) => name ?? '').toSorted() }
     },
   }),
   '/api/status/:cluster/topicIdentities': get({
-    input: ofCluster,
-    answer: async ({ client }) => ({ topicIdentities: await topicIdentities(client) }),
+    input: clusterFields,
+    handle: async ({ client }) => ({ topicIdentities: await topicIdentities(client) }),
   }),
   '/api/status/:cluster/:topic/underReplicatedPartitions': get({
-    input: ofTopic,
-    needs: ({ topic }) => [['describe', 'topic', topic]],
-    answer: async ({ client }, { topic }) => ({
+    input: topicFields,
+    permissions: ({ topic }) => [['describe', 'topic', topic]],
+    handle: async ({ client }, { topic }) => ({
       topic,
       underReplicatedPartitions: await partitionsWhere(client, topic, isUnderReplicated),
     }),
   }),
   '/api/status/:cluster/:topic/unavailablePartitions': get({
-    input: ofTopic,
-    needs: ({ topic }) => [['describe', 'topic', topic]],
-    answer: async ({ client }, { topic }) => ({
+    input: topicFields,
+    permissions: ({ topic }) => [['describe', 'topic', topic]],
+    handle: async ({ client }, { topic }) => ({
       topic,
       unavailablePartitions: await partitionsWhere(client, topic, each => each.leader < 0),
     }),
   }),
   '/api/status/:cluster/:group/:topic/:type/topicSummary': get({
-    input: { ...ofGroup, ...ofTopic },
-    async answer(context, { group, topic }) {
+    input: { ...groupFields, ...topicFields },
+    async handle(context, { group, topic }) {
       const summary = (await summariesOf(...(await requireGroup(context, group)), [topic])).get(
         topic,
       )
@@ -202,17 +202,17 @@ export const cmakRoutes = {
     },
   }),
   '/api/status/:cluster/:group/:type/groupSummary': get({
-    input: ofGroup,
-    async answer(context, input) {
-      const [group, look] = await requireGroup(context, input.group)
-      return Object.fromEntries(await summariesOf(group, look, topicsOf(group)))
+    input: groupFields,
+    async handle(context, input) {
+      const [group, groupSnapshot] = await requireGroup(context, input.group)
+      return Object.fromEntries(await summariesOf(group, groupSnapshot, topicsOf(group)))
     },
   }),
   '/api/status/:cluster/consumersSummary': get({
-    input: ofCluster,
-    async answer(context) {
+    input: clusterFields,
+    async handle(context) {
       const { groups, round, loading } = await context
-        .shared(watchGroups)
+        .shared(startGroupMonitor)
         .snapshotAll(context.client)
       const consumers = groups.map(group => {
         const topics = topicsOf(group)

@@ -1,13 +1,13 @@
 /**
  * A curve is a time series with one value per five seconds for the last hour, which uses 2.9 kB.
  */
-export const curveStepMs = 5000
+export const seriesStepMs = 5000
 const slotCount = 720
 
 /** The values of a time series, oldest first. A point is null where nothing was sampled. */
 export type Points = readonly (number | null)[]
 
-export class Curve {
+export class TimeSeries {
   readonly #slots = new Float32Array(slotCount).fill(Number.NaN)
   #firstStep = -1
   #lastStep = -1
@@ -17,18 +17,18 @@ export class Curve {
   /**
    * Backfills zeros from `fromMs` to `toMs`, for a series that was not tracked while it was idle.
    */
-  beginIdle(fromMs: number, toMs: number): this {
+  backfillZeros(fromMs: number, toMs: number): this {
     for (
-      let timeMs = Math.max(fromMs, toMs - slotCount * curveStepMs);
-      timeMs < toMs - curveStepMs;
-      timeMs += curveStepMs
+      let timeMs = Math.max(fromMs, toMs - slotCount * seriesStepMs);
+      timeMs < toMs - seriesStepMs;
+      timeMs += seriesStepMs
     )
       this.add(timeMs, 0)
     return this
   }
 
   add(timeMs: number, value: number): void {
-    const step = Math.max(this.#lastStep, Math.floor(timeMs / curveStepMs))
+    const step = Math.max(this.#lastStep, Math.floor(timeMs / seriesStepMs))
     if (this.#firstStep < 0) this.#firstStep = step
     if (step > this.#lastStep) {
       for (let gap = Math.max(this.#lastStep + 1, step - slotCount); gap < step; gap++)
@@ -47,7 +47,7 @@ export class Curve {
   points(spanMs: number, countMax: number): Points {
     if (this.#firstStep < 0) return []
     const stepCount = Math.min(
-      Math.ceil(spanMs / curveStepMs),
+      Math.ceil(spanMs / seriesStepMs),
       slotCount,
       this.#lastStep - this.#firstStep + 1,
     )

@@ -1,13 +1,13 @@
 import type { ClientOptions, ClientSecurity } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
-import type { Ceiling } from './permissions.ts'
+import type { PermissionCeiling } from './permissions.ts'
 import type { ConsoleSettings, RouteTable } from './route.ts'
 
 /** The identity under which a Kafka client acts. */
 export interface Identity {
   readonly principal: string
   readonly address: string
-  readonly ceiling: Ceiling
+  readonly ceiling: PermissionCeiling
   /**
    * A standalone console authenticates every connection with this. The embedded console needs no
    * password after login.
@@ -65,7 +65,7 @@ export interface Asset {
 export type Assets = ReadonlyMap<string, Asset>
 
 /** The environment of the console: embedded in a node's worker, or standalone. */
-export interface Host {
+export interface ConsoleHost {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
   readonly memory: SessionStore

@@ -21,7 +21,7 @@ const bodyBytesMax = 4 << 20
 const guestBodyBytesMax = 64 << 10
 const allBodiesBytesMax = 16 << 20
 /** A client that reads nothing for this long is disconnected. */
-const stalledMs = 60_000
+const stallTimeoutMs = 60_000
 /** The keep-alive interval. Proxies typically close connections that are idle for 30 or 60 s. */
 const keepAliveMs = 20_000
 
@@ -42,8 +42,8 @@ export class HttpAdapter {
   #requests = 0
   #bodyBytes = 0
 
-  constructor(answer: RequestHandler, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
-    this.#handle = answer
+  constructor(handler: RequestHandler, { hasAnonymousWrite } = { hasAnonymousWrite: false }) {
+    this.#handle = handler
     this.#hasAnonymousWrite = hasAnonymousWrite
   }
 
@@ -57,22 +57,22 @@ export class HttpAdapter {
     trustsLoopback: boolean,
   ): Promise<void> {
     if (response.destroyed) return
-    const ended = new AbortController()
+    const closed = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
     const rejection = this.#rejectionOf(request, sizeBytes)
-    const share = rejection === null ? 1 : 0
-    this.#requests += share
-    this.#bodyBytes += share * sizeBytes
+    const weight = rejection === null ? 1 : 0
+    this.#requests += weight
+    this.#bodyBytes += weight * sizeBytes
     response.once('close', () => {
-      this.#requests -= share
-      this.#bodyBytes -= share * sizeBytes
-      ended.abort()
+      this.#requests -= weight
+      this.#bodyBytes -= weight * sizeBytes
+      closed.abort()
     })
     try {
-      const reply =
+      const result =
         rejection ??
-        (await this.#handle(await httpRequestOf(request, trustsLoopback), ended.signal))
-      await send(response, reply, ended.signal)
+        (await this.#handle(await httpRequestOf(request, trustsLoopback), closed.signal))
+      await send(response, result, closed.signal)
     } catch {
       response.destroy()
     }
@@ -146,14 +146,17 @@ export async function send(
   if (!isBuffered(body)) {
     response.flushHeaders()
     if (headers['content-type'] === linesType) {
-      const alive = setInterval(() => response.writableEnded || response.write('\n'), keepAliveMs)
-      response.once('close', () => clearInterval(alive))
+      const keepAlive = setInterval(
+        () => response.writableEnded || response.write('\n'),
+        keepAliveMs,
+      )
+      response.once('close', () => clearInterval(keepAlive))
     }
     for await (const chunk of body) {
       if (response.write(chunk)) continue
-      const stalled = setTimeout(() => response.destroy(), stalledMs)
-      await once(response, 'drain', { signal }).finally(() => clearTimeout(stalled))
+      const stallTimer = setTimeout(() => response.destroy(), stallTimeoutMs)
+      await once(response, 'drain', { signal }).finally(() => clearTimeout(stallTimer))
     }
   }
-  response.setTimeout(stalledMs).end(isBuffered(body) ? body : undefined)
+  response.setTimeout(stallTimeoutMs).end(isBuffered(body) ? body : undefined)
 }

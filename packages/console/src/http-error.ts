@@ -23,15 +23,19 @@ export class HttpError extends Error {
   readonly status: number
   readonly missing: string | undefined
 
-  constructor(status: number, sentence: string, missing?: string) {
-    super(sentence)
+  constructor(status: number, errorMessage: string, missing?: string) {
+    super(errorMessage)
     this.status = status
     this.missing = missing
   }
 }
 
-export const denied = (need: Permission): HttpError =>
-  new HttpError(403, `Not authorized: this requires ${permissionText(need)}.`, permissionText(need))
+export const permissionDenied = (permission: Permission): HttpError =>
+  new HttpError(
+    403,
+    `Not authorized: this requires ${permissionText(permission)}.`,
+    permissionText(permission),
+  )
 
 const deniedTypes: ReadonlyMap<number, ResourceType> = new Map([
   [errorCodes.TOPIC_AUTHORIZATION_FAILED, 'topic'],
@@ -55,10 +59,13 @@ function statusOf(error: Error): number {
 }
 
 /**
- * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `needs` are
+ * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `permissions` are
  * the route's required permissions.
  */
-export function httpErrorOf(error: unknown, needs: readonly Permission[] = []): HttpError | null {
+export function httpErrorOf(
+  error: unknown,
+  permissions: readonly Permission[] = [],
+): HttpError | null {
   if (error instanceof HttpError) return error
   const isExpected =
     error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
@@ -66,7 +73,7 @@ export function httpErrorOf(error: unknown, needs: readonly Permission[] = []): 
   const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
   const type = deniedTypes.get(errorCode)
   if (type === undefined) return new HttpError(statusOf(error), error.message)
-  const candidates = needs.filter(need => need[1] === type)
+  const candidates = permissions.filter(permission => permission[1] === type)
   const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
   const missing = (named.length > 0 ? named : candidates)
     .slice(0, 3)
@@ -76,7 +83,7 @@ export function httpErrorOf(error: unknown, needs: readonly Permission[] = []): 
   return new HttpError(403, `Not authorized: this requires ${missing}.`, missing)
 }
 
-export const failureOf = ({ message, status, missing }: HttpError): Failure => ({
+export const toErrorBody = ({ message, status, missing }: HttpError): Failure => ({
   error: message,
   status,
   ...(missing !== undefined && { missing }),

@@ -28,10 +28,10 @@ export type Sent<F extends Fields> = {
 const textBytesMax = 32_767
 const itemsMax = 100_000
 
-function invalid(name: string, wanted: string, value: unknown): never {
-  if (value === undefined) throw new HttpError(400, `${name} is missing: it must be ${wanted}.`)
+function invalid(name: string, expected: string, value: unknown): never {
+  if (value === undefined) throw new HttpError(400, `${name} is missing: it must be ${expected}.`)
   // The value may be a password, so it is not quoted.
-  throw new HttpError(400, `${name} must be ${wanted}.`)
+  throw new HttpError(400, `${name} must be ${expected}.`)
 }
 
 export const text = ({ bytesMax = textBytesMax, mayBeEmpty = false } = {}): Field<string> => ({
@@ -74,9 +74,10 @@ export const flag = (): Field<boolean, boolean | undefined> => ({
   },
 })
 
-export const oneOf = <const W extends string>(...words: readonly W[]): Field<W> => ({
+export const oneOf = <const W extends string>(...allowed: readonly W[]): Field<W> => ({
   read: (value, name) =>
-    words.find(word => word === value) ?? invalid(name, `one of ${words.join(', ')}`, value),
+    allowed.find(candidate => candidate === value) ??
+    invalid(name, `one of ${allowed.join(', ')}`, value),
 })
 
 export function optional<T, S>(field: Field<T, S>): Field<T | undefined, S | undefined>
@@ -103,8 +104,8 @@ export const listOf = <T, S>(
   { min = 0, max = itemsMax } = {},
 ): Field<readonly T[], readonly S[]> => ({
   read(value, name) {
-    const given = parsedIfJson(value, '[')
-    const items: unknown = typeof given === 'string' ? [given] : given
+    const parsed = parsedIfJson(value, '[')
+    const items: unknown = typeof parsed === 'string' ? [parsed] : parsed
     return Array.isArray(items) && items.length >= min && items.length <= max
       ? items.map((item, at) => field.read(item, `${name}[${at}]`))
       : invalid(name, `a list of ${min} to ${max} items`, value)
@@ -112,9 +113,9 @@ export const listOf = <T, S>(
 })
 
 function entriesOf(value: unknown, name: string): [string, unknown][] {
-  const given = parsedIfJson(value, '{')
-  return typeof given === 'object' && given !== null && !Array.isArray(given)
-    ? Object.entries(given)
+  const parsed = parsedIfJson(value, '{')
+  return typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)
+    ? Object.entries(parsed)
     : invalid(name, 'a JSON object', value)
 }
 
@@ -134,9 +135,9 @@ export const mapOf = <T, S>(
 /** An object with fixed fields. `name` is empty for a route's top-level input. */
 export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => ({
   read(value, name) {
-    const given = new Map(entriesOf(value, name || 'The input'))
+    const parsed = new Map(entriesOf(value, name || 'The input'))
     const nameOf = (key: string): string => (name === '' ? key : `${name}.${key}`)
-    const unknownKey = [...given.keys()].find(key => !Object.hasOwn(fields, key))
+    const unknownKey = [...parsed.keys()].find(key => !Object.hasOwn(fields, key))
     if (unknownKey !== undefined) {
       const known = Object.keys(fields).join(', ') || 'none'
       throw new HttpError(
@@ -146,7 +147,7 @@ export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => 
     }
     const read = Object.entries(fields).map(([key, field]) => [
       key,
-      field.read(given.get(key), nameOf(key)),
+      field.read(parsed.get(key), nameOf(key)),
     ])
     return Object.fromEntries(read) as Input<F>
   },

@@ -81,30 +81,30 @@ export interface LabControls {
 export const recordsPerSecondMax = 5000
 
 /** Lab actions need no permissions or confirmation, since the cluster is disposable. */
-const button = <F extends Fields>(input: F, press: (input: Input<F>) => void) =>
+const labAction = <F extends Fields>(input: F, execute: (input: Input<F>) => void) =>
   action({
     input,
-    needs: () => [],
+    permissions: () => [],
     preview: async () => ({
       sentences: ["This changes the lab's temporary cluster."],
       command: '',
     }),
     run: async (_, given) => {
-      press(given)
+      execute(given)
       return { sentence: 'The lab has started the operation.' }
     },
   })
 
 export const labRoutes = (lab: LabControls) => ({
-  lab: get({ input: {}, answer: async () => lab.state }),
-  'actions/lab-act': button({ action: oneOf(...labActions), node: integer() }, given =>
+  lab: get({ input: {}, handle: async () => lab.state }),
+  'actions/lab-act': labAction({ action: oneOf(...labActions), node: integer() }, given =>
     lab.act(given.action, given.node),
   ),
-  'actions/lab-pace': button(
+  'actions/lab-pace': labAction(
     { recordsPerSecond: integer({ max: recordsPerSecondMax }), acks: oneOf('all', '1') },
     pace => lab.setPace(pace),
   ),
-  'actions/lab-lesson': button({ number: integer() }, ({ number }) => lab.beginLesson(number)),
-  'actions/lab-step': button({}, () => lab.nextStep()),
-  'actions/lab-mend': button({}, () => lab.mend()),
+  'actions/lab-lesson': labAction({ number: integer() }, ({ number }) => lab.beginLesson(number)),
+  'actions/lab-step': labAction({}, () => lab.nextStep()),
+  'actions/lab-mend': labAction({}, () => lab.mend()),
 })

@@ -74,12 +74,12 @@ export class LoginThrottle {
    * Counts the attempt as failed until it succeeds, so that concurrent attempts are limited too.
    * @throws HttpError with status 429
    */
-  begin(user: string, { address, forwardedFor }: LoginSource, nowMs: number): LoginAttempt {
+  startAttempt(user: string, { address, forwardedFor }: LoginSource, nowMs: number): LoginAttempt {
     const userKey = keyOf(user, address)
     const clientKey = keyOf(userKey, forwardedFor)
-    const known = this.#byClient.get(clientKey)
-    const isRecent = known !== undefined && nowMs - known.lastMs < failuresExpireMs
-    const { count, lastMs } = isRecent ? known : { count: 0, lastMs: nowMs }
+    const previous = this.#byClient.get(clientKey)
+    const isRecent = previous !== undefined && nowMs - previous.lastMs < failuresExpireMs
+    const { count, lastMs } = isRecent ? previous : { count: 0, lastMs: nowMs }
     const backoffMs = Math.min(backoffMsMax, 1000 * 2 ** (count - freeFailures))
     const waitMs = Math.max(
       count < freeFailures ? 0 : lastMs + backoffMs - nowMs,

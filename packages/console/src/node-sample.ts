@@ -67,24 +67,24 @@ export async function sampleBroker(
   nodeId: number,
   topics: readonly TopicMetadata[],
 ): Promise<NodeSample> {
-  const led = topics.map(({ name, partitions }) => ({
+  const ledPartitions = topics.map(({ name, partitions }) => ({
     name: name ?? '',
     partitions: partitions
       .filter(each => each.leaderId === nodeId)
       .map(each => each.partitionIndex),
   }))
   const [directories, starts, ends] = await Promise.all([
-    permittedLogDirs(connection),
-    offsetsAt(connection, led, earliest),
-    offsetsAt(connection, led, latest),
+    logDirsIfPermitted(connection),
+    offsetsAt(connection, ledPartitions, earliest),
+    offsetsAt(connection, ledPartitions, latest),
   ])
   const stored = Map.groupBy(directories?.flatMap(each => each.replicas) ?? [], each => each.topic)
   const sampleOf = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
     const name = given ?? ''
     const highWatermarks = ends.get(name) ?? new Map<number, number>()
     const replicas = stored.get(name) ?? []
-    const bytesOf = (some: typeof replicas): number =>
-      directories === null ? -1 : sum(some.map(each => each.sizeBytes))
+    const bytesOf = (subset: typeof replicas): number =>
+      directories === null ? -1 : sum(subset.map(each => each.sizeBytes))
     const counts = [...highWatermarks].map(
       ([partition, end]) => end - (starts.get(name)?.get(partition) ?? end),
     )
@@ -121,7 +121,7 @@ function diskOf(directories: readonly LogDir[]): NodeSample['disk'] {
     : { totalBytes, usableBytes: sum(directories.map(each => each.freeBytes ?? 0)) }
 }
 
-async function permittedLogDirs(connection: KafkaConnection): Promise<LogDir[] | null> {
+async function logDirsIfPermitted(connection: KafkaConnection): Promise<LogDir[] | null> {
   if (connection.versionOf(apis.describeLogDirs) === null) return null
   try {
     return await describeLogDirs(connection, null, timeoutMs)
@@ -134,10 +134,10 @@ async function permittedLogDirs(connection: KafkaConnection): Promise<LogDir[] |
 /** Requests offsets from one leader, by topic and partition. Partitions with errors are omitted. */
 export async function offsetsAt(
   leader: KafkaConnection,
-  wanted: readonly { readonly name: string; readonly partitions: readonly number[] }[],
+  requested: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   timestamp: number,
 ): Promise<Map<string, Map<number, number>>> {
-  const partitions = wanted.flatMap(each =>
+  const partitions = requested.flatMap(each =>
     each.partitions.map(partition => ({ topic: each.name, partition })),
   )
   if (partitions.length === 0) return new Map()

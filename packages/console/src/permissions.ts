@@ -13,16 +13,19 @@ export type Permission = readonly [operation: Operation, type: ResourceType, nam
  * An upper bound on a user's permissions, regardless of ACLs. Each entry allows an operation on all
  * resources or on one type. Null means no limit.
  */
-export type Ceiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
+export type PermissionCeiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
 
 export const ceilings = {
   /** A remote guest on an unsecured cluster sees only names and metrics. */
   guest: ['describe'],
   /** Excludes READ on groups, which would allow offset commits. */
   reader: ['describe', 'describeConfigs', 'read topic'],
-} as const satisfies Record<string, Ceiling>
+} as const satisfies Record<string, PermissionCeiling>
 
-export const isBelowCeiling = (ceiling: Ceiling, [operation, type]: Permission): boolean =>
+export const isBelowCeiling = (
+  ceiling: PermissionCeiling,
+  [operation, type]: Permission,
+): boolean =>
   ceiling === null || ceiling.includes(operation) || ceiling.includes(`${operation} ${type}`)
 
 /** Returns, for example, `READ on topic orders`. */
@@ -43,12 +46,12 @@ const notReported = -2_147_483_648
  */
 export async function firstDenied(
   client: ClusterClient,
-  needs: readonly Permission[],
+  permissions: readonly Permission[],
 ): Promise<Permission | null> {
-  const names = needs.flatMap(([, type, name]) => (type === 'topic' && name ? [name] : []))
+  const names = permissions.flatMap(([, type, name]) => (type === 'topic' && name ? [name] : []))
   const [topics, cluster] = await Promise.all([
     names.length === 0 ? null : topicOperations(client, names),
-    needs.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notReported,
+    permissions.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notReported,
   ])
   const isDenied = ([operation, type, name = '']: Permission): boolean => {
     // CREATE on the cluster also allows creating a topic.
@@ -58,7 +61,7 @@ export async function firstDenied(
       bits !== undefined && bits !== notReported && (bits & (1 << aclOperations[operation])) === 0
     )
   }
-  return needs.find(isDenied) ?? null
+  return permissions.find(isDenied) ?? null
 }
 
 async function topicOperations(client: ClusterClient, names: readonly string[]) {

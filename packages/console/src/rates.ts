@@ -15,7 +15,7 @@ export interface NodeRates {
 }
 
 export const unknownRates: Rates = { records: null, bytesIn: null, bytesOut: null }
-const idle: Rates = { records: 0, bytesIn: 0, bytesOut: 0 }
+const zeroRates: Rates = { records: 0, bytesIn: 0, bytesOut: 0 }
 
 export function totalOf(all: readonly Rates[]): Rates {
   const total = (key: keyof Rates): number | null => {
@@ -33,24 +33,28 @@ export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRa
   const topics = new Map<string, Rates>()
   for (const [name, topic] of now.topics) {
     const earlier = before?.topics.get(name)
-    const same = earlier?.topicId === topic.topicId ? earlier : undefined
+    const previous = earlier?.topicId === topic.topicId ? earlier : undefined
     topics.set(
       name,
       topic.highWatermarks
-        ? growthOf(topic, same, seconds)
-        : between(topic.traffic, same?.traffic, seconds),
+        ? ratesFromOffsets(topic, previous, seconds)
+        : ratesFromCounters(topic.traffic, previous?.traffic, seconds),
     )
   }
   const all =
     now.traffic === null
       ? totalOf([...topics.values()])
-      : between(now.traffic, before?.traffic, seconds)
+      : ratesFromCounters(now.traffic, before?.traffic, seconds)
   return { all, topics }
 }
 
 /** Until there are two samples, falls back to the node's own one-minute average. */
-function between(now: Traffic | null, before: Traffic | null | undefined, seconds: number): Rates {
-  if (now === null) return idle
+function ratesFromCounters(
+  now: Traffic | null,
+  before: Traffic | null | undefined,
+  seconds: number,
+): Rates {
+  if (now === null) return zeroRates
   const rate = (key: keyof Traffic): number | null => {
     const { count, rates } = now[key]
     if (seconds > 0) return Math.max(0, count - (before?.[key].count ?? 0)) / seconds
@@ -60,10 +64,14 @@ function between(now: Traffic | null, before: Traffic | null | undefined, second
 }
 
 /** A partition whose leadership has just moved to this node is counted from the next sample. */
-function growthOf(now: TopicSample, before: TopicSample | undefined, seconds: number): Rates {
+function ratesFromOffsets(
+  now: TopicSample,
+  before: TopicSample | undefined,
+  seconds: number,
+): Rates {
   if (seconds <= 0) return unknownRates
-  const grown = [...(now.highWatermarks ?? [])].map(([partition, end]) =>
+  const deltas = [...(now.highWatermarks ?? [])].map(([partition, end]) =>
     Math.max(0, end - (before?.highWatermarks?.get(partition) ?? end)),
   )
-  return { ...unknownRates, records: sum(grown) / seconds }
+  return { ...unknownRates, records: sum(deltas) / seconds }
 }

@@ -7,7 +7,7 @@ export const apiPrefix = '/api/v1/'
 
 type Segments = Readonly<Record<string, string>>
 
-function decoded(segment: string): string {
+function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment)
   } catch {
@@ -16,14 +16,14 @@ function decoded(segment: string): string {
 }
 
 function segmentsOf(pattern: string, path: string): Segments | null {
-  const [wanted, given] = [pattern.split('/'), path.split('/')]
+  const [patternSegments, pathSegments] = [pattern.split('/'), path.split('/')]
   const isMatch =
-    wanted.length === given.length &&
-    wanted.every((each, at) => each.startsWith(':') || each === given[at])
+    patternSegments.length === pathSegments.length &&
+    patternSegments.every((each, at) => each.startsWith(':') || each === pathSegments[at])
   if (!isMatch) return null
   return Object.fromEntries(
-    wanted.flatMap((each, at) =>
-      each[0] === ':' ? [[each.slice(1), decoded(given[at] ?? '')]] : [],
+    patternSegments.flatMap((each, at) =>
+      each[0] === ':' ? [[each.slice(1), decodeSegment(pathSegments[at] ?? '')]] : [],
     ),
   )
 }

@@ -2,9 +2,9 @@
  * Route declarations. Each area of the API exports one object, which `routes.ts` lists:
  *
  *     export const topicRoutes = {
- *       topics: get({ input: paging, answer: listTopics }),
+ *       topics: get({ input: paging, handle: listTopics }),
  *       'records/follow': stream({ input: { topic: text() }, lines: follow }),
- *       'actions/delete-topic': action({ input: { topic: text() }, needs, preview, run }),
+ *       'actions/delete-topic': action({ input: { topic: text() }, permissions, preview, run }),
  *     }
  *
  * A key is a path under `/api/v1/`. Resource names are passed in the query, since a group may be
@@ -15,7 +15,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { Fields, Input, Sent } from './input.ts'
-import type { Ceiling, Permission } from './permissions.ts'
+import type { PermissionCeiling, Permission } from './permissions.ts'
 
 export interface ConsoleSettings {
   /** The node that serves the page; null for a standalone console. */
@@ -58,31 +58,31 @@ export interface RequestContext extends Scope {
   /** Aborted when the client disconnects or the response is complete. */
   readonly signal: AbortSignal
   readonly principal: string
-  readonly ceiling: Ceiling
+  readonly ceiling: PermissionCeiling
   /**
    * Returns the message for a disabled button if the user lacks a permission; null if none is known
    * to be missing.
    */
-  whyNot(needs: readonly Permission[]): Promise<string | null>
+  whyNot(permissions: readonly Permission[]): Promise<string | null>
   /**
-   * Returns the scope's single instance created by `make`. The function is the cache key, so pass
+   * Returns the scope's single instance created by `create`. The function is the cache key, so pass
    * the same one each time.
    */
-  shared<T>(make: (scope: Scope) => T): T
+  shared<T>(create: (scope: Scope) => T): T
 }
 
-interface Declared<F extends Fields> {
+interface RouteDeclaration<F extends Fields> {
   readonly input: F
   /**
    * The required permissions. The router rejects any above the user's ceiling, and reports the
    * missing one if the cluster denies a request.
    */
-  needs?(input: Input<F>): readonly Permission[]
+  permissions?(input: Input<F>): readonly Permission[]
 }
 
-export interface Get<F extends Fields, Answer> extends Declared<F> {
+export interface Get<F extends Fields, Result> extends RouteDeclaration<F> {
   readonly kind: 'get'
-  answer(context: RequestContext, input: Input<F>): Promise<Answer>
+  handle(context: RequestContext, input: Input<F>): Promise<Result>
 }
 
 /** A concurrency limit, shared by all routes that reference the same object. */
@@ -92,7 +92,7 @@ export interface ConcurrencyLimit {
   readonly name: string
 }
 
-export interface Stream<F extends Fields, Line> extends Declared<F> {
+export interface Stream<F extends Fields, Line> extends RouteDeclaration<F> {
   readonly kind: 'stream'
   readonly concurrency?: ConcurrencyLimit
   /**
@@ -109,7 +109,7 @@ export interface File {
   readonly chunks: AsyncIterable<string> | Iterable<string>
 }
 
-export interface Download<F extends Fields> extends Declared<F> {
+export interface Download<F extends Fields> extends RouteDeclaration<F> {
   readonly kind: 'download'
   readonly concurrency?: ConcurrencyLimit
   file(context: RequestContext, input: Input<F>): Promise<File>
@@ -141,7 +141,7 @@ export interface ActionResult {
 export interface Action<F extends Fields, P extends Preview, O extends ActionResult> {
   readonly kind: 'action'
   readonly input: F
-  needs(input: Input<F>): readonly Permission[]
+  permissions(input: Input<F>): readonly Permission[]
   /** Must have no side effects. */
   preview(context: RequestContext, input: Input<F>): Promise<P>
   run(context: RequestContext, input: Input<F>, preview: P): Promise<O>
@@ -157,9 +157,9 @@ export type Route =
   | Action<Fields, Preview, ActionResult>
 export type RouteTable = Readonly<Record<string, Route>>
 
-export const get = <F extends Fields, Answer>(
-  route: Omit<Get<F, Answer>, 'kind'>,
-): Get<F, Answer> => ({ kind: 'get', ...route })
+export const get = <F extends Fields, Result>(
+  route: Omit<Get<F, Result>, 'kind'>,
+): Get<F, Result> => ({ kind: 'get', ...route })
 
 export const stream = <F extends Fields, Line>(
   route: Omit<Stream<F, Line>, 'kind'>,
@@ -183,8 +183,8 @@ export type PathOf<Table, Kind extends Route['kind']> = {
 export type SentTo<R> = R extends { readonly input: infer F extends Fields } ? Sent<F> : never
 
 /** The response of a `get`, a line of a `stream`, or the result of an `action`. */
-export type ResponseFrom<R> = R extends { answer(...given: never): Promise<infer Answer> }
-  ? Answer
+export type ResponseFrom<R> = R extends { handle(...given: never): Promise<infer Result> }
+  ? Result
   : R extends { lines(...given: never): AsyncIterable<infer Line> }
     ? Line
     : R extends { run(...given: never): Promise<infer O> }

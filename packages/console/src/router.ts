@@ -11,15 +11,21 @@ import {
   type HttpRequest,
   type HttpResponse,
 } from './exchange.ts'
-import type { Host } from './host.ts'
+import type { ConsoleHost } from './host.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
 import { staticFileResponse } from './page-files.ts'
-import { denied, type Failure, failureOf, HttpError, httpErrorOf } from './http-error.ts'
+import {
+  permissionDenied,
+  type Failure,
+  toErrorBody,
+  HttpError,
+  httpErrorOf,
+} from './http-error.ts'
 import { apiPrefix, bodyOf, rawInputOf, routeOf } from './requests.ts'
 import { firstDenied, isBelowCeiling, type Permission, permissionText } from './permissions.ts'
 import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
 import { alwaysOn, routes } from './routes.ts'
-import { clientOf, Scopes } from './scopes.ts'
+import { createClient, Scopes } from './scopes.ts'
 import { type Session, sessionHasEnded, Sessions, type RequestUser } from './sessions.ts'
 
 const streams: ConcurrencyLimit = { max: 16, name: 'streams' }
@@ -38,22 +44,23 @@ interface Call {
   readonly request: HttpRequest
   readonly signal: AbortSignal
   /** Set once the input has been parsed. */
-  needs: readonly Permission[]
+  permissions: readonly Permission[]
 }
 
 export class Router {
-  readonly #host: Host
+  readonly #host: ConsoleHost
   readonly #routes: RouteTable
   readonly #sessions: Sessions
   readonly #scopes: Scopes
   readonly #running = new Map<ConcurrencyLimit, number>()
 
-  constructor(host: Host) {
+  constructor(host: ConsoleHost) {
     this.#host = host
     this.#routes = { ...routes, ...host.moreRoutes }
     this.#sessions = new Sessions(host)
     this.#scopes = new Scopes(host)
-    if (host.settings.isAlwaysOn) for (const make of alwaysOn) this.#scopes.observer?.shared(make)
+    if (host.settings.isAlwaysOn)
+      for (const create of alwaysOn) this.#scopes.observer?.shared(create)
   }
 
   readonly answer = async (request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
@@ -61,7 +68,7 @@ export class Router {
       path: request.url.split('?', 1)[0] ?? '',
       request,
       signal,
-      needs: [],
+      permissions: [],
     }
     try {
       return await this.#dispatch(call)
@@ -75,9 +82,9 @@ export class Router {
     return this.#scopes.close()
   }
 
-  #failureOf({ path, needs, signal }: Call, error: unknown): Failure {
-    const refusal = httpErrorOf(error, needs)
-    if (refusal !== null) return failureOf(refusal)
+  #failureOf({ path, permissions, signal }: Call, error: unknown): Failure {
+    const httpError = httpErrorOf(error, permissions)
+    if (httpError !== null) return toErrorBody(httpError)
     if (!signal.aborted) this.#host.onInternalError(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
@@ -93,23 +100,23 @@ export class Router {
       this.#sessions.logOut(request)
       return jsonResponse(200, await this.#sessionOf({ ...request, authorization: '' }))
     }
-    const identity = await this.#sessions.userOf(request)
+    const identity = await this.#sessions.authenticate(request)
     const [route, segments] = routeOf(this.#routes, path)
     if (route.kind === 'action')
       return jsonResponse(200, await this.#runAction(call, identity, route))
     const input = shape(route.input).read(rawInputOf(request, segments), '')
-    call.needs = route.needs?.(input) ?? []
-    const above = this.#aboveCeiling(identity, call.needs)
-    if (above !== null) throw above
+    call.permissions = route.permissions?.(input) ?? []
+    const ceilingError = this.#checkCeiling(identity, call.permissions)
+    if (ceilingError !== null) throw ceilingError
     if (route.kind === 'get') {
       const context = this.#contextOf(identity, this.#scopes.of(identity).client, call.signal)
-      return jsonResponse(200, await route.answer(context, input))
+      return jsonResponse(200, await route.handle(context, input))
     }
     this.#acquireSlots(
       call.signal,
       route.concurrency === undefined ? [streams] : [route.concurrency, streams],
     )
-    const client = clientOf(this.#host, identity)
+    const client = createClient(this.#host, identity)
     call.signal.addEventListener('abort', () => void client.close())
     const context = this.#contextOf(identity, client, call.signal)
     if (route.kind === 'stream') return this.#stream(call, identity, route.lines(context, input))
@@ -124,8 +131,8 @@ export class Router {
     const sessions = this.#sessions
     // A user whose session has expired may still have guest access.
     const identity = await sessions
-      .userOf(request)
-      .catch(() => sessions.userOf({ ...request, authorization: '' }))
+      .authenticate(request)
+      .catch(() => sessions.authenticate({ ...request, authorization: '' }))
       .catch(() => null)
     return {
       principal: identity?.principal ?? null,
@@ -154,21 +161,21 @@ export class Router {
    * Enforces the ceiling, which brokers cannot do over TCP. Users with a ceiling can run no action,
    * whatever permissions it declares.
    */
-  #aboveCeiling(
+  #checkCeiling(
     identity: RequestUser,
-    needs: readonly Permission[],
+    permissions: readonly Permission[],
     isChange = false,
   ): HttpError | null {
-    const need = needs.find(each => !isBelowCeiling(identity.ceiling, each))
-    if (identity.ceiling === null || (need === undefined && !isChange)) return null
-    const missing = need && permissionText(need)
+    const permission = permissions.find(each => !isBelowCeiling(identity.ceiling, each))
+    if (identity.ceiling === null || (permission === undefined && !isChange)) return null
+    const missing = permission && permissionText(permission)
     if (this.#host.settings.isReadOnly && (isChange || identity.isLoggedIn))
       return new HttpError(403, 'This console is read-only (console.read.only).', missing)
-    const lack =
+    const loginText =
       missing === undefined
         ? 'You must log in to do this.'
         : `You must log in, because this requires ${missing}.`
-    return new HttpError(403, `${lack} ${this.#sessions.howToLogIn}`, missing)
+    return new HttpError(403, `${loginText} ${this.#sessions.howToLogIn}`, missing)
   }
 
   #contextOf(identity: RequestUser, client: ClusterClient, signal: AbortSignal): RequestContext {
@@ -181,12 +188,12 @@ export class Router {
       ceiling: identity.ceiling,
       isTrimaran: () => scope().isTrimaran(),
       moreEvents: () => scope().moreEvents(),
-      shared: make => scope().shared(make),
-      whyNot: async needs => {
-        const above = this.#aboveCeiling(identity, needs)
-        if (above !== null) return above.message
-        const need = await firstDenied(client, needs)
-        return need && denied(need).message
+      shared: create => scope().shared(create),
+      whyNot: async permissions => {
+        const ceilingError = this.#checkCeiling(identity, permissions)
+        if (ceilingError !== null) return ceilingError.message
+        const permission = await firstDenied(client, permissions)
+        return permission && permissionDenied(permission).message
       },
     }
   }
@@ -198,17 +205,20 @@ export class Router {
   ): Promise<unknown> {
     const body = actionBody.read(bodyOf(call.request), '')
     const input = shape(route.input).read(body.input, '')
-    call.needs = route.needs(input)
-    const above = this.#aboveCeiling(identity, call.needs, true)
-    if (above !== null && !body.preview) throw above
-    const client = clientOf(this.#host, identity, !body.preview)
+    call.permissions = route.permissions(input)
+    const ceilingError = this.#checkCeiling(identity, call.permissions, true)
+    if (ceilingError !== null && !body.preview) throw ceilingError
+    const client = createClient(this.#host, identity, !body.preview)
     // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
     const context = this.#contextOf(identity, client, signal)
     try {
       const preview = await route.preview(context, input)
       if (body.preview)
-        return { ...preview, refusal: above?.message ?? (await context.whyNot(call.needs)) }
+        return {
+          ...preview,
+          refusal: ceilingError?.message ?? (await context.whyNot(call.permissions)),
+        }
       if (preview.confirm !== undefined && preview.confirm !== body.confirm)
         throw new HttpError(
           409,
@@ -227,8 +237,8 @@ export class Router {
     }
     const full = limits.find(limit => (this.#running.get(limit) ?? 0) >= limit.max)
     if (full !== undefined) {
-      const sentence = `This console is already running ${full.max} ${full.name}. Try again when one has finished.`
-      throw new HttpError(429, sentence)
+      const message = `This console is already running ${full.max} ${full.name}. Try again when one has finished.`
+      throw new HttpError(429, message)
     }
     count(1)
     signal.addEventListener('abort', () => count(-1))

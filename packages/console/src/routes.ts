@@ -2,7 +2,7 @@ import { accessRoutes } from './access/routes.ts'
 import { clientRoutes } from './clients/routes.ts'
 import { cmakRoutes } from './cmak.ts'
 import { groupRoutes } from './groups/routes.ts'
-import { watchGroups } from './groups/watch.ts'
+import { startGroupMonitor } from './groups/watch.ts'
 import { moveRoutes } from './reassignments/routes.ts'
 import { nodeRoutes } from './nodes/routes.ts'
 import { overviewRoutes } from './overview/routes.ts'
@@ -30,7 +30,7 @@ export const routes = {
 } satisfies RouteTable
 
 /** With `console.always.on`, these start sampling before the first request. */
-export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [watchGroups, samplerOf]
+export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [startGroupMonitor, samplerOf]
 
 export type Routes = typeof routes & ReturnType<typeof labRoutes>
 export type GetPath = PathOf<Routes, 'get'>

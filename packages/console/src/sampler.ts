@@ -9,23 +9,23 @@ import { describedQuorum, type Quorum } from '@trimaran/admin/quorum'
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import { Curve, curveStepMs } from './curve.ts'
+import { TimeSeries, seriesStepMs } from './curve.ts'
 import { sampleBroker, sampleNode, type NodeSample } from './node-sample.ts'
 import { ratesOf, totalOf, type NodeRates, type Rates } from './rates.ts'
 import type { Scope } from './route.ts'
 
-const watchedEveryMs = 1000
-const watchedForMs = 10_000
+const activeIntervalMs = 1000
+const activeWindowMs = 10_000
 /**
  * Requests accept a sample up to this age, so a hung node that delays each sample by a second does
  * not delay them.
  */
-const freshMs = 2500
+const sampleAgeMaxMs = 2500
 /**
  * Brokers without DescribeNode are sampled less often, since querying sizes and offsets is more
  * expensive.
  */
-const brokerEveryMs = 4500
+const brokerIntervalMs = 4500
 const rateSpanMs = 5500
 const quorumTimeoutMs = 400
 /** The maximum number of topics with traffic history. At three curves each, this uses 17 MB. */
@@ -33,7 +33,7 @@ const topicCurvesMax = 2000
 
 export interface SampledNode extends NodeSample {
   /** True if the node did not respond. The other fields then hold its last response. */
-  readonly isSilent: boolean
+  readonly isUnresponsive: boolean
   readonly rates: NodeRates
 }
 
@@ -42,14 +42,14 @@ export interface Sample {
   readonly brokers: readonly RegisteredBroker[]
   /** Omits brokers that have never responded. */
   readonly nodes: ReadonlyMap<NodeId, SampledNode>
-  readonly silent: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
   /** Nodes that respond, but lack metadata that another node has applied. */
   readonly stale: readonly NodeId[]
   /** Requested only if the quorum leader is not among the nodes that responded to DescribeNode. */
   readonly quorum: Quorum | null
 }
 
-export type Curves = Readonly<Record<keyof Rates, Curve>>
+export type RateHistory = Readonly<Record<keyof Rates, TimeSeries>>
 
 export const samplerOf = (scope: Scope): Sampler => new Sampler(scope)
 
@@ -57,11 +57,11 @@ export class Sampler {
   /** When sampling started. */
   readonly sinceMs = Date.now()
   readonly #scope: Scope
-  readonly #nodeCurves = new Map<NodeId, Curves>()
-  readonly #topicCurves = new Map<string, Curves>()
+  readonly #nodeCurves = new Map<NodeId, RateHistory>()
+  readonly #topicCurves = new Map<string, RateHistory>()
   readonly #recent = new Map<NodeId, readonly NodeSample[]>()
   #last: Sample | null = null
-  #taking: Promise<Sample> | null = null
+  #inFlight: Promise<Sample> | null = null
   #startedMs = -Infinity
   #requestedMs = -Infinity
   #isQuorumRequestPending = false
@@ -74,26 +74,26 @@ export class Sampler {
   latest(): Promise<Sample> {
     this.#requestedMs = performance.now()
     const last = this.#last
-    return last !== null && Date.now() - last.timeMs < freshMs
+    return last !== null && Date.now() - last.timeMs < sampleAgeMaxMs
       ? Promise.resolve(last)
       : this.#next()
   }
 
-  curvesOfNode(nodeId: NodeId): Curves | undefined {
+  nodeHistory(nodeId: NodeId): RateHistory | undefined {
     return this.#nodeCurves.get(nodeId)
   }
 
   /** A topic that has had no traffic has no curves. */
-  curvesOfTopic(topicId: string, name: string): Curves | undefined {
+  topicHistory(topicId: string, name: string): RateHistory | undefined {
     return this.#topicCurves.get(`${topicId} ${name}`)
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#scope
     while (!signal.aborted) {
-      const isWatched = performance.now() - this.#requestedMs < watchedForMs
+      const isActive = performance.now() - this.#requestedMs < activeWindowMs
       const isDue =
-        performance.now() - this.#startedMs >= (isWatched ? watchedEveryMs : curveStepMs - 500)
+        performance.now() - this.#startedMs >= (isActive ? activeIntervalMs : seriesStepMs - 500)
       // An unreachable cluster leaves a gap in the curves. A request that finds no fresh sample
       // reports the error.
       if (isDue) await this.#next().catch(() => {})
@@ -102,22 +102,22 @@ export class Sampler {
   }
 
   #next(): Promise<Sample> {
-    return (this.#taking ??= this.#take().finally(() => (this.#taking = null)))
+    return (this.#inFlight ??= this.#takeSample().finally(() => (this.#inFlight = null)))
   }
 
-  async #take(): Promise<Sample> {
+  async #takeSample(): Promise<Sample> {
     const { client } = this.#scope
     this.#startedMs = performance.now()
     const brokers = await registeredBrokers(client)
     const before = this.#last?.nodes
     let metadata: Promise<Metadata> | undefined
-    const ask = async (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
+    const sampleOne = async (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
       const earlier = before?.get(nodeId)
       let now = await sampleNode(connection)
       if (
         now === null &&
-        earlier?.isSilent === false &&
-        Date.now() - earlier.timeMs < brokerEveryMs
+        earlier?.isUnresponsive === false &&
+        Date.now() - earlier.timeMs < brokerIntervalMs
       )
         return earlier
       now ??= await sampleBroker(
@@ -125,13 +125,13 @@ export class Sampler {
         nodeId,
         (await (metadata ??= client.metadata(null))).topics,
       )
-      return { ...now, isSilent: false, rates: ratesOf(now, this.#baseFor(nodeId, now)) }
+      return { ...now, isUnresponsive: false, rates: ratesOf(now, this.#baselineFor(nodeId, now)) }
     }
-    const { answers, silent } = await queryAllNodes(client, ask, { nodes: brokers })
+    const { answers, silent } = await queryAllNodes(client, sampleOne, { nodes: brokers })
     const nodes = new Map(answers)
     for (const nodeId of silent) {
       const earlier = before?.get(nodeId)
-      if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isSilent: true })
+      if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isUnresponsive: true })
     }
     const timeMs = Date.now()
     this.#recordRates(timeMs, answers, brokers)
@@ -140,11 +140,11 @@ export class Sampler {
       timeMs,
       brokers,
       nodes,
-      silent,
-      stale: staleOf(answers, before ?? answers),
+      unresponsive: silent,
+      stale: staleNodes(answers, before ?? answers),
       quorum,
     }
-    steer(client, sample)
+    preferHealthyNodes(client, sample)
     return (this.#last = sample)
   }
 
@@ -152,7 +152,7 @@ export class Sampler {
    * Returns the baseline sample for computing rates. Producers send in bursts, so one second is too
    * short a window.
    */
-  #baseFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
+  #baselineFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
     const recent = this.#recent.get(nodeId) ?? []
     const inWindow = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
     this.#recent.set(nodeId, [...inWindow, now])
@@ -166,19 +166,19 @@ export class Sampler {
   async #describeQuorumIfNeeded(answers: ReadonlyMap<NodeId, SampledNode>): Promise<Quorum | null> {
     const [nodeId] = answers.keys()
     const views = [...answers.values()].flatMap(({ facts }) => facts?.quorum ?? [])
-    const isNeedless =
+    const isUnnecessary =
       views.some(view => view.role === 'leader') ||
       (views.length > 0 && views.every(view => view.leaderId < 0))
-    if (nodeId === undefined || isNeedless || this.#isQuorumRequestPending) return null
+    if (nodeId === undefined || isUnnecessary || this.#isQuorumRequestPending) return null
     this.#isQuorumRequestPending = true
-    const asked = this.#scope.client
+    const pendingQuorum = this.#scope.client
       .broker(nodeId)
       .then(broker =>
         broker.versionOf(apis.describeQuorum) === null ? null : describedQuorum(broker),
       )
       .catch(() => null)
       .finally(() => (this.#isQuorumRequestPending = false))
-    return Promise.race([asked, sleep(quorumTimeoutMs, null, { ref: false })])
+    return Promise.race([pendingQuorum, sleep(quorumTimeoutMs, null, { ref: false })])
   }
 
   #recordRates(
@@ -196,19 +196,19 @@ export class Sampler {
     }
     if (answers.size === 0) return
     for (const key of this.#topicCurves.keys()) if (!byTopic.has(key)) this.#topicCurves.delete(key)
-    for (const ofNodes of [this.#nodeCurves, this.#recent])
-      for (const id of ofNodes.keys())
-        if (!brokers.some(each => each.nodeId === id)) ofNodes.delete(id)
+    for (const byNode of [this.#nodeCurves, this.#recent])
+      for (const id of byNode.keys())
+        if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {
       const rates = totalOf(parts)
       const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
       if (isBusy && !this.#topicCurves.has(key) && this.#topicCurves.size < topicCurvesMax) {
-        const begun = (rate: number | null): Curve =>
-          rate === null ? new Curve() : new Curve().beginIdle(this.sinceMs, timeMs)
+        const createSeries = (rate: number | null): TimeSeries =>
+          rate === null ? new TimeSeries() : new TimeSeries().backfillZeros(this.sinceMs, timeMs)
         this.#topicCurves.set(key, {
-          records: begun(rates.records),
-          bytesIn: begun(rates.bytesIn),
-          bytesOut: begun(rates.bytesOut),
+          records: createSeries(rates.records),
+          bytesIn: createSeries(rates.bytesIn),
+          bytesOut: createSeries(rates.bytesOut),
         })
       }
       if (this.#topicCurves.has(key)) addTo(this.#topicCurves, key, timeMs, rates)
@@ -220,9 +220,11 @@ export class Sampler {
  * Nodes are sampled at slightly different times, so each is compared with the offsets of the
  * previous sample.
  */
-function staleOf(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
+function staleNodes(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
   const appliedOffset = Math.max(
-    ...[...before.values()].map(node => (node.isSilent ? 0 : (node.facts?.metadataOffset ?? 0))),
+    ...[...before.values()].map(node =>
+      node.isUnresponsive ? 0 : (node.facts?.metadataOffset ?? 0),
+    ),
   )
   return [...answers].flatMap(([nodeId, { facts }]) =>
     facts !== null && facts.metadataOffset < appliedOffset ? nodeId : [],
@@ -233,7 +235,10 @@ function staleOf(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
  * Steers a client toward responsive, up-to-date nodes. An isolated node responds quickly, but with
  * stale metadata.
  */
-export function steer(client: ClusterClient, { brokers, silent, stale }: Sample): void {
+export function preferHealthyNodes(
+  client: ClusterClient,
+  { brokers, unresponsive: silent, stale }: Sample,
+): void {
   client.learn(brokers.filter(({ isFenced }) => !isFenced))
   for (const nodeId of [...stale, ...silent]) {
     const broker = brokers.find(each => each.nodeId === nodeId)
@@ -241,11 +246,11 @@ export function steer(client: ClusterClient, { brokers, silent, stale }: Sample)
   }
 }
 
-function addTo<K>(all: Map<K, Curves>, key: K, timeMs: number, rates: Rates): void {
+function addTo<K>(all: Map<K, RateHistory>, key: K, timeMs: number, rates: Rates): void {
   const curves = all.get(key) ?? {
-    records: new Curve(),
-    bytesIn: new Curve(),
-    bytesOut: new Curve(),
+    records: new TimeSeries(),
+    bytesIn: new TimeSeries(),
+    bytesOut: new TimeSeries(),
   }
   all.set(key, curves)
   for (const name of ['records', 'bytesIn', 'bytesOut'] as const) {

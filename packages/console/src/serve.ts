@@ -13,7 +13,7 @@ import { HttpAdapter, send } from './http-adapter.ts'
 import {
   type Account,
   type Assets,
-  type Host,
+  type ConsoleHost,
   type Login,
   newSessionStore,
   type AuthPolicy,
@@ -23,7 +23,7 @@ import { logInOver, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
 
-export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' | 'isLab'> {
+export interface ConsoleOptions extends Pick<ConsoleHost, 'moreRoutes' | 'moreEvents' | 'isLab'> {
   readonly bootstrapServers: string
   /** The default is 127.0.0.1. */
   readonly host?: string | undefined
@@ -39,7 +39,7 @@ export interface ConsoleOptions extends Pick<Host, 'moreRoutes' | 'moreEvents' |
   readonly dial?: Dial
   /** If omitted, only the API is served. */
   readonly assets?: () => Promise<Assets>
-  readonly onInternalError?: Host['onInternalError']
+  readonly onInternalError?: ConsoleHost['onInternalError']
 }
 
 export interface ServedConsole {
@@ -72,16 +72,16 @@ function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOpt
 }
 
 async function logIn(options: ConsoleOptions, account: Account): Promise<Login | null> {
-  const { bootstrapServers, dial, security: given } = options
+  const { bootstrapServers, dial, security: baseSecurity } = options
   const security = await logInOver(
-    { bootstrapServers, dial, security: given },
+    { bootstrapServers, dial, security: baseSecurity },
     passwordMechanisms,
     account,
   )
   return security && { principal: userPrincipal(account.user), security, endsMs: Infinity }
 }
 
-function hostOf(options: ConsoleOptions): Host {
+function hostOf(options: ConsoleOptions): ConsoleHost {
   const { bootstrapServers, dial, moreRoutes, moreEvents, isLab } = options
   const policy = policyOf(options)
   return {
@@ -134,7 +134,7 @@ function earlyResponseOf(request: IncomingMessage, sites: Sites): HttpResponse |
 /** Starts a standalone console. The cluster does not have to be running yet. */
 export async function serveConsole(options: ConsoleOptions): Promise<ServedConsole> {
   parseBootstrap(options.bootstrapServers)
-  const { host: name = '127.0.0.1', port: wantedPort = 0, allowedHosts = [] } = options
+  const { host: name = '127.0.0.1', port: requestedPort = 0, allowedHosts = [] } = options
   const lower = (each: string): string => each.toLowerCase()
   const sites = { ownHosts: [hostname(), name].map(lower), allowedHosts: allowedHosts.map(lower) }
   const server = createServer({
@@ -144,25 +144,25 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   server.maxConnections = connectionsMax
   // As on a node, 0.0.0.0 includes IPv6 where the machine has it.
   const bindHost = name === '0.0.0.0' ? undefined : name
-  await once(server.listen(wantedPort, bindHost), 'listening').catch((error: Error) => {
-    throw new CliError(`The console cannot listen on ${name}:${wantedPort}: ${error.message}`)
+  await once(server.listen(requestedPort, bindHost), 'listening').catch((error: Error) => {
+    throw new CliError(`The console cannot listen on ${name}:${requestedPort}: ${error.message}`)
   })
   const { address, port } = server.address() as AddressInfo
   const host = hostOf(options)
   const router = new Router(host)
-  const front = new HttpAdapter(router.answer)
+  const adapter = new HttpAdapter(router.answer)
   server.on('request', (request, response) => {
     const reply = earlyResponseOf(request, sites)
     void (reply === null
-      ? front.serve(request, response, isLoopback(address))
+      ? adapter.serve(request, response, isLoopback(address))
       : send(response, reply))
   })
-  const shown = /^(?:0\.0\.0\.0|::)$/.test(address)
+  const displayHost = /^(?:0\.0\.0\.0|::)$/.test(address)
     ? 'localhost'
     : isLoopback(address)
       ? address
       : name
-  const url = `http://${shown.includes(':') ? `[${shown}]` : shown}:${port}`
+  const url = `http://${displayHost.includes(':') ? `[${displayHost}]` : displayHost}:${port}`
   const { key } = host.policy
   return {
     url,

@@ -2,24 +2,24 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HttpRequest } from './exchange.ts'
-import type { Account, Host, Identity, Login } from './host.ts'
+import type { Account, ConsoleHost, Identity, Login } from './host.ts'
 import { createdMsOf, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
 import { HttpError } from './http-error.ts'
-import { type Ceiling, ceilings } from './permissions.ts'
+import { type PermissionCeiling, ceilings } from './permissions.ts'
 
 const sessionsMax = 100
-const sessionMs = 12 * 3_600_000
+const sessionLifetimeMs = 12 * 3_600_000
 /** Basic credentials are re-verified after this time. */
 const basicSessionMs = 60_000
-const codeMs = 12 * 3_600_000
+const codeLifetimeMs = 12 * 3_600_000
 
 /** The response of `GET session`, which requires no authentication. */
 export interface Session {
   /** Null if the user must log in first. */
   readonly principal: string | null
   readonly isLoggedIn: boolean
-  readonly ceiling: Ceiling
+  readonly ceiling: PermissionCeiling
   /**
    * `link`: only with the link that `trimaran console` prints. `none`: login is unavailable at this
    * address.
@@ -57,13 +57,13 @@ export const sessionHasEnded = (): HttpError =>
   new HttpError(401, 'Your session has ended. Log in again.')
 
 export class Sessions {
-  readonly #host: Host
+  readonly #host: ConsoleHost
   readonly #now: () => number
   readonly #throttle = new LoginThrottle()
   /** Concurrent requests with the same Basic credentials share one login. */
   readonly #basicLogins = new Map<string, Promise<void>>()
 
-  constructor(host: Host, now: () => number = Date.now) {
+  constructor(host: ConsoleHost, now: () => number = Date.now) {
     this.#host = host
     this.#now = now
   }
@@ -83,12 +83,12 @@ export class Sessions {
       : 'Run "trimaran console" on the host of this node, or in its container, and open the link that it prints.'
   }
 
-  get #userCeiling(): Ceiling {
+  get #userCeiling(): PermissionCeiling {
     return this.#host.settings.isReadOnly ? ceilings.reader : null
   }
 
   /** @throws HttpError with status 401 or 429 */
-  async userOf(request: HttpRequest): Promise<RequestUser> {
+  async authenticate(request: HttpRequest): Promise<RequestUser> {
     const { policy, memory } = this.#host
     const { authorization, address } = request
     if (authorization === '') return this.#guestOf(request)
@@ -111,7 +111,7 @@ export class Sessions {
     const { principal, security } = login
     if (scheme === 'bearer') return { ...user, principal, security, hasEnded }
     // A stream may outlast the one-minute Basic session, so it gets the full session lifetime.
-    const endsMs = this.#now() + sessionMs
+    const endsMs = this.#now() + sessionLifetimeMs
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
 
@@ -129,7 +129,7 @@ export class Sessions {
       /^([^:]*):(.*)$/s.exec(Buffer.from(value, 'base64').toString()) ?? []
     const login =
       this.#basicLogins.get(id) ??
-      this.#check({ user, password }, request)
+      this.#verifyAccount({ user, password }, request)
         .then(checked => this.#add(id, checked, basicSessionMs))
         .finally(() => this.#basicLogins.delete(id))
     this.#basicLogins.set(id, login)
@@ -138,24 +138,28 @@ export class Sessions {
 
   /** Returns the token of a new session. */
   async logInByPassword(account: Account, request: HttpRequest): Promise<string> {
-    return this.#open(await this.#check(account, request))
+    return this.#open(await this.#verifyAccount(account, request))
   }
 
   /** Returns the token of a new session. */
   logInByCode(code: string): string {
     const { policy, memory } = this.#host
     const nowMs = this.#now()
-    const madeMs = policy.key === null ? null : createdMsOf(code, policy.key)
-    if (madeMs === null)
+    const createdMs = policy.key === null ? null : createdMsOf(code, policy.key)
+    if (createdMs === null)
       throw new HttpError(401, `This login link is not valid for this console. ${this.howToLogIn}`)
     for (const [used, endsMs] of memory.usedCodes)
       if (endsMs <= nowMs) memory.usedCodes.delete(used)
-    if (madeMs < memory.sinceMs || madeMs + codeMs <= nowMs || memory.usedCodes.has(code))
+    if (
+      createdMs < memory.sinceMs ||
+      createdMs + codeLifetimeMs <= nowMs ||
+      memory.usedCodes.has(code)
+    )
       throw new HttpError(
         401,
         `This login link has already been used or has expired. ${this.howToLogIn}`,
       )
-    memory.usedCodes.set(code, madeMs + codeMs)
+    memory.usedCodes.set(code, createdMs + codeLifetimeMs)
     return this.#open({ principal: policy.principal, endsMs: Infinity })
   }
 
@@ -164,7 +168,7 @@ export class Sessions {
       this.#host.remember?.()
   }
 
-  async #check(given: Account, request: HttpRequest): Promise<Login> {
+  async #verifyAccount(given: Account, request: HttpRequest): Promise<Login> {
     const { address, isPrivate } = request
     const { account, hasSasl, principal } = this.#host.policy
     if (this.login !== 'password')
@@ -175,7 +179,7 @@ export class Sessions {
         'Logging in as a Kafka user requires HTTPS or loopback. Use a node with http.ssl.enable=true, a TLS proxy, or a tunnel to localhost.',
       )
     }
-    const attempt = this.#throttle.begin(given.user, request, this.#now())
+    const attempt = this.#throttle.startAttempt(given.user, request, this.#now())
     if (attempt.delayMs > 0) await sleep(attempt.delayMs)
     const isAccount = account !== null && isEqual(textOf(given), textOf(account))
     const login = hasSasl
@@ -190,7 +194,7 @@ export class Sessions {
 
   #open(login: Login): string {
     const token = newSecret()
-    this.#add(digestOf(`bearer ${token}`), login, sessionMs)
+    this.#add(digestOf(`bearer ${token}`), login, sessionLifetimeMs)
     return token
   }
 
@@ -203,8 +207,8 @@ export class Sessions {
       // Evict the oldest session of the user with the most sessions, so that no user can force the
       // others out.
       const byUser = [...Map.groupBy(sessions, ([, { principal }]) => principal).values()]
-      const [most = []] = byUser.toSorted((a, b) => b.length - a.length)
-      sessions.delete(most[0]?.[0] ?? id)
+      const [largest = []] = byUser.toSorted((a, b) => b.length - a.length)
+      sessions.delete(largest[0]?.[0] ?? id)
     }
     this.#host.remember?.()
   }

@@ -1,5 +1,5 @@
 import type { Traffic } from '@trimaran/admin/nodes'
-import { curveStepMs } from './curve.ts'
+import { seriesStepMs } from './curve.ts'
 import { sum } from './node-sample.ts'
 import type { AuthorizedView, RateSeries } from './authorized-view.ts'
 
@@ -9,7 +9,7 @@ export const chartPointCount = 180
 /** Returns the curves with their time range. */
 export const chartsOf = ({ sampledMs, curvesSinceMs }: AuthorizedView, curves: RateSeries) => ({
   curves,
-  curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + curveStepMs),
+  curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + seriesStepMs),
   sampledMs,
 })
 

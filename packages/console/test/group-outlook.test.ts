@@ -1,9 +1,9 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { historyMs, LagHistory } from '../src/groups/lag-history.ts'
-import { GroupReading } from '../src/groups/rows.ts'
-import { UnreadAges } from '../src/groups/unread-ages.ts'
-import { GroupWatch } from '../src/groups/watch.ts'
+import { GroupLagView } from '../src/groups/rows.ts'
+import { TimeLagCache } from '../src/groups/unread-ages.ts'
+import { GroupMonitor } from '../src/groups/watch.ts'
 
 const place = (offset: number, end: number, more = {}) => ({
   topic: 'orders',
@@ -28,10 +28,10 @@ const groupOf = (partitions: object[], more = {}) => ({
 
 /** Samples a group every 3 s, and returns its final outlook. */
 function outlookAfter(seconds: number, placesAt: (second: number) => object[], more = {}) {
-  const watch = new GroupWatch()
+  const watch = new GroupMonitor()
   for (let second = 0; second <= seconds; second += 3)
     watch.history.record([groupOf(placesAt(second), more)], second * 1000)
-  const reading = new GroupReading({}, watch, { atMs: seconds * 1000, topics: [] })
+  const reading = new GroupLagView({}, watch, { atMs: seconds * 1000, topics: [] })
   return reading.rowOf(groupOf(placesAt(seconds), more)).outlook
 }
 
@@ -119,7 +119,7 @@ function leaderWith(valueBytes: number, compression: string) {
 
 test('with large batches, each request fetches only one to compute time lag', async () => {
   const round = leaderWith(3_000_000, 'none')
-  const ages = new UnreadAges()
+  const ages = new TimeLagCache()
   const places = ['a', 'b', 'c'].map(groupId => ({ ...place(0, 2), groupId }))
   const known = () => places.map(each => ages.ageOf(each.groupId, each, 9000))
   await ages.lookUp(round, places, 9000)
@@ -130,7 +130,7 @@ test('with large batches, each request fetches only one to compute time lag', as
 
 test('a batch over the decompression limit uses the timestamp of its first record', async () => {
   const ageIn = async (valueBytes: number) => {
-    const ages = new UnreadAges()
+    const ages = new TimeLagCache()
     await ages.lookUp(leaderWith(valueBytes, 'gzip'), [{ ...place(1, 2), groupId: 'a' }], 9000)
     return ages.ageOf('a', place(1, 2), 9000)
   }

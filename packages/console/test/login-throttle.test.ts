@@ -6,7 +6,7 @@ function behindProxy() {
   const throttle = new LoginThrottle()
   return (user: string, seconds = 0, forwardedFor = '') => {
     try {
-      return throttle.begin(user, { address: '192.0.2.1', forwardedFor }, seconds * 1000)
+      return throttle.startAttempt(user, { address: '192.0.2.1', forwardedFor }, seconds * 1000)
     } catch (error) {
       if (error.status !== 429) throw error
       return null

@@ -24,18 +24,18 @@ async function start(options = {}) {
   }
   const fail = (error: Error) => async () => Promise.reject(error)
   const moreRoutes = {
-    numbers: get({ input: paging, answer: async (_, page) => pageOf([1, 2, 2n ** 63n], page) }),
-    '/api/test/:name/echo': get({ input: { name: text() }, answer: async (_, input) => input }),
+    numbers: get({ input: paging, handle: async (_, page) => pageOf([1, 2, 2n ** 63n], page) }),
+    '/api/test/:name/echo': get({ input: { name: text() }, handle: async (_, input) => input }),
     denied: get({
       input: {},
-      needs: () => [['read', 'topic', 'orders']],
-      answer: fail(
+      permissions: () => [['read', 'topic', 'orders']],
+      handle: fail(
         new ResponseError({ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, name: 'orders' }),
       ),
     }),
-    broken: get({ input: {}, answer: fail(new TypeError('secret')) }),
-    away: get({ input: {}, answer: async ({ client }) => client.anyBroker() }),
-    waiting: get({ input: {}, answer: ({ signal }) => (seen.waiting++, once(signal, 'abort')) }),
+    broken: get({ input: {}, handle: fail(new TypeError('secret')) }),
+    away: get({ input: {}, handle: async ({ client }) => client.anyBroker() }),
+    waiting: get({ input: {}, handle: ({ signal }) => (seen.waiting++, once(signal, 'abort')) }),
     quiet: stream({
       input: {},
       async *lines({ signal }) {
@@ -58,7 +58,7 @@ async function start(options = {}) {
     }),
     'actions/drop': action({
       input: { name: text() },
-      needs: () => [],
+      permissions: () => [],
       preview: async (visit, { name }) => ({
         sentences: ['It goes.'],
         command: equivalentCommand(visit, 'drop', [name]),

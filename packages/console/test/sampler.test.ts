@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
-import { Curve } from '../src/curve.ts'
+import { TimeSeries } from '../src/curve.ts'
 import { summarizeQuorum } from '../src/nodes/quorum.ts'
 import { ratesOf } from '../src/rates.ts'
-import { lossOf } from '../src/settings/warnings.ts'
+import { dataLossWarning } from '../src/settings/warnings.ts'
 import { balanceOf } from '../src/topics/rows.ts'
 
 const hourMs = 3_600_000
 
 test('a curve averages each step, shows gaps, and forgets what is older than an hour', () => {
-  const curve = new Curve()
+  const curve = new TimeSeries()
   for (const [timeMs, value] of [
     [0, 1],
     [1000, 3],
@@ -82,5 +82,5 @@ test.for([
   ['cleanup.policy', 'compact', 'compact, delete', true],
   ['cleanup.policy', 'delete', 'compact', true],
 ])('%s from %s to %s deletes records: %s', ([key, from, to, deletes]) => {
-  expect(lossOf(key, from, to) !== null).toBe(deletes)
+  expect(dataLossWarning(key, from, to) !== null).toBe(deletes)
 })

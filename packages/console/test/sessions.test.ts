@@ -34,7 +34,7 @@ function start(policy = {}, settings = {}) {
   const logIn = (user: string, password = 'right', question = local) =>
     sessions.logInByPassword({ user, password }, question)
   const ceilingOf = question =>
-    sessions.userOf(question).then(
+    sessions.authenticate(question).then(
       ({ ceiling }) => ceiling,
       ({ status }) => status,
     )

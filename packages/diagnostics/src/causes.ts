@@ -4,10 +4,10 @@
  * the time. The journal package's `local-causes.ts` covers single-node causes.
  */
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { subjectOf, type StoryEvent } from './absences.ts'
+import { affectedNodeOf, type StoryEvent } from './absences.ts'
 import type { Condition, ConditionKind } from './conditions.ts'
 
-export interface Link {
+export interface CausalLink {
   readonly cause: EventId
   readonly certainty: StoryEvent['certainty']
 }
@@ -36,20 +36,20 @@ const endKinds = /\.(freed|recovered|resumed|released|found)$/
 const topicsByName = new WeakMap<About, ReadonlyMap<string, TopicPartitions['partitions']>>()
 
 /** Returns true if two events have a partition in common. */
-export function overlap(a: About, b: About): boolean {
+export function sharesPartition(a: About, b: About): boolean {
   const others = topicsByName.get(b) ?? new Map(b.topics?.map(each => [each.name, each.partitions]))
   topicsByName.set(b, others)
   return (a.topics ?? []).some(({ name, partitions }) => {
-    const theirs = others.get(name)
-    if (partitions === undefined || theirs === undefined) return others.has(name)
+    const otherRanges = others.get(name)
+    if (partitions === undefined || otherRanges === undefined) return others.has(name)
     return partitions.some(([first, last]) =>
-      theirs.some(([from, to]) => from <= last && first <= to),
+      otherRanges.some(([from, to]) => from <= last && first <= to),
     )
   })
 }
 
 /** Returns the newest item that is not later than `untilMs` and passes the test. */
-function newest<Item>(
+function findNewest<Item>(
   items: readonly Item[],
   timeOf: (item: Item) => number,
   untilMs: number,
@@ -65,14 +65,14 @@ function newest<Item>(
 }
 
 export class Causes {
-  readonly #states: ReadonlyMap<ConditionKind, readonly Condition[]>
+  readonly #conditionsByKind: ReadonlyMap<ConditionKind, readonly Condition[]>
   readonly #events: ReadonlyMap<string, readonly StoryEvent[]>
-  readonly #ended = new Map<EventId, EventId>()
+  readonly #startEventByEnd = new Map<EventId, EventId>()
   readonly #faultEndsMs = new Map<EventId | null, number>()
 
   constructor(events: readonly StoryEvent[], conditions: readonly Condition[]) {
-    const states = conditions.toSorted((a, b) => a.event.time - b.event.time)
-    this.#states = Map.groupBy(states, ({ kind }) => kind)
+    const sortedConditions = conditions.toSorted((a, b) => a.event.time - b.event.time)
+    this.#conditionsByKind = Map.groupBy(sortedConditions, ({ kind }) => kind)
     this.#events = Map.groupBy(
       events.toSorted((a, b) => a.time - b.time),
       ({ kind }) => kind,
@@ -80,37 +80,38 @@ export class Causes {
     for (const { cause, time } of this.#events.get('fault.ended') ?? [])
       this.#faultEndsMs.set(cause, time)
     for (const { event, endedBy } of conditions)
-      if (endedBy !== null && endKinds.test(endedBy.kind)) this.#ended.set(endedBy.id, event.id)
+      if (endedBy !== null && endKinds.test(endedBy.kind))
+        this.#startEventByEnd.set(endedBy.id, event.id)
   }
 
   /** Infers the cause of an event that has none. */
-  of(event: StoryEvent): Link | null {
-    const begun = this.#ended.get(event.id)
-    if (begun !== undefined) return { cause: begun, certainty: 'known' }
-    const fault = this.#injected(event)
+  inferCause(event: StoryEvent): CausalLink | null {
+    const startEventId = this.#startEventByEnd.get(event.id)
+    if (startEventId !== undefined) return { cause: startEventId, certainty: 'known' }
+    const fault = this.#injectedFault(event)
     if (fault !== undefined) return { cause: fault.id, certainty: 'known' }
-    const cause = this.#ofNodes(event) ?? this.#ofPartitions(event) ?? this.#ofClients(event)
+    const cause = this.#nodeCause(event) ?? this.#partitionCause(event) ?? this.#clientCause(event)
     if (cause === undefined || cause.id === event.id) return null
     return {
       cause: cause.id,
-      certainty: isProven(event) || this.#lacksMajority(event) ? 'known' : 'probable',
+      certainty: hasExplicitCause(event) || this.#lacksMajority(event) ? 'known' : 'probable',
     }
   }
 
   /** Returns the injected fault that was active on the event's node and can have this effect. */
-  #injected(event: StoryEvent): StoryEvent | undefined {
+  #injectedFault(event: StoryEvent): StoryEvent | undefined {
     const kind = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
     const actions = faultsWithEffect.get(kind)
     if (actions === undefined) return undefined
-    const lasted = (fault: StoryEvent): boolean =>
+    const wasActiveFault = (fault: StoryEvent): boolean =>
       fault.kind === 'fault.injected' &&
-      subjectOf(fault) === subjectOf(event) &&
+      affectedNodeOf(fault) === affectedNodeOf(event) &&
       actions.test(fault.facts.action) &&
       (this.#faultEndsMs.get(fault.id) ?? Infinity) + slackMs >= event.time
     // An unresponsive node's outage starts at its last heartbeat, which precedes the fault.
     const untilMs = event.time + (kind === 'node.away' ? 2 * slackMs : 0)
     const faults = (this.#events.get('fault.injected') ?? []).filter(
-      each => each.time <= untilMs && lasted(each),
+      each => each.time <= untilMs && wasActiveFault(each),
     )
     const distance = ({ time }: StoryEvent): number => Math.abs(time - event.time)
     return faults.toSorted((a, b) => distance(a) - distance(b))[0]
@@ -120,88 +121,100 @@ export class Causes {
     if (event.kind !== 'quorum.lost') return false
     const { voters } = event.facts
     return (
-      voters.filter(id => this.#ofNode('away', id, event) !== undefined).length * 2 >= voters.length
+      voters.filter(id => this.#nodeConditionEvent('away', id, event) !== undefined).length * 2 >=
+      voters.length
     )
   }
 
-  #ofNodes(event: StoryEvent): StoryEvent | undefined {
-    const node = subjectOf(event)
+  #nodeCause(event: StoryEvent): StoryEvent | undefined {
+    const node = affectedNodeOf(event)
     switch (event.kind) {
       case 'disk.low':
       case 'disk.full':
-        return this.#ofNode('diskLow', node, event)
+        return this.#nodeConditionEvent('diskLow', node, event)
       case 'disk.slow':
       case 'disk.hung':
-        return this.#ofNode('diskSlow', node, event)
+        return this.#nodeConditionEvent('diskSlow', node, event)
       case 'disk.reported':
-        return this.#ofNode(event.facts.state === 'slow' ? 'diskSlow' : 'diskLow', node, event)
+        return this.#nodeConditionEvent(
+          event.facts.state === 'slow' ? 'diskSlow' : 'diskLow',
+          node,
+          event,
+        )
       case 'node.away':
         if (event.facts.how === 'died' || event.facts.how === 'killed')
-          return this.#ofNode('diskFull', node, event)
-        return event.facts.how === 'silent' ? this.#ofNode('diskSlow', node, event) : undefined
+          return this.#nodeConditionEvent('diskFull', node, event)
+        return event.facts.how === 'silent'
+          ? this.#nodeConditionEvent('diskSlow', node, event)
+          : undefined
       case 'quorum.lost':
       case 'controller.resigned':
         if (event.kind === 'controller.resigned' && event.facts.reason === 'stopping')
-          return this.#ofNode('away', event.node, event)
-        return this.#during('away', event, each => each.node !== event.node)
+          return this.#nodeConditionEvent('away', event.node, event)
+        return this.#activeConditionEvent('away', event, each => each.node !== event.node)
       default:
         return undefined
     }
   }
 
-  #ofPartitions(event: StoryEvent): StoryEvent | undefined {
+  #partitionCause(event: StoryEvent): StoryEvent | undefined {
     switch (event.kind) {
       case 'replica.failing': {
-        const node = subjectOf(event)
+        const node = affectedNodeOf(event)
         const { reason } = event.facts
-        if (reason === 'diskFull') return this.#ofNode('diskFull', node, event)
+        if (reason === 'diskFull') return this.#nodeConditionEvent('diskFull', node, event)
         if (reason === 'damaged' || reason === 'lostLog')
-          return this.#last('replica.damaged', event, each => each.node === node)
+          return this.#lastEventOfKind('replica.damaged', event, each => each.node === node)
         return (
-          this.#ofNode('away', node, event) ??
-          this.#ofNode('diskFull', node, event) ??
-          this.#ofNode('diskSlow', node, event)
+          this.#nodeConditionEvent('away', node, event) ??
+          this.#nodeConditionEvent('diskFull', node, event) ??
+          this.#nodeConditionEvent('diskSlow', node, event)
         )
       }
       case 'replica.salvaged':
-        return this.#last('replica.damaged', event, each => each.node === event.node)
+        return this.#lastEventOfKind('replica.damaged', event, each => each.node === event.node)
       case 'replica.caughtUp':
-        return this.#last('replica.failing', event, each => subjectOf(each) === subjectOf(event))
+        return this.#lastEventOfKind(
+          'replica.failing',
+          event,
+          each => affectedNodeOf(each) === affectedNodeOf(event),
+        )
       default:
         return undefined
     }
   }
 
-  #ofClients(event: StoryEvent): StoryEvent | undefined {
-    const isShared = (each: Condition): boolean => overlap(event.about, each.event.about)
+  #clientCause(event: StoryEvent): StoryEvent | undefined {
+    const affectsSamePartition = (each: Condition): boolean =>
+      sharesPartition(event.about, each.event.about)
     switch (event.kind) {
       case 'writes.refused': {
         const { fullNode } = event.facts
         return fullNode === null
-          ? this.#during('outOfSync', event, isShared)
-          : this.#ofNode('diskFull', fullNode, event)
+          ? this.#activeConditionEvent('outOfSync', event, affectsSamePartition)
+          : this.#nodeConditionEvent('diskFull', fullNode, event)
       }
       case 'group.stalled':
         return (
-          this.#during('hanging', event, isShared) ??
-          this.#during('offline', event, isShared) ??
-          this.#during('noQuorum', event, () => true)
+          this.#activeConditionEvent('hanging', event, affectsSamePartition) ??
+          this.#activeConditionEvent('offline', event, affectsSamePartition) ??
+          this.#activeConditionEvent('noQuorum', event, () => true)
         )
       default:
         return undefined
     }
   }
 
-  #during(
+  #activeConditionEvent(
     kind: ConditionKind,
     { time }: StoryEvent,
     test: (condition: Condition) => boolean,
   ): StoryEvent | undefined {
     const wasActive = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
-    const states = this.#states.get(kind) ?? []
+    const sortedConditions = this.#conditionsByKind.get(kind) ?? []
     const at = (untilMs: number): Condition | undefined =>
-      newest(
-        states,
+      findNewest(
+        sortedConditions,
         each => each.event.time,
         untilMs,
         each => wasActive(each) && test(each),
@@ -209,23 +222,27 @@ export class Causes {
     return (at(time) ?? at(time + slackMs))?.event
   }
 
-  #ofNode(kind: ConditionKind, node: NodeId, event: StoryEvent): StoryEvent | undefined {
-    return this.#during(kind, event, each => each.node === node)
+  #nodeConditionEvent(
+    kind: ConditionKind,
+    node: NodeId,
+    event: StoryEvent,
+  ): StoryEvent | undefined {
+    return this.#activeConditionEvent(kind, event, each => each.node === node)
   }
 
   /** Returns the last event of a kind about the same partitions. */
-  #last(
+  #lastEventOfKind(
     kind: StoryEvent['kind'],
     { time, about }: StoryEvent,
     test: (event: StoryEvent) => boolean = () => true,
   ): StoryEvent | undefined {
-    const fits = (each: StoryEvent): boolean => test(each) && overlap(about, each.about)
-    return newest(this.#events.get(kind) ?? [], each => each.time, time + slackMs, fits)
+    const matches = (each: StoryEvent): boolean => test(each) && sharesPartition(about, each.about)
+    return findNewest(this.#events.get(kind) ?? [], each => each.time, time + slackMs, matches)
   }
 }
 
 /** These events state their reason, so the link is certain even though its id is inferred. */
-function isProven(event: StoryEvent): boolean {
+function hasExplicitCause(event: StoryEvent): boolean {
   switch (event.kind) {
     case 'disk.low':
     case 'disk.full':

@@ -1,6 +1,6 @@
 /** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { subjectOf, type StoryEvent } from './absences.ts'
+import { affectedNodeOf, type StoryEvent } from './absences.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
 
 export type ConditionKind =
@@ -33,7 +33,7 @@ export interface Condition {
 const noPartition = -1
 
 /** Conditions that end when the reporting process does. */
-const ofProcess: ReadonlySet<ConditionKind> = new Set([
+const endedByRestart: ReadonlySet<ConditionKind> = new Set([
   'diskLow',
   'diskFull',
   'diskSlow',
@@ -44,9 +44,9 @@ const ofProcess: ReadonlySet<ConditionKind> = new Set([
   'hanging',
 ])
 /** Conditions that end when the reporting node is fenced, because another leader takes over. */
-const ofLeader: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
+const endedByFencing: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
 
-const slowReportHoldsMs = 30_000
+const slowReportValidMs = 30_000
 const reportedKinds = { low: 'diskLow', full: 'diskFull', slow: 'diskSlow' } as const
 
 type Topics = readonly TopicPartitions[] | undefined
@@ -56,18 +56,18 @@ export class Conditions {
   readonly all: Condition[] = []
   /** Active conditions, keyed by kind and subject, then by topic, then by partition. */
   readonly #open = new Map<string, Map<string, Map<number, Condition>>>()
-  readonly #placeCounts = new Map<Condition, number>()
+  readonly #affectedCounts = new Map<Condition, number>()
 
   constructor(events: readonly StoryEvent[]) {
     for (const event of events) {
-      this.#ofNodes(event)
-      this.#ofPartitions(event)
-      this.#ofClients(event)
+      this.#applyNodeEvent(event)
+      this.#applyPartitionEvent(event)
+      this.#applyClientEvent(event)
     }
   }
 
   get open(): Condition[] {
-    return [...this.#placeCounts.keys()]
+    return [...this.#affectedCounts.keys()]
   }
 
   /** Returns the partitions that these conditions still affect. */
@@ -87,36 +87,36 @@ export class Conditions {
     return Array.from(found, ([name, numbers]) => ({ name, partitions: rangesOf(numbers) }))
   }
 
-  #ofNodes(event: StoryEvent): void {
-    const node = subjectOf(event)
+  #applyNodeEvent(event: StoryEvent): void {
+    const node = affectedNodeOf(event)
     switch (event.kind) {
       case 'node.away': {
         const { backTime: endMs } = event.facts
-        const away: Condition = { kind: 'away', node, event, latest: event, endMs, endedBy: null }
-        this.all.push(away)
-        if (endMs === null) this.#placeCounts.set(away, 1)
+        const outage: Condition = { kind: 'away', node, event, latest: event, endMs, endedBy: null }
+        this.all.push(outage)
+        if (endMs === null) this.#affectedCounts.set(outage, 1)
         return
       }
       case 'node.started':
       case 'broker.unregistered':
-        return this.#endWhere(event, each => each.node === node && ofProcess.has(each.kind))
+        return this.#endWhere(event, each => each.node === node && endedByRestart.has(each.kind))
       case 'broker.fenced':
-        return this.#endWhere(event, each => each.node === node && ofLeader.has(each.kind))
+        return this.#endWhere(event, each => each.node === node && endedByFencing.has(each.kind))
       case 'disk.low':
-        return this.#begin('diskLow', node, event)
+        return this.#start('diskLow', node, event)
       case 'disk.full':
-        return this.#begin('diskFull', node, event)
+        return this.#start('diskFull', node, event)
       case 'disk.slow':
-        return this.#begin('diskSlow', node, event)
+        return this.#start('diskSlow', node, event)
       case 'disk.hung':
-        return this.#begin('diskHung', node, event)
+        return this.#start('diskHung', node, event)
       case 'disk.resumed':
         return this.#end('diskHung', node, event)
       case 'disk.reported': {
         const kind = reportedKinds[event.facts.state]
-        if (kind !== 'diskSlow') return this.#begin(kind, node, event)
+        if (kind !== 'diskSlow') return this.#start(kind, node, event)
         // The controller is not notified when a slow disk recovers.
-        const endMs = event.time + slowReportHoldsMs
+        const endMs = event.time + slowReportValidMs
         this.all.push({ kind, node, event, latest: event, endMs, endedBy: null })
         return
       }
@@ -126,57 +126,57 @@ export class Conditions {
       case 'disk.recovered':
         return this.#end('diskSlow', node, event)
       case 'quorum.lost':
-        return this.#begin('noQuorum', event.node, event)
+        return this.#start('noQuorum', event.node, event)
       case 'quorum.found':
         return this.#end('noQuorum', event.node, event)
       default:
     }
   }
 
-  #ofPartitions(event: StoryEvent): void {
+  #applyPartitionEvent(event: StoryEvent): void {
     const { topics = [] } = event.about
-    const inSyncAgain = (ids: readonly NodeId[]): void => {
+    const endOutOfSync = (ids: readonly NodeId[]): void => {
       for (const id of ids) this.#end('outOfSync', id, event, topics)
     }
     switch (event.kind) {
       case 'partition.offline':
-        return this.#begin('offline', '', event, topics)
+        return this.#start('offline', '', event, topics)
       case 'partition.leader':
-        if (event.facts.to.length === 1) inSyncAgain(event.facts.to)
+        if (event.facts.to.length === 1) endOutOfSync(event.facts.to)
         return this.#end('offline', '', event, topics)
       case 'isr.shrunk':
         if (event.facts.reason === 'reassignment') return
-        for (const id of event.facts.removed) this.#begin('outOfSync', id, event, topics)
+        for (const id of event.facts.removed) this.#start('outOfSync', id, event, topics)
         return
       case 'isr.expanded':
-        return inSyncAgain(event.facts.added)
+        return endOutOfSync(event.facts.added)
       case 'reassign.started':
-        return this.#begin('moving', '', event, topics)
+        return this.#start('moving', '', event, topics)
       case 'reassign.cancelled':
       case 'reassign.completed':
-        inSyncAgain(event.facts.removed)
+        endOutOfSync(event.facts.removed)
         return this.#end('moving', '', event, topics)
       case 'topic.deleted':
         for (const key of this.#open.keys())
-          for (const { name } of topics) this.#leaveTopic(key, event, { name })
+          for (const { name } of topics) this.#endForTopic(key, event, { name })
         return
       default:
     }
   }
 
-  #ofClients(event: StoryEvent): void {
+  #applyClientEvent(event: StoryEvent): void {
     const { topics, group = '' } = event.about
     switch (event.kind) {
       case 'writes.refused':
-        return this.#begin('refused', `by ${event.node}`, event, topics)
+        return this.#start('refused', `by ${event.node}`, event, topics)
       case 'writes.resumed':
         return this.#end('refused', `by ${event.node}`, event, topics)
       case 'group.stalled':
-        return this.#begin('stalled', group, event, topics)
+        return this.#start('stalled', group, event, topics)
       case 'group.resumed':
         return this.#end('stalled', group, event, topics)
       case 'transaction.hanging':
-        return this.#begin('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
+        return this.#start('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
       case 'transaction.released':
         return this.#end('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
       default:
@@ -184,7 +184,7 @@ export class Conditions {
   }
 
   /** A partition that is already in this state keeps its earlier condition. */
-  #begin(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
+  #start(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
     const node = typeof subject === 'number' ? subject : event.node
     const condition: Condition = { kind, node, event, latest: event, endMs: null, endedBy: null }
     const key = `${kind} ${subject}`
@@ -192,54 +192,58 @@ export class Conditions {
     this.#open.set(key, byTopic)
     let count = 0
     for (const topic of topics ?? [{ name: '' }]) {
-      const places = byTopic.get(topic.name) ?? new Map<number, Condition>()
-      byTopic.set(topic.name, places)
-      for (const partition of numbersIn(topic) ?? [noPartition]) {
-        const earlier = places.get(partition)
+      const byPartition = byTopic.get(topic.name) ?? new Map<number, Condition>()
+      byTopic.set(topic.name, byPartition)
+      for (const partition of partitionNumbersOf(topic) ?? [noPartition]) {
+        const earlier = byPartition.get(partition)
         if (earlier === undefined) count++
         else earlier.latest = event
-        places.set(partition, earlier ?? condition)
+        byPartition.set(partition, earlier ?? condition)
       }
     }
     if (count === 0) return
     this.all.push(condition)
-    this.#placeCounts.set(condition, count)
+    this.#affectedCounts.set(condition, count)
   }
 
   #end(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
     const key = `${kind} ${subject}`
     const all = (): TopicPartitions[] =>
       Array.from(this.#open.get(key)?.keys() ?? [], name => ({ name }))
-    for (const topic of topics ?? all()) this.#leaveTopic(key, event, topic)
+    for (const topic of topics ?? all()) this.#endForTopic(key, event, topic)
   }
 
-  #leaveTopic(key: string, event: StoryEvent, topic: TopicPartitions): void {
-    const places = this.#open.get(key)?.get(topic.name)
-    if (places === undefined) return
-    for (const partition of [...(numbersIn(topic) ?? places.keys()), noPartition])
-      this.#leave(places, partition, event)
+  #endForTopic(key: string, event: StoryEvent, topic: TopicPartitions): void {
+    const byPartition = this.#open.get(key)?.get(topic.name)
+    if (byPartition === undefined) return
+    for (const partition of [...(partitionNumbersOf(topic) ?? byPartition.keys()), noPartition])
+      this.#endForPartition(byPartition, partition, event)
   }
 
   #endWhere(event: StoryEvent, isEnded: (condition: Condition) => boolean): void {
     if (!this.open.some(isEnded)) return
     for (const topics of this.#open.values())
-      for (const places of topics.values())
-        for (const [partition, condition] of places)
-          if (isEnded(condition)) this.#leave(places, partition, event)
+      for (const byPartition of topics.values())
+        for (const [partition, condition] of byPartition)
+          if (isEnded(condition)) this.#endForPartition(byPartition, partition, event)
   }
 
-  #leave(places: Map<number, Condition>, partition: number, event: StoryEvent): void {
-    const condition = places.get(partition)
+  #endForPartition(
+    byPartition: Map<number, Condition>,
+    partition: number,
+    event: StoryEvent,
+  ): void {
+    const condition = byPartition.get(partition)
     if (condition === undefined) return
     // Repeats are folded into one event, so the latest start may be after the latest end.
     const { count = 1, lastTime = 0 } = condition.event
     if (count > 1 && lastTime > (event.lastTime ?? event.time) && event.node === condition.node)
       return
-    places.delete(partition)
-    const left = (this.#placeCounts.get(condition) ?? 1) - 1
-    this.#placeCounts.set(condition, left)
-    if (left > 0) return
-    this.#placeCounts.delete(condition)
+    byPartition.delete(partition)
+    const remaining = (this.#affectedCounts.get(condition) ?? 1) - 1
+    this.#affectedCounts.set(condition, remaining)
+    if (remaining > 0) return
+    this.#affectedCounts.delete(condition)
     condition.endMs = event.time
     condition.endedBy = event
   }
@@ -248,7 +252,7 @@ export class Conditions {
 /** No topic has this many partitions, so a longer range comes from a corrupt file. */
 const runLengthMax = 1_000_000
 
-const numbersIn = ({ partitions }: TopicPartitions): number[] | undefined =>
+const partitionNumbersOf = ({ partitions }: TopicPartitions): number[] | undefined =>
   partitions?.flatMap(([first, last]) =>
     Array.from({ length: Math.min(last - first + 1, runLengthMax) }, (_, at) => first + at),
   )

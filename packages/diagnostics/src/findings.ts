@@ -3,37 +3,37 @@ import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
 import type { HealthRule, Finding, Rule } from './findings/finding.ts'
 import { offline } from './findings/offline.ts'
-import { hanging, retention, stuck } from './findings/records.ts'
+import { hangingTransactions, retention, stalledGroups } from './findings/records.ts'
 import { corrupt, quarantined } from './findings/replicas.ts'
 import {
-  cutOff,
-  fragile,
+  isolatedNode,
+  reducedRedundancy,
   noQuorum,
-  unanswered,
+  unresponsiveNodes,
   warning,
-  writesRefused,
+  writesRejected,
 } from './findings/service.ts'
 import type { Remedies } from './remedies.ts'
-import type { Situation } from './view.ts'
+import type { ClusterState } from './view.ts'
 
 /** In order of precedence. */
 const rules: Readonly<Record<Rule, HealthRule>> = {
-  cutOff,
+  cutOff: isolatedNode,
   recordsLost,
   noQuorum,
   diskHung,
   offline,
-  writesRefused,
+  writesRefused: writesRejected,
   corrupt,
   quarantined,
-  unanswered,
+  unanswered: unresponsiveNodes,
   diskFull,
-  hanging,
-  stuck,
+  hanging: hangingTransactions,
+  stuck: stalledGroups,
   soonFull,
   slowDisk,
   retention,
-  fragile,
+  fragile: reducedRedundancy,
   warning,
 }
 
@@ -51,15 +51,15 @@ export function statusOf(findings: readonly Finding[], isAllChecked: boolean): H
 const freshLossMs = 300_000
 
 /** Returns all findings, most severe first. */
-export function findingsOf(situation: Situation, remedies: Remedies): Finding[] {
-  const found = Object.values(rules).flatMap(find => find(situation, remedies) ?? [])
+export function findingsOf(cluster: ClusterState, remedies: Remedies): Finding[] {
+  const found = Object.values(rules).flatMap(find => find(cluster, remedies) ?? [])
   // A slow disk matters less than a node that is down.
-  if (situation.away.length > 0)
+  if (cluster.downNodes.length > 0)
     found.sort((a, b) => Number(a.rule === 'slowDisk') - Number(b.rule === 'slowDisk'))
   const [first, second, ...rest] = found
   const isOldLoss =
     first?.rule === 'recordsLost' &&
-    first.symptoms.every(({ time }) => situation.nowMs - time > freshLossMs)
+    first.symptoms.every(({ time }) => cluster.nowMs - time > freshLossMs)
   return isOldLoss && second?.severity === 'bad' && second.rule !== 'quarantined'
     ? [second, first, ...rest]
     : found

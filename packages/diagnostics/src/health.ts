@@ -10,11 +10,11 @@ export type Health = Pick<
 
 export function healthOf(
   snapshot: HealthSnapshot,
-  story: Story,
+  history: Story,
   includesTopic: (topic: string) => boolean = () => true,
 ): Health {
   const topics = snapshot.topics.filter(({ name }) => includesTopic(name))
-  const verdict = verdictOf({ ...snapshot, topics }, story)
+  const verdict = verdictOf({ ...snapshot, topics }, history)
   const { status, rule, sentence, why, risk, conditions, unchecked } = verdict
   return { status, rule, sentence, why, risk, conditions, unchecked }
 }

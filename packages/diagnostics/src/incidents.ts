@@ -2,7 +2,7 @@
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
-import { storyOf, type Story, type StoryEvent } from './story.ts'
+import { toEventHistory, type Story, type StoryEvent } from './story.ts'
 import { ascending } from './words.ts'
 
 export interface Step extends EventDescription {
@@ -60,7 +60,7 @@ export function isAbout({ about }: StoryEvent, subject: Subject): boolean {
 export const severities: readonly Severity[] = ['good', 'plain', 'warn', 'bad']
 
 /** Limits on the effects of one kind per event, and on the steps per tree. */
-const alikeMax = 4
+const sameKindMax = 4
 const stepsMax = 200
 
 /** Returns the incidents, sorted by start time. */
@@ -68,13 +68,13 @@ export function incidentsOf(
   events: Story | Iterable<ClusterEvent>,
   { about, sinceMs = -Infinity, event: wanted }: Selection = {},
 ): Incident[] {
-  const story = storyOf(events)
-  const shown = about === undefined ? story.events : withCauses(story, about)
+  const history = toEventHistory(events)
+  const selected = about === undefined ? history.events : withCauses(history, about)
   const rootOf = new Map<EventId, EventId>()
-  for (const { id, cause } of shown) rootOf.set(id, rootOf.get(cause ?? '') ?? id)
-  const ongoing = new Set(story.conditions.open.map(({ event }) => event.id))
-  const kept = new Set(story.chainOf(wanted ?? '').map(({ id }) => id))
-  return [...Map.groupBy(shown, ({ id }) => rootOf.get(id) ?? id)]
+  for (const { id, cause } of selected) rootOf.set(id, rootOf.get(cause ?? '') ?? id)
+  const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
+  const kept = new Set(history.chainOf(wanted ?? '').map(({ id }) => id))
+  return [...Map.groupBy(selected, ({ id }) => rootOf.get(id) ?? id)]
     .filter(([id, members]) =>
       wanted === undefined
         ? members.some(each => (each.lastTime ?? each.time) >= sinceMs || ongoing.has(each.id))
@@ -84,16 +84,18 @@ export function incidentsOf(
     .sort((a, b) => a.startMs - b.startMs)
 }
 
-function withCauses(story: Story, subject: Subject): StoryEvent[] {
+function withCauses(history: Story, subject: Subject): StoryEvent[] {
   const kept = new Set<EventId | null>()
-  for (const event of story.events.toReversed()) {
+  for (const event of history.events.toReversed()) {
     if (kept.has(event.id) || isAbout(event, subject)) kept.add(event.id).add(event.cause)
   }
-  return story.events.filter(({ id }) => kept.has(id)).map(event => narrowed(event, subject))
+  return history.events
+    .filter(({ id }) => kept.has(id))
+    .map(event => narrowToSubject(event, subject))
 }
 
 /** When filtering by topic, removes the other topics' partitions from an event. */
-function narrowed(event: StoryEvent, subject: Subject): StoryEvent {
+function narrowToSubject(event: StoryEvent, subject: Subject): StoryEvent {
   if (!('topic' in subject) || !isAbout(event, subject) || !/^(partition|isr)\./.test(event.kind))
     return event
   const { topic, partition } = subject
@@ -112,17 +114,17 @@ function incidentOf(
   const root = members[0] as StoryEvent
   const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
   const steps: Step[] = []
-  const waiting = [{ events: [root], depth: 0, omitted: 0 }]
-  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+  const stack = [{ events: [root], depth: 0, omitted: 0 }]
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { events, depth, omitted } = next
     if (steps.length >= stepsMax && !events.some(({ id }) => kept.has(id))) continue
     const isOngoing = events.some(({ id }) => ongoing.has(id))
-    steps.push({ ...stepOf(summed(events), depth, isOngoing), omitted })
-    const rows = rowsOf(
+    steps.push({ ...stepOf(mergeEvents(events), depth, isOngoing), omitted })
+    const rows = groupIntoRows(
       events.flatMap(({ id }) => effects.get(id) ?? []),
       kept,
     )
-    for (const row of rows.reverse()) waiting.push({ ...row, depth: depth + 1 })
+    for (const row of rows.reverse()) stack.push({ ...row, depth: depth + 1 })
   }
   const main = (steps.find(({ severity }) => severity === 'bad') ?? steps[0]) as Step
   const worst = Math.max(...steps.map(({ severity }) => severities.indexOf(severity)))
@@ -176,7 +178,7 @@ function rowKeyOf(event: StoryEvent): string {
 /** Effects that are further apart get separate rows. */
 const rowSpanMs = 60_000
 
-function rowsOf(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
+function groupIntoRows(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
   const rows: { events: StoryEvent[]; omitted: number }[] = []
   const byKey = new Map<string, StoryEvent[]>()
   const byKind = new Map<string, typeof rows>()
@@ -189,21 +191,21 @@ function rowsOf(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
       continue
     }
     const row = { events: [event], omitted: 0 }
-    const alike = byKind.get(event.kind) ?? []
-    const last = alike.at(-1)
-    if (last !== undefined && alike.length >= alikeMax && !kept.has(event.id)) {
+    const sameKind = byKind.get(event.kind) ?? []
+    const last = sameKind.at(-1)
+    if (last !== undefined && sameKind.length >= sameKindMax && !kept.has(event.id)) {
       last.omitted++
       continue
     }
     byKey.set(key, row.events)
-    byKind.set(event.kind, [...alike, row])
+    byKind.set(event.kind, [...sameKind, row])
     rows.push(row)
   }
   return rows
 }
 
 /** Returns the first event, with the partitions and rejected requests of all events merged in. */
-export function summed(events: readonly StoryEvent[]): StoryEvent {
+export function mergeEvents(events: readonly StoryEvent[]): StoryEvent {
   const first = events[0] as StoryEvent
   if (events.length === 1 || first.about.topics === undefined) return first
   const topics = unionOf(events.flatMap(({ about }) => about.topics ?? []))

@@ -1,11 +1,11 @@
 /** Lays events out on a timeline, with one lane per node and one per kind of change. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { subjectOf } from './absences.ts'
+import { affectedNodeOf } from './absences.ts'
 import type { Condition } from './conditions.ts'
 import { isAbout, severities, type Subject } from './incidents.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { storyOf, type Story, type StoryEvent } from './story.ts'
-import { ascending, clause, figure, named, partitionCount } from './words.ts'
+import { toEventHistory, type Story, type StoryEvent } from './story.ts'
+import { ascending, toClause, figure, named, partitionCount } from './words.ts'
 
 /** A point in time. */
 export interface Mark {
@@ -49,7 +49,7 @@ const sharedLanes = {
   changes: 'Changes',
 }
 
-const awayLabels = {
+const outageLabels = {
   shutDown: 'shut down',
   died: 'crashed',
   killed: 'down',
@@ -58,28 +58,28 @@ const awayLabels = {
   silent: 'unresponsive',
 }
 
-type Placed<Item> = readonly [lane: string, item: Item]
+type LaneItem<Item> = readonly [lane: string, item: Item]
 
 export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOptions = {}): Lane[] {
   const { sinceMs = -Infinity, untilMs = Infinity, about } = options
-  const story = storyOf(events)
+  const history = toEventHistory(events)
   // Node and quorum events are relevant to every subject.
   const isShown = (event: StoryEvent): boolean =>
     about === undefined ||
     isAbout(event, about) ||
     (event.about.topics === undefined && event.about.group === undefined)
-  const states = story.conditions.all.filter(({ event }) => isShown(event))
-  const spans = [...termsOf(story), ...states.map(spanOf)].filter(
+  const conditions = history.conditions.all.filter(({ event }) => isShown(event))
+  const spans = [...leaderEpochSpans(history), ...conditions.map(spanOf)].filter(
     ([, { time, endMs }]) => time <= untilMs && (endMs ?? Infinity) >= sinceMs,
   )
-  const marks = story.events
+  const marks = history.events
     .filter(event => event.time >= sinceMs && event.time <= untilMs && isShown(event))
     .flatMap(markOf)
   const ids = ascending([
     ...(options.nodes ?? []),
-    ...story.events.filter(({ kind }) => /^(node|broker)\./.test(kind)).map(subjectOf),
+    ...history.events.filter(({ kind }) => /^(node|broker)\./.test(kind)).map(affectedNodeOf),
   ])
-  const own = <Item>(placed: readonly Placed<Item>[], key: string): Item[] =>
+  const own = <Item>(placed: readonly LaneItem<Item>[], key: string): Item[] =>
     placed.flatMap(([lane, item]) => (lane === key ? [item] : [])).slice(-itemsPerLaneMax)
   return [
     ...ids.map(id => [`node-${id}`, `Node ${id}`] as const),
@@ -95,7 +95,7 @@ export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOpt
 }
 
 /** Returns one span per quorum leader epoch. */
-function termsOf({ events }: Story): Placed<Span>[] {
+function leaderEpochSpans({ events }: Story): LaneItem<Span>[] {
   const elections = events.filter(event => event.kind === 'quorum.leader')
   return elections.map(({ id, time, facts }, at) => [
     'quorum',
@@ -109,11 +109,11 @@ function termsOf({ events }: Story): Placed<Span>[] {
   ])
 }
 
-function spanOf({ kind, node, event, endMs }: Condition): Placed<Span> {
+function spanOf({ kind, node, event, endMs }: Condition): LaneItem<Span> {
   const count = figure(partitionCount(event.about.topics))
   const own = `node-${node}`
   const [lane, label] = {
-    away: [own, event.kind === 'node.away' ? awayLabels[event.facts.how] : 'down'],
+    away: [own, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
     diskLow: [own, 'low disk space'],
     diskFull: [own, 'disk full'],
     diskSlow: [own, 'disk slow'],
@@ -138,14 +138,14 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
   [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
 ]
 
-function markOf(event: StoryEvent): Placed<Mark>[] {
+function markOf(event: StoryEvent): LaneItem<Mark>[] {
   const found = markLanes.find(([kinds]) => kinds.test(event.kind))
   if (found === undefined) return []
   const { sentence, severity } = describeEvent(event)
-  const label = shortLabelOf(event) ?? clause(sentence)
+  const label = shortLabelOf(event) ?? toClause(sentence)
   return [
     [
-      found[1] ?? `node-${subjectOf(event)}`,
+      found[1] ?? `node-${affectedNodeOf(event)}`,
       { eventId: event.id, time: event.time, label, severity },
     ],
   ]

@@ -154,8 +154,8 @@ function commandsByTopic(
   reports: readonly LeaderlessReport[],
   bootstrapServers: string | null,
 ): string[] {
-  const choosable = reports.filter(({ choice }) => choice !== null)
-  const topics = [...new Set(choosable.map(({ topic }) => topic))]
+  const electableReports = reports.filter(({ choice }) => choice !== null)
+  const topics = [...new Set(electableReports.map(({ topic }) => topic))]
   if (topics.length === 0) return []
   const more = topics.length - explainedMax
   return [
@@ -226,15 +226,15 @@ function describeBlocker(
       return { state: 'electing', why, loss: null }
     }
     case 'eligibleDown':
-      return waitsForWhole(partition, ids)
+      return waitingForCompleteReplica(partition, ids)
     case 'inDoubtDown':
-      return waitsForAll(partition, ids)
+      return waitingForUnverifiedReplicas(partition, ids)
     case 'recordsMayBeMissing':
-      return waitsForMore(partition, ids)
+      return waitingForDownReplicas(partition, ids)
     case 'diskLost':
-      return needsChoice(partition, ids)
+      return uncleanElectionDiagnosis(partition, ids)
     case 'corrupt':
-      return lacksRecords(partition, ids)
+      return missingRecordsDiagnosis(partition, ids)
     case 'diverged':
       return {
         state: 'needsChoice',
@@ -249,34 +249,40 @@ function describeBlocker(
 function describeMetadata(partition: LeaderlessPartition): Diagnosis {
   const { replicas, isr, elr = [], up } = partition
   const isDown = (id: BrokerId): boolean => !up.includes(id)
-  const inDoubt = inDoubtOf(partition)
+  const unverified = lastKnownElrOf(partition)
   const complete = replicas.filter(
-    id => elr.includes(id) || (isr.includes(id) && !inDoubt.includes(id)),
+    id => elr.includes(id) || (isr.includes(id) && !unverified.includes(id)),
   )
   const ready = complete.filter(id => !isDown(id))
   if (ready.length > 0) {
     const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records, and an election is in progress.`
     return { state: 'electing', why, loss: null }
   }
-  if (complete.length > 0) return waitsForWhole(partition, complete)
-  if (inDoubt.some(isDown)) return waitsForAll(partition, inDoubt.filter(isDown))
-  const lacking = inDoubt.filter(id => missingCountOf(partition, id) > 0)
-  if (lacking.length === 0) return needsChoice(partition, inDoubt)
+  if (complete.length > 0) return waitingForCompleteReplica(partition, complete)
+  if (unverified.some(isDown))
+    return waitingForUnverifiedReplicas(partition, unverified.filter(isDown))
+  const incomplete = unverified.filter(id => missingCountOf(partition, id) > 0)
+  if (incomplete.length === 0) return uncleanElectionDiagnosis(partition, unverified)
   const down = replicas.filter(isDown)
-  return down.length > 0 ? waitsForMore(partition, down) : lacksRecords(partition, lacking)
+  return down.length > 0
+    ? waitingForDownReplicas(partition, down)
+    : missingRecordsDiagnosis(partition, incomplete)
 }
 
-const inDoubtOf = ({ replicas, lastKnownElr = [] }: LeaderlessPartition): BrokerId[] =>
+const lastKnownElrOf = ({ replicas, lastKnownElr = [] }: LeaderlessPartition): BrokerId[] =>
   replicas.filter(id => lastKnownElr.includes(id))
 
-function waitsForMore(partition: LeaderlessPartition, down: readonly BrokerId[]): Diagnosis {
-  const inDoubt = inDoubtOf(partition)
-  const lacking = partition.up.filter(id => missingCountOf(partition, id) > 0)
+function waitingForDownReplicas(
+  partition: LeaderlessPartition,
+  down: readonly BrokerId[],
+): Diagnosis {
+  const unverified = lastKnownElrOf(partition)
+  const incomplete = partition.up.filter(id => missingCountOf(partition, id) > 0)
   const cause = partition.recovering === true ? 'in a disk failure' : 'in a crash or disk failure'
   const evidence =
-    lacking.length > 0
-      ? describeLosses(partition, lacking)
-      : `${capital(nodes(inDoubt))} may have lost records ${cause}.${otherReplicasText(partition, [])}`
+    incomplete.length > 0
+      ? describeLosses(partition, incomplete)
+      : `${capital(nodes(unverified))} may have lost records ${cause}.${otherReplicasText(partition, [])}`
   return {
     state: 'waitsForAll',
     why: `: it is waiting for ${nodes(down)}, which may have more records. ${evidence}`,
@@ -284,23 +290,26 @@ function waitsForMore(partition: LeaderlessPartition, down: readonly BrokerId[])
   }
 }
 
-function lacksRecords(partition: LeaderlessPartition, lacking: readonly BrokerId[]): Diagnosis {
-  const isAlone = partition.replicas.every(
-    id => id === lacking[0] || hasRecords(partition, id) === false,
+function missingRecordsDiagnosis(
+  partition: LeaderlessPartition,
+  incomplete: readonly BrokerId[],
+): Diagnosis {
+  const isOnlyReplicaWithData = partition.replicas.every(
+    id => id === incomplete[0] || hasRecords(partition, id) === false,
   )
   return {
     state: 'needsChoice',
-    why: `. ${describeLosses(partition, lacking)}`,
-    loss: isAlone ? 'the missing records' : 'the records missing from that replica',
+    why: `. ${describeLosses(partition, incomplete)}`,
+    loss: isOnlyReplicaWithData ? 'the missing records' : 'the records missing from that replica',
   }
 }
 
-function describeLosses(partition: LeaderlessPartition, lacking: readonly BrokerId[]): string {
-  const losses = lacking.map(id => {
+function describeLosses(partition: LeaderlessPartition, incomplete: readonly BrokerId[]): string {
+  const losses = incomplete.map(id => {
     const count = missingCountOf(partition, id)
     return `${nodes([id])} has lost ${count > 0 ? offsets(count) : 'records'}`
   })
-  return `${capital(listed(losses))} to missing or corrupt files.${otherReplicasText(partition, lacking)}`
+  return `${capital(listed(losses))} to missing or corrupt files.${otherReplicasText(partition, incomplete)}`
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
@@ -309,58 +318,70 @@ const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
 const offsets = (count: number): string =>
   `at least ${figure(count)} ${count === 1 ? 'offset' : 'offsets'}`
 
-function waitsForWhole(partition: LeaderlessPartition, complete: readonly BrokerId[]): Diagnosis {
-  const whom =
+function waitingForCompleteReplica(
+  partition: LeaderlessPartition,
+  complete: readonly BrokerId[],
+): Diagnosis {
+  const awaitedText =
     complete.length === 1
       ? `${nodes(complete)}, the only replica known to have all of its records`
       : `one of ${nodes(complete)}, which have all of its records`
   return {
     state: 'waitsForWhole',
-    why: `: it is waiting for ${whom}.${otherReplicasText(partition, complete)}`,
+    why: `: it is waiting for ${awaitedText}.${otherReplicasText(partition, complete)}`,
     loss: `the records stored only on ${nodes(complete)}${knownLoss(partition)}`,
   }
 }
 
-function waitsForAll(partition: LeaderlessPartition, away: readonly BrokerId[]): Diagnosis {
-  const inDoubt = inDoubtOf(partition)
-  const doubt =
+function waitingForUnverifiedReplicas(
+  partition: LeaderlessPartition,
+  downReplicas: readonly BrokerId[],
+): Diagnosis {
+  const unverified = lastKnownElrOf(partition)
+  const lossText =
     partition.recovering === true
       ? 'may have lost them in a disk failure.'
-      : `may have lost the latest ones. When ${inDoubt.length === 1 ? 'it is' : 'all of them are'} back, the replica with the longest log will be elected.`
+      : `may have lost the latest ones. When ${unverified.length === 1 ? 'it is' : 'all of them are'} back, the replica with the longest log will be elected.`
   return {
     state: 'waitsForAll',
-    why: `: it is waiting for ${nodes(away)}. ${capital(nodes(inDoubt))} had all of its records, but ${doubt}${otherReplicasText(partition, inDoubt)}`,
-    loss: `any records stored only on ${nodes(away)}${knownLoss(partition)}`,
+    why: `: it is waiting for ${nodes(downReplicas)}. ${capital(nodes(unverified))} had all of its records, but ${lossText}${otherReplicasText(partition, unverified)}`,
+    loss: `any records stored only on ${nodes(downReplicas)}${knownLoss(partition)}`,
   }
 }
 
 /** All replicas that had every committed record are up, and none of them can lead. */
-function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[]): Diagnosis {
+function uncleanElectionDiagnosis(
+  partition: LeaderlessPartition,
+  unverified: readonly BrokerId[],
+): Diagnosis {
   const { replicas, up, recovering } = partition
-  const isOne = inDoubt.length === 1
-  const away = replicas.filter(id => !up.includes(id))
-  if (inDoubt.length === 0) {
+  const isOne = unverified.length === 1
+  const downReplicas = replicas.filter(id => !up.includes(id))
+  if (unverified.length === 0) {
     const why = `, and no node is known to have all of its records.${otherReplicasText(partition, [])}`
     return { state: 'needsChoice', why, loss: 'the records that only other replicas had' }
   }
-  const isEmpty = inDoubt.every(id => hasRecords(partition, id) === false)
+  const isEmpty = unverified.every(id => hasRecords(partition, id) === false)
   const empty = isOne && recovering === true ? 'with an empty disk' : 'without them'
-  const fate = isEmpty
+  const outcomeText = isEmpty
     ? `came back ${empty}`
     : 'cannot be elected: a replica is empty, corrupt or still being checked'
-  const hidden =
-    away.length === 0
+  const downReplicasText =
+    downReplicas.length === 0
       ? ''
-      : ` ${capital(nodes(away))} ${away.length === 1 ? 'is' : 'are'} down and may have some of the records.`
-  const isOneMoreUp = replicas.some(
-    id => up.includes(id) && !inDoubt.includes(id) && hasRecords(partition, id) !== false,
+      : ` ${capital(nodes(downReplicas))} ${downReplicas.length === 1 ? 'is' : 'are'} down and may have some of the records.`
+  const hasOtherCandidate = replicas.some(
+    id => up.includes(id) && !unverified.includes(id) && hasRecords(partition, id) !== false,
   )
   const lost =
-    isEmpty || isOneMoreUp ? `the records that only ${nodes(inDoubt)} had` : 'the missing records'
+    isEmpty || hasOtherCandidate
+      ? `the records that only ${nodes(unverified)} had`
+      : 'the missing records'
   return {
     state: 'needsChoice',
-    why: `. ${capital(nodes(inDoubt))}, which had all of its records, ${fate}.${otherReplicasText(partition, inDoubt)}${hidden}`,
-    loss: away.length === 0 ? lost : `${lost} and any stored only on ${nodes(away)}`,
+    why: `. ${capital(nodes(unverified))}, which had all of its records, ${outcomeText}.${otherReplicasText(partition, unverified)}${downReplicasText}`,
+    loss:
+      downReplicas.length === 0 ? lost : `${lost} and any stored only on ${nodes(downReplicas)}`,
   }
 }
 
@@ -369,16 +390,16 @@ function electionEffectOf(partition: LeaderlessPartition, loss: string): string 
   const { replicas, up } = partition
   const electable = replicas.filter(id => up.includes(id))
   if (electable.length === 0) return null
-  const filled = electable.filter(id => hasRecords(partition, id) !== false)
-  const kept =
-    filled.length === 0
+  const nonEmpty = electable.filter(id => hasRecords(partition, id) !== false)
+  const electedText =
+    nonEmpty.length === 0
       ? 'an empty replica'
-      : filled.length === 1
-        ? filled.some(id => missingCountOf(partition, id) > 0)
-          ? `${nodes(filled)} with its intact records`
-          : nodes(filled)
-        : `the most complete replica among ${nodes(filled)}`
-  return `To elect ${kept} and lose ${loss}`
+      : nonEmpty.length === 1
+        ? nonEmpty.some(id => missingCountOf(partition, id) > 0)
+          ? `${nodes(nonEmpty)} with its intact records`
+          : nodes(nonEmpty)
+        : `the most complete replica among ${nodes(nonEmpty)}`
+  return `To elect ${electedText} and lose ${loss}`
 }
 
 const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica | undefined =>
@@ -386,8 +407,8 @@ const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica 
 
 /** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
-  const copy = replicaOf(partition, id)
-  return copy === undefined ? null : (copy.logEndOffset ?? copy.sizeBytes) > 0
+  const replica = replicaOf(partition, id)
+  return replica === undefined ? null : (replica.logEndOffset ?? replica.sizeBytes) > 0
 }
 
 /** Returns a sentence that describes the running replicas, as far as they are known. */
@@ -395,13 +416,13 @@ function otherReplicasText(partition: LeaderlessPartition, except: readonly Brok
   const descriptions = partition.replicas
     .filter(id => partition.up.includes(id) && !except.includes(id))
     .flatMap(id => {
-      const copy = replicaOf(partition, id)
-      return copy === undefined ? [] : [`${nodes([id])} has ${amountOf(copy)}`]
+      const replica = replicaOf(partition, id)
+      return replica === undefined ? [] : [`${nodes([id])} has ${replicaContentText(replica)}`]
     })
   return descriptions.length === 0 ? '' : ` ${capital(listed(descriptions))}.`
 }
 
-function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownReplica): string {
+function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: KnownReplica): string {
   if (missingCount > 0) return `a replica that is missing ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined

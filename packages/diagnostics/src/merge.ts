@@ -8,7 +8,9 @@ interface Linked {
 }
 
 /** The metadata log is one sequence, and so are the events of each process. */
-function placeOf(id: EventId): readonly [sequence: string, major: number, minor: number] {
+function sequencePositionOf(
+  id: EventId,
+): readonly [sequence: string, major: number, minor: number] {
   const dot = id.lastIndexOf('.')
   const offset = offsetOf(id)
   return [offset === null ? id.slice(0, dot) : 'm', offset ?? 0, Number(id.slice(dot + 1))]
@@ -18,15 +20,16 @@ function placeOf(id: EventId): readonly [sequence: string, major: number, minor:
  * Keeps the newest version of each event. Clocks can be skewed or jump, so sequence order and
  * causal order take precedence over timestamps.
  */
-export function merged(events: Iterable<ClusterEvent>): ClusterEvent[] {
+export function mergeJournals(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const newest = new Map<EventId, ClusterEvent>()
   for (const event of events) {
     const other = newest.get(event.id)
     if (other === undefined || lastTimeOf(event) >= lastTimeOf(other)) newest.set(event.id, event)
   }
-  const byTime = Array.from(newest.values(), event => ({ event, place: placeOf(event.id) })).sort(
-    (a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1),
-  )
+  const byTime = Array.from(newest.values(), event => ({
+    event,
+    place: sequencePositionOf(event.id),
+  })).sort((a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1))
   // Each sequence keeps the positions that its timestamps give it, but fills them in its own order.
   const sequences = Map.groupBy(byTime, ({ place }) => place[0])
   for (const members of sequences.values())
@@ -36,12 +39,12 @@ export function merged(events: Iterable<ClusterEvent>): ClusterEvent[] {
 
 /** Moves each cause before its effects. Breaks cycles, which only a corrupt file can contain. */
 export function causesFirst<Event extends Linked>(events: readonly Event[]): Event[] {
-  const waiting = new Map(events.map(event => [event.id, event]))
+  const unvisited = new Map(events.map(event => [event.id, event]))
   const ordered: Event[] = []
   for (const { id } of events) {
     const chain: Event[] = []
-    for (let next = waiting.get(id); next !== undefined; next = waiting.get(next.cause ?? '')) {
-      waiting.delete(next.id)
+    for (let next = unvisited.get(id); next !== undefined; next = unvisited.get(next.cause ?? '')) {
+      unvisited.delete(next.id)
       chain.push(next)
     }
     const first = chain.at(-1)

@@ -2,7 +2,7 @@
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
 import type { StoryEvent } from './story.ts'
-import { linkRejectionOf, openOf, type Situation } from './view.ts'
+import { linkRejectionOf, openOf, type ClusterState } from './view.ts'
 
 export interface Remedy {
   readonly text: string
@@ -26,26 +26,30 @@ const commandOf = (words: readonly (string | number)[]): string =>
   words.map(word => printableWord(String(word))).join(' ')
 
 export class Remedies {
-  readonly #situation: Situation
+  readonly #cluster: ClusterState
   readonly #context: RemedyContext
 
-  constructor(situation: Situation, setting: RemedyContext) {
-    this.#situation = situation
-    this.#context = setting
+  constructor(cluster: ClusterState, context: RemedyContext) {
+    this.#cluster = cluster
+    this.#context = context
   }
 
   /** Builds a client command. A name that starts with a dash is placed after `--`. */
-  client(verb: string, name: string | null, ...options: readonly (string | number)[]): string {
+  clientCommand(
+    subcommand: string,
+    name: string | null,
+    ...options: readonly (string | number)[]
+  ): string {
     const words = [...options, ...(this.#context.clientWords ?? [])]
     const rest =
       name === null ? words : name.startsWith('-') ? [...words, '--', name] : [name, ...words]
-    return commandOf(['trimaran', ...verb.split(' '), ...rest])
+    return commandOf(['trimaran', ...subcommand.split(' '), ...rest])
   }
 
   /**
    * Builds a command that needs the cluster's files. Null unless `cluster up` started the cluster.
    */
-  local(...words: readonly (string | number)[]): string | null {
+  localCommand(...words: readonly (string | number)[]): string | null {
     const { startedBy, directory } = this.#context
     if (startedBy !== 'cluster up') return null
     return commandOf([
@@ -57,71 +61,75 @@ export class Remedies {
 
   restoreStrays(...options: readonly string[]): string {
     return (
-      this.local('strays', 'restore', ...options) ??
-      this.client('strays restore', 'DATA_DIRECTORY', ...options)
+      this.localCommand('strays', 'restore', ...options) ??
+      this.clientCommand('strays restore', 'DATA_DIRECTORY', ...options)
     )
   }
 
-  #onNode(verb: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
-    if (this.#context.startedBy !== 'container') return this.local('cluster', verb, node)
+  #nodeCommand(subcommand: 'restart' | 'resume' | 'logs', node: NodeId): string | null {
+    if (this.#context.startedBy !== 'container')
+      return this.localCommand('cluster', subcommand, node)
     // In a compose file, a node's host name is its service name.
-    const host = this.#situation.view?.nodes.find(({ id }) => id === node)?.host ?? ''
+    const host = this.#cluster.snapshot?.nodes.find(({ id }) => id === node)?.host ?? ''
     if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null
-    return commandOf(['docker', 'compose', verb === 'resume' ? 'unpause' : verb, host])
+    return commandOf(['docker', 'compose', subcommand === 'resume' ? 'unpause' : subcommand, host])
   }
 
   /**
    * Returns the steps that bring a node back. A stopped cluster is started as a whole, so it gets
    * only the preparatory steps.
    */
-  forAway(node: NodeId): Remedy[] {
-    if (linkRejectionOf(this.#situation, node) !== null) {
+  forDownNode(node: NodeId): Remedy[] {
+    if (linkRejectionOf(this.#cluster, node) !== null) {
       const text =
         `Compare the configuration of node ${node} with that of the other nodes: cluster id, ` +
         'node.link.secret, certificates and credentials. Correct it, then restart the node.'
-      return [{ text, command: this.#onNode('logs', node) }]
+      return [{ text, command: this.#nodeCommand('logs', node) }]
     }
-    const { story, view } = this.#situation
-    const absence = story.find(
-      openOf(story, 'away').find(each => each.node === node)?.event.id ?? null,
+    const { history, snapshot } = this.#cluster
+    const nodeOutage = history.find(
+      openOf(history, 'away').find(each => each.node === node)?.event.id ?? null,
     )
-    const how = absence?.kind === 'node.away' ? absence.facts.how : null
-    const cause = story.find(absence?.cause ?? null)
-    const before = [
+    const failureMode = nodeOutage?.kind === 'node.away' ? nodeOutage.facts.how : null
+    const cause = history.find(nodeOutage?.cause ?? null)
+    const preparation = [
       ...(cause === undefined ? [] : this.forCause(cause)),
-      ...(how === 'died'
+      ...(failureMode === 'died'
         ? [
             {
               text: `Fix the error reported by node ${node}. Its log has the details.`,
-              command: this.#onNode('logs', node),
+              command: this.#nodeCommand('logs', node),
             },
           ]
         : []),
     ]
-    if (how === 'cutOff') {
+    if (failureMode === 'cutOff') {
       const text = `Repair the network between node ${node} and the other nodes. It then rejoins automatically.`
       return [{ text, command: null }]
     }
-    if (view === null) return before
-    if (how === 'paused')
-      return [{ text: `Resume node ${node}.`, command: this.#onNode('resume', node) }]
-    if (how !== 'silent' && view.nodes.some(({ id, answers }) => id === node && answers === true))
+    if (snapshot === null) return preparation
+    if (failureMode === 'paused')
+      return [{ text: `Resume node ${node}.`, command: this.#nodeCommand('resume', node) }]
+    if (
+      failureMode !== 'silent' &&
+      snapshot.nodes.some(({ id, answers }) => id === node && answers === true)
+    )
       return [
         {
           text: `Node ${node} is running but not ready yet. If this persists, check its log.`,
-          command: this.#onNode('logs', node),
+          command: this.#nodeCommand('logs', node),
         },
       ]
     const text =
-      how === 'silent'
+      failureMode === 'silent'
         ? `Check the machine and network of node ${node}. If its process hangs, restart it.`
-        : `${before.length === 0 ? 'Start' : 'Then start'} node ${node}.`
-    return [...before, { text, command: this.#onNode('restart', node) }]
+        : `${preparation.length === 0 ? 'Start' : 'Then start'} node ${node}.`
+    return [...preparation, { text, command: this.#nodeCommand('restart', node) }]
   }
 
   forFullDisk(node: NodeId): Remedy[] {
     const text = `Free up disk space on node ${node}: expand the volume, or delete records from the largest topics.`
-    return [{ text, command: this.client('topics list', null, '--size') }]
+    return [{ text, command: this.clientCommand('topics list', null, '--size') }]
   }
 
   forSlowDisk(node: NodeId): Remedy[] {
@@ -150,7 +158,7 @@ export class Remedies {
       resource
     ]
     if (words.length === 0 || name === undefined) return []
-    const command = this.client(
+    const command = this.clientCommand(
       `configs alter ${resource === 'cluster' ? 'broker' : resource}`,
       name,
       ...words,

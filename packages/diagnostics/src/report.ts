@@ -7,7 +7,7 @@ import { incidentsOf, type Incident, type Selection, type Step } from './inciden
 import { lanesOf, type Lane, type Mark } from './lanes.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './sentences.ts'
-import { storyOf, type Story } from './story.ts'
+import { toEventHistory, type Story } from './story.ts'
 import { counted, duration, figure } from './words.ts'
 
 export interface ReportTable {
@@ -67,9 +67,9 @@ const utc = new Intl.DateTimeFormat('sv', {
   fractionalSecondDigits: 3,
 })
 /** Formats a time as `2026-12-26 02:50:56.413`. */
-const stamp = (timeMs: number): string => utc.format(timeMs).replace(',', '.')
-const clock = (timeMs: number): string => stamp(timeMs).slice(11, 23)
-const sign = (severity: Severity): Markup => markup`<i class="sign ${severity}"></i>`
+const formatTimestamp = (timeMs: number): string => utc.format(timeMs).replace(',', '.')
+const formatTimeOfDay = (timeMs: number): string => formatTimestamp(timeMs).slice(11, 23)
+const severityIcon = (severity: Severity): Markup => markup`<i class="sign ${severity}"></i>`
 
 export function reportOf(report: Report): string {
   const {
@@ -82,14 +82,14 @@ export function reportOf(report: Report): string {
     sinceMs,
     untilMs,
   } = report
-  const story = storyOf(report.events)
-  const all = incidentsOf(story, { sinceMs, about: report.about }).filter(
+  const history = toEventHistory(report.events)
+  const all = incidentsOf(history, { sinceMs, about: report.about }).filter(
     ({ startMs }) => startMs <= untilMs,
   )
   const incidents = all.slice(-incidentsMax)
   const shown = new Set(incidents.flatMap(({ steps }) => steps.map(({ event }) => event.id)))
-  const period = `${stamp(sinceMs).slice(0, 19)} UTC, for ${duration(untilMs - sinceMs)}`
-  const left = all.length - incidents.length
+  const period = `${formatTimestamp(sinceMs).slice(0, 19)} UTC, for ${duration(untilMs - sinceMs)}`
+  const omittedCount = all.length - incidents.length
   return markup`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -99,52 +99,52 @@ export function reportOf(report: Report): string {
 <style>${new Markup(reportStyle)}</style>
 <main>
 <header>
-<p class="soft">${sign(severity)} <b>${title}</b> · ${period}</p>
+<p class="soft">${severityIcon(severity)} <b>${title}</b> · ${period}</p>
 <h1>${headline}</h1>
 ${paragraphs.map(text => markup`<p class="lead">${text}</p>`)}
 </header>
 ${figures.length > 0 && markup`<dl class="card figures">${figures.map(([label, value, isBad]) => markup`<div><dt>${label}</dt><dd class="${isBad === true && 'bad'}">${value}</dd></div>`)}</dl>`}
-${timeline(lanesOf(story, report), report, shown)}
-${tables.map(table)}
-<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${left > 0 && `; the first ${figure(left)} are omitted`}</small></h2>
-${incidents.map(incident)}
+${renderTimeline(lanesOf(history, report), report, shown)}
+${tables.map(renderTable)}
+<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${figure(omittedCount)} are omitted`}</small></h2>
+${incidents.map(renderIncident)}
 </section>
 </main>
 </html>
 `.text
 }
 
-function timeline(
+function renderTimeline(
   lanes: readonly Lane[],
   { sinceMs, untilMs }: Report,
   shown: ReadonlySet<EventId>,
 ): Markup {
   const spanMs = Math.max(untilMs - sinceMs, 1)
-  const share = (timeMs: number): number =>
+  const percentAt = (timeMs: number): number =>
     Math.min(Math.max((timeMs - sinceMs) / spanMs, 0), 1) * 100
   const item = ({ eventId, time, label, severity }: Mark, endMs: number | null): Markup => {
-    const width = endMs !== null && `;width:${(share(endMs) - share(time)).toFixed(2)}%`
-    const tooltip = `${clock(time)} ${label}`
+    const width = endMs !== null && `;width:${(percentAt(endMs) - percentAt(time)).toFixed(2)}%`
+    const tooltip = `${formatTimeOfDay(time)} ${label}`
     const link = shown.has(eventId) && markup` href="#${eventId}" aria-label="${tooltip}"`
-    return markup`<a class="${endMs === null ? 'mark' : 'span'} ${severity}" style="left:${share(time).toFixed(2)}%${width}" title="${tooltip}"${link}>${endMs !== null && label}</a>`
+    return markup`<a class="${endMs === null ? 'mark' : 'span'} ${severity}" style="left:${percentAt(time).toFixed(2)}%${width}" title="${tooltip}"${link}>${endMs !== null && label}</a>`
   }
   const [from, to] = spanMs > 86_400_000 ? [5, 16] : [11, 19]
   const ticks = Array.from({ length: tickCount }, (_, at) =>
-    stamp(sinceMs + (spanMs * at) / tickCount).slice(from, to),
+    formatTimestamp(sinceMs + (spanMs * at) / tickCount).slice(from, to),
   )
   return markup`<section class="card"><h2>Timeline</h2><div class="lanes">
 <span></span><div class="ticks">${ticks.map(text => markup`<span>${text}</span>`)}</div>
 ${lanes.map(({ name, spans, marks }) => markup`<span>${name}</span><div class="lane">${spans.map(span => item(span, span.endMs ?? untilMs))}${marks.map(mark => item(mark, null))}</div>\n`)}</div></section>`
 }
 
-const table = ({ title, head, rows }: ReportTable): Markup =>
+const renderTable = ({ title, head, rows }: ReportTable): Markup =>
   markup`<section class="card"><h2>${title}</h2><table>
 <tr>${head.map(text => markup`<th>${text}</th>`)}</tr>
 ${rows.map(row => markup`<tr>${row.map(text => markup`<td>${text}</td>`)}</tr>\n`)}</table></section>`
 
-const incident = ({ steps }: Incident): Markup => markup`<ol>${steps.map(step)}</ol>\n`
+const renderIncident = ({ steps }: Incident): Markup => markup`<ol>${steps.map(renderStep)}</ol>\n`
 
-function step({
+function renderStep({
   event,
   depth,
   severity,
@@ -153,17 +153,19 @@ function step({
   isProbable,
   isOngoing,
   omitted,
-  ...told
+  ...description
 }: Step): Markup {
-  const more = Object.entries({ Rule: told.rule, Lost: told.loss, Cost: told.cost }).filter(
-    ([, text]) => text !== null,
-  )
+  const more = Object.entries({
+    Rule: description.rule,
+    Lost: description.loss,
+    Cost: description.cost,
+  }).filter(([, text]) => text !== null)
   const notes = [
     detail,
     isOngoing && 'ongoing',
     omitted > 0 && `and ${figure(omitted)} more like it`,
   ]
-  const line = markup`<time>${clock(event.time)}</time><span class="what" style="--depth:${Math.min(depth, 8)}">${sign(severity)} ${isProbable && markup`<small>probably</small> `}<bdi>${sentence}</bdi></span><small>${notes.filter(Boolean).join(', ')}</small>`
+  const line = markup`<time>${formatTimeOfDay(event.time)}</time><span class="what" style="--depth:${Math.min(depth, 8)}">${severityIcon(severity)} ${isProbable && markup`<small>probably</small> `}<bdi>${sentence}</bdi></span><small>${notes.filter(Boolean).join(', ')}</small>`
   return more.length === 0
     ? markup`<li id="${event.id}"><div class="step">${line}</div></li>\n`
     : markup`<li id="${event.id}"><details><summary class="step">${line}</summary>${more.map(([label, text]) => markup`<p><b>${label}</b> ${text}</p>`)}</details></li>\n`

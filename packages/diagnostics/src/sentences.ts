@@ -45,12 +45,12 @@ const isSummed = ({ kind }: StoryEvent): boolean =>
  * by its kind alone.
  */
 function draftOf(event: StoryEvent): DescriptionDraft {
-  const plain = { sentence: `Node ${event.node} reported ${named(event.kind)}` }
-  if (!Object.hasOwn(describers, event.kind)) return plain
+  const fallback = { sentence: `Node ${event.node} reported ${named(event.kind)}` }
+  if (!Object.hasOwn(describers, event.kind)) return fallback
   try {
     return (describers[event.kind] as (event: StoryEvent) => DescriptionDraft)(event)
   } catch (error) {
-    if (error instanceof TypeError) return plain
+    if (error instanceof TypeError) return fallback
     throw error
   }
 }

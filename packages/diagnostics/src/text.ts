@@ -3,7 +3,7 @@ import type { ClusterEvent } from '@trimaran/common'
 import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'
 import type { Story } from './story.ts'
-import { clause, counted, duration, figure } from './words.ts'
+import { toClause, counted, duration, figure } from './words.ts'
 
 export interface TextStyle {
   readonly columns?: number
@@ -35,35 +35,37 @@ const timeWidth = 8
 /** Deeper steps are not indented further, to leave space for their text. */
 const indentedDepthMax = 8
 /** A step within this time of its parent's timestamp shows an offset instead of the time of day. */
-const momentMs = 10_000
+const relativeTimeMaxMs = 10_000
 
 /** Renders steps as a tree: time, sentence, and the detail aligned to the right. */
 export function treeLines(steps: readonly Step[], style: TextStyle = {}): string[] {
   const { columns = 80, clock = utcClock, paint = text => text } = style
-  const moments: number[] = []
+  const baseTimes: number[] = []
   return steps.flatMap(step => {
     const { time } = step.event
-    const moment = moments[step.depth - 1] ?? Infinity
-    const isNear = time >= moment && time - moment < momentMs
-    moments[step.depth] = isNear ? moment : time
-    const when = (isNear ? `+${duration(time - moment)}` : clock(time)).padStart(timeWidth)
+    const baseTime = baseTimes[step.depth - 1] ?? Infinity
+    const isNear = time >= baseTime && time - baseTime < relativeTimeMaxMs
+    baseTimes[step.depth] = isNear ? baseTime : time
+    const when = (isNear ? `+${duration(time - baseTime)}` : clock(time)).padStart(timeWidth)
     const depth = Math.min(step.depth, indentedDepthMax)
     const branch = depth === 0 ? '' : `${'  '.repeat(depth - 1)}└ `
     const margin = ' '.repeat(timeWidth + 2 + branch.length)
-    const room = columns - margin.length
-    const sentence = `${step.isProbable ? 'probably: ' : ''}${clause(step.sentence)}`
-    const parts = wrapped(sentence, room)
+    const availableColumns = columns - margin.length
+    const sentence = `${step.isProbable ? 'probably: ' : ''}${toClause(step.sentence)}`
+    const parts = wrapped(sentence, availableColumns)
     const lines = parts.map(
       (part, at) =>
         (at === 0 ? `${paint(when, 'faint')}  ${paint(branch, 'faint')}` : margin) +
         paint(part, step.severity),
     )
     if (step.detail !== null) {
-      const gap = room - (parts.at(-1)?.length ?? 0) - step.detail.length
+      const gap = availableColumns - (parts.at(-1)?.length ?? 0) - step.detail.length
       if (gap >= 2) lines.push(`${lines.pop()}${' '.repeat(gap)}${paint(step.detail, 'faint')}`)
       else
         lines.push(
-          ...wrapped(step.detail, room).map(part => paint(part.padStart(columns), 'faint')),
+          ...wrapped(step.detail, availableColumns).map(part =>
+            paint(part.padStart(columns), 'faint'),
+          ),
         )
     }
     if (step.omitted > 0)
@@ -77,11 +79,12 @@ export function incidentLines(incidents: readonly Incident[], style: TextStyle =
   let day = style.today
   return incidents.flatMap((incident, at) => {
     const before = incidents[at - 1]
-    const isApart = before !== undefined && (before.steps.length > 1 || incident.steps.length > 1)
-    const own = style.day?.(incident.startMs)
-    const heading = own === undefined || own === day ? [] : [own]
-    day = own
-    return [...(isApart ? [''] : []), ...heading, ...treeLines(incident.steps, style)]
+    const needsSeparator =
+      before !== undefined && (before.steps.length > 1 || incident.steps.length > 1)
+    const incidentDay = style.day?.(incident.startMs)
+    const heading = incidentDay === undefined || incidentDay === day ? [] : [incidentDay]
+    day = incidentDay
+    return [...(needsSeparator ? [''] : []), ...heading, ...treeLines(incident.steps, style)]
   })
 }
 
@@ -92,7 +95,7 @@ export function textOf(
 ): string {
   const incidents = incidentsOf(events, options)
   const shown = incidents.slice(-(options.incidentsMax ?? incidents.length))
-  const left = incidents.length - shown.length
-  const note = left === 0 ? [] : [`(${counted(left, 'earlier incident')} omitted)`]
+  const omittedCount = incidents.length - shown.length
+  const note = omittedCount === 0 ? [] : [`(${counted(omittedCount, 'earlier incident')} omitted)`]
   return [...note, ...incidentLines(shown, options)].join('\n')
 }

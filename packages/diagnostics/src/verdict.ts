@@ -2,24 +2,24 @@
  * The health verdict: the impact on clients, its cause, whether data is safe, and suggested fixes.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { subjectOf, type Absence } from './absences.ts'
+import { affectedNodeOf, type NodeOutage } from './absences.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
 import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
-import { rackRiskOf, riskOf, type Finding, type Rule } from './findings/finding.ts'
+import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
 import { uncheckedOf } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
-import { stepOf, summed, type Step } from './incidents.ts'
+import { stepOf, mergeEvents, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { Story, storyOf, type StoryEvent } from './story.ts'
+import { Story, toEventHistory, type StoryEvent } from './story.ts'
 import {
   openOf,
-  situationOfEvents,
+  stateFromEvents,
   situationOfView,
-  type Situation,
+  type ClusterState,
   linkRejectionOf,
 } from './view.ts'
-import { clause, counted, partitionCount, named } from './words.ts'
+import { toClause, counted, partitionCount, named } from './words.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'
 
@@ -57,10 +57,10 @@ export interface HealthVerdict {
 
 /** Evaluates a running cluster. Without a journal, the verdict has no causal chain. */
 export const verdictOf = (
-  view: HealthSnapshot,
+  snapshot: HealthSnapshot,
   events: Story | Iterable<ClusterEvent>,
-  setting: RemedyContext = {},
-): HealthVerdict => evaluate(situationOfView(storyOf(events), view), setting)
+  context: RemedyContext = {},
+): HealthVerdict => evaluate(situationOfView(toEventHistory(events), snapshot), context)
 
 /** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000
@@ -70,70 +70,76 @@ const stopSpanMs = 2000
  */
 export function lastVerdictOf(
   events: readonly ClusterEvent[],
-  setting: RemedyContext = {},
+  context: RemedyContext = {},
   paused: readonly NodeId[] = [],
 ): HealthVerdict {
   const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
-  const whole = new Story(events, { paused })
-  const untilMs = finalStopOf(events, whole, lastMs)
-  const story = untilMs === null ? whole : new Story(events, { paused, untilMs })
-  return evaluate(situationOfEvents(story, untilMs ?? lastMs), setting)
+  const fullHistory = new Story(events, { paused })
+  const untilMs = finalShutdownTime(events, fullHistory, lastMs)
+  const history = untilMs === null ? fullHistory : new Story(events, { paused, untilMs })
+  return evaluate(stateFromEvents(history, untilMs ?? lastMs), context)
 }
 
 /**
  * Returns when the last nodes began to stop together, or null if the events do not end that way.
  */
-function finalStopOf(events: readonly ClusterEvent[], story: Story, lastMs: number): number | null {
-  const absences = openOf(story, 'away').flatMap(({ event }) =>
+function finalShutdownTime(
+  events: readonly ClusterEvent[],
+  history: Story,
+  lastMs: number,
+): number | null {
+  const outages = openOf(history, 'away').flatMap(({ event }) =>
     event.kind === 'node.away' ? [event] : [],
   )
   const fenced = new Set(
-    story.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
+    history.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
   )
-  const away = new Set(absences.map(({ about }) => about.nodes?.[0]))
-  const isAllAway = events.every(({ id, node }) => offsetOf(id) !== null || away.has(node))
+  const downIds = new Set(outages.map(({ about }) => about.nodes?.[0]))
+  const areAllDown = events.every(({ id, node }) => offsetOf(id) !== null || downIds.has(node))
   // A node with a full disk may exit with an error during its shutdown.
   const stopping = new Set(
-    events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => story.find(id)?.id),
+    events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => history.find(id)?.id),
   )
-  const isStop = ({ id, facts }: Absence): boolean =>
+  const isStop = ({ id, facts }: NodeOutage): boolean =>
     facts.how === 'shutDown' || (facts.how === 'died' && stopping.has(id))
-  const stops = absences.filter(isStop).map(({ time }) => time)
-  const endMs = isAllAway && stops.length > 0 ? Math.max(...stops) : lastMs
+  const stops = outages.filter(isStop).map(({ time }) => time)
+  const endMs = areAllDown && stops.length > 0 ? Math.max(...stops) : lastMs
   // Nodes that are killed together report each other as down, but no quorum remains to fence them.
-  const wave = absences.filter(
+  const finalStops = outages.filter(
     each =>
       each.time > endMs - stopSpanMs &&
       (isStop(each)
-        ? isAllAway
-        : each.facts.how === 'killed' && !fenced.has(each.id) && !isMissed(story, each.time)),
+        ? areAllDown
+        : each.facts.how === 'killed' &&
+          !fenced.has(each.id) &&
+          !wasQuorumLossReported(history, each.time)),
   )
-  return wave.length === 0 ? null : Math.min(...wave.map(({ time }) => time))
+  return finalStops.length === 0 ? null : Math.min(...finalStops.map(({ time }) => time))
 }
 
 /** Returns true if a node survived long enough after this time to report the loss of the quorum. */
-const isMissed = (story: Story, timeMs: number): boolean =>
-  openOf(story, 'noQuorum').some(({ event }) => event.time >= timeMs)
+const wasQuorumLossReported = (history: Story, timeMs: number): boolean =>
+  openOf(history, 'noQuorum').some(({ event }) => event.time >= timeMs)
 
 /** These rules follow from a node being down, and add nothing to a more severe finding. */
-const implied: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
-const outages: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
+const impliedRules: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
+const outageRules: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
-function evaluate(situation: Situation, setting: RemedyContext): HealthVerdict {
-  const { story, nowMs } = situation
-  const findings = findingsOf(situation, new Remedies(situation, setting))
-  const unchecked = uncheckedOf(situation)
+function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict {
+  const { history, nowMs } = cluster
+  const findings = findingsOf(cluster, new Remedies(cluster, context))
+  const unchecked = uncheckedOf(cluster)
   const status = statusOf(findings, unchecked.length === 0)
   const [finding, ...others] = findings
-  if (finding === undefined) return withoutFindings(situation, status, unchecked)
-  const symptoms = finding.symptoms.flatMap(({ id }) => story.find(id) ?? [])
-  const chain = chainTo(symptoms, story)
-  const absence = chain.find(({ event }) => event.kind === 'node.away')?.event
-  const beginning = finding.rule === 'writesRefused' ? symptoms[0] : (absence ?? symptoms[0])
+  if (finding === undefined) return withoutFindings(cluster, status, unchecked)
+  const symptoms = finding.symptoms.flatMap(({ id }) => history.find(id) ?? [])
+  const chain = causalChainTo(symptoms, history)
+  const nodeOutage = chain.find(({ event }) => event.kind === 'node.away')?.event
+  const firstEvent = finding.rule === 'writesRefused' ? symptoms[0] : (nodeOutage ?? symptoms[0])
   const isKnown = finding.rule !== 'cutOff'
   // A fresh loss outranks an outage, but the operator has to end the outage first.
   const outage =
-    finding.rule === 'recordsLost' ? others.find(({ rule }) => outages.has(rule)) : null
+    finding.rule === 'recordsLost' ? others.find(({ rule }) => outageRules.has(rule)) : null
   const seen = new Set<string>()
   return {
     status,
@@ -148,24 +154,26 @@ function evaluate(situation: Situation, setting: RemedyContext): HealthVerdict {
     severity: finding.severity,
     label: finding.label,
     sentence: finding.sentence,
-    why: explanationOf(finding, symptoms, situation),
-    safe: isKnown ? safeOf(situation, finding, chain) : null,
+    why: explanationOf(finding, symptoms, cluster),
+    safe: isKnown ? dataSafetyText(cluster, finding, chain) : null,
     risk:
       [
         finding.note ?? [],
-        (situation.away.length + situation.behind.length > 0 && riskOf(situation)) || [],
+        (cluster.downNodes.length + cluster.outOfSyncNodes.length > 0 &&
+          failureRiskText(cluster)) ||
+          [],
       ]
         .flat()
         .join(' ') || null,
     atMs: nowMs,
-    sinceMs: untimed.has(finding.rule) ? null : (beginning?.time ?? null),
+    sinceMs: untimedRules.has(finding.rule) ? null : (firstEvent?.time ?? null),
     chain,
     incidentId: chain[0]?.event.id ?? null,
     remedies: [...(outage?.remedies ?? []), ...finding.remedies]
       .filter(({ text }) => !seen.has(text) && seen.add(text))
       .slice(0, remediesMax),
     others: others
-      .filter(({ rule }) => isKnown && !implied.has(rule))
+      .filter(({ rule }) => isKnown && !impliedRules.has(rule))
       .filter(each => !each.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id)))
       .map(({ rule, severity, sentence, why }) => ({
         rule,
@@ -177,7 +185,7 @@ function evaluate(situation: Situation, setting: RemedyContext): HealthVerdict {
 
 const remediesMax = 4
 /** These rules have no start time: their sentence includes it, or describes a single event. */
-const untimed: ReadonlySet<Rule> = new Set([
+const untimedRules: ReadonlySet<Rule> = new Set([
   'recordsLost',
   'hanging',
   'stuck',
@@ -186,28 +194,28 @@ const untimed: ReadonlySet<Rule> = new Set([
 ])
 
 function withoutFindings(
-  situation: Situation,
+  cluster: ClusterState,
   status: HealthStatus,
   unchecked: readonly string[],
 ): HealthVerdict {
-  const { view, nowMs } = situation
-  const risk = riskOf(situation)
-  const count = view?.nodes.length ?? 0
+  const { snapshot, nowMs } = cluster
+  const risk = failureRiskText(cluster)
+  const count = snapshot?.nodes.length ?? 0
   const isAllKnown =
-    view?.quorum != null && view.topics.every(({ minInSync }) => minInSync !== null)
-  const spare =
+    snapshot?.quorum != null && snapshot.topics.every(({ minInSync }) => minInSync !== null)
+  const toleranceText =
     count > 1 && risk === null && isAllKnown ? ' It can tolerate the failure of any one node.' : ''
   const isHealthy = status === 'healthy'
-  const live = isHealthy
-    ? `The cluster is healthy.${spare}`
-    : view?.nodes.some(each => each.unchecked === 'unauthorized')
+  const summary = isHealthy
+    ? `The cluster is healthy.${toleranceText}`
+    : snapshot?.nodes.some(each => each.unchecked === 'unauthorized')
       ? 'Health is unknown. No problem was found in the resources you are authorized to describe.'
       : 'Health is unknown. The checks that could run found no problem.'
   const risks = [
     count === 1 ? 'The cluster has only one node, so it cannot tolerate a failure.' : risk,
-    rackRiskOf(situation),
+    rackRiskText(cluster),
   ]
-  const total = (view?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
+  const total = (snapshot?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
   return {
     status,
     unchecked,
@@ -215,13 +223,13 @@ function withoutFindings(
     rule: 'well',
     severity: isHealthy ? 'good' : 'plain',
     label: isHealthy ? 'Healthy' : 'Health unknown',
-    sentence: view === null ? 'The journal shows no problems.' : live,
+    sentence: snapshot === null ? 'The journal shows no problems.' : summary,
     why:
       total === 0
         ? null
         : `${counted(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
     safe: null,
-    risk: view === null ? null : risks.filter(each => each !== null).join(' ') || null,
+    risk: snapshot === null ? null : risks.filter(each => each !== null).join(' ') || null,
     atMs: nowMs,
     sinceMs: null,
     chain: [],
@@ -232,19 +240,19 @@ function withoutFindings(
 }
 
 /** The last step summarizes all symptoms with the same kind and cause. */
-function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
+function causalChainTo(symptoms: readonly StoryEvent[], history: Story): Step[] {
   const [first] = symptoms
   if (first === undefined) return []
-  const ongoing = new Set(story.conditions.open.map(({ event }) => event.id))
-  const alike = symptoms.filter(
+  const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
+  const sameCause = symptoms.filter(
     each =>
       each.kind === first.kind && each.cause === first.cause && each.kind === 'writes.refused',
   )
-  return story
+  return history
     .chainOf(first.id)
     .map((event, depth) =>
       stepOf(
-        event.id === first.id && alike.length > 1 ? summed(alike) : event,
+        event.id === first.id && sameCause.length > 1 ? mergeEvents(sameCause) : event,
         depth,
         ongoing.has(event.id),
       ),
@@ -253,7 +261,7 @@ function chainTo(symptoms: readonly StoryEvent[], story: Story): Step[] {
 
 const causesMax = 3
 const reasonLengthMax = 500
-const causedByAbsence: ReadonlySet<Rule> = new Set([
+const causedByNodeOutage: ReadonlySet<Rule> = new Set([
   'noQuorum',
   'offline',
   'writesRefused',
@@ -264,17 +272,17 @@ const causedByAbsence: ReadonlySet<Rule> = new Set([
 function explanationOf(
   finding: Finding,
   symptoms: readonly StoryEvent[],
-  situation: Situation,
+  cluster: ClusterState,
 ): string | null {
-  const { story, away } = situation
-  const rejections = (causedByAbsence.has(finding.rule) ? away : []).flatMap(node => {
-    const rejection = linkRejectionOf(situation, node)
+  const { history, downNodes } = cluster
+  const rejections = (causedByNodeOutage.has(finding.rule) ? downNodes : []).flatMap(node => {
+    const rejection = linkRejectionOf(cluster, node)
     return rejection === null ? [] : [{ node, ...rejection }]
   })
-  if (rejections.length === 0) return whyOf(finding, symptoms, story)
+  if (rejections.length === 0) return rootCauseText(finding, symptoms, history)
   const isExplained = (event: StoryEvent): boolean =>
-    event.kind === 'node.away' && rejections.some(({ node }) => node === subjectOf(event))
-  const others = symptoms.filter(({ id }) => !story.chainOf(id).some(isExplained))
+    event.kind === 'node.away' && rejections.some(({ node }) => node === affectedNodeOf(event))
+  const others = symptoms.filter(({ id }) => !history.chainOf(id).some(isExplained))
   const texts = rejections
     .slice(0, causesMax)
     .map(
@@ -282,19 +290,23 @@ function explanationOf(
         `Node ${node} is running, but its links to the cluster are rejected. ` +
         `Node ${reportedBy} reports: "${named(reason, reasonLengthMax)}".`,
     )
-  const why = rejections.length === away.length ? null : (finding.why ?? null)
-  return [...texts, whyOf({ ...finding, why }, others, story) ?? []].flat().join(' ')
+  const why = rejections.length === downNodes.length ? null : (finding.why ?? null)
+  return [...texts, rootCauseText({ ...finding, why }, others, history) ?? []].flat().join(' ')
 }
 
 /**
  * States the root cause of each symptom. A node that is down is always mentioned, because operators
  * notice that first.
  */
-function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story): string | null {
+function rootCauseText(
+  finding: Finding,
+  symptoms: readonly StoryEvent[],
+  history: Story,
+): string | null {
   const causes = new Map<EventId, string>()
   for (const symptom of symptoms) {
     if (causes.size >= causesMax) break
-    const chain = story.chainOf(symptom.id)
+    const chain = history.chainOf(symptom.id)
     // The latest storage fault is the cause, not an earlier warning or the restart that revealed
     // it.
     const at = Math.max(
@@ -302,26 +314,29 @@ function whyOf(finding: Finding, symptoms: readonly StoryEvent[], story: Story):
       chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
     )
     const root = chain[at] as StoryEvent
-    const away = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
+    const outageIndex = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
     const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
     const { sentence, detail } = describeEvent(root)
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
-    const absence = chain[away]
-    const back =
-      absence?.kind === 'node.away' && absence.facts.backTime !== null
-        ? ` Node ${subjectOf(absence)} has since returned.`
+    const nodeOutage = chain[outageIndex]
+    const recoveryText =
+      nodeOutage?.kind === 'node.away' && nodeOutage.facts.backTime !== null
+        ? ` Node ${affectedNodeOf(nodeOutage)} has since returned.`
         : ''
-    if (absence !== undefined && away > at) {
+    if (nodeOutage !== undefined && outageIndex > at) {
       causes.set(
         root.id,
-        `${describeEvent(absence).sentence}, ${isInferred(at, away + 1) ? 'probably ' : ''}because ${clause(text)}.${back}`,
+        `${describeEvent(nodeOutage).sentence}, ${isInferred(at, outageIndex + 1) ? 'probably ' : ''}because ${toClause(text)}.${recoveryText}`,
       )
     } else if (
       !(causes.has(root.id) && isInferred(at)) &&
       !repeatsFinding(finding, root, symptom)
     ) {
-      causes.set(root.id, `${isInferred(at) ? `Probably because ${clause(text)}` : text}.${back}`)
+      causes.set(
+        root.id,
+        `${isInferred(at) ? `Probably because ${toClause(text)}` : text}.${recoveryText}`,
+      )
     }
   }
   return [...causes.values()].join(' ') || (finding.why ?? null)
@@ -346,8 +361,8 @@ const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
  * A partition is only certain to have every committed record if its leader was elected from the ISR
  * or ELR. That can be verified only if the journal covers the whole incident.
  */
-function safeOf(
-  { story, view, away, offline, lacksQuorum }: Situation,
+function dataSafetyText(
+  { history, snapshot, downNodes, offline, lacksQuorum }: ClusterState,
   finding: Finding,
   chain: readonly Step[],
 ): string | null {
@@ -361,16 +376,16 @@ function safeOf(
     return null
   // Only a fencing shows what happened to a node's partitions.
   const isFenced = (node: NodeId): boolean =>
-    story.events.findLast(
+    history.events.findLast(
       ({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node,
     )?.kind === 'broker.fenced'
-  if (view === null && !away.every(isFenced)) return null
-  const isInDoubt = (event: StoryEvent): boolean =>
+  if (snapshot === null && !downNodes.every(isFenced)) return null
+  const suggestsLoss = (event: StoryEvent): boolean =>
     event.time >= root.event.time &&
     (['records.lost', 'replica.damaged', 'replica.salvaged'].includes(event.kind) ||
       (event.kind === 'log.truncated' && (event.cost.lostRecords ?? 0) > 0) ||
       (event.kind === 'partition.leader' &&
         event.facts.rule !== 'isr' &&
         event.facts.rule !== 'elr'))
-  return story.events.some(isInDoubt) ? null : 'No committed record is lost.'
+  return history.events.some(suggestsLoss) ? null : 'No committed record is lost.'
 }

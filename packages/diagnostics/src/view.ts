@@ -13,23 +13,23 @@ import type { Story } from './story.ts'
 import { ascending, isInternal } from './words.ts'
 
 /** The input of each health rule. */
-export interface Situation {
-  readonly story: Story
+export interface ClusterState {
+  readonly history: Story
   /** Null if only events are available. */
-  readonly view: HealthSnapshot | null
+  readonly snapshot: HealthSnapshot | null
   readonly nowMs: number
   readonly voters: readonly NodeId[]
   readonly lacksQuorum: boolean
   /** The nodes that the cluster considers down. */
-  readonly away: readonly NodeId[]
+  readonly downNodes: readonly NodeId[]
   readonly offline: readonly TopicPartitions[]
-  readonly refusing: readonly TopicPartitions[]
+  readonly rejectingWrites: readonly TopicPartitions[]
   /**
    * The under-replicated partitions. `outOfSyncNodes` lists the nodes of their out-of-sync
    * replicas.
    */
-  readonly short: readonly TopicPartitions[]
-  readonly behind: readonly NodeId[]
+  readonly underReplicated: readonly TopicPartitions[]
+  readonly outOfSyncNodes: readonly NodeId[]
 }
 
 export const openOf = ({ conditions }: Story, kind: ConditionKind): Condition[] =>
@@ -51,9 +51,9 @@ const rejectionPattern = /(?:^|; )refused: (.+)/s
  * Returns the error with which a running node failed to link to one that is considered down. Only a
  * live process rejects a link, so this overrides whatever the journal says about its last exit.
  */
-export function linkRejectionOf({ view, away }: Situation, node: NodeId) {
-  for (const { id, unreachable = [] } of view?.nodes ?? []) {
-    if (away.includes(id)) continue
+export function linkRejectionOf({ snapshot, downNodes }: ClusterState, node: NodeId) {
+  for (const { id, unreachable = [] } of snapshot?.nodes ?? []) {
+    if (downNodes.includes(id)) continue
     const error = unreachable.find(({ nodeId }) => nodeId === node)?.reason ?? ''
     const [, reason] = rejectionPattern.exec(error) ?? []
     if (reason !== undefined) return { reportedBy: id, reason }
@@ -61,78 +61,83 @@ export function linkRejectionOf({ view, away }: Situation, node: NodeId) {
   return null
 }
 
-export function situationOfView(story: Story, view: HealthSnapshot): Situation {
-  const { voters = [], hasLeader = true, missing = [] } = view.quorum ?? {}
-  const missed = new Set(openOf(story, 'away').map(({ node }) => node))
-  const isGone = ({ id, answers }: NodeSnapshot): boolean =>
-    answers !== true && (missed.has(id) || missing.includes(id))
-  const goneVoters = view.nodes.filter(each => voters.includes(each.id) && isGone(each))
+export function situationOfView(history: Story, snapshot: HealthSnapshot): ClusterState {
+  const { voters = [], hasLeader = true, missing = [] } = snapshot.quorum ?? {}
+  const nodesWithOutage = new Set(openOf(history, 'away').map(({ node }) => node))
+  const isDown = ({ id, answers }: NodeSnapshot): boolean =>
+    answers !== true && (nodesWithOutage.has(id) || missing.includes(id))
+  const downVoters = snapshot.nodes.filter(each => voters.includes(each.id) && isDown(each))
   // A leader that has lost its majority takes a few seconds to notice.
-  const lacksQuorum = !hasLeader || (voters.length > 0 && goneVoters.length * 2 >= voters.length)
+  const lacksQuorum = !hasLeader || (voters.length > 0 && downVoters.length * 2 >= voters.length)
   // While there is a controller, its fencing decides which brokers are down, regardless of which
   // ones this client can reach.
-  const away = view.nodes
+  const downNodes = snapshot.nodes
     .filter(
       each =>
-        each.isFenced || (each.answers === null ? isGone(each) : lacksQuorum && !each.answers),
+        each.isFenced || (each.answers === null ? isDown(each) : lacksQuorum && !each.answers),
     )
     .map(({ id }) => id)
-  const full = new Set(view.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
-  const lacking = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
+  const full = new Set(snapshot.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
+  const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
   // The new replicas of a reassignment are expected to be out of sync.
-  const moving = story.conditions.partitionsIn(openOf(story, 'moving'))
-  const moved = new Map(moving.map(({ name, partitions = [] }) => [name, partitions]))
-  const behind = new Set<NodeId>()
-  const short = partitionsWhere(view, (each, { name }) => {
+  const reassigning = history.conditions.partitionsIn(openOf(history, 'moving'))
+  const reassigningByTopic = new Map(
+    reassigning.map(({ name, partitions = [] }) => [name, partitions]),
+  )
+  const outOfSyncNodes = new Set<NodeId>()
+  const underReplicated = partitionsWhere(snapshot, (each, { name }) => {
     if (!isUnderReplicated(each)) return false
-    const isMoving = moved
+    const isReassigning = reassigningByTopic
       .get(name)
       ?.some(([from, to]) => from <= each.partition && each.partition <= to)
-    const ids = isMoving === true ? lacking(each).filter(id => away.includes(id)) : lacking(each)
-    for (const id of ids) behind.add(id)
+    const ids =
+      isReassigning === true
+        ? outOfSyncReplicas(each).filter(id => downNodes.includes(id))
+        : outOfSyncReplicas(each)
+    for (const id of ids) outOfSyncNodes.add(id)
     return ids.length > 0
   })
   return {
-    story,
-    view,
-    nowMs: view.nowMs,
+    history,
+    snapshot,
+    nowMs: snapshot.nowMs,
     voters,
     lacksQuorum,
-    away,
-    offline: partitionsWhere(view, each => isOffline(each, away)),
-    refusing: partitionsWhere(
-      view,
+    downNodes,
+    offline: partitionsWhere(snapshot, each => isOffline(each, downNodes)),
+    rejectingWrites: partitionsWhere(
+      snapshot,
       (each, { name, minInSync }) =>
         isUnderMinIsr(each, minInSync) ||
         (each.leader >= 0 && !isInternal(name) && each.isr.some(id => full.has(id))),
     ),
-    short,
-    behind: ascending(behind),
+    underReplicated,
+    outOfSyncNodes: ascending(outOfSyncNodes),
   }
 }
 
-export function situationOfEvents(story: Story, nowMs: number): Situation {
+export function stateFromEvents(history: Story, nowMs: number): ClusterState {
   const partitionsIn = (kind: ConditionKind): TopicPartitions[] =>
-    story.conditions.partitionsIn(openOf(story, kind))
-  const away = ascending(openOf(story, 'away').map(({ node }) => node))
-  const latest = story.events.findLast(
+    history.conditions.partitionsIn(openOf(history, kind))
+  const downNodes = ascending(openOf(history, 'away').map(({ node }) => node))
+  const latest = history.events.findLast(
     each => each.kind === 'quorum.voters' || each.kind === 'quorum.lost',
   )
   const voters = latest?.facts.voters ?? []
-  const left = voters.filter(id => !away.includes(id))
-  const leaderless = new Set(openOf(story, 'noQuorum').map(({ node }) => node))
+  const liveVoters = voters.filter(id => !downNodes.includes(id))
+  const leaderless = new Set(openOf(history, 'noQuorum').map(({ node }) => node))
   return {
-    story,
-    view: null,
+    history,
+    snapshot: null,
     nowMs,
     voters,
     lacksQuorum:
-      voters.length > 0 && left.filter(id => !leaderless.has(id)).length * 2 <= voters.length,
-    away,
+      voters.length > 0 && liveVoters.filter(id => !leaderless.has(id)).length * 2 <= voters.length,
+    downNodes,
     offline: partitionsIn('offline'),
-    refusing: partitionsIn('refused'),
-    short: partitionsIn('outOfSync'),
-    behind: ascending(openOf(story, 'outOfSync').map(({ node }) => node)),
+    rejectingWrites: partitionsIn('refused'),
+    underReplicated: partitionsIn('outOfSync'),
+    outOfSyncNodes: ascending(openOf(history, 'outOfSync').map(({ node }) => node)),
   }
 }

@@ -7,13 +7,13 @@ import { countOf } from '@trimaran/journal/partition-ranges'
 
 export { figure }
 
-export const counted = (value: number, one: string, many = `${one}s`): string =>
-  `${figure(value)} ${value === 1 ? one : many}`
+export const counted = (value: number, singular: string, plural = `${singular}s`): string =>
+  `${figure(value)} ${value === 1 ? singular : plural}`
 
 export const listed = formatList
 
 /** Lists the first items, and counts the others. */
-export const someOf = (items: readonly (string | number)[], max = 3): string =>
+export const abbreviatedList = (items: readonly (string | number)[], max = 3): string =>
   listed(
     items.length > max ? [...items.slice(0, max), `${figure(items.length - max)} more`] : items,
   )
@@ -36,11 +36,11 @@ export const named = (name: string, lengthMax = nameLengthMax): string =>
 /** Not for user-supplied names, which are case-sensitive. */
 export const capital = capitalize
 
-const ownFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
+const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
 
 /** Turns a sentence into a clause that can be embedded in another. */
-export const clause = (sentence: string): string =>
-  sentence.replace(ownFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
+export const toClause = (sentence: string): string =>
+  sentence.replace(lowercasableFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
 
 /** Formats a duration as `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
 export function duration(ms: number): string {
@@ -49,12 +49,14 @@ export function duration(ms: number): string {
   const seconds = Math.round(ms / 1000)
   if (seconds < 60) return `${seconds} s`
   const minutes = Math.floor(seconds / 60)
-  if (minutes < 60) return withRest(`${minutes} min`, seconds % 60, 's')
+  if (minutes < 60) return withRemainder(`${minutes} min`, seconds % 60, 's')
   const hours = Math.floor(minutes / 60)
-  return hours < 48 ? withRest(`${hours} h`, minutes % 60, 'min') : `${figure(hours / 24)} days`
+  return hours < 48
+    ? withRemainder(`${hours} h`, minutes % 60, 'min')
+    : `${figure(hours / 24)} days`
 }
 
-const withRest = (large: string, rest: number, unit: string): string =>
+const withRemainder = (large: string, rest: number, unit: string): string =>
   rest === 0 ? large : `${large} ${rest} ${unit}`
 
 /** Formats only the largest unit, for estimates. */
@@ -78,7 +80,7 @@ export const partitionCount = (topics: readonly TopicPartitions[] = []): number 
 export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
   topics.length === 0
     ? 'a topic'
-    : someOf(
+    : abbreviatedList(
         usersFirst(topics).map(({ name }) => named(name)),
         max,
       )
@@ -101,13 +103,13 @@ export function partitions(topics: readonly TopicPartitions[] = []): string {
 }
 
 /** Like `partitions`, followed by the singular or plural verb. */
-export function partitionsThat(
+export function partitionsWithVerb(
   topics: readonly TopicPartitions[] | undefined,
-  one: string,
-  many: string,
+  singular: string,
+  plural: string,
 ): string {
   const count = partitionCount(topics) || (topics?.length ?? 0)
-  return `${partitions(topics)} ${count > 1 ? many : one}`
+  return `${partitions(topics)} ${count > 1 ? plural : singular}`
 }
 
 /** Returns `clicks (8) · orders 1, 4 · 20 more topics`. */

@@ -4,7 +4,7 @@ import { lossEvidenceAt } from '../src/findings/unchecked.ts'
 import { amended } from '../../journal/src/folding.ts'
 import { incidentsOf } from '../src/incidents.ts'
 import { lanesOf } from '../src/lanes.ts'
-import { merged } from '../src/merge.ts'
+import { mergeJournals } from '../src/merge.ts'
 import { describeEvent } from '../src/sentences.ts'
 import { Story } from '../src/story.ts'
 import { textOf } from '../src/text.ts'
@@ -105,11 +105,10 @@ describe('the event history', () => {
     const next = tell('m', 1000, 'topic.deleted', of('orders'))
     const effect = tell(2, 0, 'writes.refused', of('orders'), {}, { cause: next.id })
     const longer = { ...effect, lastTime: 9, cost: { refusedRequests: 7 } }
-    expect(merged([longer, effect, next, first, next]).filter(each => each !== first)).toEqual([
-      next,
-      longer,
-    ])
-    expect(merged([next, first])).toEqual([first, next])
+    expect(
+      mergeJournals([longer, effect, next, first, next]).filter(each => each !== first),
+    ).toEqual([next, longer])
+    expect(mergeJournals([next, first])).toEqual([first, next])
   })
 
   test('a node that died of a full disk is one tree, with what the survivors saw', () => {

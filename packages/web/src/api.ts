@@ -15,14 +15,14 @@ import { ApiError, asApiError, isFailure, linesOf, read, send } from './http.ts'
 export { ApiError, asApiError }
 export type { ActionPath, ResponseOf, InputOf, PreviewOf }
 
-const request = async <P extends GetPath>(path: P, input: InputOf<P>, stop?: AbortSignal) =>
-  (await (await read(path, input, stop)).json()) as ResponseOf<P>
+const request = async <P extends GetPath>(path: P, input: InputOf<P>, abort?: AbortSignal) =>
+  (await (await read(path, input, abort)).json()) as ResponseOf<P>
 
 export const preview = async <P extends ActionPath>(
   path: P,
   input: InputOf<P>,
-  stop?: AbortSignal,
-) => (await (await send(path, { input, preview: true }, stop)).json()) as PreviewOf<P>
+  abort?: AbortSignal,
+) => (await (await send(path, { input, preview: true }, abort)).json()) as PreviewOf<P>
 
 const changes = signal(0)
 
@@ -47,8 +47,12 @@ export function download(name: string, ...parts: BlobPart[]): void {
 }
 
 /** Downloads a file from a route. A plain link would not send the session token. */
-export async function save<P extends DownloadPath>(path: P, input: InputOf<P>, stop?: AbortSignal) {
-  const response = await read(path, input, stop)
+export async function save<P extends DownloadPath>(
+  path: P,
+  input: InputOf<P>,
+  abort?: AbortSignal,
+) {
+  const response = await read(path, input, abort)
   const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1]
   download(name ?? 'trimaran', await response.blob())
 }
@@ -57,16 +61,16 @@ export async function save<P extends DownloadPath>(path: P, input: InputOf<P>, s
  * Passes the lines of a streamed response to `onLines` until the stream ends.
  * @throws ApiError
  */
-export async function follow<P extends StreamPath>(
+export async function readStream<P extends StreamPath>(
   path: P,
   input: InputOf<P>,
   onLines: (lines: readonly ResponseOf<P>[]) => void,
-  stop?: AbortSignal,
+  abort?: AbortSignal,
 ): Promise<void> {
-  for await (const lines of linesOf(await read(path, input, stop))) {
+  for await (const lines of linesOf(await read(path, input, abort))) {
     const failure = lines.find(isFailure)
-    const good = lines.filter(line => !isFailure(line)) as ResponseOf<P>[]
-    if (good.length > 0 && !stop?.aborted) onLines(good)
+    const values = lines.filter(line => !isFailure(line)) as ResponseOf<P>[]
+    if (values.length > 0 && !abort?.aborted) onLines(values)
     if (failure !== undefined) throw new ApiError(failure)
   }
 }
@@ -77,19 +81,22 @@ document.addEventListener('visibilitychange', () => {
 })
 
 /**
- * Runs `poll` repeatedly, waiting `pauseMs` after each run, until the returned function is called.
- * A null `pauseMs` runs it once.
+ * Runs `poll` repeatedly, waiting `intervalMs` after each run, until the returned function is called.
+ * A null `intervalMs` runs it once.
  */
-function repeat(poll: (stop: AbortSignal) => Promise<void>, pauseMs: number | null): () => void {
-  const stop = new AbortController()
+function repeat(
+  poll: (abort: AbortSignal) => Promise<void>,
+  intervalMs: number | null,
+): () => void {
+  const abort = new AbortController()
   let timer: ReturnType<typeof setTimeout> | undefined
   const next = (): void =>
-    void poll(stop.signal).then(() => {
-      if (pauseMs !== null && !stop.signal.aborted) timer = setTimeout(next, pauseMs)
+    void poll(abort.signal).then(() => {
+      if (intervalMs !== null && !abort.signal.aborted) timer = setTimeout(next, intervalMs)
     })
   next()
   return () => {
-    stop.abort()
+    abort.abort()
     clearTimeout(timer)
   }
 }
@@ -101,7 +108,7 @@ export interface QueryState<T> {
   readonly error: ApiError | undefined
 }
 
-const nothing: QueryState<never> = { data: undefined, error: undefined }
+const emptyState: QueryState<never> = { data: undefined, error: undefined }
 
 /** Drops the data after a 403 or 404. After any other failure, the last data stays visible. */
 const afterFailure = <T>(data: T | undefined, error: ApiError): QueryState<T> => ({
@@ -114,7 +121,7 @@ interface ApiOptions {
    * The delay between a response and the next request; null fetches once. A hidden tab does not
    * poll.
    */
-  readonly everyMs?: number | null
+  readonly pollIntervalMs?: number | null
   /**
    * Keeps the response for the previous input until the next arrives, so a list does not flicker
    * while it is filtered.
@@ -126,28 +133,30 @@ interface ApiOptions {
 export function useApi<P extends GetPath>(
   path: P,
   input: InputOf<P> | null,
-  { everyMs = 2000, keepsData = false }: ApiOptions = {},
+  { pollIntervalMs = 2000, keepsData = false }: ApiOptions = {},
 ): QueryState<ResponseOf<P>> {
   const key = JSON.stringify([path, input])
-  const [held, hold] = useState<QueryState<ResponseOf<P>> & { readonly key?: string }>(nothing)
-  const isAwake = everyMs === null || isVisible.value
+  const [state, setState] = useState<QueryState<ResponseOf<P>> & { readonly key?: string }>(
+    emptyState,
+  )
+  const isActive = pollIntervalMs === null || isVisible.value
   useEffect(() => {
-    if (input === null || !isAwake) return undefined
-    return repeat(async stop => {
+    if (input === null || !isActive) return undefined
+    return repeat(async abort => {
       try {
-        const data = await request(path, input, stop)
-        if (!stop.aborted) hold({ key, data, error: undefined })
+        const data = await request(path, input, abort)
+        if (!abort.aborted) setState({ key, data, error: undefined })
       } catch (error) {
-        if (stop.aborted) return
-        hold(last => ({
+        if (abort.aborted) return
+        setState(last => ({
           key,
           ...afterFailure(last.key === key ? last.data : undefined, asApiError(error)),
         }))
       }
-    }, everyMs)
-  }, [key, everyMs, isAwake, changes.value])
-  if (held.key === key) return held
-  return keepsData && input !== null ? { data: held.data, error: undefined } : nothing
+    }, pollIntervalMs)
+  }, [key, pollIntervalMs, isActive, changes.value])
+  if (state.key === key) return state
+  return keepsData && input !== null ? { data: state.data, error: undefined } : emptyState
 }
 
 export interface Streamed<Line> extends QueryState<Line> {
@@ -173,40 +182,47 @@ export function useStream<P extends StreamPath>(
   input: InputOf<P> | null,
   { onLines, restarts = false }: StreamOptions<ResponseOf<P>> = {},
 ): Streamed<ResponseOf<P>> {
-  type Held = Streamed<ResponseOf<P>> & { readonly key?: string }
+  type StreamState = Streamed<ResponseOf<P>> & { readonly key?: string }
   const key = JSON.stringify([path, input])
-  const [held, hold] = useState<Held>({ ...nothing, isRunning: false })
+  const [state, setState] = useState<StreamState>({ ...emptyState, isRunning: false })
   const listener = useRef(onLines)
   listener.current = onLines
-  const isAwake = !restarts || isVisible.value
+  const isActive = !restarts || isVisible.value
   useEffect(() => {
-    if (input === null || !isAwake) return undefined
-    let data = held.key === key ? held.data : undefined
-    hold({ key, data, error: undefined, isRunning: true })
-    const take = (lines: readonly ResponseOf<P>[]): void => {
+    if (input === null || !isActive) return undefined
+    let data = state.key === key ? state.data : undefined
+    setState({ key, data, error: undefined, isRunning: true })
+    const handleLines = (lines: readonly ResponseOf<P>[]): void => {
       data = lines.at(-1)
       listener.current?.(lines)
-      hold({ key, data, error: undefined, isRunning: true })
+      setState({ key, data, error: undefined, isRunning: true })
     }
     return repeat(
-      async stop => {
-        const error = await follow(path, input, take, stop).then(() => undefined, asApiError)
-        if (!stop.aborted)
-          hold({ key, ...(error ? afterFailure(data, error) : { data, error }), isRunning: false })
+      async abort => {
+        const error = await readStream(path, input, handleLines, abort).then(
+          () => undefined,
+          asApiError,
+        )
+        if (!abort.aborted)
+          setState({
+            key,
+            ...(error ? afterFailure(data, error) : { data, error }),
+            isRunning: false,
+          })
       },
       restarts ? 2000 : null,
     )
-  }, [key, isAwake])
-  if (input === null) return { data: held.data, error: undefined, isRunning: false }
-  return held.key === key ? held : { ...nothing, isRunning: true }
+  }, [key, isActive])
+  if (input === null) return { data: state.data, error: undefined, isRunning: false }
+  return state.key === key ? state : { ...emptyState, isRunning: true }
 }
 
 /** Debounces a value, so that typing does not send a request per keystroke. */
 export function useDebounced<T>(value: T, ms = 200): T {
-  const [settled, settle] = useState(value)
+  const [debounced, setDebounced] = useState(value)
   useEffect(() => {
-    const timer = setTimeout(() => settle(value), ms)
+    const timer = setTimeout(() => setDebounced(value), ms)
     return () => clearTimeout(timer)
   }, [JSON.stringify(value)])
-  return settled
+  return debounced
 }

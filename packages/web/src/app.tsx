@@ -2,16 +2,16 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
 import { Bar, Brand } from './bar.tsx'
 import { classes, Empty, Loading, Title, Toasts } from './kit/index.ts'
-import { place } from './location.ts'
+import { currentLocation } from './location.ts'
 import { LoginScreen } from './login.tsx'
-import { LostBanner } from './lost-banner.tsx'
+import { ConnectionBanner } from './lost-banner.tsx'
 import { Dock, screenAt } from './screens.ts'
-import { lost, session } from './session.ts'
+import { connectionLoss, session } from './session.ts'
 
 /** An error boundary: if one screen throws, the navigation bar remains usable. */
 function ErrorBoundary({ children }: { readonly children: ComponentChildren }): VNode {
   const [error, retry] = useErrorBoundary(reportError) as [unknown, () => void]
-  useEffect(() => retry(), [place.value])
+  useEffect(() => retry(), [currentLocation.value])
   if (error === undefined) return <>{children}</>
   return (
     <Empty
@@ -25,7 +25,7 @@ function ErrorBoundary({ children }: { readonly children: ComponentChildren }): 
 }
 
 function CurrentScreen(): VNode {
-  const { path } = place.value
+  const { path } = currentLocation.value
   const found = screenAt(path)
   // The tabs of one topic or group share state; a different name remounts the screen.
   const key = JSON.stringify(path.slice(0, 2))
@@ -39,7 +39,7 @@ function CurrentScreen(): VNode {
   )
 }
 
-const Bare = ({ children }: { readonly children: ComponentChildren }): VNode => (
+const MinimalLayout = ({ children }: { readonly children: ComponentChildren }): VNode => (
   <>
     <header class="top bare">
       <Brand />
@@ -52,27 +52,27 @@ export function App(): VNode {
   const current = session.value
   if (current === undefined)
     return (
-      <Bare>
-        {lost.value === null ? (
+      <MinimalLayout>
+        {connectionLoss.value === null ? (
           <Loading />
         ) : (
-          <Empty title={lost.value.sentence}>Retrying automatically.</Empty>
+          <Empty title={connectionLoss.value.sentence}>Retrying automatically.</Empty>
         )}
-      </Bare>
+      </MinimalLayout>
     )
   if (current.principal === null)
     return (
-      <Bare>
+      <MinimalLayout>
         <LoginScreen session={current} />
-      </Bare>
+      </MinimalLayout>
     )
   return (
     <>
       <Bar session={current} />
-      <LostBanner nodeId={current.nodeId} />
+      <ConnectionBanner nodeId={current.nodeId} />
       <main
         key={`${current.principal} ${current.isLoggedIn}`}
-        class={classes(lost.value && 'past')}
+        class={classes(connectionLoss.value && 'past')}
       >
         <ErrorBoundary>
           <CurrentScreen />

@@ -4,11 +4,11 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { useApi } from './api.ts'
 import { FindButton } from './finder.tsx'
 import { zone } from './format.ts'
-import { Dialog, Menu, Sign, Tag, UserText } from './kit/index.ts'
-import { href, place } from './location.ts'
+import { Dialog, Menu, StatusIcon, Tag, UserText } from './kit/index.ts'
+import { href, currentLocation } from './location.ts'
 import { Login } from './login.tsx'
 import { sections } from './screens.ts'
-import { loginNotice, logOut, lost } from './session.ts'
+import { loginNotice, logOut, connectionLoss } from './session.ts'
 import { shownVerdict } from './verdict.ts'
 
 export const Brand = ({ isLab = false }): VNode => (
@@ -22,7 +22,7 @@ export const Brand = ({ isLab = false }): VNode => (
 )
 
 function Sections(): VNode {
-  const [section = ''] = place.value.path
+  const [section = ''] = currentLocation.value.path
   const nav = useRef<HTMLElement>(null)
   // On a phone the later entries are off screen, so scroll the current one into view.
   useEffect(() => {
@@ -43,19 +43,19 @@ function Sections(): VNode {
 const verdictEveryMs = 5000
 
 function ClusterState(): VNode {
-  const { data, error } = useApi('verdict', place.value.path.length === 0 ? null : {}, {
-    everyMs: verdictEveryMs,
+  const { data, error } = useApi('verdict', currentLocation.value.path.length === 0 ? null : {}, {
+    pollIntervalMs: verdictEveryMs,
   })
   useEffect(() => {
     if (data !== undefined) shownVerdict.value = data
   }, [data])
   const verdict = shownVerdict.value
   // Do not keep showing a stale healthy status once the server stops responding.
-  const isUnknown = lost.value !== null || error !== undefined || verdict === undefined
+  const isUnknown = connectionLoss.value !== null || error !== undefined || verdict === undefined
   const tone = isUnknown ? 'plain' : verdict.severity
   return (
     <a class={`state ${tone}`} href="#/" title={isUnknown ? error?.message : verdict.sentence}>
-      <Sign tone={tone} />
+      <StatusIcon tone={tone} />
       {isUnknown ? 'State unknown' : verdict.label}
     </a>
   )
@@ -67,7 +67,7 @@ function nameOf({ principal, isLoggedIn, lab }: Session): string {
   return principal === 'User:ANONYMOUS' ? 'operator' : (principal ?? '').replace(/^User:/, '')
 }
 
-function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
+function accessText({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
   if (isLoggedIn) return isReadOnly ? 'This console is read-only.' : `Logged in as ${principal}.`
   if (ceiling === null) return 'Guests have full access (console.anonymous.write).'
   return ceiling.length === 1
@@ -76,9 +76,9 @@ function rightsOf({ isLoggedIn, isReadOnly, ceiling, principal }: Session): stri
 }
 
 function UserMenu({ session }: { readonly session: Session }): VNode {
-  const [wantsLogin, setWantsLogin] = useState(false)
+  const [isLoginOpen, setLoginOpen] = useState(false)
   const close = (): void => {
-    setWantsLogin(false)
+    setLoginOpen(false)
     loginNotice.value = null
   }
   const via = session.nodeId === null ? '' : ` · via node ${session.nodeId}`
@@ -94,7 +94,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
     <>
       <Menu class="plain who" label={label}>
         <p class="note">
-          <UserText>{rightsOf(session)}</UserText>
+          <UserText>{accessText(session)}</UserText>
           <br />
           Trimaran {session.version}
           {via}. Times are in {zone()}.
@@ -102,10 +102,10 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
         {session.isLoggedIn ? (
           <button onClick={() => void logOut()}>Log out</button>
         ) : (
-          <button onClick={() => setWantsLogin(true)}>Log in…</button>
+          <button onClick={() => setLoginOpen(true)}>Log in…</button>
         )}
       </Menu>
-      {!session.isLoggedIn && (wantsLogin || loginNotice.value !== null) && (
+      {!session.isLoggedIn && (isLoginOpen || loginNotice.value !== null) && (
         <Dialog title="Log in" onClose={close}>
           <div class="body stack">
             <Login session={session} onDone={close} />

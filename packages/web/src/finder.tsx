@@ -4,48 +4,48 @@ import { useEffect, useState } from 'preact/hooks'
 import { useApi, useDebounced } from './api.ts'
 import { count } from './format.ts'
 import { Dialog, UserText } from './kit/index.ts'
-import { go, href } from './location.ts'
+import { navigateTo, href } from './location.ts'
 import { sections } from './screens.ts'
 
-const folders = { topic: 'topics', group: 'groups', node: 'nodes' }
+const sectionByKind = { topic: 'topics', group: 'groups', node: 'nodes' }
 
-function usePlaces(wanted: string) {
-  const search = useDebounced(wanted, 120)
-  const { data, error } = useApi('names', { search }, { everyMs: null, keepsData: true })
-  const places = [
+function useSearchResults(searchText: string) {
+  const search = useDebounced(searchText, 120)
+  const { data, error } = useApi('names', { search }, { pollIntervalMs: null, keepsData: true })
+  const results = [
     ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),
     ...(data?.names ?? []).map(({ kind, name }) => ({
       label: kind === 'node' ? `Node ${name}` : name,
       kind,
-      to: href([folders[kind], name]),
+      to: href([sectionByKind[kind], name]),
     })),
-  ].filter(({ label }) => label.toLowerCase().includes(wanted))
-  const isCurrent = data?.search === wanted || error !== undefined
+  ].filter(({ label }) => label.toLowerCase().includes(searchText))
+  const isCurrent = data?.search === searchText || error !== undefined
   const more = isCurrent && data !== undefined ? data.total - data.names.length : 0
   let note = '↑ ↓ to select, Enter to open'
   if (more > 0) note = `${count(more)} more. Keep typing to narrow the results.`
-  if (places.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
-  return { places, isCurrent, note: error?.message ?? note }
+  if (results.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
+  return { places: results, isCurrent, note: error?.message ?? note }
 }
 
 function Finder({ onClose }: { readonly onClose: () => void }): VNode {
-  const [typed, setTyped] = useState('')
+  const [text, setText] = useState('')
   const [at, setAt] = useState(0)
   const [isEntered, setEntered] = useState(false)
-  const wanted = typed.trim().toLowerCase()
-  const { places, isCurrent, note } = usePlaces(wanted)
+  const searchText = text.trim().toLowerCase()
+  const { places, isCurrent, note } = useSearchResults(searchText)
   const chosen = Math.min(at, places.length - 1)
-  const visit = (index: number): void => {
+  const navigate = (index: number): void => {
     const found = places[index]
     if (found === undefined) return
     onClose()
-    go(found.to)
+    navigateTo(found.to)
   }
   // Enter may be pressed before the results arrive, so navigate once they are current.
   useEffect(() => {
     if (!isEntered || !(isCurrent || places[chosen]?.kind === 'screen')) return
     setEntered(false)
-    visit(chosen)
+    navigate(chosen)
   }, [isEntered, isCurrent])
   useEffect(
     () => document.getElementById(`place-${chosen}`)?.scrollIntoView({ block: 'nearest' }),
@@ -70,10 +70,10 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
         autocomplete="off"
         spellcheck={false}
         maxLength={500}
-        value={typed}
+        value={text}
         onKeyDown={onKeyDown}
         onInput={event => {
-          setTyped(event.currentTarget.value)
+          setText(event.currentTarget.value)
           setAt(0)
         }}
       />
@@ -83,7 +83,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
             id={`place-${index}`}
             role="option"
             aria-selected={index === chosen}
-            onClick={() => visit(index)}
+            onClick={() => navigate(index)}
             onPointerMove={() => setAt(index)}
           >
             <UserText>{label.slice(0, 200)}</UserText>

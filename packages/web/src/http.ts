@@ -38,17 +38,17 @@ function withStorage<T>(use: (storage: Storage) => T): T | null {
   }
 }
 
-let unstored: string | null = null
+let inMemoryToken: string | null = null
 
 /** Reads the storage on every call, since another tab may have logged in or out. */
 const storedToken = (): string | null =>
-  withStorage(storage => storage.getItem(tokenKey)) ?? unstored
+  withStorage(storage => storage.getItem(tokenKey)) ?? inMemoryToken
 
 export function setToken(given: string | null): void {
   withStorage(storage =>
     given === null ? storage.removeItem(tokenKey) : storage.setItem(tokenKey, given),
   )
-  unstored = withStorage(storage => storage.getItem(tokenKey)) === given ? null : given
+  inMemoryToken = withStorage(storage => storage.getItem(tokenKey)) === given ? null : given
 }
 
 export const hasToken = (): boolean => storedToken() !== null
@@ -68,12 +68,15 @@ async function failureOf(response: Response): Promise<Failure> {
   const text = await response.text()
   const body: unknown = type.includes('json') ? JSON.parse(text) : null
   if (isFailure(body)) return { ...body, status }
-  const isSentence = type.startsWith('text/plain') && text !== ''
-  return { error: isSentence ? text.trim() : `The server responded with status ${status}.`, status }
+  const isPlainMessage = type.startsWith('text/plain') && text !== ''
+  return {
+    error: isPlainMessage ? text.trim() : `The server responded with status ${status}.`,
+    status,
+  }
 }
 
 /** Sends a GET, or a POST if there is a body. @throws ApiError */
-export async function send(path: string, body?: unknown, stop?: AbortSignal): Promise<Response> {
+export async function send(path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
   const token = storedToken()
   try {
     const response = await fetch(`api/v1/${path}`, {
@@ -84,13 +87,14 @@ export async function send(path: string, body?: unknown, stop?: AbortSignal): Pr
       },
       body: body === undefined ? null : JSON.stringify(body),
       cache: 'no-store',
-      signal: stop ?? null,
+      signal: abort ?? null,
     })
     if (response.ok) return response
     throw new ApiError(await failureOf(response))
   } catch (thrown) {
     const error = asApiError(thrown)
-    if (!stop?.aborted && (error.status === 0 || error.status === 401)) sessionCheckTriggers.value++
+    if (!abort?.aborted && (error.status === 0 || error.status === 401))
+      sessionCheckTriggers.value++
     throw error
   }
 }
@@ -99,12 +103,12 @@ export async function send(path: string, body?: unknown, stop?: AbortSignal): Pr
 const queryCharactersMax = 2000
 
 /** Requests a read-only route. Input that does not fit in a query string is sent as a POST body. */
-export function read(path: string, input: object, stop?: AbortSignal): Promise<Response> {
+export function read(path: string, input: object, abort?: AbortSignal): Promise<Response> {
   const given = Object.entries(input).filter(([, value]) => value !== undefined)
   const query = new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
   if (query.length > queryCharactersMax || given.some(([, value]) => typeof value === 'object'))
-    return send(path, input, stop)
-  return send(query === '' ? path : `${path}?${query}`, undefined, stop)
+    return send(path, input, abort)
+  return send(query === '' ? path : `${path}?${query}`, undefined, abort)
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { Check, Field, visible } from './kit/index.ts'
+import { Check, Field, escapeInvisible } from './kit/index.ts'
 
 interface TextProps {
   readonly label: string
@@ -46,7 +46,7 @@ export function ListField<T>({ label, value, options, onChange }: ListProps<T>):
     <Field label={label}>
       <select onChange={event => choose(event.currentTarget.selectedIndex)}>
         {options.map(([each, text]) => (
-          <option selected={each === value}>{visible(text)}</option>
+          <option selected={each === value}>{escapeInvisible(text)}</option>
         ))}
       </select>
     </Field>
@@ -57,7 +57,7 @@ export function ListField<T>({ label, value, options, onChange }: ListProps<T>):
  * Parses a numeric field, returning undefined if it is empty. Non-numeric text is passed through,
  * so that the API's validation error names the field.
  */
-export function numberIn(text: string, factor = 1): number | undefined {
+export function parseNumberField(text: string, factor = 1): number | undefined {
   if (text.trim() === '') return undefined
   const value = Number(text.replaceAll(/(?<=\d),(?=\d{3}\b)/g, '')) * factor
   return Number.isFinite(value) ? (factor === 1 ? value : Math.round(value)) : (text as never)
@@ -65,26 +65,26 @@ export function numberIn(text: string, factor = 1): number | undefined {
 
 interface CheckboxGroupProps<T> {
   readonly label: string
-  readonly offered: readonly T[]
-  readonly ticked: readonly T[]
-  readonly onChange: (ticked: T[]) => void
+  readonly available: readonly T[]
+  readonly selected: readonly T[]
+  readonly onChange: (selected: T[]) => void
   /** Controls shown above the checkboxes. */
   readonly children?: ComponentChildren
 }
 
 export function CheckboxGroup<T extends string | number>(props: CheckboxGroupProps<T>): VNode {
-  const { ticked, onChange } = props
+  const { selected, onChange } = props
   return (
     <fieldset class="field">
       <legend>{props.label}</legend>
       {props.children}
       <div class="ticks">
-        {props.offered.map(item => (
+        {props.available.map(item => (
           <Check
             key={item}
-            checked={ticked.includes(item)}
+            checked={selected.includes(item)}
             onChange={isOn =>
-              onChange(isOn ? [...ticked, item] : ticked.filter(each => each !== item))
+              onChange(isOn ? [...selected, item] : selected.filter(each => each !== item))
             }
           >
             {String(item)}

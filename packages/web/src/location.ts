@@ -25,7 +25,7 @@ export function href(path: readonly (string | number)[], query: Query = {}): str
   return `#/${parts.join('/')}${text === '' ? '' : `?${text}`}`
 }
 
-function decoded(part: string): string {
+function decodeSegment(part: string): string {
   try {
     return decodeURIComponent(part)
   } catch {
@@ -33,42 +33,42 @@ function decoded(part: string): string {
   }
 }
 
-export function placeOf(hash: string): ParsedLocation {
+export function parseLocation(hash: string): ParsedLocation {
   const [, path = '', query = ''] = /^#\/([^?]*)\??(.*)$/s.exec(hash) ?? []
   return {
-    path: path === '' ? [] : path.split('/').map(decoded),
+    path: path === '' ? [] : path.split('/').map(decodeSegment),
     query: new URLSearchParams(query),
   }
 }
 
 /** The current location. Components that read it re-render when the URL changes. */
-export const place = signal(placeOf(globalThis.location?.hash ?? ''))
+export const currentLocation = signal(parseLocation(globalThis.location?.hash ?? ''))
 
-export function followLocation(): void {
-  addEventListener('hashchange', () => (place.value = placeOf(location.hash)))
+export function watchLocation(): void {
+  addEventListener('hashchange', () => (currentLocation.value = parseLocation(location.hash)))
 }
 
 /** Navigates to a URL built with `href`. */
-export function go(to: string, { replace = false } = {}): void {
+export function navigateTo(to: string, { replace = false } = {}): void {
   history[replace ? 'replaceState' : 'pushState'](null, '', to)
-  place.value = placeOf(to)
+  currentLocation.value = parseLocation(to)
 }
 
 /** Returns the current URL with some query parameters changed; null removes a parameter. */
 export function hrefWith(changes: Query): string {
-  const { path, query } = place.value
+  const { path, query } = currentLocation.value
   return href(path, { ...Object.fromEntries(query), ...changes })
 }
 
 /** Changes the query without a new entry in the browser's history. */
-export const setQuery = (changes: Query): void => go(hrefWith(changes), { replace: true })
+export const setQuery = (changes: Query): void => navigateTo(hrefWith(changes), { replace: true })
 
 /** Like `useState`, for a value stored in the URL's query. */
 export const useQuery = <T extends string = string>(
   key: string,
   fallback: NoInfer<T>,
 ): readonly [T, (value: T) => void] => [
-  (place.value.query.get(key) as T | null) ?? fallback,
+  (currentLocation.value.query.get(key) as T | null) ?? fallback,
   value => setQuery({ [key]: value === fallback ? null : value }),
 ]
 
@@ -78,13 +78,13 @@ export const useQuery = <T extends string = string>(
  */
 export function paramsOf(pattern: string, path: readonly string[]): Record<string, string> | null {
   const params: Record<string, string> = {}
-  const wanted = pattern === '' ? [] : pattern.split('/')
-  for (const [index, word] of wanted.entries()) {
+  const segments = pattern === '' ? [] : pattern.split('/')
+  for (const [index, word] of segments.entries()) {
     if (word === '*') return params
     const part = path[index]
     if (part === undefined) return word.endsWith('?') ? params : null
     if (word.startsWith(':')) params[word.replace(/^:|\?$/g, '')] = part
     else if (word !== part) return null
   }
-  return path.length > wanted.length ? null : params
+  return path.length > segments.length ? null : params
 }

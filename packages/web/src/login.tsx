@@ -6,16 +6,16 @@ import { Field, Notice, useTitle } from './kit/index.ts'
 import { logIn, loginNotice } from './session.ts'
 
 function PasswordForm({ onDone }: { readonly onDone?: (() => void) | undefined }): VNode {
-  const [isAsking, setAsking] = useState(false)
+  const [isSubmitting, setSubmitting] = useState(false)
   const submit = async (form: HTMLFormElement): Promise<void> => {
-    const typed = (name: string): string =>
+    const fieldValue = (name: string): string =>
       (form.elements.namedItem(name) as HTMLInputElement).value
-    setAsking(true)
-    await logIn({ user: typed('user'), password: typed('password') }).then(
+    setSubmitting(true)
+    await logIn({ user: fieldValue('user'), password: fieldValue('password') }).then(
       onDone,
       (error: unknown) => (loginNotice.value = asApiError(error).message),
     )
-    setAsking(false)
+    setSubmitting(false)
   }
   return (
     <form
@@ -31,7 +31,7 @@ function PasswordForm({ onDone }: { readonly onDone?: (() => void) | undefined }
       <Field label="Password">
         <input name="password" type="password" autocomplete="current-password" />
       </Field>
-      <button class="main" disabled={isAsking}>
+      <button class="main" disabled={isSubmitting}>
         Log in
       </button>
     </form>

@@ -3,13 +3,13 @@ import { type ResponseOf, useApi } from './api.ts'
 import { clock } from './format.ts'
 import { State } from './kit/index.ts'
 import { hrefWith } from './location.ts'
-import { lost } from './session.ts'
+import { connectionLoss } from './session.ts'
 
 /**
  * Returns links to the other nodes' consoles. Nodes know only their own listen ports, which are
  * unreachable behind a proxy or a container port mapping, so there are no links in that case.
  */
-function othersOf(consoles: ResponseOf<'consoles'>, ownId: number | null) {
+function otherConsoleLinks(consoles: ResponseOf<'consoles'>, ownId: number | null) {
   const own = consoles.find(({ nodeId }) => nodeId === ownId)
   if (own === undefined || String(own.port) !== location.port) return []
   return consoles
@@ -22,17 +22,17 @@ function othersOf(consoles: ResponseOf<'consoles'>, ownId: number | null) {
     })
 }
 
-export function LostBanner({ nodeId }: { readonly nodeId: number | null }): VNode | null {
-  const { data = [] } = useApi('consoles', nodeId === null ? null : {}, { everyMs: 30_000 })
-  if (lost.value === null) return null
+export function ConnectionBanner({ nodeId }: { readonly nodeId: number | null }): VNode | null {
+  const { data = [] } = useApi('consoles', nodeId === null ? null : {}, { pollIntervalMs: 30_000 })
+  if (connectionLoss.value === null) return null
   const server = nodeId === null ? 'The console' : `Node ${nodeId}, which serves this page,`
-  const others = othersOf(data, nodeId)
+  const others = otherConsoleLinks(data, nodeId)
   return (
     <div class="banner row" role="alert">
       <State tone="bad">
         <b>{server} is not responding.</b>
       </State>
-      <span>Showing data from {clock(lost.value.sinceMs)}. Retrying automatically.</span>
+      <span>Showing data from {clock(connectionLoss.value.sinceMs)}. Retrying automatically.</span>
       {nodeId !== null && (
         <span class="row end">
           {others.length === 0

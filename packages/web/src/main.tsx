@@ -1,8 +1,8 @@
 import { render } from 'preact'
 import { App } from './app.tsx'
-import { followLocation } from './location.ts'
+import { watchLocation } from './location.ts'
 import { watchSession } from './session.ts'
 
-followLocation()
+watchLocation()
 void watchSession()
 render(<App />, document.body.appendChild(document.createElement('div')))

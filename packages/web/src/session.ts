@@ -2,7 +2,7 @@
 import { effect, signal } from '@preact/signals'
 import type { Session } from '@trimaran/console/sessions'
 import { asApiError, sessionCheckTriggers, hasToken, send, setToken } from './http.ts'
-import { go } from './location.ts'
+import { navigateTo } from './location.ts'
 
 const heartbeatMs = 3000
 /** A paused node does not reject connections, so only a timeout detects it. */
@@ -12,7 +12,10 @@ const timeoutMs = 5000
 export const session = signal<Session | undefined>(undefined)
 
 /** Set while the server is not responding: the time of its last response, and the error message. */
-export const lost = signal<{ readonly sinceMs: number; readonly sentence: string } | null>(null)
+export const connectionLoss = signal<{
+  readonly sinceMs: number
+  readonly sentence: string
+} | null>(null)
 
 /** An error to show on the login form, such as an already used link or an expired session. */
 export const loginNotice = signal<string | null>(null)
@@ -24,7 +27,7 @@ let isHeartbeatPending = false
 
 function applySession(received: Session): void {
   lastResponseMs = Date.now()
-  lost.value = null
+  connectionLoss.value = null
   if (hasToken() && !received.isLoggedIn) {
     setToken(null)
     loginNotice.value = 'Your session has ended.'
@@ -35,13 +38,13 @@ function applySession(received: Session): void {
 async function heartbeat(): Promise<void> {
   if (isHeartbeatPending) return
   isHeartbeatPending = true
-  const asked = generation
+  const requestGeneration = generation
   try {
     const response = await send('session', undefined, AbortSignal.timeout(timeoutMs))
     const received = (await response.json()) as Session
-    if (asked === generation) applySession(received)
+    if (requestGeneration === generation) applySession(received)
   } catch (error) {
-    lost.value = { sinceMs: lastResponseMs, sentence: asApiError(error).message }
+    connectionLoss.value = { sinceMs: lastResponseMs, sentence: asApiError(error).message }
   } finally {
     isHeartbeatPending = false
   }
@@ -51,13 +54,13 @@ async function heartbeat(): Promise<void> {
 export async function logIn(
   credential: { code: string } | { user: string; password: string },
 ): Promise<void> {
-  const { token, ...told } = (await (await send('login', credential)).json()) as Session & {
+  const { token, ...newSession } = (await (await send('login', credential)).json()) as Session & {
     token: string
   }
   generation++
   setToken(token)
   loginNotice.value = null
-  applySession(told)
+  applySession(newSession)
 }
 
 /**
@@ -74,16 +77,16 @@ export async function logOut(): Promise<void> {
  * Logs in with the link that `cluster up` prints, which ends in `#code=…`. The code is removed from
  * the URL before it is sent.
  */
-async function useLink(): Promise<void> {
+async function logInFromLink(): Promise<void> {
   const code = /^#code=(.+)$/.exec(location.hash)?.[1]
   if (code === undefined) return
-  go('#/', { replace: true })
+  navigateTo('#/', { replace: true })
   await logIn({ code }).catch((error: unknown) => (loginNotice.value = asApiError(error).message))
 }
 
 export async function watchSession(): Promise<void> {
-  addEventListener('hashchange', () => void useLink())
-  await useLink()
+  addEventListener('hashchange', () => void logInFromLink())
+  await logInFromLink()
   effect(() => {
     void sessionCheckTriggers.value
     void heartbeat()

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { bytes, clock, count, duration, percent, rate, roughly } from '../src/format.ts'
-import { curveOf } from '../src/kit/curves.tsx'
-import { visible } from '../src/kit/text.tsx'
+import { linePath } from '../src/kit/curves.tsx'
+import { escapeInvisible } from '../src/kit/text.tsx'
 
 test('a number of 64 bits keeps its digits', () => {
   expect(count('7314510714175488123')).toBe('7,314,510,714,175,488,123')
@@ -36,10 +36,10 @@ test("a time has its day unless that is today, and a record's impossible timesta
 })
 
 test('control characters and bidirectional overrides are shown as code points', () => {
-  expect(visible('<b>\x1b[31m\u202e\u200bå👩‍👧')).toBe('<b>U+001B[31mU+202EU+200Bå👩‍👧')
+  expect(escapeInvisible('<b>\x1b[31m\u202e\u200bå👩‍👧')).toBe('<b>U+001B[31mU+202EU+200Bå👩‍👧')
 })
 
 test('a curve restarts after a gap, and a constant zero is drawn at the bottom', () => {
-  expect(curveOf([0, 2, null, 1], 30, 10)).toBe('M0.0 10.0h0L10.0 0.0M30.0 5.0h0')
-  expect(curveOf([0, 0], 30, 10)).toBe('M0.0 10.0h0L30.0 10.0')
+  expect(linePath([0, 2, null, 1], 30, 10)).toBe('M0.0 10.0h0L10.0 0.0M30.0 5.0h0')
+  expect(linePath([0, 0], 30, 10)).toBe('M0.0 10.0h0L30.0 10.0')
 })

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { href, paramsOf, placeOf } from '../src/location.ts'
+import { href, paramsOf, parseLocation } from '../src/location.ts'
 
 const name = fc.oneof(
   fc.string({ unit: 'binary' }),
@@ -11,7 +11,7 @@ test('every name round-trips through a URL, even after browser normalization', (
   fc.assert(
     fc.property(name, name, (group, filter) => {
       const { hash } = new URL(href(['groups', group, 'members'], { filter }), 'http://localhost/')
-      const { path, query } = placeOf(hash)
+      const { path, query } = parseLocation(hash)
       expect(paramsOf('groups/:group/:tab?', path)).toEqual({ group, tab: 'members' })
       expect(query.get('filter') ?? '').toBe(filter)
     }),
@@ -20,8 +20,8 @@ test('every name round-trips through a URL, even after browser normalization', (
 })
 
 test('a malformed URL still parses', () => {
-  expect(placeOf('#/topics/100%').path).toEqual(['topics', '100%'])
-  expect(placeOf('#code=abc').path).toEqual([])
+  expect(parseLocation('#/topics/100%').path).toEqual(['topics', '100%'])
+  expect(parseLocation('#code=abc').path).toEqual([])
   expect(href(['groups', '\ud800'])).toBe('#/groups/%EF%BF%BD')
 })
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { characterPx, labelsOf, ticksOf } from '../src/why/axis.ts'
-import { causesOf, linesOf, timesOf } from '../src/why/steps.ts'
+import { causeIndexesOf, guideLinesOf, timeLabelsOf } from '../src/why/steps.ts'
 
 const steps = [
   [0, 0],
@@ -13,8 +13,8 @@ const steps = [
 ].map(([depth = 0, time = 0]) => ({ depth, event: { time } }))
 
 test("a guide line continues past a step's effects to its next sibling", () => {
-  expect(causesOf(steps)).toEqual([-1, 0, 1, 2, 1, 4])
-  expect(linesOf(steps).map(line => line.map(Number).join(''))).toEqual([
+  expect(causeIndexesOf(steps)).toEqual([-1, 0, 1, 2, 1, 4])
+  expect(guideLinesOf(steps).map(line => line.map(Number).join(''))).toEqual([
     '',
     '0',
     '01',
@@ -26,7 +26,7 @@ test("a guide line continues past a step's effects to its next sibling", () => {
 
 test('a close effect shows a non-negative relative time, and a late one an absolute time', () => {
   const time = expect.stringMatching(/:\d\d\.000$/)
-  expect(timesOf(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
+  expect(timeLabelsOf(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
 })
 
 test('labels stay within their lane and off each other', () => {

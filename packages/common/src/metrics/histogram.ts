@@ -22,21 +22,21 @@ export class Histogram {
   readonly bounds: Bounds
   /** Counts per bucket, not cumulative. The last bucket holds values above every bound. */
   readonly counts: number[]
-  readonly #perSmallest: number
+  readonly #inverseSmallestBound: number
   /** The largest bound, as a multiple of the smallest. */
   readonly #stepsMax: number
 
   constructor(bounds: Bounds) {
     this.bounds = bounds
     this.counts = Array.from({ length: bounds.count + 1 }, () => 0)
-    this.#perSmallest = 1 / bounds.smallest
+    this.#inverseSmallestBound = 1 / bounds.smallest
     this.#stepsMax = 2 ** (bounds.count - 1)
   }
 
   record(value: number): void {
     this.count++
     this.sum += value
-    const steps = Math.ceil(value * this.#perSmallest)
+    const steps = Math.ceil(value * this.#inverseSmallestBound)
     const bucket =
       steps <= 1 ? 0 : steps > this.#stepsMax ? this.bounds.count : 32 - Math.clz32(steps - 1)
     this.counts[bucket] = (this.counts[bucket] as number) + 1
@@ -52,10 +52,10 @@ export class Histogram {
    */
   percentile(percent: number): number {
     if (this.count === 0) return 0
-    let below = 0
+    let cumulativeCount = 0
     for (const [bucket, count] of this.counts.entries()) {
-      below += count
-      if (below >= (this.count * percent) / 100)
+      cumulativeCount += count
+      if (cumulativeCount >= (this.count * percent) / 100)
         return bucket === this.bounds.count ? Number.POSITIVE_INFINITY : this.endOf(bucket)
     }
     return Number.POSITIVE_INFINITY

@@ -1,13 +1,13 @@
 import { valueOf } from './families.ts'
 import type { Family, MetricKind, MetricLabels, Series } from './families.ts'
 import type { Histogram } from './histogram.ts'
-import { otherNames, prometheusName } from './published-names.ts'
+import { aliasNames, prometheusName } from './published-names.ts'
 
 /**
  * A family with up to this many series is repeated under its aliases. For larger families that
  * would slow down scrapes, so aliases get only the all-topics series.
  */
-const renamedSeriesMax = 1_000
+const aliasedSeriesMax = 1_000
 
 /**
  * The quantile labels that the JMX exporter derives from a bean's percentiles: `999thPercentile`
@@ -32,9 +32,11 @@ export function familiesText(families: Iterable<Family>): string {
       for (const [key, { labels, metric, recent }] of family.series) {
         pushHistogram(lines, name, labels, metric as Histogram)
         if (recent === null) continue
-        const before = key === '' ? '' : `${key},`
-        for (const [text, share] of quantiles)
-          lines.push(`${name}{${before}quantile="${text}"} ${rounded(recent.quantile(share))}`)
+        const labelPrefix = key === '' ? '' : `${key},`
+        for (const [text, fraction] of quantiles)
+          lines.push(
+            `${name}{${labelPrefix}quantile="${text}"} ${roundQuantile(recent.quantile(fraction))}`,
+          )
       }
       continue
     }
@@ -45,32 +47,32 @@ export function familiesText(families: Iterable<Family>): string {
       if (!Number.isNaN(value)) samples.push(`${braced(key)} ${value}`)
     }
     for (const sample of samples) lines.push(name + sample)
-    pushRenamed(lines, family, name, samples)
+    pushAliases(lines, family, name, samples)
   }
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`
 }
 
 /** Quantiles are estimates, so more digits would be noise. */
-const rounded = (value: number): number => Number(value.toPrecision(4))
+const roundQuantile = (value: number): number => Number(value.toPrecision(4))
 
-function pushRenamed(
+function pushAliases(
   lines: string[],
   { name, kind }: Family,
   ownName: string,
   samples: readonly string[],
 ): void {
-  const shown =
-    samples.length > renamedSeriesMax ? samples.filter(text => text.startsWith(' ')) : samples
-  if (shown.length === 0) return
+  const aliasedSamples =
+    samples.length > aliasedSeriesMax ? samples.filter(text => text.startsWith(' ')) : samples
+  if (aliasedSamples.length === 0) return
   // Kafka also counts consumer fetches as FetchConsumer. Here every Fetch is from a consumer,
   // because followers use the inter-node link.
-  const ofFetch = shown.filter(text => text.startsWith(fetchLabels))
-  const ofConsumers = ofFetch.map(text => text.replace('"Fetch"', '"FetchConsumer"'))
-  for (const other of otherNames(name, kind)) {
-    const isTyped = kind === 'gauge' || other.endsWith('_total')
-    pushHead(lines, other, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
-    for (const sample of shown) lines.push(other + sample)
-    for (const sample of ofConsumers) lines.push(other + sample)
+  const fetchSamples = aliasedSamples.filter(text => text.startsWith(fetchLabels))
+  const consumerSamples = fetchSamples.map(text => text.replace('"Fetch"', '"FetchConsumer"'))
+  for (const alias of aliasNames(name, kind)) {
+    const isTyped = kind === 'gauge' || alias.endsWith('_total')
+    pushHead(lines, alias, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
+    for (const sample of aliasedSamples) lines.push(alias + sample)
+    for (const sample of consumerSamples) lines.push(alias + sample)
   }
 }
 
@@ -101,14 +103,14 @@ function pushHistogram(
   histogram: Histogram,
 ): void {
   const text = labelText(labels)
-  const before = text === '' ? '' : `${text},`
-  let below = 0
+  const labelPrefix = text === '' ? '' : `${text},`
+  let cumulativeCount = 0
   for (let bucket = 0; bucket < histogram.bounds.count; bucket++) {
-    below += histogram.counts[bucket] as number
-    lines.push(`${name}_bucket{${before}le="${histogram.endOf(bucket)}"} ${below}`)
+    cumulativeCount += histogram.counts[bucket] as number
+    lines.push(`${name}_bucket{${labelPrefix}le="${histogram.endOf(bucket)}"} ${cumulativeCount}`)
   }
   lines.push(
-    `${name}_bucket{${before}le="+Inf"} ${histogram.count}`,
+    `${name}_bucket{${labelPrefix}le="+Inf"} ${histogram.count}`,
     `${name}_sum${braced(text)} ${histogram.sum}`,
     `${name}_count${braced(text)} ${histogram.count}`,
   )

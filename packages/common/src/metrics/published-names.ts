@@ -8,30 +8,32 @@ import type { MetricKind, MetricName } from './families.ts'
  * charts. Kafka implements percentages as meters, and rule sets differ in which attribute they
  * export.
  */
-export function otherNames(name: MetricName, kind: MetricKind): readonly string[] {
+export function aliasNames(name: MetricName, kind: MetricKind): readonly string[] {
   const { domain, type } = name
   // For types such as `raft-metrics`, some rule sets drop the hyphens and others use underscores.
-  if (type.includes('-')) return [text(domain, type.replaceAll('-', ''), name.name)]
-  const percent = name.name.endsWith('Percent') ? text(domain, type, name.name) : null
+  if (type.includes('-')) return [joinName(domain, type.replaceAll('-', ''), name.name)]
+  const percent = name.name.endsWith('Percent') ? joinName(domain, type, name.name) : null
   if (percent !== null) return [percent.replace(/percent$/, '_percent'), `${percent}_oneminuterate`]
-  const isOfBroker = bitnamisTotals.has(type)
+  const hasTotalPrefix = bitnamiTotalTypes.has(type)
   if (kind === 'counter' && name.name.endsWith('PerSec')) {
-    const plain = text(domain, type, name.name)
+    const plain = joinName(domain, type, name.name)
     const names = [plain, `${plain}_total`, `${plain}_count`]
-    return isOfBroker ? [...names, `${text(domain, type, `total_${name.name}`)}_count`] : names
+    return hasTotalPrefix
+      ? [...names, `${joinName(domain, type, `total_${name.name}`)}_count`]
+      : names
   }
   if (kind !== 'gauge') return []
-  if (isOfBroker) return [`${text(domain, type, `total_${name.name}`)}_value`]
-  return type === 'KafkaController' ? [`${text(domain, type, name.name)}_value`] : []
+  if (hasTotalPrefix) return [`${joinName(domain, type, `total_${name.name}`)}_value`]
+  return type === 'KafkaController' ? [`${joinName(domain, type, name.name)}_value`] : []
 }
 
 /** Types whose beans without further keys get a `total_` in Bitnami's names. */
-const bitnamisTotals = new Set(['ReplicaManager', 'KafkaServer'])
+const bitnamiTotalTypes = new Set(['ReplicaManager', 'KafkaServer'])
 
 export function prometheusName({ domain, type, name }: MetricName, kind: MetricKind): string {
-  const counted = kind === 'counter' ? `${name.replace(/PerSec$/, '')}_total` : name
-  return text(domain, type, counted)
+  const suffixedName = kind === 'counter' ? `${name.replace(/PerSec$/, '')}_total` : name
+  return joinName(domain, type, suffixedName)
 }
 
-const text = (domain: string, type: string, name: string): string =>
+const joinName = (domain: string, type: string, name: string): string =>
   `${domain}_${type}_${name}`.toLowerCase().replaceAll(/[^a-z0-9_]/g, '_')

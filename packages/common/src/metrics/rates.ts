@@ -35,14 +35,14 @@ export class Meter {
     this.#lastMs = nowMs
     this.#lastCount = count
     if (rate === 0 && this.fifteenMinuteRate === 0) return
-    const moved = (average: number, windowSeconds: number): number => {
+    const nextAverage = (average: number, windowSeconds: number): number => {
       const share = this.#isFirst ? 1 : 1 - Math.exp(-elapsedSeconds / windowSeconds)
       const next = average + share * (rate - average)
       return next < smallestRate ? 0 : next
     }
-    this.oneMinuteRate = moved(this.oneMinuteRate, 60)
-    this.fiveMinuteRate = moved(this.fiveMinuteRate, 300)
-    this.fifteenMinuteRate = moved(this.fifteenMinuteRate, 900)
+    this.oneMinuteRate = nextAverage(this.oneMinuteRate, 60)
+    this.fiveMinuteRate = nextAverage(this.fiveMinuteRate, 300)
+    this.fifteenMinuteRate = nextAverage(this.fifteenMinuteRate, 900)
     this.#isFirst = false
   }
 }
@@ -74,10 +74,10 @@ export class RecentValues {
   look(nowMs: number): void {
     const { count, counts } = this.#histogram
     if (count === this.#seenCount) return
-    const kept = Math.exp((-decayPerSecond * (nowMs - this.#lastMs)) / msPerSecond)
+    const decayFactor = Math.exp((-decayPerSecond * (nowMs - this.#lastMs)) / msPerSecond)
     for (const [bucket, value] of counts.entries()) {
-      const fresh = value - (this.#seen[bucket] as number)
-      this.#weights[bucket] = (this.#weights[bucket] as number) * kept + fresh
+      const newCount = value - (this.#seen[bucket] as number)
+      this.#weights[bucket] = (this.#weights[bucket] as number) * decayFactor + newCount
       this.#seen[bucket] = value
     }
     this.#seenCount = count
@@ -92,15 +92,18 @@ export class RecentValues {
     const { bounds } = this.#histogram
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)
     if (total === 0) return 0
-    const wanted = total * share
-    let below = 0
+    const targetWeight = total * share
+    let cumulativeWeight = 0
     for (let bucket = 0; bucket < bounds.count; bucket++) {
       const weight = this.#weights[bucket] as number
-      if (weight > 0 && below + weight >= wanted) {
+      if (weight > 0 && cumulativeWeight + weight >= targetWeight) {
         const start = bucket === 0 ? 0 : this.#histogram.endOf(bucket - 1)
-        return start + (this.#histogram.endOf(bucket) - start) * ((wanted - below) / weight)
+        return (
+          start +
+          (this.#histogram.endOf(bucket) - start) * ((targetWeight - cumulativeWeight) / weight)
+        )
       }
-      below += weight
+      cumulativeWeight += weight
     }
     return this.#histogram.endOf(bounds.count - 1)
   }

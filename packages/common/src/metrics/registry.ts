@@ -21,10 +21,10 @@ export class MetricsRegistry {
   counter(name: MetricName, labels: MetricLabels = {}): Counter {
     const family = this.#family(name, 'counter')
     const key = labelText(labels)
-    const known = family.series.get(key)
-    if (known !== undefined) return known.metric as Counter
+    const existing = family.series.get(key)
+    if (existing !== undefined) return existing.metric as Counter
     const counter = new Counter()
-    this.#keep(family, key, labels, counter)
+    this.#register(family, key, labels, counter)
     return counter
   }
 
@@ -32,20 +32,20 @@ export class MetricsRegistry {
   histogram(name: MetricName, bounds: Bounds, labels: MetricLabels = {}): Histogram {
     const family = this.#family(name, 'histogram')
     const key = labelText(labels)
-    const known = family.series.get(key)
-    if (known !== undefined) return known.metric as Histogram
+    const existing = family.series.get(key)
+    if (existing !== undefined) return existing.metric as Histogram
     const histogram = new Histogram(bounds)
-    this.#keep(family, key, labels, histogram)
+    this.#register(family, key, labels, histogram)
     return histogram
   }
 
   gauge(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
-    this.#keep(this.#family(name, 'gauge'), labelText(labels), labels, read)
+    this.#register(this.#family(name, 'gauge'), labelText(labels), labels, read)
   }
 
   /** Registers a counter whose value is kept elsewhere. */
   counted(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
-    this.#keep(this.#family(name, 'counter'), labelText(labels), labels, read)
+    this.#register(this.#family(name, 'counter'), labelText(labels), labels, read)
   }
 
   /** Removes every series with this label value, for example after a topic is deleted. */
@@ -110,7 +110,7 @@ export class MetricsRegistry {
     return family
   }
 
-  #keep(family: Family, key: string, labels: MetricLabels, metric: Series['metric']): void {
+  #register(family: Family, key: string, labels: MetricLabels, metric: Series['metric']): void {
     if (family.series.size >= seriesPerFamilyMax && !family.series.has(key)) return
     family.series.set(key, { labels, metric, meter: null, recent: null })
   }

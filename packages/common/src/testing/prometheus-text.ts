@@ -24,26 +24,26 @@ export function readPrometheusText(text: string): Map<string, PrometheusFamily> 
   let help: readonly [name: string, text: string] | null = null
   let family: (PrometheusFamily & { readonly samples: Sample[] }) | null = null
   for (const line of text.split('\n').slice(0, -1)) {
-    const wrong = (what: string): Error => new Error(`${what}: ${line}`)
+    const invalid = (problem: string): Error => new Error(`${problem}: ${line}`)
     const [, helpName, helpText] = /^# HELP ([a-z_][a-z0-9_]*) (\S.*)$/.exec(line) ?? []
     const [, typeName, kind] = /^# TYPE (\S+) (counter|gauge|histogram|untyped)$/.exec(line) ?? []
     if (helpName !== undefined) {
       help = [helpName, helpText as string]
     } else if (typeName !== undefined) {
-      if (help?.[0] !== typeName) throw wrong('TYPE without its HELP')
-      if (families.has(typeName)) throw wrong('a family in two places')
+      if (help?.[0] !== typeName) throw invalid('TYPE without its HELP')
+      if (families.has(typeName)) throw invalid('a family in two places')
       family = { name: typeName, kind: kind as 'gauge', help: help[1], samples: [] }
       families.set(typeName, family)
-      if (kind === 'counter' && !typeName.endsWith('_total')) throw wrong('a counter not _total')
+      if (kind === 'counter' && !typeName.endsWith('_total')) throw invalid('a counter not _total')
     } else {
       const sample = readSample(line)
-      if (sample === null) throw wrong('not a sample')
+      if (sample === null) throw invalid('not a sample')
       const isPart = family?.kind === 'histogram' && !sample.labels.has('quantile')
       const suffix = isPart ? /_(?:bucket|sum|count)$/ : /$/
       if (family === null || sample.name.replace(suffix, '') !== family.name)
-        throw wrong('outside of its family')
+        throw invalid('outside of its family')
       const key = line.slice(0, line.lastIndexOf(' '))
-      if (seen.has(key)) throw wrong('a series twice')
+      if (seen.has(key)) throw invalid('a series twice')
       seen.add(key)
       family.samples.push(sample)
     }
@@ -78,18 +78,18 @@ function checkHistogram({ name, samples }: PrometheusFamily): void {
     series.set(key, [...(series.get(key) ?? []), sample])
   }
   for (const [key, parts] of series) {
-    const wrong = (what: string): Error => new Error(`${what}: ${name}${key}`)
-    let [end, below] = [Number.NEGATIVE_INFINITY, 0]
+    const invalid = (problem: string): Error => new Error(`${problem}: ${name}${key}`)
+    let [end, cumulativeCount] = [Number.NEGATIVE_INFINITY, 0]
     for (const { labels, value } of parts.filter(part => part.name === `${name}_bucket`)) {
       const le = Number(labels.get('le')?.replace('Inf', 'Infinity'))
-      if (!(le > end)) throw wrong('buckets out of order')
-      if (value < below) throw wrong('buckets are not cumulative')
+      if (!(le > end)) throw invalid('buckets out of order')
+      if (value < cumulativeCount) throw invalid('buckets are not cumulative')
       end = le
-      below = value
+      cumulativeCount = value
     }
     const count = parts.find(part => part.name === `${name}_count`)?.value
     const sum = parts.find(part => part.name === `${name}_sum`)?.value
-    if (end !== Number.POSITIVE_INFINITY || below !== count || sum === undefined)
-      throw wrong('the last bucket is not the count')
+    if (end !== Number.POSITIVE_INFINITY || cumulativeCount !== count || sum === undefined)
+      throw invalid('the last bucket is not the count')
   }
 }

@@ -89,5 +89,5 @@ export class SimClock implements Clock {
 
 /** Resolves once all promises that do not depend on the clock have settled. */
 export async function settled(): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) await Promise.resolve()
+  for (let iteration = 0; iteration < 50; iteration++) await Promise.resolve()
 }

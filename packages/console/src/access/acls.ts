@@ -46,10 +46,10 @@ const typeCodes = {
   'delegation-token': resourceTypes.delegationToken,
   user: resourceTypes.user,
 }
-export type ResourceWord = keyof typeof typeCodes
+export type ResourceTypeName = keyof typeof typeCodes
 
 /** The resource types that the `trimaran acls` command supports. */
-const usualTypes = ['topic', 'group', 'cluster', 'transactional-id'] as const
+const cliResourceTypes = ['topic', 'group', 'cluster', 'transactional-id'] as const
 
 /** The fields of a row of the `acls` route, and of `trimaran acls list --json`. */
 const patternFields = {
@@ -60,7 +60,7 @@ const patternFields = {
   patternType: optional(oneOf('literal', 'prefixed'), 'literal'),
   host: optional(text(), '*'),
 }
-type Pattern = Input<typeof patternFields> & { readonly resourceType: ResourceWord }
+type Pattern = Input<typeof patternFields> & { readonly resourceType: ResourceTypeName }
 
 function resourceOf(
   input: Pick<Pattern, 'resourceType' | 'resourceName' | 'patternType'>,
@@ -88,7 +88,7 @@ const aclOf = (pattern: Pattern, operation: string): Acl => ({
 function resourceOptions(pattern: Pattern): CommandOptions | null {
   const { resourceName: name } = resourceOf(pattern)
   const isPrefix = pattern.patternType === 'prefixed'
-  if (!usualTypes.some(type => type === pattern.resourceType)) return null
+  if (!cliResourceTypes.some(type => type === pattern.resourceType)) return null
   if (pattern.resourceType === 'cluster')
     return name === clusterResourceName && !isPrefix ? { cluster: true } : null
   const literal = !isPrefix && name.length > 1 && name.endsWith('*')
@@ -101,7 +101,7 @@ function checkHost(host: string): void {
     throw new HttpError(400, 'The host must be a single IP address or *.')
 }
 
-async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
+async function fetchAcls(client: ClusterClient, filter: AclFilter = {}): Promise<Acl[]> {
   if (await hasAuthorizer(client)) return describeAcls(client, [filter])
   throw new HttpError(
     409,
@@ -110,52 +110,60 @@ async function aclsOf(client: ClusterClient, filter: AclFilter = {}): Promise<Ac
 }
 
 /** Returns warnings about indirect changes in access, such as locking out the current user. */
-async function sideEffects(
+async function sideEffectWarnings(
   context: RequestContext,
   before: readonly Acl[],
   after: readonly Acl[],
   resource: AclResource,
 ) {
   const settings = await describeAuthorizer(context.client)
-  const [was, is] = [new Authorizer(before, settings), new Authorizer(after, settings)]
+  const [oldAuthorizer, newAuthorizer] = [
+    new Authorizer(before, settings),
+    new Authorizer(after, settings),
+  ]
   const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
-  const mine = {
+  const ownAlterRequest = {
     ...cluster,
     principal: context.principal,
     host: '',
     operation: aclOperations.alter,
   }
-  const anybody = { ...resource, principal: '', host: '', operation: aclOperations.describe }
+  const anonymousRequest = {
+    ...resource,
+    principal: '',
+    host: '',
+    operation: aclOperations.describe,
+  }
   const isOpen = (authorizer: Authorizer): boolean =>
-    settings.allowsIfNoAclFound && authorizer.decide(anybody).rule === 'noAclFound'
+    settings.allowsIfNoAclFound && authorizer.decide(anonymousRequest).rule === 'noAclFound'
   const name = resourceText(resource)
   return [
-    was.decide(mine).isAllowed &&
-      !is.decide(mine).isAllowed &&
+    oldAuthorizer.decide(ownAlterRequest).isAllowed &&
+      !newAuthorizer.decide(ownAlterRequest).isAllowed &&
       'You will lose ALTER on the cluster, and will not be able to undo this yourself.',
-    isOpen(was) &&
-      !isOpen(is) &&
+    isOpen(oldAuthorizer) &&
+      !isOpen(newAuthorizer) &&
       `This is the first ACL for ${name}, which is currently open to all users. Afterwards, only users allowed by an ACL will have access.`,
-    !isOpen(was) &&
-      isOpen(is) &&
+    !isOpen(oldAuthorizer) &&
+      isOpen(newAuthorizer) &&
       `This is the last ACL for ${name}. Without it, all users will have access (allow.everyone.if.no.acl.found).`,
   ].filter(each => each !== false)
 }
 
 const altersCluster = (): readonly Permission[] => [['alter', 'cluster']]
-const sentenceOf = (acl: Acl): string => aclText(acl).replace(/^./, first => first.toUpperCase())
+const aclSentence = (acl: Acl): string => aclText(acl).replace(/^./, first => first.toUpperCase())
 
 const createFields = {
   ...patternFields,
-  resourceType: oneOf(...usualTypes),
+  resourceType: oneOf(...cliResourceTypes),
   operations: listOf(text(), { min: 1, max: 20 }),
 }
 
 function newAclsOf(input: Input<typeof createFields>): Acl[] {
   checkHost(input.host)
   const pattern = { ...input, principal: principalOf(input.principal) }
-  return [...new Set(input.operations)].map(word => {
-    const acl = aclOf(pattern, word)
+  return [...new Set(input.operations)].map(operationName => {
+    const acl = aclOf(pattern, operationName)
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new HttpError(
       400,
@@ -166,17 +174,17 @@ function newAclsOf(input: Input<typeof createFields>): Acl[] {
 
 const createAcl = action({
   input: createFields,
-  needs: altersCluster,
+  permissions: altersCluster,
   async preview(context, input) {
     const acls = newAclsOf(input)
     const options = resourceOptions(input)
     if (options === null)
       throw new HttpError(400, 'The cluster resource does not accept a name or a prefix.')
-    const before = await aclsOf(context.client)
+    const before = await fetchAcls(context.client)
     const operations = acls.map(acl => operationWord(acl.operation)).join()
     return {
-      sentences: acls.map(acl => `${sentenceOf(acl)}.`),
-      warnings: await sideEffects(context, before, [...before, ...acls], resourceOf(input)),
+      sentences: acls.map(acl => `${aclSentence(acl)}.`),
+      warnings: await sideEffectWarnings(context, before, [...before, ...acls], resourceOf(input)),
       command: equivalentCommand(
         context,
         `acls ${input.permission}`,
@@ -197,7 +205,7 @@ const createAcl = action({
 
 const deleteFields = {
   ...patternFields,
-  resourceType: oneOf(...usualTypes, 'delegation-token', 'user'),
+  resourceType: oneOf(...cliResourceTypes, 'delegation-token', 'user'),
   operation: text(),
 }
 
@@ -209,32 +217,32 @@ function deleteCommand(context: RequestContext, input: Input<typeof deleteFields
     return equivalentCommand(context, 'acls delete', [], filter)
   }
   const { resourceName } = resourceOf(input)
-  const resources: Partial<Record<ResourceWord, readonly string[]>> = {
+  const resources: Partial<Record<ResourceTypeName, readonly string[]>> = {
     cluster: ['--cluster'],
     user: ['--user-principal', resourceName],
   }
-  const words = [
+  const args = [
     ['--bootstrap-server', context.settings.bootstrapServers, '--remove', '--force'],
     [`--${permission}-principal`, principal, `--${permission}-host`, host],
     ['--operation', operation.replaceAll('-', ''), '--resource-pattern-type', patternType],
     resources[resourceType] ?? [`--${resourceType}`, resourceName],
   ]
-  return `trimaran script kafka-acls ${words.flat().map(printableWord).join(' ')}`
+  return `trimaran script kafka-acls ${args.flat().map(printableWord).join(' ')}`
 }
 
 const deleteAcl = action({
   input: deleteFields,
-  needs: altersCluster,
+  permissions: altersCluster,
   async preview(context, input) {
     const acl = aclOf(input, input.operation)
-    const before = await aclsOf(context.client)
+    const before = await fetchAcls(context.client)
     const after = before.filter(each => aclKey(each) !== aclKey(acl))
     if (after.length === before.length)
       throw new HttpError(404, `There is no ACL "${aclText(acl)}".`)
     return {
       sentences: [`Deletes the ACL "${aclText(acl)}".`],
       warnings: [
-        ...(await sideEffects(context, before, after, resourceOf(input))),
+        ...(await sideEffectWarnings(context, before, after, resourceOf(input))),
         ...(input.permission === 'deny'
           ? ['The denied operation will be permitted wherever another ACL allows it.']
           : []),
@@ -253,8 +261,8 @@ const describesCluster = (): readonly Permission[] => [['describe', 'cluster']]
 const acls = get({
   /** With `topic`, lists only the ACLs that apply to that topic. */
   input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
-  needs: describesCluster,
-  async answer({ client, whyNot }, { search, topic, ...page }) {
+  permissions: describesCluster,
+  async handle({ client, whyNot }, { search, topic, ...page }) {
     const isEnabled = await hasAuthorizer(client)
     const filter =
       topic === undefined
@@ -284,19 +292,22 @@ const acls = get({
 const check = get({
   input: {
     principal: text(),
-    resourceType: oneOf(...usualTypes),
+    resourceType: oneOf(...cliResourceTypes),
     resourceName: optional(text()),
     host: optional(text()),
   },
-  needs: describesCluster,
-  async answer(context, { host = '', ...input }) {
+  permissions: describesCluster,
+  async handle(context, { host = '', ...input }) {
     if (host !== '' && isIP(host) === 0)
       throw new HttpError(400, 'The host must be a single IP address.')
     const resource = resourceOf({ ...input, patternType: 'literal' })
     const principal = principalOf(input.principal)
-    const applying = await aclsOf(context.client, { ...resource, patternType: patternTypes.match })
+    const applicableAcls = await fetchAcls(context.client, {
+      ...resource,
+      patternType: patternTypes.match,
+    })
     const settings = await describeAuthorizer(context.client)
-    const authorizer = new Authorizer(applying, settings)
+    const authorizer = new Authorizer(applicableAcls, settings)
     const operations = operationsByResourceType[resource.resourceType] ?? []
     return {
       principal,
@@ -309,7 +320,7 @@ const check = get({
         settings.isHidden &&
           'You cannot read super.users and allow.everyone.if.no.acl.found on this node, so only ACLs were evaluated.',
         host === '' &&
-          applying.some(acl => acl.host !== '*') &&
+          applicableAcls.some(acl => acl.host !== '*') &&
           'Some ACLs apply only to a specific host. Enter a host to include them.',
       ].filter(each => each !== false),
       command: equivalentCommand(

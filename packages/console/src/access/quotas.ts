@@ -7,7 +7,7 @@ import {
   quotaEntityTypes,
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
-import { someOf } from '@trimaran/diagnostics/words'
+import { abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
   decimal,
@@ -27,9 +27,9 @@ import { action, get } from '../route.ts'
 /** Null selects the default entity, which applies to all clients without their own quota. */
 const name = optional(nullable(text({ mayBeEmpty: true })))
 const entityField = shape({ user: name, 'client-id': name, ip: name })
-type GivenEntity = Input<{ entity: typeof entityField }>['entity']
+type EntityInput = Input<{ entity: typeof entityField }>['entity']
 
-function entityOf(given: GivenEntity): QuotaEntity {
+function entityOf(given: EntityInput): QuotaEntity {
   const types = quotaEntityTypes.filter(type => given[type] !== undefined)
   if (types.length === 0) throw new HttpError(400, 'Specify a user, a client ID or an IP address.')
   if (types.length > 1 && types.includes('ip'))
@@ -43,32 +43,36 @@ function entityOf(given: GivenEntity): QuotaEntity {
   return Object.fromEntries(types.map(type => [type, given[type]]))
 }
 
-const typeWords = { user: 'user', 'client-id': 'client ID', ip: 'IP address' }
+const typeLabels = { user: 'user', 'client-id': 'client ID', ip: 'IP address' }
 
 const entityText = (entity: QuotaEntity): string =>
   filterOf(entity)
-    .map(([type, own]) =>
-      own === null ? `the default ${typeWords[type]}` : `${typeWords[type]} ${own}`,
+    .map(([type, entityName]) =>
+      entityName === null ? `the default ${typeLabels[type]}` : `${typeLabels[type]} ${entityName}`,
     )
     .join(' with ')
 
 const optionsOf = (entity: QuotaEntity) =>
-  Object.fromEntries(filterOf(entity).map(([type, own]) => [type, own ?? '*']))
+  Object.fromEntries(filterOf(entity).map(([type, entityName]) => [type, entityName ?? '*']))
 
 const setQuotas = action({
   input: { entity: entityField, values: mapOf(decimal({ min: 0.001 })) },
-  needs: () => [['alterConfigs', 'cluster']],
+  permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, values }) {
     const entity = entityOf(given)
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
-      throw new HttpError(400, `Valid quotas for ${entityText(entity)} are ${someOf(keys, 9)}.`)
+      throw new HttpError(
+        400,
+        `Valid quotas for ${entityText(entity)} are ${abbreviatedList(keys, 9)}.`,
+      )
     const [before] = await describeQuotas(context.client, filterOf(entity), true)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
       sentences: [...values].map(([key, value]) => {
-        const was = before?.values[key]
-        const old = was === undefined ? '' : ` (currently ${was.toLocaleString('en')})`
+        const currentValue = before?.values[key]
+        const old =
+          currentValue === undefined ? '' : ` (currently ${currentValue.toLocaleString('en')})`
         return `Sets ${key} for ${entityText(entity)} to ${value.toLocaleString('en')} per node${old}.`
       }),
       command: equivalentCommand(context, 'quotas set', settings, optionsOf(entity)),
@@ -83,18 +87,20 @@ const setQuotas = action({
 const deleteQuotas = action({
   /** Without keys, deletes all of the entity's quotas. */
   input: { entity: entityField, keys: optional(listOf(text(), { max: 10 }), []) },
-  needs: () => [['alterConfigs', 'cluster']],
+  permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, keys }) {
     const entity = entityOf(given)
     const [found] = await describeQuotas(context.client, filterOf(entity), true)
     const present = Object.keys(found?.values ?? {})
     if (present.length === 0 || keys.some(key => !present.includes(key)))
       throw new HttpError(404, `There is no such quota for ${entityText(entity)}.`)
-    const unwanted = keys.length === 0 ? present : [...new Set(keys)]
+    const keysToDelete = keys.length === 0 ? present : [...new Set(keys)]
     return {
-      sentences: [`Deletes the quota ${someOf(unwanted, 9)} for ${entityText(entity)}.`],
-      command: equivalentCommand(context, 'quotas delete', unwanted, optionsOf(entity)),
-      unwanted,
+      sentences: [
+        `Deletes the quota ${abbreviatedList(keysToDelete, 9)} for ${entityText(entity)}.`,
+      ],
+      command: equivalentCommand(context, 'quotas delete', keysToDelete, optionsOf(entity)),
+      unwanted: keysToDelete,
     }
   },
   async run({ client }, { entity }, { unwanted }) {
@@ -103,15 +109,15 @@ const deleteQuotas = action({
       entityOf(entity),
       unwanted.map(key => [key, null]),
     )
-    return { sentence: `Deleted ${someOf(unwanted, 9)}.` }
+    return { sentence: `Deleted ${abbreviatedList(unwanted, 9)}.` }
   },
 })
 
 export const quotaRoutes = {
   quotas: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
-    needs: () => [['describeConfigs', 'cluster']],
-    async answer({ client, whyNot }, { search, ...page }) {
+    permissions: () => [['describeConfigs', 'cluster']],
+    async handle({ client, whyNot }, { search, ...page }) {
       const rows = (await describeQuotas(client, [], false))
         .filter(({ entity }) => entityText(entity).toLowerCase().includes(search.toLowerCase()))
         .flatMap(({ entity, values }) =>

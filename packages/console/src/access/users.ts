@@ -7,7 +7,7 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { userPrincipal } from '@trimaran/common'
-import { counted, someOf } from '@trimaran/diagnostics/words'
+import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
@@ -27,22 +27,22 @@ const mechanismsOf = ({ mechanism }: Input<typeof userFields>) =>
 
 const setUser = action({
   input: userFields,
-  needs: () => [['alter', 'cluster']],
+  permissions: () => [['alter', 'cluster']],
   async preview(context, input) {
     const { name, mechanism, iterations } = input
     const mechanisms: readonly string[] = mechanismsOf(input)
     const [user] = await describeUsers(context.client, [name])
-    const kept = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
+    const unchanged = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
       sentences: [
-        `${name} ${user === undefined ? 'can authenticate with' : 'gets a new password for'} ${someOf(mechanisms)}.`,
+        `${name} ${user === undefined ? 'can authenticate with' : 'gets a new password for'} ${abbreviatedList(mechanisms)}.`,
         'The command reads the password from its standard input.',
       ],
       warnings: [
         ...(user === undefined
           ? []
           : ['Clients with the old password will fail the next time they authenticate.']),
-        ...kept.map(each => `The password for ${each.mechanism} is unchanged.`),
+        ...unchanged.map(each => `The password for ${each.mechanism} is unchanged.`),
       ],
       command: equivalentCommand(context, 'users set', [name], {
         'password-file': '-',
@@ -61,7 +61,7 @@ const setUser = action({
 
 const deleteUser = action({
   input: { name: text() },
-  needs: () => [['alter', 'cluster']],
+  permissions: () => [['alter', 'cluster']],
   async preview(context, { name }) {
     const { client } = context
     const [user] = await describeUsers(client, [name])
@@ -87,8 +87,8 @@ const deleteUser = action({
 export const userRoutes = {
   users: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
-    needs: () => [['describe', 'cluster']],
-    async answer({ client, whyNot }, { search, ...page }) {
+    permissions: () => [['describe', 'cluster']],
+    async handle({ client, whyNot }, { search, ...page }) {
       const users = await describeUsers(client)
       const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
       return {

@@ -1,6 +1,6 @@
 import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
 import { oneOf, optional, pageOf, paging, text } from '../input.ts'
-import { denied } from '../http-error.ts'
+import { permissionDenied } from '../http-error.ts'
 import { get } from '../route.ts'
 import { transactionRoutes } from './transactions.ts'
 
@@ -9,19 +9,19 @@ export interface ClientRow extends NodeClient {
   readonly nodes: readonly number[]
 }
 
-const namesOf = ({ clientId, principal, address, software, listener }: NodeClient): string[] => [
+const identityFieldsOf = ({
   clientId,
   principal,
   address,
   software,
   listener,
-]
+}: NodeClient): string[] => [clientId, principal, address, software, listener]
 
-function merged(byNode: Iterable<readonly [number, readonly NodeClient[]]>): ClientRow[] {
+function mergeClients(byNode: Iterable<readonly [number, readonly NodeClient[]]>): ClientRow[] {
   const rows = new Map<string, ClientRow>()
   for (const [nodeId, clients] of byNode) {
     for (const client of clients) {
-      const key = JSON.stringify(namesOf(client))
+      const key = JSON.stringify(identityFieldsOf(client))
       const row = rows.get(key)
       rows.set(key, {
         ...client,
@@ -50,17 +50,19 @@ export const clientRoutes = {
       order: optional(oneOf('bytes', 'connections', 'name'), 'bytes'),
       ...paging,
     },
-    needs: () => [['describe', 'cluster']],
-    async answer({ client }, { search, order, ...page }) {
+    permissions: () => [['describe', 'cluster']],
+    async handle({ client }, { search, order, ...page }) {
       const { nodes, silent, unable } = await describeNodes(client, { includeClients: true })
       if ([...nodes.values()].some(({ node }) => node === null))
-        throw denied(['describe', 'cluster'])
-      const wanted = search.toLowerCase()
+        throw permissionDenied(['describe', 'cluster'])
+      const searchText = search.toLowerCase()
       const weightOf: (row: ClientRow) => number = weights[order]
-      const rows = merged([...nodes].map(([nodeId, { clients }]) => [nodeId, clients]))
-        .filter(row => namesOf(row).some(name => name.toLowerCase().includes(wanted)))
+      const rows = mergeClients([...nodes].map(([nodeId, { clients }]) => [nodeId, clients]))
+        .filter(row => identityFieldsOf(row).some(name => name.toLowerCase().includes(searchText)))
         .toSorted(
-          (a, b) => weightOf(b) - weightOf(a) || (namesOf(a).join() < namesOf(b).join() ? -1 : 1),
+          (a, b) =>
+            weightOf(b) - weightOf(a) ||
+            (identityFieldsOf(a).join() < identityFieldsOf(b).join() ? -1 : 1),
         )
       const omitted = [...nodes.values()].reduce((sum, each) => sum + each.omittedClientCount, 0)
       // `silent` lists the unresponsive nodes, and `unable` those without DescribeNode.

@@ -11,31 +11,31 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, someOf } from '@trimaran/diagnostics/words'
+import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
-import { denied, HttpError } from '../http-error.ts'
+import { permissionDenied, HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
 const partitionsShownMax = 5
 
 const transactions = get({
   input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
-  async answer({ client }, { search, ...page }) {
+  async handle({ client }, { search, ...page }) {
     const round = new NodeRound(client)
     const survey = await surveyHolds(round, (await round.metadata(null)).topics)
     const open = new Map(survey.open.map(each => [each.transactionalId, each]))
     const rows = survey.listed
       .filter(each => each.transactionalId.toLowerCase().includes(search.toLowerCase()))
       .map(each => {
-        const own = open.get(each.transactionalId)
+        const openTransaction = open.get(each.transactionalId)
         return {
           ...each,
-          state: own?.state ?? each.state,
-          startedMs: own?.startedMs ?? null,
-          timeoutMs: own?.timeoutMs ?? null,
-          partitions: own?.partitions.slice(0, partitionsShownMax).map(nameOf) ?? [],
-          partitionCount: own?.partitions.length ?? 0,
+          state: openTransaction?.state ?? each.state,
+          startedMs: openTransaction?.startedMs ?? null,
+          timeoutMs: openTransaction?.timeoutMs ?? null,
+          partitions: openTransaction?.partitions.slice(0, partitionsShownMax).map(nameOf) ?? [],
+          partitionCount: openTransaction?.partitions.length ?? 0,
         }
       })
       .toSorted(
@@ -65,12 +65,12 @@ const transactions = get({
 
 const producers = get({
   input: { topic: text(), ...paging },
-  needs: ({ topic }) => [['read', 'topic', topic]],
-  async answer({ client }, { topic, ...page }) {
+  permissions: ({ topic }) => [['read', 'topic', topic]],
+  async handle({ client }, { topic, ...page }) {
     const round = new NodeRound(client)
     const topics = [await client.topic(topic)]
     const found = await surveyProducers(round, [...ledPartitionsOf(topics).values()])
-    if (found.deniedTopics.size > 0) throw denied(['read', 'topic', topic])
+    if (found.deniedTopics.size > 0) throw permissionDenied(['read', 'topic', topic])
     const survey = await surveyHolds(round, topics)
     const ids = new Map(survey.listed.map(each => [each.producerId, each.transactionalId]))
     const hanging = new Set(
@@ -91,7 +91,7 @@ const producers = get({
 
 const abortTransaction = action({
   input: { id: text() },
-  needs: ({ id }) => [['write', 'transactionalId', id]],
+  permissions: ({ id }) => [['write', 'transactionalId', id]],
   async preview(context, { id }) {
     const { open, isComplete } = await surveyTransactions(new NodeRound(context.client))
     const found = open.find(each => each.transactionalId === id)
@@ -110,9 +110,11 @@ const abortTransaction = action({
         409,
         `The transaction of ${id} is already completing; only its markers remain to be written.`,
       )
-    const places = someOf(found.partitions.map(nameOf))
+    const partitionsText = abbreviatedList(found.partitions.map(nameOf))
     return {
-      sentences: [`Aborts the open transaction of ${id}${places && ` in ${places}`}.`],
+      sentences: [
+        `Aborts the open transaction of ${id}${partitionsText && ` in ${partitionsText}`}.`,
+      ],
       warnings: [
         'Consumers with read_committed will never receive its records. Its producer will be fenced and must restart.',
       ],
@@ -129,7 +131,7 @@ const abortTransaction = action({
 
 const abortHanging = action({
   input: { topic: text(), partition: integer(), startOffset: long() },
-  needs: ({ topic }) => [
+  permissions: ({ topic }) => [
     ['alter', 'cluster'],
     ['read', 'topic', topic],
   ],
@@ -143,10 +145,10 @@ const abortHanging = action({
         `${name} has no open transaction that starts at offset ${startOffset}.`,
       )
     if (!hangs(found)) {
-      const why = 'Aborting it in a single partition would break atomicity'
+      const reason = 'Aborting it in a single partition would break atomicity'
       throw new HttpError(
         409,
-        `This transaction is not hanging. ${why}; abort ${found.transactionalId} instead.`,
+        `This transaction is not hanging. ${reason}; abort ${found.transactionalId} instead.`,
       )
     }
     const others = open.length - 1

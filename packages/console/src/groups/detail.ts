@@ -11,11 +11,11 @@ import { consumerLag, totalLag } from '@trimaran/common'
 import { nodes as nodesText } from '@trimaran/diagnostics/words'
 import { aclOperations } from '@trimaran/protocol'
 import { pageOf } from '../input.ts'
-import { HttpError, denied } from '../http-error.ts'
+import { HttpError, permissionDenied } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
-import { GroupReading, topicsOf, withinTopic } from './rows.ts'
-import { watchGroups, type GroupSnapshot } from './watch.ts'
+import { GroupLagView, topicsOf, withinTopic } from './rows.ts'
+import { startGroupMonitor, type GroupSnapshot } from './watch.ts'
 
 const membersShownMax = 500
 const partitionsShownMax = 12
@@ -26,9 +26,9 @@ export async function requireGroup(
   context: RequestContext,
   id: string,
 ): Promise<[SurveyedGroup, GroupSnapshot]> {
-  const snapshot = await context.shared(watchGroups).look(context.client, id)
+  const snapshot = await context.shared(startGroupMonitor).takeSnapshot(context.client, id)
   const [group] = snapshot.groups
-  if (group?.isDenied === true) throw denied(['describe', 'group', id])
+  if (group?.isDenied === true) throw permissionDenied(['describe', 'group', id])
   if (group !== undefined && group.partitions !== null) return [group, snapshot]
   const missing =
     group === undefined ? [...snapshot.round.silent, ...snapshot.loading] : [group.coordinatorId]
@@ -41,7 +41,7 @@ export async function requireGroup(
 }
 
 /** Returns the reasons, if any, why the user cannot reset the group and cannot delete it. */
-async function whyNotChange(
+async function denialReasons(
   context: RequestContext,
   { round }: GroupSnapshot,
   group: SurveyedGroup,
@@ -54,9 +54,12 @@ async function whyNotChange(
   const bits = reported?.[0]?.authorizedOperations ?? -1
   return Promise.all(
     (['read', 'delete'] as const).map(async operation => {
-      const need = [operation, 'group', group.groupId] as const
+      const permission = [operation, 'group', group.groupId] as const
       const isDenied = bits >= 0 && (bits & (1 << aclOperations[operation])) === 0
-      return (await context.whyNot([need])) ?? (isDenied ? denied(need).message : null)
+      return (
+        (await context.whyNot([permission])) ??
+        (isDenied ? permissionDenied(permission).message : null)
+      )
     }),
   )
 }
@@ -65,32 +68,36 @@ export async function groupDetail(
   context: RequestContext,
   { id, ...page }: { readonly id: string; readonly offset: number; readonly limit: number },
 ) {
-  const [group, look] = await requireGroup(context, id)
-  const reading = new GroupReading(context.client, context.shared(watchGroups), look)
-  const places = group.partitions ?? []
-  await reading.lookUpAges([group], 500)
-  const [whyNotReset = null, whyNotDelete = null] = await whyNotChange(context, look, group)
-  const byName = new Map(places.map(each => [nameOf(each), each]))
+  const [group, groupSnapshot] = await requireGroup(context, id)
+  const lagView = new GroupLagView(context.client, context.shared(startGroupMonitor), groupSnapshot)
+  const groupPartitions = group.partitions ?? []
+  await lagView.lookUpAges([group], 500)
+  const [whyNotReset = null, whyNotDelete = null] = await denialReasons(
+    context,
+    groupSnapshot,
+    group,
+  )
+  const byName = new Map(groupPartitions.map(each => [nameOf(each), each]))
   // A classic group's assignment may include topics that the user is not authorized to describe.
-  const seen = (partitions: readonly AssignedPartition[]) =>
+  const visiblePartitions = (partitions: readonly AssignedPartition[]) =>
     partitions.flatMap(each => byName.get(nameOf(each)) ?? [])
-  const shown = pageOf(places, page)
+  const partitionPage = pageOf(groupPartitions, page)
   return {
-    atMs: look.atMs,
-    silent: look.round.silent,
-    group: reading.rowOf(group),
+    atMs: groupSnapshot.atMs,
+    silent: groupSnapshot.round.silent,
+    group: lagView.rowOf(group),
     assignor: group.assignor,
     whyNotReset,
     whyNotDelete,
-    curve: reading.curveOf(group, historyMs, curveSteps),
+    curve: lagView.curveOf(group, historyMs, curveSteps),
     topics: topicsOf(group).flatMap(topic =>
-      withinTopic(group, topic).map(own => {
-        const { lag, lagMax, behindMs, partitions, owned, outlook } = reading.rowOf(own)
+      withinTopic(group, topic).map(subset => {
+        const { lag, lagMax, behindMs, partitions, owned, outlook } = lagView.rowOf(subset)
         return { topic, lag, lagMax, behindMs, partitions, owned, outlook }
       }),
     ),
     members: (group.members ?? []).slice(0, membersShownMax).map(member => {
-      const own = seen(member.assignment)
+      const subset = visiblePartitions(member.assignment)
       const { memberId, instanceId, clientId, host, epoch, isMigrating } = member
       const { givesUp, waitsFor } = stepsOf(member)
       return {
@@ -100,30 +107,30 @@ export async function groupDetail(
         host: plainHost(host),
         epoch,
         isMigrating,
-        partitions: own.length,
-        lag: totalLag(own.map(consumerLag)).lagMax,
+        partitions: subset.length,
+        lag: totalLag(subset.map(consumerLag)).lagMax,
         /** The current assignment, the partitions being revoked, and the pending assignment. */
-        owns: shortText(own),
-        givesUp: shortText(seen(givesUp)),
-        waitsFor: shortText(seen(waitsFor)),
+        owns: abbreviatedAssignment(subset),
+        givesUp: abbreviatedAssignment(visiblePartitions(givesUp)),
+        waitsFor: abbreviatedAssignment(visiblePartitions(waitsFor)),
       }
     }),
     partitions: {
-      ...shown,
-      rows: shown.rows.map(place => ({
-        ...reading.partitionLagOf(id, place),
-        offset: place.offset,
-        end: place.end,
-        member: place.member && {
-          clientId: place.member.clientId,
-          host: plainHost(place.member.host),
+      ...partitionPage,
+      rows: partitionPage.rows.map(groupPartition => ({
+        ...lagView.partitionLagOf(id, groupPartition),
+        offset: groupPartition.offset,
+        end: groupPartition.end,
+        member: groupPartition.member && {
+          clientId: groupPartition.member.clientId,
+          host: plainHost(groupPartition.member.host),
         },
       })),
     },
   }
 }
 
-function shortText(partitions: readonly AssignedPartition[]): string {
+function abbreviatedAssignment(partitions: readonly AssignedPartition[]): string {
   const more = partitions.length - partitionsShownMax
   return (
     assignmentText(partitions.slice(0, partitionsShownMax)) + (more > 0 ? ` and ${more} more` : '')

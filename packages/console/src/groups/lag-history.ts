@@ -15,7 +15,7 @@ interface Point {
 interface Series {
   points: Point[]
   /** For each partition with unread records, its committed offset and when that was first seen. */
-  waiting: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
+  stalls: ReadonlyMap<number, { readonly offset: number | null; readonly sinceMs: number }>
 }
 
 export interface Trend {
@@ -29,7 +29,7 @@ export interface Trend {
 }
 
 export const historyMs = 3_600_000
-const pointsApartMs = 2000
+const pointIntervalMs = 2000
 const pointsPerSeriesMax = 120
 /** At about 60 bytes per point and 300 per series, these limits amount to 12 MB and 9 MB. */
 const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
@@ -53,31 +53,33 @@ export class LagHistory {
 
   record(groups: readonly SurveyedGroup[], atMs: number): void {
     const { pointsMax, seriesMax } = this.#limits
-    const seen = groups.flatMap(({ groupId, partitions }) =>
+    const entries = groups.flatMap(({ groupId, partitions }) =>
       Array.from(
         Map.groupBy(partitions ?? [], each => each.topic),
         ([topic, places]) => [keyOf(groupId, topic), places] as const,
       ),
     )
-    const count = Math.min(seriesMax, Math.max(seen.length, this.#series.size))
+    const count = Math.min(seriesMax, Math.max(entries.length, this.#series.size))
     const pointsPerSeries = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
-    for (const [key, places] of seen.slice(0, seriesMax)) {
-      const series = this.#series.get(key) ?? { points: [], waiting: new Map() }
-      if (!add(series, places, atMs)) continue
+    for (const [key, places] of entries.slice(0, seriesMax)) {
+      const series = this.#series.get(key) ?? { points: [], stalls: new Map() }
+      if (!appendPoint(series, places, atMs)) continue
       this.#series.delete(key)
       this.#series.set(key, series)
     }
     for (const [key, series] of this.#series) {
       const isOld = (series.points.at(-1)?.atMs ?? 0) < atMs - historyMs
       if (isOld || this.#series.size > seriesMax) this.#series.delete(key)
-      else while (series.points.length > pointsPerSeries) thin(series.points)
+      else while (series.points.length > pointsPerSeries) downsample(series.points)
     }
   }
 
   /** Returns how long the partition has had unread records without a new commit. */
-  stillMs(groupId: string, place: GroupPartition, nowMs: number): number {
-    const waiting = this.#series.get(keyOf(groupId, place.topic))?.waiting.get(place.partition)
-    return waiting?.offset === place.offset ? Math.max(0, nowMs - waiting.sinceMs) : 0
+  stalledMs(groupId: string, groupPartition: GroupPartition, nowMs: number): number {
+    const stalls = this.#series
+      .get(keyOf(groupId, groupPartition.topic))
+      ?.stalls.get(groupPartition.partition)
+    return stalls?.offset === groupPartition.offset ? Math.max(0, nowMs - stalls.sinceMs) : 0
   }
 
   /**
@@ -96,7 +98,9 @@ export class LagHistory {
     const count = Math.min(steps, 2 * pointCount)
     const points = []
     for (let left = count - 1; left >= 0; left--)
-      points.push(sumAt(all, nowMs - ((nowMs - fromMs) * left) / Math.max(1, count - 1)))
+      points.push(
+        interpolateTotals(all, nowMs - ((nowMs - fromMs) * left) / Math.max(1, count - 1)),
+      )
     return { fromMs, toMs: nowMs, points }
   }
 
@@ -123,23 +127,27 @@ export class LagHistory {
 /**
  * Appends a point. Returns false if the survey is older than the last point, or the lag is unknown.
  */
-function add(series: Series, places: readonly GroupPartition[], atMs: number): boolean {
-  const { points, waiting } = series
-  const lag = totalLag(places.map(consumerLag)).lagMax
+function appendPoint(
+  series: Series,
+  groupPartitions: readonly GroupPartition[],
+  atMs: number,
+): boolean {
+  const { points, stalls } = series
+  const lag = totalLag(groupPartitions.map(consumerLag)).lagMax
   if (lag === null || atMs < (points.at(-1)?.atMs ?? 0)) return false
-  series.waiting = new Map(
-    places
-      .filter(place => consumerLag(place).unread !== 0)
+  series.stalls = new Map(
+    groupPartitions
+      .filter(groupPartition => consumerLag(groupPartition).unread !== 0)
       .map(({ partition, offset }) => {
-        const before = waiting.get(partition)
+        const before = stalls.get(partition)
         return [partition, before?.offset === offset ? before : { offset, sinceMs: atMs }]
       }),
   )
-  const committed = places.reduce((sum, each) => sum + (each.offset ?? each.start ?? 0), 0)
+  const committed = groupPartitions.reduce((sum, each) => sum + (each.offset ?? each.start ?? 0), 0)
   const [before, last] = [points.at(-2), points.at(-1)]
   if (before !== undefined && last !== undefined) {
     const isFlat = [before, last].every(each => each.lag === lag && each.committed === committed)
-    if (isFlat || last.atMs - before.atMs < pointsApartMs) points.pop()
+    if (isFlat || last.atMs - before.atMs < pointIntervalMs) points.pop()
   }
   points.push({ atMs, lag, committed })
   while ((points[1]?.atMs ?? atMs) < atMs - historyMs) points.shift()
@@ -150,25 +158,26 @@ function add(series: Series, places: readonly GroupPartition[], atMs: number): b
  * Drops the point whose neighbors are closest relative to its age, so that recent history keeps a
  * higher resolution.
  */
-function thin(points: Point[]): void {
+function downsample(points: Point[]): void {
   const timeAt = (at: number): number => points[at]?.atMs ?? 0
   const gapAt = (at: number): number =>
     (timeAt(at + 1) - timeAt(at - 1)) / (timeAt(points.length - 1) - timeAt(at) + trendWindowMs)
-  let finest = 1
-  for (let at = 2; at < points.length - 1; at++) if (gapAt(at) < gapAt(finest)) finest = at
-  points.splice(finest, 1)
+  let densestIndex = 1
+  for (let at = 2; at < points.length - 1; at++)
+    if (gapAt(at) < gapAt(densestIndex)) densestIndex = at
+  points.splice(densestIndex, 1)
 }
 
-function sumAt(all: readonly Series[], atMs: number): Omit<Point, 'atMs'> {
+function interpolateTotals(all: readonly Series[], atMs: number): Omit<Point, 'atMs'> {
   let [lag, committed] = [0, 0]
   for (const { points } of all) {
     let at = points.length - 1
     while (at > 0 && (points[at] as Point).atMs > atMs) at--
     const from = points[at] as Point
     const to = points[at + 1] ?? from
-    const share = to.atMs > from.atMs ? Math.max(0, atMs - from.atMs) / (to.atMs - from.atMs) : 0
-    lag += from.lag + (to.lag - from.lag) * share
-    committed += from.committed + (to.committed - from.committed) * share
+    const fraction = to.atMs > from.atMs ? Math.max(0, atMs - from.atMs) / (to.atMs - from.atMs) : 0
+    lag += from.lag + (to.lag - from.lag) * fraction
+    committed += from.committed + (to.committed - from.committed) * fraction
   }
   return { lag: Math.round(lag), committed }
 }

@@ -8,7 +8,7 @@ import type { Age } from './unread-ages.ts'
  * A group's lag status and trend, which the API returns as `outlook`. The web console turns it into
  * text.
  */
-export type Outlook =
+export type LagStatus =
   /** Retention or DeleteRecords removed `records` records before the group consumed them. */
   | { readonly kind: 'overtaken'; readonly records: number }
   /**
@@ -55,34 +55,37 @@ export interface PartitionLag extends Lag {
 }
 
 /** Kafka Connect commits once a minute by default, and Streams every 30 s. */
-const stuckAfterMs = 90_000
-const heldAfterMs = 10_000
+const stalledAfterMs = 90_000
+const blockedAfterMs = 10_000
 /** Consumers commit every 5 s by default, so one that is caught up appears that far behind. */
-const keepsUpMs = 6000
+const caughtUpWithinMs = 6000
 /** Lag that changes by less than this fraction per minute is considered steady. */
-const steadyShare = 0.05
+const steadyFraction = 0.05
 
-export function outlookOf(
+export function lagStatusOf(
   group: SurveyedGroup,
-  places: readonly PartitionLag[],
+  partitionLags: readonly PartitionLag[],
   trend: Trend | null,
-): Outlook {
+): LagStatus {
   if (group.isDenied) return { kind: 'denied' }
   if (group.partitions === null) return { kind: 'unknown' }
   if (group.state.endsWith('Rebalance')) return { kind: 'rebalancing' }
-  if (places.length === 0 || !(isOfConsumers(group) || group.type === 'share'))
+  if (partitionLags.length === 0 || !(isOfConsumers(group) || group.type === 'share'))
     return { kind: 'noOffsets' }
   const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
   // Consumers with manually assigned partitions commit without being members.
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
-  const records = places.reduce((sum, each) => sum + each.overtaken, 0)
+  const records = partitionLags.reduce((sum, each) => sum + each.overtaken, 0)
   if (records > 0) return { kind: 'overtaken', records }
-  const still = stallOf(places)
-  if (still !== null) return still
-  if (places.some(each => each.lagMax === null)) return { kind: 'unknown' }
-  if (places.every(each => each.lag === null) && places.some(each => each.lagMax !== 0))
+  const stalled = stallOf(partitionLags)
+  if (stalled !== null) return stalled
+  if (partitionLags.some(each => each.lagMax === null)) return { kind: 'unknown' }
+  if (
+    partitionLags.every(each => each.lag === null) &&
+    partitionLags.some(each => each.lagMax !== 0)
+  )
     return { kind: 'noCommits' }
-  return trendOutlookOf(places.filter(isUnread), trend)
+  return trendStatusOf(partitionLags.filter(isUnread), trend)
 }
 
 /**
@@ -92,32 +95,34 @@ export function outlookOf(
 const isUnread = ({ lag, age }: PartitionLag): boolean =>
   age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)
 
-function stallOf(places: readonly PartitionLag[]): Outlook | null {
-  const still = places
-    .filter(each => isUnread(each) && each.stillMs >= (each.isHeld ? heldAfterMs : stuckAfterMs))
+function stallOf(partitionLags: readonly PartitionLag[]): LagStatus | null {
+  const stalled = partitionLags
+    .filter(
+      each => isUnread(each) && each.stillMs >= (each.isHeld ? blockedAfterMs : stalledAfterMs),
+    )
     .toSorted((a, b) => Number(a.isHeld) - Number(b.isHeld) || b.stillMs - a.stillMs)
-  if (still[0] === undefined) return null
-  const { topic, partition, stillMs: forMs, isHeld } = still[0]
+  if (stalled[0] === undefined) return null
+  const { topic, partition, stillMs: forMs, isHeld } = stalled[0]
   const kind = isHeld ? 'held' : 'stuck'
-  return { kind, forMs, topic, partition, count: still.length, of: places.length }
+  return { kind, forMs, topic, partition, count: stalled.length, of: partitionLags.length }
 }
 
-function trendOutlookOf(unread: readonly PartitionLag[], trend: Trend | null): Outlook {
+function trendStatusOf(unread: readonly PartitionLag[], trend: Trend | null): LagStatus {
   if (unread.length === 0) return { kind: 'keepsUp' }
   const ages = unread.flatMap(({ age }) => (typeof age === 'number' ? age : []))
-  if (ages.length > 0 && ages.every(age => age <= keepsUpMs)) return { kind: 'keepsUp' }
+  if (ages.length > 0 && ages.every(age => age <= caughtUpWithinMs)) return { kind: 'keepsUp' }
   if (trend === null) return { kind: 'behind' }
   const { lagMin, lagPerSecond, readPerSecond } = trend
   const lag = unread.reduce((sum, each) => sum + (each.lag ?? 0), 0)
-  const isNearEnd = lagMin <= (readPerSecond * keepsUpMs) / 1000
+  const isNearEnd = lagMin <= (readPerSecond * caughtUpWithinMs) / 1000
   if (isNearEnd && readPerSecond > 0) return { kind: 'keepsUp' }
   if (isNearEnd) return { kind: 'behind' }
-  if (Math.abs(lagPerSecond) * 60 < lag * steadyShare) return { kind: 'staysBehind' }
+  if (Math.abs(lagPerSecond) * 60 < lag * steadyFraction) return { kind: 'staysBehind' }
   if (lagPerSecond > 0) return { kind: 'fallsBehind' }
   return { kind: 'catchesUp', inMs: Math.round((lag / -lagPerSecond) * 1000) }
 }
 
-const ranks: Partial<Record<Outlook['kind'], number>> = {
+const ranks: Partial<Record<LagStatus['kind'], number>> = {
   overtaken: 0,
   stuck: 0,
   held: 0,
@@ -128,4 +133,4 @@ const ranks: Partial<Record<Outlook['kind'], number>> = {
 }
 
 /** Ranks a status by urgency, most urgent first. */
-export const rankOf = ({ kind }: Outlook): number => ranks[kind] ?? 2
+export const urgencyRankOf = ({ kind }: LagStatus): number => ranks[kind] ?? 2

@@ -10,14 +10,14 @@ import {
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, someOf } from '@trimaran/diagnostics/words'
+import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get, type RequestContext } from '../route.ts'
 import { groupDetail, requireGroup } from './detail.ts'
-import { groupRows, topicsOf } from './rows.ts'
-import { watchGroups } from './watch.ts'
+import { listGroups, topicsOf } from './rows.ts'
+import { startGroupMonitor } from './watch.ts'
 
 const resetFields = {
   group: text(),
@@ -45,13 +45,13 @@ function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
   )
 }
 
-function membersText({ groupId, members, state }: SurveyedGroup): string | null {
+function activeMembersError({ groupId, members, state }: SurveyedGroup): string | null {
   if (state === 'Empty' || members?.length === 0) return null
-  const some = members === null ? 'members' : counted(members.length, 'member')
-  return `${groupId} has ${some}. Stop its consumers first.`
+  const membersLabel = members === null ? 'members' : counted(members.length, 'member')
+  return `${groupId} has ${membersLabel}. Stop its consumers first.`
 }
 
-async function plannedOffsets(context: RequestContext, input: Input<typeof resetFields>) {
+async function planOffsets(context: RequestContext, input: Input<typeof resetFields>) {
   const target = targetOf(input)
   const [group] = await requireGroup(context, input.group)
   const stored = (group.partitions ?? []).filter(each => each.offset !== null)
@@ -67,38 +67,40 @@ async function plannedOffsets(context: RequestContext, input: Input<typeof reset
   const offsets = await planReset(context.client, { partitions, committed, target })
   if (offsets.length === 0)
     throw new HttpError(409, `${input.group} has no matching offsets to reset.`)
-  const outside = offsets.filter(each => target.kind === 'offset' && each.offset !== target.offset)
-  return { group, offsets, outside }
+  const outOfRange = offsets.filter(
+    each => target.kind === 'offset' && each.offset !== target.offset,
+  )
+  return { group, offsets, outside: outOfRange }
 }
 
-function distance(offsets: readonly NewOffset[], sign: 1 | -1): number {
+function totalShift(offsets: readonly NewOffset[], sign: 1 | -1): number {
   const steps = offsets.map(({ current, offset }) => sign * (offset - (current ?? offset)))
   return steps.reduce((sum, step) => sum + Math.max(0, step), 0)
 }
 
 const resetGroup = action({
   input: resetFields,
-  needs: ({ group, topic }) => [
+  permissions: ({ group, topic }) => [
     ['read', 'group', group],
     topic === undefined ? ['read', 'topic'] : ['read', 'topic', topic],
   ],
   async preview(context, input) {
-    const { group, offsets, outside } = await plannedOffsets(context, input)
-    const [again, skipped] = [distance(offsets, -1), distance(offsets, 1)]
-    const blocked = membersText(group)
+    const { group, offsets, outside } = await planOffsets(context, input)
+    const [reprocessed, skipped] = [totalShift(offsets, -1), totalShift(offsets, 1)]
+    const blocked = activeMembersError(group)
     const { topic, partition, to, by } = input
-    const topics = someOf([...new Set(offsets.map(each => each.topic))])
+    const topics = abbreviatedList([...new Set(offsets.map(each => each.topic))])
     return {
       sentences: [
         `Resets the offsets of ${input.group} in ${counted(offsets.length, 'partition')} of ${topics}.`,
-        ...(again > 0 ? [`The group will reprocess ${counted(again, 'record')}.`] : []),
+        ...(reprocessed > 0 ? [`The group will reprocess ${counted(reprocessed, 'record')}.`] : []),
       ],
       warnings: [
         ...(blocked === null ? [] : [blocked]),
         ...(skipped > 0 ? [`The group will skip ${counted(skipped, 'unread record')}.`] : []),
         ...(outside.length > 0
           ? [
-              `Offset ${to} is out of range for ${someOf(outside.map(nameOf))}; the nearest valid offset will be used.`,
+              `Offset ${to} is out of range for ${abbreviatedList(outside.map(nameOf))}; the nearest valid offset will be used.`,
             ]
           : []),
       ],
@@ -118,22 +120,22 @@ const resetGroup = action({
   async run(context, { group }, { offsets, blocked, isShare }) {
     if (blocked !== null) throw new HttpError(409, blocked)
     await executeReset(context.client, group, offsets, isShare ? 'share' : 'classic')
-    context.shared(watchGroups).clearSnapshots()
+    context.shared(startGroupMonitor).clearSnapshots()
     return { sentence: `Reset the offsets of ${group} in ${counted(offsets.length, 'partition')}.` }
   },
 })
 
 const removeGroup = action({
   input: { group: text() },
-  needs: ({ group }) => [['delete', 'group', group]],
+  permissions: ({ group }) => [['delete', 'group', group]],
   async preview(context, { group: id }) {
     const [group] = await requireGroup(context, id)
-    const blocked = membersText(group)
+    const blocked = activeMembersError(group)
     if (blocked !== null) throw new HttpError(409, blocked)
     const topics = topicsOf(group)
     return {
       sentences: [
-        `Deletes group ${id}${topics.length === 0 ? '' : ` and its offsets in ${someOf(topics)}`}.`,
+        `Deletes group ${id}${topics.length === 0 ? '' : ` and its offsets in ${abbreviatedList(topics)}`}.`,
       ],
       warnings: [
         `A consumer that rejoins will start according to ${group.type === 'share' ? "the group's share." : 'its '}auto.offset.reset.`,
@@ -145,7 +147,7 @@ const removeGroup = action({
   },
   async run(context, { group }) {
     requireSuccess({ errorCode: await deleteGroup(context.client, group), groupId: group })
-    context.shared(watchGroups).clearSnapshots()
+    context.shared(startGroupMonitor).clearSnapshots()
     return { sentence: `Deleted group ${group}.` }
   },
 })
@@ -158,12 +160,12 @@ export const groupRoutes = {
       order: optional(oneOf('worst', 'name', 'lag'), 'worst'),
       ...paging,
     },
-    answer: groupRows,
+    handle: listGroups,
   }),
   group: get({
     input: { id: text(), ...paging },
-    needs: ({ id }) => [['describe', 'group', id]],
-    answer: groupDetail,
+    permissions: ({ id }) => [['describe', 'group', id]],
+    handle: groupDetail,
   }),
   'actions/reset-group': resetGroup,
   'actions/delete-group': removeGroup,

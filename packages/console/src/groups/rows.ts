@@ -4,9 +4,9 @@ import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
-import { outlookOf, rankOf, type Outlook, type PartitionLag } from './outlook.ts'
-import type { Age, Unread } from './unread-ages.ts'
-import { watchGroups, type GroupWatch, type GroupSnapshot } from './watch.ts'
+import { lagStatusOf, urgencyRankOf, type LagStatus, type PartitionLag } from './outlook.ts'
+import type { Age, UnreadPartition } from './unread-ages.ts'
+import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './watch.ts'
 
 export interface GroupRow extends Lag {
   readonly id: string
@@ -30,7 +30,7 @@ export interface GroupRow extends Lag {
   /** The stall time: the longest that any partition has had unread records without a commit. */
   readonly stillMs: number
   readonly readPerSecond: number | null
-  readonly outlook: Outlook
+  readonly outlook: LagStatus
   /** The lag over up to the last 15 minutes, evenly spaced. */
   readonly curve: readonly number[]
 }
@@ -65,37 +65,37 @@ const curveSteps = 30
 const agesPerRowMax = 3
 
 /** Lists the groups visible to the user; by default the 100 most urgent. */
-export const groupRows = (context: RequestContext, query: GroupQuery = {}): Promise<GroupList> =>
-  groupRowsOf(context.client, context.shared(watchGroups), query)
+export const listGroups = (context: RequestContext, query: GroupQuery = {}): Promise<GroupList> =>
+  listGroupRows(context.client, context.shared(startGroupMonitor), query)
 
 /**
- * Lists groups outside of a request, using the caller's `GroupWatch`. Trends and `stillMs` are
+ * Lists groups outside of a request, using the caller's `GroupMonitor`. Trends and `stillMs` are
  * available from the second call.
  */
-async function groupRowsOf(
+async function listGroupRows(
   client: ClusterClient,
-  watch: GroupWatch,
+  watch: GroupMonitor,
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
 ): Promise<GroupList> {
   const startedMs = performance.now()
   const snapshot = await watch.snapshotAll(client)
-  const reading = new GroupReading(client, watch, snapshot)
-  const wanted = search.toLowerCase()
+  const lagView = new GroupLagView(client, watch, snapshot)
+  const searchText = search.toLowerCase()
   const groups = snapshot.groups
-    .filter(({ groupId }) => groupId.toLowerCase().includes(wanted))
+    .filter(({ groupId }) => groupId.toLowerCase().includes(searchText))
     .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
   const page = groups
-    .map(group => ({ group, row: reading.summaryOf(group) }))
+    .map(group => ({ group, row: lagView.summaryOf(group) }))
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
   // If this request has already waited for an unresponsive node, leave the time lag to the next
   // one.
   if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
-    await reading.lookUpAges(page, agesPerRowMax)
+    await lagView.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
-    ...reading.rowOf(group),
-    curve: reading.curveOf(group, curveMs, curveSteps).lags,
+    ...lagView.rowOf(group),
+    curve: lagView.curveOf(group, curveMs, curveSteps).lags,
   }))
   const { atMs, loading, round } = snapshot
   return {
@@ -120,14 +120,15 @@ const byLag: Order = (a, b) => (b.lagMax ?? -1) - (a.lagMax ?? -1) || byName(a, 
 const orders = {
   name: byName,
   lag: byLag,
-  worst: (a, b) => rankOf(a.outlook) - rankOf(b.outlook) || byLag(a, b),
+  worst: (a, b) => urgencyRankOf(a.outlook) - urgencyRankOf(b.outlook) || byLag(a, b),
 } satisfies Record<string, Order>
 
 export const topicsOf = ({ partitions }: SurveyedGroup): string[] => [
   ...new Set(partitions?.map(each => each.topic)),
 ]
 
-const unreadIn = (place: GroupPartition): number => consumerLag(place).unread ?? 0
+const unreadCountOf = (groupPartition: GroupPartition): number =>
+  consumerLag(groupPartition).unread ?? 0
 
 /** A group without partitions has a null lag, which differs from a lag of 0. */
 const groupLag = (lags: readonly Lag[]): Lag =>
@@ -136,13 +137,13 @@ const groupLag = (lags: readonly Lag[]): Lag =>
 /**
  * Combines one group survey with the shared lag history and the record ages fetched for this user.
  */
-export class GroupReading {
-  readonly #watch: GroupWatch
-  readonly #ages: ReturnType<GroupWatch['agesOf']>
+export class GroupLagView {
+  readonly #watch: GroupMonitor
+  readonly #ages: ReturnType<GroupMonitor['agesOf']>
   readonly #snapshot: GroupSnapshot
   readonly #partitionCounts: ReadonlyMap<string | null, number>
 
-  constructor(client: ClusterClient, watch: GroupWatch, snapshot: GroupSnapshot) {
+  constructor(client: ClusterClient, watch: GroupMonitor, snapshot: GroupSnapshot) {
     this.#watch = watch
     this.#ages = watch.agesOf(client)
     this.#snapshot = snapshot
@@ -154,24 +155,31 @@ export class GroupReading {
   async lookUpAges(groups: readonly SurveyedGroup[], perGroupMax: number): Promise<void> {
     const { atMs, round } = this.#snapshot
     const { history } = this.#watch
-    const places = groups.flatMap(({ groupId, partitions }): Unread[] => {
-      const stillMs = (place: GroupPartition): number => history.stillMs(groupId, place, atMs)
+    const groupPartitions = groups.flatMap(({ groupId, partitions }): UnreadPartition[] => {
+      const stillMs = (groupPartition: GroupPartition): number =>
+        history.stalledMs(groupId, groupPartition, atMs)
       return (partitions ?? [])
-        .filter(place => place.offset !== null && unreadIn(place) > 0)
-        .toSorted((a, b) => stillMs(b) - stillMs(a) || unreadIn(b) - unreadIn(a))
+        .filter(
+          groupPartition => groupPartition.offset !== null && unreadCountOf(groupPartition) > 0,
+        )
+        .toSorted((a, b) => stillMs(b) - stillMs(a) || unreadCountOf(b) - unreadCountOf(a))
         .slice(0, perGroupMax)
-        .map(place => ({ ...place, groupId }))
+        .map(groupPartition => ({ ...groupPartition, groupId }))
     })
-    await this.#ages.lookUp(round, places, atMs)
+    await this.#ages.lookUp(round, groupPartitions, atMs)
   }
 
-  partitionLagOf(groupId: string, place: GroupPartition): PartitionLag {
+  partitionLagOf(groupId: string, groupPartition: GroupPartition): PartitionLag {
     const { atMs } = this.#snapshot
-    const { topic, partition, offset, start, stable, end } = place
-    const { lag, lagMax, unread } = consumerLag(place)
+    const { topic, partition, offset, start, stable, end } = groupPartition
+    const { lag, lagMax, unread } = consumerLag(groupPartition)
     const removed = offset === null ? 0 : (start ?? 0) - offset
     const age: Age =
-      lag === null ? 'unknown' : unread === 0 ? 'none' : this.#ages.ageOf(groupId, place, atMs)
+      lag === null
+        ? 'unknown'
+        : unread === 0
+          ? 'none'
+          : this.#ages.ageOf(groupId, groupPartition, atMs)
     return {
       topic,
       partition,
@@ -179,7 +187,7 @@ export class GroupReading {
       lagMax,
       unread,
       age,
-      stillMs: this.#watch.history.stillMs(groupId, place, atMs),
+      stillMs: this.#watch.history.stalledMs(groupId, groupPartition, atMs),
       // Both checks tolerate one offset, because many clients commit just before a transaction
       // marker.
       isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
@@ -197,33 +205,41 @@ export class GroupReading {
    * Computes the trend and status. Topics that the members no longer consume are ignored, since
    * their offsets remain for days.
    */
-  #trendOf(group: SurveyedGroup, places: readonly PartitionLag[]) {
+  #trendOf(group: SurveyedGroup, groupPartitions: readonly PartitionLag[]) {
     const owned = new Set(
       group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
     )
-    const isLeft =
+    const consumesOnlyOtherTopics =
       owned.size === 0 && group.members?.some(each => each.assignment.length > 0) === true
     const topics = owned.size > 0 ? [...owned] : topicsOf(group)
-    const read = owned.size > 0 ? places.filter(each => owned.has(each.topic)) : places
+    const consumed =
+      owned.size > 0 ? groupPartitions.filter(each => owned.has(each.topic)) : groupPartitions
     const trend = this.#watch.history.trend(group.groupId, topics, this.#snapshot.atMs)
-    const isIdle = isLeft && places.length > 0
-    return { trend, outlook: isIdle ? ({ kind: 'idle' } as const) : outlookOf(group, read, trend) }
+    const isIdle = consumesOnlyOtherTopics && groupPartitions.length > 0
+    return {
+      trend,
+      outlook: isIdle ? ({ kind: 'idle' } as const) : lagStatusOf(group, consumed, trend),
+    }
   }
 
   /** Computes only the fields needed for sorting, since the list does this for every group. */
   summaryOf(group: SurveyedGroup): Summary {
-    const places = (group.partitions ?? []).map(place => this.partitionLagOf(group.groupId, place))
-    const { lagMax } = groupLag(places)
-    return { id: group.groupId, lagMax, outlook: this.#trendOf(group, places).outlook }
+    const groupPartitions = (group.partitions ?? []).map(groupPartition =>
+      this.partitionLagOf(group.groupId, groupPartition),
+    )
+    const { lagMax } = groupLag(groupPartitions)
+    return { id: group.groupId, lagMax, outlook: this.#trendOf(group, groupPartitions).outlook }
   }
 
   rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
     const { groupId: id, type, protocolType, state, partitions } = group
     const topics = topicsOf(group)
-    const places = (partitions ?? []).map(place => this.partitionLagOf(id, place))
-    const { trend, outlook } = this.#trendOf(group, places)
-    const ages = places.flatMap(({ age }) => (typeof age === 'number' ? age : []))
-    const isAtEnd = places.length > 0 && places.every(({ age }) => age === 'none')
+    const groupPartitions = (partitions ?? []).map(groupPartition =>
+      this.partitionLagOf(id, groupPartition),
+    )
+    const { trend, outlook } = this.#trendOf(group, groupPartitions)
+    const ages = groupPartitions.flatMap(({ age }) => (typeof age === 'number' ? age : []))
+    const isAtEnd = groupPartitions.length > 0 && groupPartitions.every(({ age }) => age === 'none')
     return {
       id,
       type,
@@ -235,10 +251,10 @@ export class GroupReading {
       topicCount: topics.length,
       partitions: topics.reduce((sum, each) => sum + (this.#partitionCounts.get(each) ?? 0), 0),
       owned: partitions?.filter(each => each.member !== null).length ?? 0,
-      ...groupLag(places),
+      ...groupLag(groupPartitions),
       behindMs: ages.length > 0 ? Math.max(...ages) : isAtEnd ? 0 : null,
-      isAgeDenied: places.some(({ age }) => age === 'denied'),
-      stillMs: places.reduce((most, each) => Math.max(most, each.stillMs), 0),
+      isAgeDenied: groupPartitions.some(({ age }) => age === 'denied'),
+      stillMs: groupPartitions.reduce((longest, each) => Math.max(longest, each.stillMs), 0),
       readPerSecond: trend?.readPerSecond ?? null,
       outlook,
     }

@@ -6,7 +6,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 /** The age of the first unread record in milliseconds, or the reason why it is unavailable. */
 export type Age = RecordTime
 
-export interface Unread extends GroupPartition {
+export interface UnreadPartition extends GroupPartition {
   readonly groupId: string
 }
 
@@ -17,10 +17,11 @@ export interface Unread extends GroupPartition {
 const bytesPerLeaderMax = 2 * 1024 * 1024
 const lookUpMsMax = 200
 /** An advancing group would need a lookup for every request, so its age is cached for this long. */
-const movingValidMs = 3000
-const stalledValidMs = 30_000
+const advancingTtlMs = 3000
+const stalledTtlMs = 30_000
 
-const keyOf = (place: GroupPartition, groupId: string): string => `${nameOf(place)} ${groupId}`
+const keyOf = (groupPartition: GroupPartition, groupId: string): string =>
+  `${nameOf(groupPartition)} ${groupId}`
 const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
   Math.max(offset ?? 0, start ?? 0)
 
@@ -28,48 +29,56 @@ const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
  * Caches time lag, the age of the first unread record. Fetching it requires READ, so each user has
  * a separate instance.
  */
-export class UnreadAges {
-  readonly #found = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
+export class TimeLagCache {
+  readonly #entries = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
 
-  ageOf(groupId: string, place: GroupPartition, nowMs: number): Age {
-    const found = this.#found.get(keyOf(place, groupId))
-    if (found === undefined) return 'unknown'
-    const hasMoved = found.offset !== nextOffsetOf(place)
-    if (typeof found.time !== 'number') return found.time
-    return Math.max(0, (hasMoved ? found.atMs : nowMs) - found.time)
+  ageOf(groupId: string, groupPartition: GroupPartition, nowMs: number): Age {
+    const entry = this.#entries.get(keyOf(groupPartition, groupId))
+    if (entry === undefined) return 'unknown'
+    const hasAdvanced = entry.offset !== nextOffsetOf(groupPartition)
+    if (typeof entry.time !== 'number') return entry.time
+    return Math.max(0, (hasAdvanced ? entry.atMs : nowMs) - entry.time)
   }
 
   /** Refreshes expired ages, least recently fetched first. Ties keep their input order. */
-  async lookUp(round: NodeRound, places: readonly Unread[], nowMs: number): Promise<void> {
-    for (const [key, { atMs }] of this.#found)
-      if (atMs < nowMs - 2 * stalledValidMs) this.#found.delete(key)
-    const seenMs = (place: Unread): number =>
-      this.#found.get(keyOf(place, place.groupId))?.atMs ?? 0
-    const due = places.filter(each => this.#isDue(each, nowMs))
+  async lookUp(
+    round: NodeRound,
+    groupPartitions: readonly UnreadPartition[],
+    nowMs: number,
+  ): Promise<void> {
+    for (const [key, { atMs }] of this.#entries)
+      if (atMs < nowMs - 2 * stalledTtlMs) this.#entries.delete(key)
+    const fetchedAtMs = (groupPartition: UnreadPartition): number =>
+      this.#entries.get(keyOf(groupPartition, groupPartition.groupId))?.atMs ?? 0
+    const expired = groupPartitions.filter(each => this.#isExpired(each, nowMs))
     const untilMs = performance.now() + lookUpMsMax
     const deniedTopics = new Set<string>()
     await queryLeaders(
-      due.toSorted((a, b) => seenMs(a) - seenMs(b)),
-      async (_leaderId, own) => {
+      expired.toSorted((a, b) => fetchedAtMs(a) - fetchedAtMs(b)),
+      async (_leaderId, leaderPartitions) => {
         let bytes = 0
-        for (const place of own) {
+        for (const groupPartition of leaderPartitions) {
           if (bytes >= bytesPerLeaderMax || performance.now() > untilMs) return
-          const offset = nextOffsetOf(place)
-          const read = deniedTopics.has(place.topic)
+          const offset = nextOffsetOf(groupPartition)
+          const read = deniedTopics.has(groupPartition.topic)
             ? { time: 'denied' as const, bytes: 0 }
-            : await firstRecordTime(round, place, offset)
-          if (read.time === 'denied') deniedTopics.add(place.topic)
+            : await firstRecordTime(round, groupPartition, offset)
+          if (read.time === 'denied') deniedTopics.add(groupPartition.topic)
           bytes += read.bytes
-          this.#found.set(keyOf(place, place.groupId), { offset, time: read.time, atMs: nowMs })
+          this.#entries.set(keyOf(groupPartition, groupPartition.groupId), {
+            offset,
+            time: read.time,
+            atMs: nowMs,
+          })
         }
       },
     )
   }
 
-  #isDue(place: Unread, nowMs: number): boolean {
-    const found = this.#found.get(keyOf(place, place.groupId))
-    if (found === undefined) return true
-    const isSettled = found.offset === nextOffsetOf(place) && found.time !== 'none'
-    return nowMs - found.atMs >= (isSettled ? stalledValidMs : movingValidMs)
+  #isExpired(groupPartition: UnreadPartition, nowMs: number): boolean {
+    const entry = this.#entries.get(keyOf(groupPartition, groupPartition.groupId))
+    if (entry === undefined) return true
+    const isStalled = entry.offset === nextOffsetOf(groupPartition) && entry.time !== 'none'
+    return nowMs - entry.atMs >= (isStalled ? stalledTtlMs : advancingTtlMs)
   }
 }

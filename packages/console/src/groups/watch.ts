@@ -4,7 +4,7 @@ import { NodeRound } from '@trimaran/admin/node-round'
 import type { ClusterClient } from '@trimaran/client'
 import type { Scope } from '../route.ts'
 import { LagHistory } from './lag-history.ts'
-import { UnreadAges } from './unread-ages.ts'
+import { TimeLagCache } from './unread-ages.ts'
 
 export interface GroupSnapshot extends GroupSurvey {
   readonly atMs: number
@@ -15,14 +15,14 @@ export interface GroupSnapshot extends GroupSurvey {
  * These scale with the group count: a survey of 10,000 groups is cached for 5 s, and repeated for
  * the lag history every 30 s.
  */
-const validMsPerGroup = 0.5
-const pauseMsPerGroup = 3
-const pauseMinMs = 3000
+const cacheMsPerGroup = 0.5
+const intervalMsPerGroup = 3
+const intervalMinMs = 3000
 
 /** Group state kept between surveys. Each survey uses the requesting user's own client. */
-export class GroupWatch {
+export class GroupMonitor {
   readonly history = new LagHistory()
-  readonly #ages = new WeakMap<ClusterClient, UnreadAges>()
+  readonly #ages = new WeakMap<ClusterClient, TimeLagCache>()
   readonly #snapshots = new Map<ClusterClient, Promise<GroupSnapshot>>()
   readonly #nowMs: () => number
 
@@ -30,28 +30,28 @@ export class GroupWatch {
     this.#nowMs = nowMs
   }
 
-  agesOf(client: ClusterClient): UnreadAges {
-    const ages = this.#ages.get(client) ?? new UnreadAges()
+  agesOf(client: ClusterClient): TimeLagCache {
+    const ages = this.#ages.get(client) ?? new TimeLagCache()
     this.#ages.set(client, ages)
     return ages
   }
 
   snapshotAll(client: ClusterClient): Promise<GroupSnapshot> {
-    const known = this.#snapshots.get(client)
-    if (known !== undefined) return known
-    const look = this.look(client)
-    this.#snapshots.set(client, look)
-    const drop = (): void => {
-      if (this.#snapshots.get(client) === look) this.#snapshots.delete(client)
+    const cached = this.#snapshots.get(client)
+    if (cached !== undefined) return cached
+    const pending = this.takeSnapshot(client)
+    this.#snapshots.set(client, pending)
+    const evict = (): void => {
+      if (this.#snapshots.get(client) === pending) this.#snapshots.delete(client)
     }
-    look.then(({ groups }) => {
-      const validMs = Math.min(5000, groups.length * validMsPerGroup)
-      return validMs < 50 ? drop() : void setTimeout(drop, validMs).unref()
-    }, drop)
-    return look
+    pending.then(({ groups }) => {
+      const cacheMs = Math.min(5000, groups.length * cacheMsPerGroup)
+      return cacheMs < 50 ? evict() : void setTimeout(evict, cacheMs).unref()
+    }, evict)
+    return pending
   }
 
-  async look(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
+  async takeSnapshot(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
     const round = new NodeRound(client)
     const survey = await surveyGroups(round, groupId)
     const atMs = this.#nowMs()
@@ -66,18 +66,18 @@ export class GroupWatch {
 }
 
 /** Samples lag in the background while no page is requesting groups. Pass it to `shared`. */
-export function watchGroups({ client, signal }: Scope): GroupWatch {
-  const watch = new GroupWatch()
+export function startGroupMonitor({ client, signal }: Scope): GroupMonitor {
+  const monitor = new GroupMonitor()
   void (async () => {
     for (let groupCount = 0; !signal.aborted;) {
-      const pauseMs = Math.max(pauseMinMs, groupCount * pauseMsPerGroup)
+      const intervalMs = Math.max(intervalMinMs, groupCount * intervalMsPerGroup)
       try {
-        await sleep(pauseMs, undefined, { signal, ref: false })
-        groupCount = (await watch.snapshotAll(client)).groups.length
+        await sleep(intervalMs, undefined, { signal, ref: false })
+        groupCount = (await monitor.snapshotAll(client)).groups.length
       } catch {
         // The history gets a gap. A user's own request hits the same error and reports it.
       }
     }
   })()
-  return watch
+  return monitor
 }

@@ -68,12 +68,12 @@ function configEntry(context: RequestContext, resource: Resource, view: Authoriz
       [resource],
     )
     for (const result of results) requireSuccess(result)
-    const own = results
+    const overrides = results
       .flatMap(each => each.configs)
       .filter(each => each.configSource === ownSourceOf(resource))
     return {
       config: Object.fromEntries(
-        own.map(each => [each.name, each.isSensitive ? null : each.value]),
+        overrides.map(each => [each.name, each.isSensitive ? null : each.value]),
       ),
     }
   }
@@ -89,9 +89,9 @@ function rootOf(context: RequestContext, view: AuthorizedView): Entry {
         .map(topic => [topic.name ?? '', entryOf(topic)] as const)
         .sort(([a], [b]) => (a < b ? -1 : 1)),
   })
-  const brokers = (some: AuthorizedView['brokers']): Entry => ({
+  const brokers = (subset: AuthorizedView['brokers']): Entry => ({
     children: () =>
-      some.map(({ nodeId, host, port, rack }) => [
+      subset.map(({ nodeId, host, port, rack }) => [
         String(nodeId),
         { value: () => ({ host, port, rack }) },
       ]),

@@ -30,14 +30,14 @@ export interface QuorumSummary {
  * A voter fetches at least twice per second, and a leader steps down after two seconds without a
  * majority.
  */
-const fetchGapMs = 3000
+const fetchTimeoutMs = 3000
 
 /** Returns null without DESCRIBE on the cluster, and for a ZooKeeper-based Kafka cluster. */
 export function quorumOf(userView: AuthorizedView): QuorumSummary | null {
   const facts = new Map<NodeId, NodeFacts>()
   for (const { nodeId } of userView.brokers) {
     const node = userView.node(nodeId)
-    if (node?.facts && !node.isSilent) facts.set(nodeId, node.facts)
+    if (node?.facts && !node.isUnresponsive) facts.set(nodeId, node.facts)
   }
   return summarizeQuorum(facts, userView.quorum, userView.sampledMs)
 }
@@ -59,21 +59,21 @@ export function summarizeQuorum(
   const view = described === null ? newest : viewOf(described, nowMs)
   if (view === undefined) return null
   const leaderId = view.leaderId < 0 ? null : view.leaderId
-  const isLeaderHeard = described !== null || view.role === 'leader'
+  const hasLeaderReport = described !== null || view.role === 'leader'
   const voterOf = ({ nodeId }: { readonly nodeId: NodeId }): Voter => {
-    const own = facts.get(nodeId)
+    const reported = facts.get(nodeId)
     const fetch = view.followers.find(each => each.nodeId === nodeId)
-    const leads = nodeId === leaderId
-    const fetches = isLeaderHeard
-      ? (fetch?.fetchedAgoMs ?? Infinity) < fetchGapMs
-      : own?.quorum.leaderId === leaderId
+    const isLeader = nodeId === leaderId
+    const isFetching = hasLeaderReport
+      ? (fetch?.fetchedAgoMs ?? Infinity) < fetchTimeoutMs
+      : reported?.quorum.leaderId === leaderId
     return {
       nodeId,
-      role: own?.quorum.role ?? (leads ? 'leader' : fetches ? 'follower' : null),
-      logEndOffset: own?.quorum.logEndOffset ?? fetch?.logEndOffset ?? null,
-      fetchedAgoMs: leads ? null : (fetch?.fetchedAgoMs ?? null),
-      isWithLeader: leads || fetches,
-      unreachable: own?.unreachable.map(each => each.nodeId) ?? [],
+      role: reported?.quorum.role ?? (isLeader ? 'leader' : isFetching ? 'follower' : null),
+      logEndOffset: reported?.quorum.logEndOffset ?? fetch?.logEndOffset ?? null,
+      fetchedAgoMs: isLeader ? null : (fetch?.fetchedAgoMs ?? null),
+      isWithLeader: isLeader || isFetching,
+      unreachable: reported?.unreachable.map(each => each.nodeId) ?? [],
     }
   }
   const voters = view.voters.map(voterOf).sort((a, b) => a.nodeId - b.nodeId)
@@ -89,14 +89,14 @@ export function quorumContactsOf(
   described: Quorum | null,
   nowMs: number,
 ): ReadonlySet<NodeId> {
-  const own = facts
+  const reported = facts
     .map(each => each.quorum)
     .filter(({ role }) => role === 'leader' || role === 'follower')
   const all = described && { ...described, voters: [...described.voters, ...described.observers] }
   return new Set(
-    (all === null ? own : [viewOf(all, nowMs)]).flatMap(({ leaderId, followers }) => [
+    (all === null ? reported : [viewOf(all, nowMs)]).flatMap(({ leaderId, followers }) => [
       leaderId,
-      ...followers.filter(each => each.fetchedAgoMs < fetchGapMs).map(each => each.nodeId),
+      ...followers.filter(each => each.fetchedAgoMs < fetchTimeoutMs).map(each => each.nodeId),
     ]),
   )
 }
@@ -104,7 +104,7 @@ export function quorumContactsOf(
 const viewOf = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs: number) => {
   // The leader's own entry carries the leader's current time, which avoids clock skew.
   const leaderMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
-  const ownMs = voters.find(each => each.id === leaderId)?.lastFetchTimestampMs ?? -1
+  const leaderFetchMs = voters.find(each => each.id === leaderId)?.lastFetchTimestampMs ?? -1
   return {
     role: 'leader',
     epoch: leaderEpoch,
@@ -118,7 +118,7 @@ const viewOf = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs:
       .map(({ id, logEndOffset, lastFetchTimestampMs }) => ({
         nodeId: id,
         logEndOffset,
-        fetchedAgoMs: Math.max(0, (ownMs < 0 ? nowMs : leaderMs) - lastFetchTimestampMs),
+        fetchedAgoMs: Math.max(0, (leaderFetchMs < 0 ? nowMs : leaderMs) - lastFetchTimestampMs),
       })),
   }
 }

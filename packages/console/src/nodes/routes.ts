@@ -10,7 +10,7 @@ import { nodeRowsOf } from './rows.ts'
 export const nodeRoutes = {
   nodes: get({
     input: {},
-    async answer(context) {
+    async handle(context) {
       const view = await authorizedViewOf(context)
       const { clusterId, seesCluster, sampledMs, curvesSinceMs } = view
       return {
@@ -25,23 +25,23 @@ export const nodeRoutes = {
   }),
   node: get({
     input: { node: integer() },
-    async answer(context, { node: nodeId }) {
+    async handle(context, { node: nodeId }) {
       const view = await authorizedViewOf(context)
       const row = nodeRowsOf(view).find(each => each.nodeId === nodeId)
       if (row === undefined) throw new HttpError(404, `There is no node ${nodeId}.`)
       const node = view.node(nodeId)
-      const live = node?.isSilent === false ? node : null
+      const live = node?.isUnresponsive === false ? node : null
       return {
         ...row,
         facts: live?.facts ?? null,
         meters: live?.traffic ? meterRowsOf([live.traffic]) : [],
-        ...chartsOf(view, view.nodeCurves(nodeId, chartSpanMs, chartPointCount)),
+        ...chartsOf(view, view.nodeRateSeries(nodeId, chartSpanMs, chartPointCount)),
         seesCluster: view.seesCluster,
       }
     },
   }),
   metadata: get({
     input: { path: optional(text({ mayBeEmpty: true }), '/'), ...paging },
-    answer: treeNodeAt,
+    handle: treeNodeAt,
   }),
 }

@@ -73,7 +73,7 @@ const states: Readonly<Record<NodeHealth, State>> = {
   down: { tone: 'bad', text: 'Down' },
 }
 
-const unreached: State = { tone: 'plain', text: 'Up, but unreachable from the console' }
+const unreachableState: State = { tone: 'plain', text: 'Up, but unreachable from the console' }
 
 /** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
 export async function nodeRows(context: RequestContext): Promise<NodeRow[]> {
@@ -101,25 +101,27 @@ function rowOf(
   const broker = view.brokers.find(each => each.nodeId === nodeId)
   const voter = quorum?.voters.find(each => each.nodeId === nodeId)
   const node = view.node(nodeId)
-  const facts = node?.isSilent === false ? node.facts : null
+  const facts = node?.isUnresponsive === false ? node.facts : null
   const isBroker = broker !== undefined || replicas !== undefined
-  const isSilent = view.silent.includes(nodeId)
+  const isUnresponsive = view.unresponsive.includes(nodeId)
   const waitsFor = facts?.waitsFor ?? []
-  const running = waitsFor.length > 0 ? 'notReady' : 'up'
+  const runningHealth = waitsFor.length > 0 ? 'notReady' : 'up'
   const healthOf = (): NodeHealth => {
-    if (!isBroker) return voter?.isWithLeader ? running : 'silent'
+    if (!isBroker) return voter?.isWithLeader ? runningHealth : 'silent'
     if (broker === undefined) return 'down'
-    if (broker.isFenced && isSilent) return 'down'
-    if (view.missing.includes(nodeId)) return 'silent'
+    if (broker.isFenced && isUnresponsive) return 'down'
+    if (view.downNodes.includes(nodeId)) return 'silent'
     if (broker.isFenced && facts?.brokerState === 'RUNNING' && view.stale.includes(nodeId))
       return 'cutOff'
     return (
       (facts &&
         problemOf(
           facts,
-          view.brokers.filter(each => each.nodeId !== nodeId && !view.silent.includes(each.nodeId)),
+          view.brokers.filter(
+            each => each.nodeId !== nodeId && !view.unresponsive.includes(each.nodeId),
+          ),
         )) ??
-      (broker.isFenced ? 'fenced' : running)
+      (broker.isFenced ? 'fenced' : runningHealth)
     )
   }
   const health = healthOf()
@@ -131,13 +133,13 @@ function rowOf(
     isBroker,
     isVoter: voter !== undefined,
     isActiveController: quorum?.leaderId === nodeId,
-    state: { health, ...(health === 'up' && isSilent ? unreached : states[health]) },
+    state: { health, ...(health === 'up' && isUnresponsive ? unreachableState : states[health]) },
     uptimeMs: facts?.uptimeMs ?? null,
     version: node?.facts?.version ?? null,
     lastHeardMs: health === 'down' || health === 'silent' ? (node?.timeMs ?? fetchedMs) : null,
     replicas: replicas ?? noReplicas(),
-    rates: node?.isSilent === false ? node.rates : unknownRates,
-    curve: view.nodeCurves(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
+    rates: node?.isUnresponsive === false ? node.rates : unknownRates,
+    curve: view.nodeRateSeries(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
     disk: node?.disk
       ? { totalBytes: node.disk.totalBytes, usableBytes: node.disk.usableBytes }
       : null,
@@ -145,7 +147,7 @@ function rowOf(
     unreachable: facts?.unreachable ?? [],
     warnings: [
       ...(facts?.warnings ?? []),
-      ...(health === 'notReady' ? waitsFor.map(what => `Waiting for ${what}.`) : []),
+      ...(health === 'notReady' ? waitsFor.map(dependency => `Waiting for ${dependency}.`) : []),
     ],
   }
 }
@@ -158,9 +160,9 @@ function problemOf(
   { brokerState, disk, unreachable }: NodeFacts,
   others: readonly { readonly nodeId: NodeId }[],
 ): NodeHealth | null {
-  const isLost = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
+  const isUnreachable = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
     unreachable.some(each => each.nodeId === nodeId)
-  if (others.length > 0 && others.every(isLost)) return 'cutOff'
+  if (others.length > 0 && others.every(isUnreachable)) return 'cutOff'
   if (disk.state !== 'hasRoom') return 'diskFull'
   if (brokerState === 'STARTING' || brokerState === 'RECOVERY') return 'starting'
   return brokerState === 'RUNNING' ? null : 'stopping'
@@ -171,13 +173,13 @@ const noReplicas = () => ({ leads: 0, refuses: 0, follows: 0, outOfSync: 0 })
 function replicaCountsOf(view: AuthorizedView): ReadonlyMap<NodeId, ReplicaCounts> {
   const counts = new Map<NodeId, ReturnType<typeof noReplicas>>()
   for (const topic of view.topics) {
-    const { refusing } = view.statsOf(topic)
+    const { underMinIsr } = view.statsOf(topic)
     for (const { partitionIndex, leaderId, replicaNodes, isrNodes } of topic.partitions) {
       for (const nodeId of replicaNodes) {
-        const ofNode = counts.get(nodeId) ?? noReplicas()
-        counts.set(nodeId, ofNode)
-        if (nodeId === leaderId) ofNode[refusing.has(partitionIndex) ? 'refuses' : 'leads']++
-        else ofNode[leaderId >= 0 && isrNodes.includes(nodeId) ? 'follows' : 'outOfSync']++
+        const nodeCounts = counts.get(nodeId) ?? noReplicas()
+        counts.set(nodeId, nodeCounts)
+        if (nodeId === leaderId) nodeCounts[underMinIsr.has(partitionIndex) ? 'refuses' : 'leads']++
+        else nodeCounts[leaderId >= 0 && isrNodes.includes(nodeId) ? 'follows' : 'outOfSync']++
       }
     }
   }

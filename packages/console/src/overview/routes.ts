@@ -3,7 +3,7 @@ import { NodeRound } from '@trimaran/admin/node-round'
 import { incidentsOf } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { groupRows } from '../groups/rows.ts'
+import { listGroups } from '../groups/rows.ts'
 import { optional, text } from '../input.ts'
 import { quorumOf } from '../nodes/quorum.ts'
 import { nodeRowsOf } from '../nodes/rows.ts'
@@ -14,15 +14,15 @@ import { topicRows, type TopicRow } from '../topics/rows.ts'
 import { healths } from '../topics/states.ts'
 import { diagnosisOf, summaryOf } from './why.ts'
 
-const rowsShown = 5
-const latelyShown = 4
-const namesShown = 30
+const overviewRowsMax = 5
+const recentIncidentsMax = 4
+const namesMax = 30
 
 /**
  * Converts an expected error into a message, so that one failing part does not hide the cluster
  * status.
  */
-async function orFailure<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
+async function catchExpectedError<T>(part: Promise<T>): Promise<T | { readonly failure: string }> {
   try {
     return await part
   } catch (error) {
@@ -40,18 +40,18 @@ async function worstTopics(context: RequestContext) {
   // Internal topics are shown only while their state affects clients.
   const all = (await topicRows(context)).filter(row => !row.isInternal || row.state.tone === 'bad')
   return {
-    rows: all.sort(worstThenBusiest).slice(0, rowsShown),
+    rows: all.sort(worstThenBusiest).slice(0, overviewRowsMax),
     total: all.filter(row => !row.isInternal).length,
     createCommand: equivalentCommand(context, 'topics create', ['orders']),
   }
 }
 
 async function overviewOf(context: RequestContext) {
-  const [{ verdict, story, silent }, sight, topics, groups] = await Promise.all([
+  const [{ verdict, story, silent }, userView, topics, groups] = await Promise.all([
     diagnosisOf(context),
-    orFailure(authorizedViewOf(context)),
-    orFailure(worstTopics(context)),
-    orFailure(groupRows(context, { limit: rowsShown })),
+    catchExpectedError(authorizedViewOf(context)),
+    catchExpectedError(worstTopics(context)),
+    catchExpectedError(listGroups(context, { limit: overviewRowsMax })),
   ])
   const incidents = incidentsOf(story)
   return {
@@ -59,11 +59,11 @@ async function overviewOf(context: RequestContext) {
     /** The number of events in the incident that explains the cluster status. */
     eventCount: incidents.find(({ id }) => id === verdict.incidentId)?.eventCount ?? 0,
     /** The most recent incidents, newest first. */
-    lately: incidents.slice(-latelyShown).map(summaryOf).reverse(),
+    lately: incidents.slice(-recentIncidentsMax).map(summaryOf).reverse(),
     /** The nodes whose journal could not be read. */
     silent,
-    nodes: 'failure' in sight ? [] : nodeRowsOf(sight),
-    quorum: 'failure' in sight ? null : quorumOf(sight),
+    nodes: 'failure' in userView ? [] : nodeRowsOf(userView),
+    quorum: 'failure' in userView ? null : quorumOf(userView),
     topics,
     groups,
   }
@@ -80,19 +80,21 @@ async function allNames({ client }: RequestContext): Promise<Name[]> {
   const lists = await Promise.all(
     brokers.map(({ nodeId }) => round.ask(nodeId, node => node.request(apis.listGroups, {}))),
   )
-  const named = (kind: Name['kind'], names: readonly (string | number)[]): Name[] =>
+  const toNames = (kind: Name['kind'], names: readonly (string | number)[]): Name[] =>
     Array.from(new Set(names), name => ({ kind, name: String(name) }))
-  const holders = topics.flatMap(({ partitions }) => partitions.flatMap(each => each.replicaNodes))
+  const replicaHosts = topics.flatMap(({ partitions }) =>
+    partitions.flatMap(each => each.replicaNodes),
+  )
   return [
-    ...named(
+    ...toNames(
       'topic',
       topics.flatMap(({ name }) => name ?? []),
     ),
-    ...named(
+    ...toNames(
       'group',
       lists.flatMap(list => list?.groups.map(({ groupId }) => groupId) ?? []),
     ),
-    ...named('node', [...brokers.map(({ nodeId }) => nodeId), ...holders]),
+    ...toNames('node', [...brokers.map(({ nodeId }) => nodeId), ...replicaHosts]),
   ]
 }
 
@@ -100,17 +102,17 @@ async function allNames({ client }: RequestContext): Promise<Name[]> {
  * Returns the names that contain `search`, with prefix matches first and shorter names before
  * longer ones.
  */
-function matching(names: readonly Name[], search: string): Name[] {
-  const wanted = search.toLowerCase()
+function rankMatches(names: readonly Name[], search: string): Name[] {
+  const searchText = search.toLowerCase()
   return names
     .map(each => ({
       each,
       text: `${each.kind === 'node' ? 'node ' : ''}${each.name.toLowerCase()}`,
     }))
-    .filter(({ text: label }) => label.includes(wanted))
+    .filter(({ text: label }) => label.includes(searchText))
     .sort(
       (a, b) =>
-        Number(b.text.startsWith(wanted)) - Number(a.text.startsWith(wanted)) ||
+        Number(b.text.startsWith(searchText)) - Number(a.text.startsWith(searchText)) ||
         a.text.length - b.text.length ||
         (a.text < b.text ? -1 : 1),
     )
@@ -118,12 +120,12 @@ function matching(names: readonly Name[], search: string): Name[] {
 }
 
 export const overviewRoutes = {
-  overview: get({ input: {}, answer: overviewOf }),
-  verdict: get({ input: {}, answer: async context => (await diagnosisOf(context)).verdict }),
+  overview: get({ input: {}, handle: overviewOf }),
+  verdict: get({ input: {}, handle: async context => (await diagnosisOf(context)).verdict }),
   /** The other nodes' consoles. The page caches them to offer links if its own node fails. */
   consoles: get({
     input: {},
-    async answer(context) {
+    async handle(context) {
       const view = await authorizedViewOf(context)
       return view.brokers.flatMap(({ nodeId, host }) => {
         const port = view.node(nodeId)?.facts?.consolePort ?? -1
@@ -133,9 +135,9 @@ export const overviewRoutes = {
   }),
   names: get({
     input: { search: optional(text({ mayBeEmpty: true }), '') },
-    async answer(context, { search }) {
-      const found = matching(await allNames(context), search)
-      return { search, names: found.slice(0, namesShown), total: found.length }
+    async handle(context, { search }) {
+      const found = rankMatches(await allNames(context), search)
+      return { search, names: found.slice(0, namesMax), total: found.length }
     },
   }),
 }

@@ -17,15 +17,15 @@ import { reportOf } from '@trimaran/diagnostics/report'
 import type { Story } from '@trimaran/diagnostics/story'
 import { isInternal } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { curveStepMs } from '../curve.ts'
+import { seriesStepMs } from '../curve.ts'
 import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { HttpError } from '../http-error.ts'
 import { download, get, type RequestContext } from '../route.ts'
 import { authorizedViewOf } from '../authorized-view.ts'
 
-const incidentsShown = 100
-const subjectsShown = 40
+const incidentsMax = 100
+const subjectsMax = 40
 const writePointsMax = 180
 /**
  * The minimum time axis. A new cluster gets a shorter axis, but not so short that it visibly shifts
@@ -33,10 +33,10 @@ const writePointsMax = 180
  */
 const axisMinMs = 30_000
 /** For time ranges over an hour, the number of events read per stream and node: about 4 MB. */
-const eventsOfDaysMax = 10_000
+const longRangeEventsMax = 10_000
 const hourMs = 3_600_000
 
-const running = new WeakMap<ClusterClient, Promise<Diagnosis>>()
+const diagnosesInFlight = new WeakMap<ClusterClient, Promise<Diagnosis>>()
 
 function diagnoseFor(
   { client, settings, moreEvents }: RequestContext,
@@ -58,8 +58,9 @@ function diagnoseFor(
 export function diagnosisOf(context: RequestContext): Promise<Diagnosis> {
   const { client } = context
   const diagnosis =
-    running.get(client) ?? diagnoseFor(context).finally(() => running.delete(client))
-  running.set(client, diagnosis)
+    diagnosesInFlight.get(client) ??
+    diagnoseFor(context).finally(() => diagnosesInFlight.delete(client))
+  diagnosesInFlight.set(client, diagnosis)
   return diagnosis
 }
 
@@ -90,15 +91,15 @@ function subjectOf({
 /** Returns the filter options: all nodes, and the topics and groups in the most recent events. */
 function subjectsOf({ story, view }: Diagnosis): Subject[] {
   const newest = story.events.slice(-500).reverse()
-  const some = (names: readonly string[]): string[] =>
-    [...new Set(names)].slice(0, subjectsShown).sort()
+  const firstDistinct = (names: readonly string[]): string[] =>
+    [...new Set(names)].slice(0, subjectsMax).sort()
   const topics = newest.flatMap(
-    ({ about }) => about.topics?.slice(0, subjectsShown).map(({ name }) => name) ?? [],
+    ({ about }) => about.topics?.slice(0, subjectsMax).map(({ name }) => name) ?? [],
   )
   return [
     ...view.nodes.map(({ id }) => ({ node: id })),
-    ...some(topics.filter(name => !isInternal(name))).map(topic => ({ topic })),
-    ...some(newest.flatMap(({ about }) => about.group ?? [])).map(group => ({ group })),
+    ...firstDistinct(topics.filter(name => !isInternal(name))).map(topic => ({ topic })),
+    ...firstDistinct(newest.flatMap(({ about }) => about.group ?? [])).map(group => ({ group })),
   ]
 }
 
@@ -106,7 +107,7 @@ function subjectsOf({ story, view }: Diagnosis): Subject[] {
  * Returns the write rate in records per second, for the selected topic or all topics visible to the
  * user.
  */
-async function writesOf(
+async function writeRateSeries(
   context: RequestContext,
   about: Subject | undefined,
   fromMs: number,
@@ -117,11 +118,11 @@ async function writesOf(
     about !== undefined && 'topic' in about ? name === about.topic : !isOwn,
   )
   const sinceMs = Math.max(fromMs, userView.curvesSinceMs, toMs - hourMs)
-  const spanMs = Math.max(curveStepMs, toMs - sinceMs)
+  const spanMs = Math.max(seriesStepMs, toMs - sinceMs)
   // The curves end at the same time but may differ in length, so align them at their ends.
-  const slots = Array<number>(Math.ceil(spanMs / curveStepMs)).fill(0)
+  const slots = Array<number>(Math.ceil(spanMs / seriesStepMs)).fill(0)
   for (const topic of topics) {
-    const { records } = userView.topicCurves(topic, spanMs, slots.length)
+    const { records } = userView.topicRateSeries(topic, spanMs, slots.length)
     for (const [at, value] of records.entries()) {
       const slot = slots.length - records.length + at
       slots[slot] = (slots[slot] ?? 0) + (value ?? 0)
@@ -157,24 +158,27 @@ function axisStartOf({ events }: Story, spanMs: number, toMs: number): number {
   return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
 }
 
-const diagnosisOver = (context: RequestContext, spanMs: number): Promise<Diagnosis> =>
-  spanMs > hourMs ? diagnoseFor(context, eventsOfDaysMax) : diagnosisOf(context)
+const diagnosisForRange = (context: RequestContext, spanMs: number): Promise<Diagnosis> =>
+  spanMs > hourMs ? diagnoseFor(context, longRangeEventsMax) : diagnosisOf(context)
 
 const whyFields = { ...spanFields, event: optional(text({ bytesMax: 200 })) }
 
-async function whyOf(
+async function buildWhyResponse(
   context: RequestContext,
   { spanMs, event, ...subject }: Input<typeof whyFields>,
 ) {
   const about = subjectOf(subject)
-  const [diagnosis] = await Promise.all([diagnosisOver(context, spanMs), authorizedViewOf(context)])
+  const [diagnosis] = await Promise.all([
+    diagnosisForRange(context, spanMs),
+    authorizedViewOf(context),
+  ])
   const { story, view, verdict, tellers, silent, isCut } = diagnosis
   const toMs = view.nowMs
   const fromMs = axisStartOf(story, spanMs, toMs)
   const incidents = incidentsOf(story, { about, sinceMs: fromMs })
   const wanted = story.find(event ?? null)?.id
   // A lane may show an event outside the filter, such as a node failure, so also search unfiltered.
-  const [ofEvent] =
+  const [requestedIncident] =
     wanted === undefined
       ? []
       : [about, undefined]
@@ -184,12 +188,12 @@ async function whyOf(
     fromMs,
     toMs,
     lanes: lanesOf(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
-    writes: await writesOf(context, about, fromMs, toMs),
-    incident: ofEvent ?? defaultIncident(incidents, verdict.incidentId) ?? null,
+    writes: await writeRateSeries(context, about, fromMs, toMs),
+    incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */
     eventId: wanted ?? null,
     isEventMissing: event !== undefined && wanted === undefined,
-    incidents: incidents.slice(-incidentsShown).map(summaryOf).reverse(),
+    incidents: incidents.slice(-incidentsMax).map(summaryOf).reverse(),
     incidentCount: incidents.length,
     subjects: subjectsOf(diagnosis),
     /** The nodes whose journals were read. `silent` lists those that did not respond. */
@@ -208,17 +212,17 @@ async function whyOf(
 }
 
 export const whyRoutes = {
-  why: get({ input: whyFields, answer: whyOf }),
+  why: get({ input: whyFields, handle: buildWhyResponse }),
 
   'why/report': download({
     input: spanFields,
     async file(context, { spanMs, ...subject }) {
       const about = subjectOf(subject)
-      const { story, view, verdict, silent } = await diagnosisOver(context, spanMs)
+      const { story, view, verdict, silent } = await diagnosisForRange(context, spanMs)
       const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
       const missing = [
         ...silent.map(id => `The journal of node ${id} could not be read.`),
-        ...unchecked.map(what => `Not checked: ${what}.`),
+        ...unchecked.map(item => `Not checked: ${item}.`),
       ]
       const html = reportOf({
         title: `Cluster ${context.settings.bootstrapServers}`,
@@ -261,16 +265,16 @@ export const whyRoutes = {
       untilMs: optional(long(), Number.MAX_SAFE_INTEGER),
       kind: optional(text({ bytesMax: 100 })),
     },
-    async answer(context, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
+    async handle(context, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
       const about = subjectOf(subject)
       const {
-        events: told,
+        events: journalEvents,
         tellers,
         silent,
         isCut,
       } = await describeEvents(context.client, { sinceMs, untilMs })
       const more = context.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
-      const wanted = [...told, ...more]
+      const wanted = [...journalEvents, ...more]
         .filter(each => about === undefined || isAbout(each, about))
         .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))
         .sort((a, b) => a.time - b.time)

@@ -12,7 +12,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
-import { counted, nodes as nodesText, sizeText, someOf } from '@trimaran/diagnostics/words'
+import { counted, nodes as nodesText, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
@@ -31,8 +31,13 @@ import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
 import { lastElection } from './last-election.ts'
-import { metadataOf, previewOfMoves, startMoves } from './plan.ts'
-import { movesStatus, nodeIdsOf, placedPartitionsOf, unpreferredOf } from './status.ts'
+import { requireTopics, previewReassignment, startReassignment } from './plan.ts'
+import {
+  reassignmentStatus,
+  nodeIdsOf,
+  placedPartitionsOf,
+  withNonPreferredLeader,
+} from './status.ts'
 
 const nodeIds = listOf(integer(), { min: 1, max: 1000 })
 /** The rate in bytes per second at which each node may send and fetch reassignment traffic. */
@@ -40,20 +45,20 @@ const throttleField = optional(long({ min: 1 }))
 const scopeFields = { topic: optional(text()), partition: optional(integer()) }
 
 const altersCluster: Permission = ['alter', 'cluster']
-const throttleNeeds: readonly Permission[] = [
+const throttlePermissions: readonly Permission[] = [
   ['alterConfigs', 'cluster'],
   ['alterConfigs', 'topic'],
 ]
-const needsOfMoves = ({
+const reassignmentPermissions = ({
   throttle,
 }: {
   readonly throttle: number | undefined
-}): readonly Permission[] => [altersCluster, ...(throttle === undefined ? [] : throttleNeeds)]
+}): readonly Permission[] => [altersCluster, ...(throttle === undefined ? [] : throttlePermissions)]
 
-const fromPipe = (context: RequestContext, throttle: number | undefined): string =>
+const reassignFromStdinCommand = (context: RequestContext, throttle: number | undefined): string =>
   equivalentCommand(context, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
 
-const started = (count: number) => ({
+const startedResult = (count: number) => ({
   sentence: `Started reassigning ${counted(count, 'partition')}.`,
 })
 
@@ -65,9 +70,9 @@ const spreadFields = {
   throttle: throttleField,
 }
 
-async function generated(client: ClusterClient, input: Input<typeof spreadFields>) {
+async function generatePlan(client: ClusterClient, input: Input<typeof spreadFields>) {
   const topics = [...new Set(input.topics)]
-  const metadata = await metadataOf(client, topics)
+  const metadata = await requireTopics(client, topics)
   const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
   const current = currentMoves(metadata.topics)
   const factor =
@@ -87,58 +92,58 @@ async function generated(client: ClusterClient, input: Input<typeof spreadFields
 
 const spreadTopics = action({
   input: spreadFields,
-  needs: needsOfMoves,
+  permissions: reassignmentPermissions,
   async preview(context, input) {
-    const { topics, nodes, metadata, moves } = await generated(context.client, input)
+    const { topics, nodes, metadata, moves } = await generatePlan(context.client, input)
     const generate = equivalentCommand(context, 'reassign', topics, {
       generate: true,
       brokers: nodes.join(),
       'replication-factor': input.replicationFactor,
     })
     return {
-      ...(await previewOfMoves(context.client, moves, metadata, input.throttle)),
-      command: `${generate} | ${fromPipe(context, input.throttle)}`,
+      ...(await previewReassignment(context.client, moves, metadata, input.throttle)),
+      command: `${generate} | ${reassignFromStdinCommand(context, input.throttle)}`,
     }
   },
   async run({ client }, input, { changeCount }) {
-    await startMoves(client, (await generated(client, input)).moves, input.throttle)
-    return started(changeCount)
+    await startReassignment(client, (await generatePlan(client, input)).moves, input.throttle)
+    return startedResult(changeCount)
   },
 })
 
-function commandOfMoves(
+function reassignCommand(
   context: RequestContext,
   moves: readonly Move[],
   throttle: number | undefined,
 ): string {
   const [only] = moves
   if (only === undefined || moves.length > 1)
-    return `echo ${shellWord(planJson(moves))} | ${fromPipe(context, throttle)}`
+    return `echo ${shellWord(planJson(moves))} | ${reassignFromStdinCommand(context, throttle)}`
   const { topic, partition, replicas } = only
   const options = { partition, replicas: replicas.join(), throttle, 'no-wait': true }
   return equivalentCommand(context, 'reassign', [topic], options)
 }
 
-const movePartitions = action({
+const reassignPartitions = action({
   input: {
     moves: listOf(shape({ topic: text(), partition: integer(), replicas: nodeIds }), { min: 1 }),
     throttle: throttleField,
   },
-  needs: needsOfMoves,
+  permissions: reassignmentPermissions,
   async preview(context, { moves, throttle }) {
-    const metadata = await metadataOf(context.client, topicsOf(moves))
+    const metadata = await requireTopics(context.client, topicsOf(moves))
     return {
-      ...(await previewOfMoves(context.client, moves, metadata, throttle)),
-      command: commandOfMoves(context, moves, throttle),
+      ...(await previewReassignment(context.client, moves, metadata, throttle)),
+      command: reassignCommand(context, moves, throttle),
     }
   },
   async run({ client }, { moves, throttle }, { changeCount }) {
-    await startMoves(client, moves, throttle)
-    return started(changeCount)
+    await startReassignment(client, moves, throttle)
+    return startedResult(changeCount)
   },
 })
 
-function within<P extends { readonly topic: string; readonly partition: number }>(
+function filterByScope<P extends { readonly topic: string; readonly partition: number }>(
   { topic, partition }: Input<typeof scopeFields>,
   all: Iterable<P>,
 ): P[] {
@@ -150,37 +155,38 @@ function within<P extends { readonly topic: string; readonly partition: number }
   )
 }
 
-const movingIn = async (client: ClusterClient, scope: Input<typeof scopeFields>) =>
-  within(scope, (await listReassignments(client, null)).values())
+const reassignmentsInScope = async (client: ClusterClient, scope: Input<typeof scopeFields>) =>
+  filterByScope(scope, (await listReassignments(client, null)).values())
 
-const cancelMoves = action({
+const cancelAction = action({
   input: scopeFields,
-  needs: () => [altersCluster],
+  permissions: () => [altersCluster],
   async preview(context, { topic, partition }) {
-    const moving = await movingIn(context.client, { topic, partition })
-    if (moving.length === 0) throw new HttpError(409, 'No matching reassignment is in progress.')
+    const reassignments = await reassignmentsInScope(context.client, { topic, partition })
+    if (reassignments.length === 0)
+      throw new HttpError(409, 'No matching reassignment is in progress.')
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
-        `Cancels the reassignment of ${someOf(moving.map(nameOf))} and deletes the data copied so far.`,
+        `Cancels the reassignment of ${abbreviatedList(reassignments.map(nameOf))} and deletes the data copied so far.`,
         'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
       ],
       command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
     }
   },
   async run({ client }, scope) {
-    const moving = await movingIn(client, scope)
-    const cancelled = await cancelReassignments(client, moving)
+    const reassignments = await reassignmentsInScope(client, scope)
+    const cancelled = await cancelReassignments(client, reassignments)
     for (const each of cancelled) requireSuccess(each)
-    await endThrottle(client, topicsOf(moving))
+    await endThrottle(client, topicsOf(reassignments))
     return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
   },
 })
 
-const throttleMoves = action({
+const throttleAction = action({
   /** Null removes the throttle. */
   input: { throttle: nullable(long({ min: 1 })) },
-  needs: () => throttleNeeds,
+  permissions: () => throttlePermissions,
   async preview(context, { throttle }) {
     const { size } = await listReassignments(context.client, null)
     if (throttle === null) {
@@ -213,8 +219,8 @@ async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFiel
   const { topic, partition } = scope
   const { topics } = await (topic === undefined
     ? client.metadata(null)
-    : metadataOf(client, [topic]))
-  const partitions = within(scope, placedPartitionsOf(topics))
+    : requireTopics(client, [topic]))
+  const partitions = filterByScope(scope, placedPartitionsOf(topics))
   if (partition !== undefined && partitions.length === 0)
     throw new HttpError(404, `${topic} has no partition ${partition}.`)
   return partitions
@@ -222,23 +228,25 @@ async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFiel
 
 const electPreferred = action({
   input: scopeFields,
-  needs: () => [altersCluster],
+  permissions: () => [altersCluster],
   async preview(context, scope) {
-    const unpreferred = unpreferredOf(await partitionsIn(context.client, scope))
+    const unpreferred = withNonPreferredLeader(await partitionsIn(context.client, scope))
     const electable = unpreferred.filter(each => each.isElectable).map(nameOf)
-    const behind = unpreferred.filter(each => !each.isElectable).map(nameOf)
+    const outOfSync = unpreferred.filter(each => !each.isElectable).map(nameOf)
     return {
       sentences:
         electable.length === 0
           ? [
-              `No leader changes${behind.length === 0 ? ': all partitions are already led by their preferred leader' : ''}.`,
+              `No leader changes${outOfSync.length === 0 ? ': all partitions are already led by their preferred leader' : ''}.`,
             ]
           : [
-              `Transfers leadership of ${someOf(electable)} to the preferred leader.`,
+              `Transfers leadership of ${abbreviatedList(electable)} to the preferred leader.`,
               'No committed records are lost. Clients discover the new leaders automatically.',
             ],
       warnings:
-        behind.length === 0 ? [] : [`The preferred leader of ${someOf(behind)} is not in sync.`],
+        outOfSync.length === 0
+          ? []
+          : [`The preferred leader of ${abbreviatedList(outOfSync)} is not in sync.`],
       command: equivalentCommand(context, 'elect', [], scope),
     }
   },
@@ -255,21 +263,25 @@ const electPreferred = action({
     const rest =
       failed.length === 0
         ? ''
-        : ` The preferred leader of ${someOf(failed.map(nameOf))} is not available yet.`
+        : ` The preferred leader of ${abbreviatedList(failed.map(nameOf))} is not available yet.`
     return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
   },
 })
 
 export const moveRoutes = {
-  moves: get({ input: paging, needs: () => [['describe', 'cluster']], answer: movesStatus }),
-  'moves/last-election': get({ input: {}, answer: lastElection }),
+  moves: get({
+    input: paging,
+    permissions: () => [['describe', 'cluster']],
+    handle: reassignmentStatus,
+  }),
+  'moves/last-election': get({ input: {}, handle: lastElection }),
   /** The options for the reassignment forms: topic names, or the current replicas of one topic. */
   'moves/choices': get({
     input: { topic: optional(text()), search: optional(text({ mayBeEmpty: true }), ''), ...paging },
-    async answer({ client }, { topic, search, ...page }) {
+    async handle({ client }, { topic, search, ...page }) {
       const metadata = await (topic === undefined
         ? client.metadata(null)
-        : metadataOf(client, [topic]))
+        : requireTopics(client, [topic]))
       const names = metadata.topics
         .map(({ name }) => name ?? '')
         .filter(name => name.includes(search))
@@ -281,8 +293,8 @@ export const moveRoutes = {
     },
   }),
   'actions/spread-topics': spreadTopics,
-  'actions/move-partitions': movePartitions,
-  'actions/cancel-moves': cancelMoves,
-  'actions/throttle-moves': throttleMoves,
+  'actions/move-partitions': reassignPartitions,
+  'actions/cancel-moves': cancelAction,
+  'actions/throttle-moves': throttleAction,
   'actions/elect-preferred': electPreferred,
 }

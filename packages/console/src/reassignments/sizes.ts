@@ -11,13 +11,13 @@ export interface NodeSizes {
 /** Omits nodes that are unresponsive or that deny the user DescribeLogDirs. */
 export type Sizes = ReadonlyMap<number, NodeSizes>
 
-export async function sizesOf(
+export async function fetchReplicaSizes(
   round: NodeRound,
   nodeIds: readonly number[],
   partitions: readonly AssignedPartition[],
 ): Promise<Sizes> {
   const sizes = new Map<number, NodeSizes>()
-  const ask = async (nodeId: number): Promise<void> => {
+  const queryNode = async (nodeId: number): Promise<void> => {
     const directories = await round.ask(nodeId, node => describeLogDirs(node, partitions))
     if (directories === null || directories.length === 0) return
     const replicas = directories.flatMap(each => each.replicas)
@@ -27,7 +27,7 @@ export async function sizesOf(
       bytesByPartition: new Map(replicas.map(each => [nameOf(each), each.sizeBytes])),
     })
   }
-  await Promise.all(nodeIds.map(nodeId => ask(nodeId).catch(ignoreResponseError)))
+  await Promise.all(nodeIds.map(nodeId => queryNode(nodeId).catch(ignoreResponseError)))
   return sizes
 }
 
@@ -36,7 +36,11 @@ function ignoreResponseError(error: unknown): void {
 }
 
 /** Returns the largest known size among these replicas. */
-export function bytesOf(sizes: Sizes, place: AssignedPartition, nodeIds: readonly number[]) {
-  const known = nodeIds.flatMap(id => sizes.get(id)?.bytesByPartition.get(nameOf(place)) ?? [])
+export function largestReplicaBytes(
+  sizes: Sizes,
+  assigned: AssignedPartition,
+  nodeIds: readonly number[],
+) {
+  const known = nodeIds.flatMap(id => sizes.get(id)?.bytesByPartition.get(nameOf(assigned)) ?? [])
   return known.length === 0 ? null : Math.max(...known)
 }

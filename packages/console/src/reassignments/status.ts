@@ -13,7 +13,7 @@ import type { Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { pageOf, type Input, type paging } from '../input.ts'
 import type { RequestContext } from '../route.ts'
-import { bytesOf, sizesOf, type Sizes } from './sizes.ts'
+import { largestReplicaBytes, fetchReplicaSizes, type Sizes } from './sizes.ts'
 
 const isScheduledKey = 'auto.leader.rebalance.enable'
 const intervalKey = 'leader.imbalance.check.interval.seconds'
@@ -38,7 +38,7 @@ export type PlacedPartition = ReturnType<typeof placedPartitionsOf>[number]
  * Returns the partitions not led by their preferred leader, which can be elected only while it is
  * in sync.
  */
-export const unpreferredOf = (partitions: readonly PlacedPartition[]) =>
+export const withNonPreferredLeader = (partitions: readonly PlacedPartition[]) =>
   partitions
     .filter(({ leader, replicas }) => leader !== replicas[0])
     .map(each => ({ ...each, isElectable: each.isr.includes(each.replicas[0] ?? -1) }))
@@ -47,7 +47,7 @@ export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
   brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
 
 /** Returns an empty map if the node is unresponsive or denies the user DescribeConfigs. */
-async function settingsOf(round: NodeRound, nodeId: number) {
+async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
   const keys = [...rateKeys, isScheduledKey, intervalKey]
   const results = await round.ask(nodeId, node =>
     describeConfigs(node, [brokerResource(String(nodeId))], { keys }),
@@ -57,13 +57,13 @@ async function settingsOf(round: NodeRound, nodeId: number) {
 
 /** Kafka's default rate is the largest 64-bit integer, which means no throttle. */
 function throttleOf(settings: ReadonlyMap<string, string | null>): number | null {
-  const least = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
-  return least <= Number.MAX_SAFE_INTEGER ? least : null
+  const lowest = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
+  return lowest <= Number.MAX_SAFE_INTEGER ? lowest : null
 }
 
-function progressOf(
+function reassignmentProgress(
   move: Moving,
-  known: readonly number[] | undefined,
+  visibleIsr: readonly number[] | undefined,
   live: readonly number[],
   sizes: Sizes,
 ) {
@@ -71,12 +71,12 @@ function progressOf(
   const to = targetReplicas(move)
   // DESCRIBE on the cluster reveals a reassignment, but not the ISR of a topic that the user cannot
   // describe.
-  const isr = known ?? from
-  const bytes = bytesOf(sizes, move, from)
+  const isr = visibleIsr ?? from
+  const bytes = largestReplicaBytes(sizes, move, from)
   const replicaBytes = move.adding.map(
-    id => (isr.includes(id) ? bytes : bytesOf(sizes, move, [id])) ?? 0,
+    id => (isr.includes(id) ? bytes : largestReplicaBytes(sizes, move, [id])) ?? 0,
   )
-  const copy = bytes === null ? null : copyProgress(bytes, replicaBytes)
+  const progress = bytes === null ? null : copyProgress(bytes, replicaBytes)
   const waitsFor = to.filter(id => !isr.includes(id))
   return {
     topic: move.topic,
@@ -86,33 +86,37 @@ function progressOf(
     /** The target replicas that are not in sync yet. */
     waitsFor,
     down: waitsFor.filter(id => !live.includes(id)),
-    totalBytes: copy?.totalBytes ?? null,
-    copiedBytes: copy?.copiedBytes ?? null,
+    totalBytes: progress?.totalBytes ?? null,
+    copiedBytes: progress?.copiedBytes ?? null,
   }
 }
 
-export async function movesStatus(context: RequestContext, page: Input<typeof paging>) {
+export async function reassignmentStatus(context: RequestContext, page: Input<typeof paging>) {
   const { client } = context
   const round = new NodeRound(client)
   const metadata = await round.metadata(null)
   const live = nodeIdsOf(metadata)
-  const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  const reassignments = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
   const [sizes, settings] = await Promise.all([
-    sizesOf(round, moving.length === 0 ? [] : live, moving),
-    Promise.all(live.map(nodeId => settingsOf(round, nodeId))),
+    fetchReplicaSizes(round, reassignments.length === 0 ? [] : live, reassignments),
+    Promise.all(live.map(nodeId => fetchBrokerConfigs(round, nodeId))),
   ])
   const partitions = placedPartitionsOf(metadata.topics)
   const isrs = new Map(partitions.map(each => [nameOf(each), each.isr]))
-  const rows = moving.map(move => progressOf(move, isrs.get(nameOf(move)), live, sizes))
-  const movingNames = new Set(moving.map(nameOf))
-  const unpreferred = unpreferredOf(partitions.filter(each => !movingNames.has(nameOf(each))))
+  const rows = reassignments.map(move =>
+    reassignmentProgress(move, isrs.get(nameOf(move)), live, sizes),
+  )
+  const reassigningNames = new Set(reassignments.map(nameOf))
+  const unpreferred = withNonPreferredLeader(
+    partitions.filter(each => !reassigningNames.has(nameOf(each))),
+  )
   // The active controller's config determines the schedule, but only brokers report configs, so
   // fall back to any broker.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
   )
-  const countOf = (has: (partition: PlacedPartition) => boolean): number =>
-    partitions.reduce((sum, each) => sum + Number(has(each)), 0)
+  const countOf = (predicate: (partition: PlacedPartition) => boolean): number =>
+    partitions.reduce((sum, each) => sum + Number(predicate(each)), 0)
   const ids = [...new Set([...live, ...partitions.flatMap(each => each.replicas)])]
   return {
     ...pageOf(rows, page),

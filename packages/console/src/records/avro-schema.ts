@@ -31,11 +31,11 @@ const depthMax = 100
  */
 export function parseAvroSchema(text: string, references: readonly string[] = []): AvroType {
   const named: Named = new Map()
-  for (const each of references) typeOf(parsed(each), '', named, 0)
-  return typeOf(parsed(text), '', named, 0)
+  for (const each of references) parseType(parseJson(each), '', named, 0)
+  return parseType(parseJson(text), '', named, 0)
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -43,16 +43,17 @@ function parsed(text: string): unknown {
   }
 }
 
-const quoted = (value: unknown): string =>
+const quoteName = (value: unknown): string =>
   typeof value === 'string' ? JSON.stringify(value.slice(0, 80)) : typeof value
 
-function typeOf(schema: unknown, namespace: string, named: Named, depth: number): AvroType {
+function parseType(schema: unknown, namespace: string, named: Named, depth: number): AvroType {
   if (depth > depthMax) throw new DecodeError(`its types are nested more than ${depthMax} deep`)
-  const inner = (each: unknown): AvroType => typeOf(each, namespace, named, depth + 1)
+  const inner = (each: unknown): AvroType => parseType(each, namespace, named, depth + 1)
   if (typeof schema === 'string') {
     const kind = primitives.find(each => each === schema)
     const type = kind ? { kind } : (named.get(`${namespace}.${schema}`) ?? named.get(schema))
-    if (type === undefined) throw new DecodeError(`it does not define the type ${quoted(schema)}`)
+    if (type === undefined)
+      throw new DecodeError(`it does not define the type ${quoteName(schema)}`)
     return type
   }
   if (Array.isArray(schema)) return { kind: 'union', branches: schema.map(inner) }
@@ -74,29 +75,29 @@ function define(definition: Definition, outer: string, named: Named, depth: numb
   const fullName = isQualified ? name : `${namespace}.${name}`
   const listOf = (key: string): readonly unknown[] => {
     const list = definition[key]
-    if (!Array.isArray(list)) throw new DecodeError(`${quoted(name)} has no list of ${key}`)
+    if (!Array.isArray(list)) throw new DecodeError(`${quoteName(name)} has no list of ${key}`)
     return list
   }
   const labelOf = (text: unknown): string => {
     if (typeof text !== 'string')
-      throw new DecodeError(`a field or symbol of ${quoted(name)} has no name`)
+      throw new DecodeError(`a field or symbol of ${quoteName(name)} has no name`)
     return JSON.stringify(text)
   }
-  const known = <T extends AvroType>(made: T): T => (named.set(fullName, made), made)
-  if (type === 'enum') return known({ kind: type, symbols: listOf('symbols').map(labelOf) })
+  const register = <T extends AvroType>(created: T): T => (named.set(fullName, created), created)
+  if (type === 'enum') return register({ kind: type, symbols: listOf('symbols').map(labelOf) })
   if (type === 'fixed') {
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0)
-      throw new DecodeError(`${quoted(name)} has no size`)
-    return known({ kind: type, size, logicalType, scale })
+      throw new DecodeError(`${quoteName(name)} has no size`)
+    return register({ kind: type, size, logicalType, scale })
   }
   // Register the record before parsing its fields, since they may refer to it recursively.
   const fields: { label: string; type: AvroType }[] = []
-  const record = known({ kind: 'record', fields })
-  const own = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
+  const record = register({ kind: 'record', fields })
+  const ownNamespace = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
   for (const field of listOf('fields') as readonly (Definition | null)[])
     fields.push({
       label: labelOf(field?.['name']),
-      type: typeOf(field?.['type'], own, named, depth + 1),
+      type: parseType(field?.['type'], ownNamespace, named, depth + 1),
     })
   return record
 }

@@ -30,8 +30,8 @@ class AvroReader {
   }
 
   end(): string {
-    const left = this.#bytes.length - this.#at
-    if (left > 0) throw new DecodeError(`${sizeText(left)} remain after its last field`)
+    const remaining = this.#bytes.length - this.#at
+    if (remaining > 0) throw new DecodeError(`${sizeText(remaining)} remain after its last field`)
     return this.#json
   }
 
@@ -51,12 +51,12 @@ class AvroReader {
       case 'null':
         return this.#write('null')
       case 'boolean':
-        return this.#write(this.#chosen(['false', 'true'], this.#take(1).readUInt8()))
+        return this.#write(this.#select(['false', 'true'], this.#take(1).readUInt8()))
       case 'int':
       case 'long':
         return this.#write(integerJson(this.#long(), type))
       case 'float':
-        return this.#write(floatJson(shortest(this.#take(4).readFloatLE())))
+        return this.#write(floatJson(shortestFloat(this.#take(4).readFloatLE())))
       case 'double':
         return this.#write(floatJson(this.#take(8).readDoubleLE()))
       case 'string':
@@ -66,9 +66,9 @@ class AvroReader {
       case 'fixed':
         return this.#write(bytesJson(this.#take(type.size), type))
       case 'enum':
-        return this.#write(this.#chosen(type.symbols, Number(this.#long())))
+        return this.#write(this.#select(type.symbols, Number(this.#long())))
       case 'union':
-        return this.value(this.#chosen(type.branches, Number(this.#long())), depth + 1)
+        return this.value(this.#select(type.branches, Number(this.#long())), depth + 1)
       case 'record':
         this.#write('{')
         type.fields.forEach((field, index) => {
@@ -88,7 +88,7 @@ class AvroReader {
     for (let count; (count = Number(this.#long())) !== 0;) {
       // A negative count is followed by the size of the block, for readers that skip it.
       if (count < 0) this.#long()
-      for (let left = Math.abs(count); left > 0; left--) {
+      for (let remaining = Math.abs(count); remaining > 0; remaining--) {
         this.#write(isMap ? `${separator}${this.#string()}:` : separator)
         this.value(items, depth + 1)
         separator = ','
@@ -97,7 +97,7 @@ class AvroReader {
     this.#write(isMap ? '}' : ']')
   }
 
-  #chosen<T>(choices: readonly T[], index: number): T {
+  #select<T>(choices: readonly T[], index: number): T {
     const choice = choices[index]
     if (choice !== undefined) return choice
     throw new DecodeError(
@@ -110,21 +110,21 @@ class AvroReader {
   }
 
   #take(length: number): Buffer {
-    if (length < 0 || length > this.#bytes.length - this.#at) this.#cutOff()
+    if (length < 0 || length > this.#bytes.length - this.#at) this.#throwTruncated()
     return this.#bytes.subarray(this.#at, (this.#at += length))
   }
 
   #long(): bigint {
     let raw = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#bytes[this.#at++] ?? this.#cutOff()
+      const byte = this.#bytes[this.#at++] ?? this.#throwTruncated()
       raw |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return BigInt.asIntN(64, (raw >> 1n) ^ -(raw & 1n))
     }
     throw new DecodeError(`the number before byte ${this.#at} has more than 64 bits`)
   }
 
-  #cutOff(): never {
+  #throwTruncated(): never {
     throw new DecodeError('it ends in the middle of a field')
   }
 }
@@ -133,7 +133,7 @@ const floatJson = (value: number): string =>
   Object.is(value, -0) ? '-0' : Number.isFinite(value) ? String(value) : `"${value}"`
 
 /** Returns the shortest number that is the same float: 0.1, and not 0.10000000149011612. */
-function shortest(float: number): number {
+function shortestFloat(float: number): number {
   for (let digits = 1; digits < 9 && float !== 0; digits++) {
     const short = Number(float.toPrecision(digits))
     if (Math.fround(short) === float) return short

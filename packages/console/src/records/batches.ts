@@ -87,11 +87,11 @@ export class DecompressedBatch {
       if (!(error instanceof ProtocolError)) throw error
       const [first, last] = [header.baseOffset, header.lastOffset].map(figure)
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
-      const why =
+      const reason =
         error instanceof OutputTooLargeError
           ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${sizeText(decompressedBytesMax)}`
           : error.message
-      return `Skipped the batch at ${offsets} of partition ${partition}: ${why}.`
+      return `Skipped the batch at ${offsets} of partition ${partition}: ${reason}.`
     }
   }
 

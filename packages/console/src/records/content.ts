@@ -30,13 +30,13 @@ export const parsedBytesMax = 2_000_000
 /** Reviving and stringifying a tree are recursive, so its depth is limited. */
 const depthMax = 500
 const backslash = 0x5c
-const beginsLikeJson = /^\s*["[{]/
+const jsonStart = /^\s*["[{]/
 /**
  * Control characters that indicate binary data even in valid UTF-8. ESC is excluded, since logs
  * contain color codes.
  */
 // oxlint-disable-next-line no-control-regex
-const binarySigns = /[\0-\x08\x0e-\x1a]/
+const binaryCharacters = /[\0-\x08\x0e-\x1a]/
 
 export class Content {
   readonly bytes: Buffer
@@ -49,7 +49,7 @@ export class Content {
   /**
    * The reason why a filter could not search the fields. Null if it could, or if no filter tried.
    */
-  unsearched: string | null = null
+  searchError: string | null = null
 
   /** `decode` is provided if the bytes have a schema. */
   constructor(bytes: Buffer, decode: (() => Decoded) | null = null) {
@@ -72,15 +72,15 @@ export class Content {
    * The value used when a filter compares the entire content: a JSON string without its quotes, or
    * else the text.
    */
-  get whole(): string {
-    const tree = this.text.startsWith('"') ? this.#parsed() : undefined
+  get comparisonText(): string {
+    const tree = this.text.startsWith('"') ? this.#parseTree() : undefined
     return typeof tree === 'string' ? tree : this.text
   }
 
   get format(): Format {
     if (this.decoded !== null) return this.decoded.format
-    if (this.#parsed() !== undefined) return 'json'
-    return isUtf8(this.bytes) && !binarySigns.test(this.text) ? 'text' : 'binary'
+    if (this.#parseTree() !== undefined) return 'json'
+    return isUtf8(this.bytes) && !binaryCharacters.test(this.text) ? 'text' : 'binary'
   }
 
   /** `bytes` is `text` encoded as UTF-8. */
@@ -89,38 +89,38 @@ export class Content {
     if (this.bytes.includes(bytes)) return true
     // Many JSON encoders escape non-ASCII characters, and some escape the slash.
     if (!this.bytes.includes(backslash)) return false
-    const tree = this.#parsed()
+    const tree = this.#parseTree()
     this.#unescaped ??= tree === undefined ? '' : JSON.stringify(tree)
     return this.#unescaped.includes(JSON.stringify(text).slice(1, -1))
   }
 
   /** A cheap check without parsing: returns false if no field can contain these bytes. */
-  mayHave(bytes: Buffer): boolean {
+  mayContain(bytes: Buffer): boolean {
     return this.#decode !== null || this.bytes.includes(bytes) || this.bytes.includes(backslash)
   }
 
   /** Returns the parsed JSON, or undefined if the content has no fields. */
   tree(withDigits: boolean): unknown {
-    const tree = this.#parsed()
-    if (tree === undefined) this.unsearched = this.decoded?.problem ?? this.#tooLarge
+    const tree = this.#parseTree()
+    if (tree === undefined) this.searchError = this.decoded?.problem ?? this.#sizeError
     if (tree === undefined || !withDigits) return tree
     return (this.#treeWithDigits ??= { value: parseWithDigits(this.text) }).value
   }
 
-  get #tooLarge(): string | null {
+  get #sizeError(): string | null {
     return this.bytes.length > parsedBytesMax
       ? `Fields are parsed only in values of up to ${sizeText(parsedBytesMax)}.`
       : null
   }
 
-  #parsed(): unknown {
-    return (this.#tree ??= { value: this.#tooLarge === null ? parsedJson(this.text) : undefined })
+  #parseTree(): unknown {
+    return (this.#tree ??= { value: this.#sizeError === null ? parsedJson(this.text) : undefined })
       .value
   }
 }
 
 function parsedJson(text: string): unknown {
-  if (!beginsLikeJson.test(text) || isTooDeep(text)) return undefined
+  if (!jsonStart.test(text) || isTooDeep(text)) return undefined
   try {
     return JSON.parse(text)
   } catch {
@@ -133,12 +133,12 @@ function isTooDeep(text: string): boolean {
   let depth = 0
   let isQuoted = false
   for (let at = 0; at < text.length && depth <= depthMax; at++) {
-    const sign = text[at]
-    if (sign === '\\') at++
-    else if (sign === '"') isQuoted = !isQuoted
+    const character = text[at]
+    if (character === '\\') at++
+    else if (character === '"') isQuoted = !isQuoted
     else if (isQuoted) continue
-    else if (sign === '[' || sign === '{') depth++
-    else if (sign === ']' || sign === '}') depth--
+    else if (character === '[' || character === '{') depth++
+    else if (character === ']' || character === '}') depth--
   }
   return depth > depthMax
 }

@@ -48,31 +48,32 @@ const notLookedUp: Schema = {
 }
 
 /** Decodes the records of one topic for one request. */
-export class Decoding {
+export class RecordDecoder {
   readonly #schemas: Schemas
   readonly #topic: string
-  readonly #ofTopic: Readonly<Record<Part, Schema>>
-  readonly #named = new Map<string, Schema>()
+  readonly #topicSchemas: Readonly<Record<Part, Schema>>
+  readonly #referencedSchemas = new Map<string, Schema>()
   #lookupMs = 0
 
   private constructor(schemas: Schemas, topic: string, key: Schema, value: Schema) {
     this.#schemas = schemas
     this.#topic = topic
-    this.#ofTopic = { key, value }
+    this.#topicSchemas = { key, value }
   }
 
-  static async open(schemas: Schemas, topic: string): Promise<Decoding> {
+  static async open(schemas: Schemas, topic: string): Promise<RecordDecoder> {
     const of = (part: Part): Promise<Schema> =>
       schemas.get({ by: 'subject', name: `${topic}-${part}` })
-    return new Decoding(schemas, topic, await of('key'), await of('value'))
+    return new RecordDecoder(schemas, topic, await of('key'), await of('value'))
   }
 
   /** Returns a promise only for the few records that reference a new schema. */
-  subjectOf(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
+  toFilterRecord(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
     const keyFrame = frameOf(record, 'key')
     const valueFrame = frameOf(record, 'value')
-    const unknown = this.#unknown(keyFrame) ?? this.#unknown(valueFrame)
-    if (unknown !== null) return this.#lookUp(unknown).then(() => this.subjectOf(partition, record))
+    const unknown = this.#schemaToLookUp(keyFrame) ?? this.#schemaToLookUp(valueFrame)
+    if (unknown !== null)
+      return this.#lookUp(unknown).then(() => this.toFilterRecord(partition, record))
     return {
       partition,
       offset: record.offset,
@@ -87,14 +88,16 @@ export class Decoding {
     }
   }
 
-  #unknown(frame: Frame | null): SchemaName | null {
-    if (frame === null || this.#named.has(frame.name.name)) return null
-    return this.#named.size < lookupsMax && this.#lookupMs < lookupMsMax ? frame.name : null
+  #schemaToLookUp(frame: Frame | null): SchemaName | null {
+    if (frame === null || this.#referencedSchemas.has(frame.name.name)) return null
+    return this.#referencedSchemas.size < lookupsMax && this.#lookupMs < lookupMsMax
+      ? frame.name
+      : null
   }
 
   async #lookUp(name: SchemaName): Promise<void> {
     const startMs = performance.now()
-    this.#named.set(name.name, await this.#schemas.get(name))
+    this.#referencedSchemas.set(name.name, await this.#schemas.get(name))
     this.#lookupMs += performance.now() - startMs
   }
 
@@ -103,17 +106,19 @@ export class Decoding {
     if (bytes === null) return null
     if (internalTopics.has(this.#topic))
       return new Content(bytes, () => decodeInternal(this.#topic, record, part))
-    const own = this.#ofTopic[part]
-    const named = frame && (this.#named.get(frame.name.name) ?? notLookedUp)
+    const fallback = this.#topicSchemas[part]
+    const named = frame && (this.#referencedSchemas.get(frame.name.name) ?? notLookedUp)
     if (named !== null && frame !== null) {
       // A 64-bit integer, which is a common key type, also starts with 0.
       const isLong = bytes.length === 8 && frame.indexes === null
-      const isFramed = named.format !== 'none' || (isAbsent(own) && !isLong)
+      const isFramed = named.format !== 'none' || (isAbsent(fallback) && !isLong)
       if (isFramed) return new Content(bytes, () => decode(named, frame))
     }
-    if (isAbsent(own)) return new Content(bytes)
+    if (isAbsent(fallback)) return new Content(bytes)
     const name = { by: 'subject', name: `${this.#topic}-${part}` } as const
-    return new Content(bytes, () => decode(own, { name, indexes: firstMessage, payload: bytes }))
+    return new Content(bytes, () =>
+      decode(fallback, { name, indexes: firstMessage, payload: bytes }),
+    )
   }
 }
 
@@ -157,32 +162,32 @@ const avroTypeOf = (type: AvroType, { name, payload }: Frame): AvroType =>
 function decode(schema: Schema, frame: Frame): Decoded {
   const label = schemaText(frame.name)
   const { payload } = frame
-  const failed = (problem: string): Decoded => ({
+  const failure = (problem: string): Decoded => ({
     format: 'binary',
     json: null,
     schema: label,
     problem,
   })
   if (payload.length > parsedBytesMax)
-    return failed(`Schemas are applied only to values of up to ${sizeText(parsedBytesMax)}.`)
-  if (schema.format === 'none') return { ...failed(schema.problem), ...guessed(frame) }
-  const done = { format: schema.format, schema: label, problem: null }
+    return failure(`Schemas are applied only to values of up to ${sizeText(parsedBytesMax)}.`)
+  if (schema.format === 'none') return { ...failure(schema.problem), ...decodeWithoutSchema(frame) }
+  const success = { format: schema.format, schema: label, problem: null }
   try {
-    if (schema.format === 'json') return { ...done, json: payload.toString() }
+    if (schema.format === 'json') return { ...success, json: payload.toString() }
     if (schema.format === 'avro')
-      return { ...done, json: avroToJson(avroTypeOf(schema.type, frame), payload) }
+      return { ...success, json: avroToJson(avroTypeOf(schema.type, frame), payload) }
     const { indexes, rest } = messageOf(frame)
     const type = schema.message ?? messageAt(schema.files, indexes)
     const json = protobufToJson(schema.files, type, rest)
-    return { ...done, json, schema: `${label}, ${type.typeName}` }
+    return { ...success, json, schema: `${label}, ${type.typeName}` }
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error
-    return failed(`The data does not match ${label}: ${error.message}.`)
+    return failure(`The data does not match ${label}: ${error.message}.`)
   }
 }
 
 /** Decodes without a schema, which works for JSON and, by field number, for Protobuf. */
-function guessed(frame: Frame): Partial<Decoded> {
+function decodeWithoutSchema(frame: Frame): Partial<Decoded> {
   const plain = new Content(frame.payload)
   if (plain.format === 'json') return { format: 'json', json: plain.text, problem: null }
   try {
@@ -225,8 +230,10 @@ function decodeInternal(topic: string, record: StoredRecord, part: Part): Decode
   }
   try {
     const json = JSON.stringify(fields(), function (this: Record<string, unknown>, name, value) {
-      const own = this[name]
-      return own instanceof Uint8Array ? Buffer.from(own).toString('base64') : (value as unknown)
+      const fallback = this[name]
+      return fallback instanceof Uint8Array
+        ? Buffer.from(fallback).toString('base64')
+        : (value as unknown)
     })
     return { format: 'kafka', json, schema: null, problem: null }
   } catch (error) {

@@ -3,14 +3,14 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
 import { shellWord } from '@trimaran/common'
-import { counted, figure, someOf } from '@trimaran/diagnostics/words'
+import { counted, figure, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
-import { unreadSentences } from './range.ts'
+import { unreadableMessages } from './range.ts'
 import { TopicLog } from './topic-log.ts'
 
 const fields = {
@@ -28,9 +28,9 @@ export interface DeletedRange {
 }
 
 /** An upper bound, since transaction markers and compaction leave offsets without records. */
-const amountOf = (cuts: readonly DeletedRange[]): string =>
+const recordCountText = (ranges: readonly DeletedRange[]): string =>
   `up to ${counted(
-    cuts.reduce((sum, { from, to }) => sum + to - from, 0),
+    ranges.reduce((sum, { from, to }) => sum + to - from, 0),
     'record',
   )}`
 
@@ -46,11 +46,11 @@ async function deletedRangesOf(
   if (beforeOffset !== undefined && partitions.length > 1)
     throw new HttpError(400, 'Offsets are per partition, so select exactly one partition.')
   const reported = await log.bounds(partitions, beforeMs === undefined ? [] : [beforeMs])
-  const cuts = [...reported].map(([partition, bounds]) => {
+  const ranges = [...reported].map(([partition, bounds]) => {
     if ('why' in bounds)
       throw new HttpError(
         503,
-        `${unreadSentences([[partition, bounds]]).join()} No records were deleted.`,
+        `${unreadableMessages([[partition, bounds]]).join()} No records were deleted.`,
       )
     const to = beforeOffset ?? bounds.atTimes[0] ?? bounds.end
     if (to > bounds.end)
@@ -60,13 +60,13 @@ async function deletedRangesOf(
       )
     return { partition, from: bounds.start, to }
   })
-  return cuts.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition)
+  return ranges.filter(({ from, to }) => from < to).sort((a, b) => a.partition - b.partition)
 }
 
 function commandFor(
   context: RequestContext,
   input: Input<typeof fields>,
-  cuts: readonly DeletedRange[],
+  ranges: readonly DeletedRange[],
 ): string {
   const { topic, partitions = [], beforeOffset, beforeMs } = input
   if ((beforeOffset ?? beforeMs) === undefined)
@@ -75,7 +75,7 @@ function commandFor(
     })
   const json = JSON.stringify({
     version: 1,
-    partitions: cuts.map(({ partition, to }) => ({ topic, partition, offset: to })),
+    partitions: ranges.map(({ partition, to }) => ({ topic, partition, offset: to })),
   })
   const address = shellWord(context.settings.bootstrapServers)
   return `echo ${shellWord(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
@@ -83,23 +83,23 @@ function commandFor(
 
 export const deleteRecords = action({
   input: fields,
-  needs: ({ topic }) => [['delete', 'topic', topic]],
+  permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, input) {
     const { topic } = input
-    const cuts = await deletedRangesOf(context, input)
+    const ranges = await deletedRangesOf(context, input)
     if ((await cleanupPolicyOf(context, topic))?.includes('delete') === false)
       throw new HttpError(
         400,
         `Records cannot be deleted from ${topic}, because its cleanup.policy does not include "delete".`,
       )
-    if (cuts.length === 0)
+    if (ranges.length === 0)
       throw new HttpError(400, `${topic} has no matching records, so there is nothing to delete.`)
-    const places = someOf(
-      cuts.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
+    const partitionsText = abbreviatedList(
+      ranges.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
     )
     return {
       sentences: [
-        `This deletes ${amountOf(cuts)} of ${topic}: those before offset ${places}.`,
+        `This deletes ${recordCountText(ranges)} of ${topic}: those before offset ${partitionsText}.`,
         'The topic, its settings and committed offsets are kept.',
       ],
       warnings: [
@@ -108,9 +108,9 @@ export const deleteRecords = action({
           ? ['Records that arrive before you confirm are deleted too.']
           : []),
       ],
-      command: commandFor(context, input, cuts),
+      command: commandFor(context, input, ranges),
       confirm: topic,
-      cuts,
+      cuts: ranges,
     }
   },
   async run(context, { topic }, { cuts }) {
@@ -123,13 +123,13 @@ export const deleteRecords = action({
       ({ partition }) => results.get(partition)?.errorCode === errorCodes.NONE,
     )
     const failed = [...results].filter(([, { errorCode }]) => errorCode !== errorCodes.NONE)
-    const sentence = `Deleted ${amountOf(done)} of ${topic}.`
+    const sentence = `Deleted ${recordCountText(done)} of ${topic}.`
     const [first] = failed
     if (first === undefined) return { sentence }
-    const places = `${failed.length === 1 ? 'partition' : 'partitions'} ${someOf(failed.map(([partition]) => String(partition)))}`
+    const partitionsText = `${failed.length === 1 ? 'partition' : 'partitions'} ${abbreviatedList(failed.map(([partition]) => String(partition)))}`
     throw withDetails(
       new ClientError(
-        `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${places}: ${outcomeText(first[1].errorCode, null, { topic })}`,
+        `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${outcomeText(first[1].errorCode, null, { topic })}`,
       ),
       { errorCode: first[1].errorCode, topic },
     )

@@ -36,9 +36,9 @@ export const isNumeral = (text: string): boolean => numeral.test(text)
 /**
  * The value is `sign` × 0.`digits` × 10^`exponent`, and `digits` neither begins nor ends with 0.
  */
-function normalized(text: string): { sign: number; digits: string; exponent: number } {
-  const [, minus, whole = '', fraction = '', exponent = '0'] = numeral.exec(text) ?? []
-  const all = whole + fraction
+function normalizeNumeral(text: string): { sign: number; digits: string; exponent: number } {
+  const [, minus, integerPart = '', fraction = '', exponent = '0'] = numeral.exec(text) ?? []
+  const all = integerPart + fraction
   const first = all.search(/[1-9]/)
   if (first < 0) return { sign: 0, digits: '', exponent: 0 }
   let end = all.length
@@ -46,7 +46,7 @@ function normalized(text: string): { sign: number; digits: string; exponent: num
   return {
     sign: minus === '-' ? -1 : 1,
     digits: all.slice(first, end),
-    exponent: whole.length - first + Number(exponent),
+    exponent: integerPart.length - first + Number(exponent),
   }
 }
 
@@ -54,8 +54,8 @@ export const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0)
 
 /** Compares two numerals exactly, however many digits they have. */
 export function compareNumerals(left: string, right: string): number {
-  const a = normalized(left)
-  const b = normalized(right)
+  const a = normalizeNumeral(left)
+  const b = normalizeNumeral(right)
   if (a.sign !== b.sign) return compare(a.sign, b.sign)
   const [lesser, greater] = a.sign < 0 ? [b, a] : [a, b]
   return compare(lesser.exponent, greater.exponent) || compare(lesser.digits, greater.digits)

@@ -15,13 +15,13 @@ import {
   cursorField,
   cursorText,
   filterField,
-  openRange,
+  resolveRange,
   parseCursor,
   rangeFields,
 } from './range.ts'
-import { Matcher, openDecoding, type Column } from './rows.ts'
+import { Matcher, openDecoder, type Column } from './rows.ts'
 import { Scan } from './scan.ts'
-import { endingOf, progressMs, searchBudget, type Ending } from './search.ts'
+import { searchEndOf, progressMs, searchBudget, type SearchEnd } from './search.ts'
 import { openForReading } from './topic-log.ts'
 
 const exportRowsMax = 100_000
@@ -41,7 +41,7 @@ export const exportFields = {
  */
 export type ExportLine =
   | { readonly kind: 'text'; readonly text: string; readonly rows: number }
-  | Ending
+  | SearchEnd
 
 const asText = { keyEncoding: 'text', valueEncoding: 'text' } as const
 const lineLength = 256 * 1024
@@ -54,18 +54,18 @@ export async function* exportRecords(
   const { topic, format } = input
   const matcher = new Matcher(input.filter)
   const log = await openForReading(context, topic)
-  const opened = await openRange(log, narrowed(input), false)
-  const lineOf = (seen: ScannedRecord, subject: FilterRecord): string | null => {
-    const { partition, record } = seen
+  const opened = await resolveRange(log, remainingRange(input), false)
+  const lineOf = (scanned: ScannedRecord, filterRecord: FilterRecord): string | null => {
+    const { partition, record } = scanned
     // Limit the size: one byte may need six characters in JSON, and the line is copied twice before
     // it is sent.
     const size = record.headers.reduce(
       (sum, { key, value }) => sum + key.length + (value?.length ?? 0),
-      subject.size,
+      filterRecord.size,
     )
     if (size <= parsedBytesMax)
       return format === 'csv'
-        ? csvLineOf(seen, subject, matcher.columns)
+        ? csvLineOf(scanned, filterRecord, matcher.columns)
         : jsonLineOf({ ...record, topic, partition }, asText)
     scan.notice(
       `Skipped offset ${figure(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
@@ -77,7 +77,7 @@ export async function* exportRecords(
       log,
       isBackward: false,
       hidesAborted: input.committed,
-      rowOf: matcher.picking(await openDecoding(context, topic), lineOf),
+      rowOf: matcher.selectRows(await openDecoder(context, topic), lineOf),
       bytesOf: line => line.length,
       signal: context.signal,
       budget: { ...budget, rows: input.limit },
@@ -85,21 +85,21 @@ export async function* exportRecords(
     opened.spans,
   )
   let text = format === 'csv' && input.cursor === undefined ? csvHeadOf(matcher.columns) : ''
-  let [rows, toldMs] = [0, 0]
+  let [rows, reportedMs] = [0, 0]
   for await (const lines of scan.steps()) {
     text += lines.join('')
     rows += lines.length
-    if (text.length < lineLength && scan.tookMs - toldMs < progressMs) continue
+    if (text.length < lineLength && scan.tookMs - reportedMs < progressMs) continue
     yield { kind: 'text', text, rows }
-    ;[text, rows, toldMs] = ['', 0, scan.tookMs]
+    ;[text, rows, reportedMs] = ['', 0, scan.tookMs]
   }
   yield { kind: 'text', text, rows }
   for (const sentence of matcher.takeNotices()) scan.notice(sentence)
-  yield endingOf(scan, opened, log, false)
+  yield searchEndOf(scan, opened, log, false)
 }
 
 /** Converts the range covered by a search into the range that the export still has to read. */
-function narrowed(input: Input<typeof exportFields>): Input<typeof rangeFields> {
+function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFields> {
   if (input.found === undefined) return input
   const found = parseCursor(input.found)
   const spans = found.spans.map(({ partition, from, at, to }) =>
@@ -143,18 +143,18 @@ const csvTextOf = (content: Content | null): string =>
 
 const csvLineOf = (
   { batch }: ScannedRecord,
-  subject: FilterRecord,
+  filterRecord: FilterRecord,
   columns: readonly Column[],
 ): string =>
   csvLine([
-    new Date(subject.timeMs).toJSON() ?? String(subject.timeMs),
-    String(subject.partition),
-    String(subject.offset),
-    csvTextOf(subject.key),
-    ...columns.map(column => cellOf(subject, column) ?? ''),
-    csvTextOf(subject.value),
-    subject.value?.format ?? 'tombstone',
-    subject.headers
+    new Date(filterRecord.timeMs).toJSON() ?? String(filterRecord.timeMs),
+    String(filterRecord.partition),
+    String(filterRecord.offset),
+    csvTextOf(filterRecord.key),
+    ...columns.map(column => cellOf(filterRecord, column) ?? ''),
+    csvTextOf(filterRecord.value),
+    filterRecord.value?.format ?? 'tombstone',
+    filterRecord.headers
       .map(({ name, value }) => (value ? `${name}=${csvTextOf(value)}` : name))
       .join('\n'),
     batch.transaction ?? '',

@@ -59,15 +59,15 @@ const operatorPattern = /==|!=|<=|>=|[=<>]|contains(?![\p{L}\p{N}_])/iuy
 /**
  * Input without any of this syntax is searched for literally, so that a pasted ID needs no quotes.
  */
-const grammarSigns = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
+const filterSyntax = /^\s*["']|[=<>]|\s(?:contains|exists)\b|^[\s(]*(?:key|value|headers)[.[]/i
 
 /** Returns null for an empty filter, which every record matches. @throws FilterError */
 export function parseFilter(text: string): Condition | null {
   if (text.length > filterLengthMax)
     throw new FilterError(`A filter must not exceed ${filterLengthMax} characters.`)
   if (text.trim() === '') return null
-  if (!grammarSigns.test(text)) return { kind: 'anywhere', text: text.trim() }
-  return new Parser(text).whole()
+  if (!filterSyntax.test(text)) return { kind: 'anywhere', text: text.trim() }
+  return new Parser(text).parseAll()
 }
 
 /** Formats a path in the syntax that `parseFilter` accepts. */
@@ -89,37 +89,38 @@ class Parser {
     this.#text = text
   }
 
-  whole(): Condition {
-    const condition = this.#joined('or', 0)
+  parseAll(): Condition {
+    const condition = this.#parseJunction('or', 0)
     this.#skipSpace()
     if (this.#at < this.#text.length) this.#fail('"and", "or" or the end')
     return condition
   }
 
-  #joined(kind: 'and' | 'or', depth: number): Condition {
-    const next = (): Condition => (kind === 'or' ? this.#joined('and', depth) : this.#one(depth))
+  #parseJunction(kind: 'and' | 'or', depth: number): Condition {
+    const next = (): Condition =>
+      kind === 'or' ? this.#parseJunction('and', depth) : this.#parseTerm(depth)
     const first = next()
     const parts = [first]
-    while (this.#keyword(kind)) parts.push(next())
+    while (this.#acceptKeyword(kind)) parts.push(next())
     return parts.length === 1 ? first : { kind, parts }
   }
 
-  #one(depth: number): Condition {
+  #parseTerm(depth: number): Condition {
     if (depth > depthMax)
       throw new FilterError(`A filter must not be nested more than ${depthMax} levels deep.`)
-    if (this.#keyword('not')) return { kind: 'not', part: this.#one(depth + 1) }
-    if (this.#sign('(')) {
-      const inner = this.#joined('or', depth + 1)
+    if (this.#acceptKeyword('not')) return { kind: 'not', part: this.#parseTerm(depth + 1) }
+    if (this.#acceptCharacter('(')) {
+      const inner = this.#parseJunction('or', depth + 1)
       this.#skipSpace()
-      return this.#sign(')') ? inner : this.#fail('")"')
+      return this.#acceptCharacter(')') ? inner : this.#fail('")"')
     }
     const text = this.#string()
     if (text !== null) return { kind: 'anywhere', text }
     const path = this.#path()
-    if (this.#keyword('exists')) return { kind: 'exists', path }
-    const sign = this.#take(operatorPattern)?.toLowerCase().replace('==', '=')
+    if (this.#acceptKeyword('exists')) return { kind: 'exists', path }
+    const symbol = this.#take(operatorPattern)?.toLowerCase().replace('==', '=')
     const operator =
-      operators.find(each => each === sign) ?? this.#fail(`one of ${operators.join(' ')} exists`)
+      operators.find(each => each === symbol) ?? this.#fail(`one of ${operators.join(' ')} exists`)
     return { kind: 'compare', path, operator, literal: this.#literalFor(path) }
   }
 
@@ -142,18 +143,18 @@ class Parser {
 
   /** Header names often contain dots, and headers have no fields, so dots are part of the name. */
   #headerName(): string {
-    const name = this.#sign('.') ? this.#take(wordPattern) : this.#step()
+    const name = this.#acceptCharacter('.') ? this.#take(wordPattern) : this.#step()
     return typeof name === 'string' ? name : this.#fail('a header name, as in headers.trace')
   }
 
   #step(): Step | undefined {
-    if (this.#sign('.')) return this.#take(namePattern) ?? this.#fail('a field name')
-    if (!this.#sign('[')) return undefined
-    const step = this.#sign('*')
+    if (this.#acceptCharacter('.')) return this.#take(namePattern) ?? this.#fail('a field name')
+    if (!this.#acceptCharacter('[')) return undefined
+    const step = this.#acceptCharacter('*')
       ? null
       : (this.#string() ??
         Number(this.#take(/\d{1,9}/y) ?? this.#fail('an index, * or a quoted name')))
-    return this.#sign(']') ? step : this.#fail('"]"')
+    return this.#acceptCharacter(']') ? step : this.#fail('"]"')
   }
 
   #literalFor({ root }: Path): Literal {
@@ -191,7 +192,7 @@ class Parser {
     }
   }
 
-  #keyword(word: string): boolean {
+  #acceptKeyword(word: string): boolean {
     this.#skipSpace()
     const start = this.#at
     if (this.#take(namePattern)?.toLowerCase() === word) return true
@@ -199,8 +200,8 @@ class Parser {
     return false
   }
 
-  #sign(sign: string): boolean {
-    if (this.#text[this.#at] !== sign) return false
+  #acceptCharacter(symbol: string): boolean {
+    if (this.#text[this.#at] !== symbol) return false
     this.#at++
     return true
   }
@@ -216,10 +217,10 @@ class Parser {
     this.#take(/\s+/y)
   }
 
-  #fail(wanted: string): never {
+  #fail(expected: string): never {
     const rest = this.#text.slice(this.#at)
-    const place =
+    const location =
       rest === '' ? 'at the end' : `at character ${this.#at + 1}, before “${rest.slice(0, 20)}”`
-    throw new FilterError(`Invalid filter ${place}: expected ${wanted}.`)
+    throw new FilterError(`Invalid filter ${location}: expected ${expected}.`)
   }
 }

@@ -15,7 +15,7 @@ export interface FilterRecord {
   readonly headers: readonly { readonly name: string; readonly value: Content | null }[]
 }
 
-export type Filter = (subject: FilterRecord) => boolean
+export type Filter = (record: FilterRecord) => boolean
 
 export function compileFilter(condition: Condition | null): Filter {
   if (condition === null) return () => true
@@ -24,15 +24,15 @@ export function compileFilter(condition: Condition | null): Filter {
     case 'or': {
       const parts = condition.parts.map(compileFilter)
       return condition.kind === 'and'
-        ? subject => parts.every(part => part(subject))
-        : subject => parts.some(part => part(subject))
+        ? record => parts.every(part => part(record))
+        : record => parts.some(part => part(record))
     }
     case 'not': {
       const part = compileFilter(condition.part)
-      return subject => !part(subject)
+      return record => !part(record)
     }
     case 'exists':
-      return subject => valuesAt(subject, condition.path, false).length > 0
+      return record => valuesAt(record, condition.path, false).length > 0
     case 'anywhere': {
       const { text } = condition
       const bytes = Buffer.from(text)
@@ -44,7 +44,7 @@ export function compileFilter(condition: Condition | null): Filter {
   }
 }
 
-const holdsAt: Readonly<
+const orderPredicates: Readonly<
   Record<Exclude<Comparison['operator'], 'contains'>, (order: number) => boolean>
 > = {
   '=': order => order === 0,
@@ -66,26 +66,26 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
   const hexBytes = literal.type === 'bytes' ? Buffer.from(text.slice(2), 'hex') : null
   if (operator === 'contains' && part !== null && steps.length === 0)
     return hexBytes === null
-      ? subject => subject[part]?.includes(text, bytes) === true
-      : subject => subject[part]?.bytes.includes(hexBytes) === true
+      ? record => record[part]?.includes(text, bytes) === true
+      : record => record[part]?.bytes.includes(hexBytes) === true
   if (part !== null && steps.length === 0 && hexBytes !== null && /^!?=$/.test(operator))
-    return subject => (subject[part]?.bytes.equals(hexBytes) === true) === (operator === '=')
+    return record => (record[part]?.bytes.equals(hexBytes) === true) === (operator === '=')
   const needsText = operator === 'contains' || (operator === '=' && literal.type !== 'number')
-  const mayHold: Filter =
+  const mayMatch: Filter =
     needsText && part !== null && steps.length > 0 && !/["[\]{},:]/.test(text)
-      ? subject => subject[part]?.mayHave(bytes) === true
+      ? record => record[part]?.mayContain(bytes) === true
       : () => true
   if (operator === 'contains')
-    return subject =>
-      mayHold(subject) && valuesAt(subject, path, true).some(each => textOf(each).includes(text))
-  const holds = holdsAt[operator]
+    return record =>
+      mayMatch(record) && valuesAt(record, path, true).some(each => textOf(each).includes(text))
+  const isSatisfied = orderPredicates[operator]
   const rounded = isNumeral(text) ? Number(text) : NaN
-  return subject => {
-    if (!mayHold(subject)) return false
-    let values = valuesAt(subject, path, false)
+  return record => {
+    if (!mayMatch(record)) return false
+    let values = valuesAt(record, path, false)
     // Rounding preserves order, so the exact digits are needed only to resolve a tie.
-    if (values.includes(rounded)) values = valuesAt(subject, path, true)
-    return values.some(value => holds(orderOf(value, literal, rounded)))
+    if (values.includes(rounded)) values = valuesAt(record, path, true)
+    return values.some(value => isSatisfied(orderOf(value, literal, rounded)))
   }
 }
 
@@ -107,20 +107,20 @@ function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded:
 const textOf = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value)
 
-function valuesAt(subject: FilterRecord, { root, steps }: Path, withDigits: boolean): unknown[] {
+function valuesAt(record: FilterRecord, { root, steps }: Path, withDigits: boolean): unknown[] {
   switch (root) {
     case 'partition':
     case 'offset':
     case 'size':
-      return [subject[root]]
+      return [record[root]]
     case 'time':
-      return [subject.timeMs]
+      return [record.timeMs]
     case 'headers':
-      return subject.headers.filter(h => h.name === steps[0]).map(h => h.value?.text ?? null)
+      return record.headers.filter(h => h.name === steps[0]).map(h => h.value?.text ?? null)
     case 'key':
     case 'value': {
-      const content = subject[root]
-      if (steps.length === 0) return [content?.whole ?? null]
+      const content = record[root]
+      if (steps.length === 0) return [content?.comparisonText ?? null]
       const tree = content?.tree(withDigits)
       return tree === undefined ? [] : steps.reduce<unknown[]>(stepInto, [tree])
     }
@@ -153,7 +153,7 @@ export function columnsOf(condition: Condition | null): Path[] {
 }
 
 /** Returns the values at a path as text, or null if the record has none. */
-export function cellOf(subject: FilterRecord, path: Path): string | null {
-  const values = valuesAt(subject, path, true)
+export function cellOf(record: FilterRecord, path: Path): string | null {
+  const values = valuesAt(record, path, true)
   return values.length === 0 ? null : values.map(textOf).join(', ')
 }

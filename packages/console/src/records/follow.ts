@@ -6,13 +6,13 @@ import { TokenBucket } from '@trimaran/common'
 import type { Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import type { Span } from './lane.ts'
-import { choiceFields, filterField, unreadSentences } from './range.ts'
-import { Matcher, openDecoding, type Column, type RecordRow } from './rows.ts'
+import { selectionFields, filterField, unreadableMessages } from './range.ts'
+import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan } from './scan.ts'
 import { searchBudget } from './search.ts'
-import { openForReading, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
+import { openForReading, type Bounds, type TopicLog, type ReadError } from './topic-log.ts'
 
-export const followFields = { ...choiceFields, filter: filterField }
+export const followFields = { ...selectionFields, filter: filterField }
 
 export type FollowLine =
   | { readonly kind: 'begin'; readonly columns: readonly Column[] }
@@ -36,7 +36,7 @@ const pollMsMax = 1000
  * The metadata refresh interval, which bounds the delay in noticing new partitions and recovered
  * leaders.
  */
-const renewEveryMs = 5000
+const metadataRefreshMs = 5000
 
 export async function* follow(
   context: RequestContext,
@@ -47,18 +47,18 @@ export async function* follow(
   const tail = new Tail(context, input, log, matcher)
   await tail.poll()
   yield { kind: 'begin', columns: matcher.columns }
-  let renewedMs = performance.now()
-  let lastUnread = ''
+  let refreshedMs = performance.now()
+  let lastErrors = ''
   for (;;) {
     await sleep(pollEveryMs, undefined, { signal: context.signal })
-    if (performance.now() - renewedMs >= renewEveryMs) {
-      await log.renew()
-      renewedMs = performance.now()
+    if (performance.now() - refreshedMs >= metadataRefreshMs) {
+      await log.refreshLeaders()
+      refreshedMs = performance.now()
     }
     const line = await tail.poll()
-    const hasNews = line.records + line.skipped + line.notices.length > 0
-    if (hasNews || line.unread.join() !== lastUnread) yield line
-    lastUnread = line.unread.join()
+    const hasChanges = line.records + line.skipped + line.notices.length > 0
+    if (hasChanges || line.unread.join() !== lastErrors) yield line
+    lastErrors = line.unread.join()
   }
 }
 
@@ -71,7 +71,7 @@ class Tail {
    * The initial partitions, which are tailed from their end. Partitions added later are read from
    * their start.
    */
-  readonly #first: ReadonlySet<number>
+  readonly #initialPartitions: ReadonlySet<number>
   readonly #positions = new Map<number, number>()
   readonly #rows = new TokenBucket(rowsPerSecond, rowsPerSecond, performance.now())
   readonly #bytes = new TokenBucket(bytesPerSecond, bytesPerSecond, performance.now())
@@ -86,32 +86,33 @@ class Tail {
     this.#input = input
     this.#log = log
     this.#matcher = matcher
-    this.#first = new Set(log.partitions(input.partitions))
+    this.#initialPartitions = new Set(log.partitions(input.partitions))
   }
 
   async poll(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
     const { partitions, committed, topic } = this.#input
     const spans: [Span, Bounds][] = []
-    const unread: [number, Unread][] = []
+    const unread: [number, ReadError][] = []
     for (const [partition, bounds] of await this.#log.bounds(this.#log.partitions(partitions))) {
       if ('why' in bounds) {
         unread.push([partition, bounds])
         continue
       }
       const to = committed ? bounds.stable : bounds.end
-      const from = this.#positions.get(partition) ?? (this.#first.has(partition) ? to : 0)
+      const from =
+        this.#positions.get(partition) ?? (this.#initialPartitions.has(partition) ? to : 0)
       this.#positions.set(partition, to)
       if (from < to) spans.push([{ partition, from, at: from, to }, bounds])
     }
     const matcher = this.#matcher
-    const bytes = tokensOf(this.#bytes, bytesPerSecond)
-    const rows = bytes === 0 ? 0 : tokensOf(this.#rows, rowsPerSecond)
+    const bytes = availableTokens(this.#bytes, bytesPerSecond)
+    const rows = bytes === 0 ? 0 : availableTokens(this.#rows, rowsPerSecond)
     const scan = new Scan(
       {
         log: this.#log,
         isBackward: false,
         hidesAborted: committed,
-        rowOf: matcher.picking(await openDecoding(this.#context, topic), matcher.rowOf),
+        rowOf: matcher.selectRows(await openDecoder(this.#context, topic), matcher.rowOf),
         signal: this.#context.signal,
         budget: { ...searchBudget, rows, bytes, timeMs: pollMsMax },
       },
@@ -123,7 +124,7 @@ class Tail {
     this.#bytes.take(scan.cost, performance.now())
     // Keep the position of unreadable partitions, so that their records are read once the leader
     // responds again.
-    const failed = new Map(scan.unread)
+    const failed = new Map(scan.unreadable)
     let skipped = 0
     for (const { partition, at, to } of scan.spans) {
       if (failed.has(partition)) this.#positions.set(partition, at)
@@ -134,12 +135,12 @@ class Tail {
       rows: found,
       records: scan.searched,
       skipped,
-      unread: unreadSentences([...unread, ...failed]),
+      unread: unreadableMessages([...unread, ...failed]),
       notices: [...scan.notices, ...matcher.takeNotices()],
     }
   }
 }
 
 /** Returns the whole tokens in a bucket that fills in one second. */
-const tokensOf = (bucket: TokenBucket, burst: number): number =>
+const availableTokens = (bucket: TokenBucket, burst: number): number =>
   Math.max(0, Math.floor((burst * (1000 - bucket.waitMs(performance.now(), burst))) / 1000))

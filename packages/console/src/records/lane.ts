@@ -9,7 +9,7 @@ import {
   type Batch,
   type StoredRecord,
 } from './batches.ts'
-import type { Bounds, TopicLog, Unread } from './topic-log.ts'
+import type { Bounds, TopicLog, ReadError } from './topic-log.ts'
 
 /**
  * The offsets from `from` (inclusive) to `to` (exclusive). `at` is the read position, in either
@@ -42,27 +42,27 @@ export interface ScanContext<Row> {
   readonly capacity: number
   weightOf(row: Row): number
   /** Returns null for a record that does not match. A row must not retain the record's buffers. */
-  rowOf(seen: ScannedRecord): Row | null | Promise<Row | null>
-  spend(cost: {
+  rowOf(scanned: ScannedRecord): Row | null | Promise<Row | null>
+  charge(cost: {
     readonly fetched?: number
-    readonly packed?: number
-    readonly unpacked?: number
+    readonly compressed?: number
+    readonly decompressed?: number
   }): void
   /** True if no new batch should be started now. */
-  isSpent(): boolean
+  isBudgetExhausted(): boolean
   /** True if even the current batch should be abandoned. */
-  isLate(): boolean
-  notice(sentence: string): void
+  isPastDeadline(): boolean
+  notice(message: string): void
 }
 
-interface Found<Row> {
+interface BufferedRow<Row> {
   readonly row: Row
   readonly timeMs: number
   /**
    * The lane's boundary and scanned count before this record, which are reported if the row is not
    * consumed.
    */
-  readonly edge: number
+  readonly boundary: number
   readonly searched: number
 }
 
@@ -72,9 +72,9 @@ interface Found<Row> {
  */
 const recordsPerYield = 4096
 /** The size of the first backward window in offsets, before record sizes are known. */
-const firstReach = 64
+const firstWindowOffsets = 64
 /** Windows are sized below one fetch, since a fetch that does not reach `at` is wasted. */
-const windowShare = 0.85
+const windowFraction = 0.85
 
 export class Lane<Row> {
   readonly partition: number
@@ -89,25 +89,25 @@ export class Lane<Row> {
    * The position just past the last record or marker. The read position may be further along, past
    * empty offsets.
    */
-  #edge: number
+  #boundary: number
   #gap = 0
   #searched = 0
-  #reach = firstReach
+  #windowOffsets = firstWindowOffsets
   /** Fetched but unread batches, with the next one last. */
   #window: Batch[] = []
   #windowEnd = 0
-  #found: Found<Row>[] = []
+  #buffered: BufferedRow<Row>[] = []
   #weight = 0
   #reachedMs: number | null = null
-  unread: Unread | null = null
+  readError: ReadError | null = null
 
-  constructor(course: ScanContext<Row>, span: Span, bounds: Bounds) {
+  constructor(context: ScanContext<Row>, span: Span, bounds: Bounds) {
     this.partition = span.partition
-    this.#scan = course
+    this.#scan = context
     this.#span = span
     this.#low = span.from
     this.#high = span.to
-    this.#at = this.#edge = span.at
+    this.#at = this.#boundary = span.at
     this.#stable = bounds.stable
     this.#narrowTo(bounds)
   }
@@ -117,15 +117,15 @@ export class Lane<Row> {
     this.#high = Math.max(this.#span.from, Math.min(this.#high, end))
     this.#low = Math.min(Math.max(this.#low, start), this.#high)
     const at = Math.min(Math.max(this.#at, this.#low), this.#high)
-    if (at !== this.#at) this.#at = this.#edge = at
+    if (at !== this.#at) this.#at = this.#boundary = at
   }
 
   get hasRow(): boolean {
-    return this.#found.length > 0
+    return this.#buffered.length > 0
   }
 
   get canRead(): boolean {
-    return this.unread === null && !this.#isAtEnd
+    return this.readError === null && !this.#isAtEnd
   }
 
   get #isAtEnd(): boolean {
@@ -134,22 +134,22 @@ export class Lane<Row> {
 
   /** The time of the next row, or else of the last record that was read; null before the first. */
   get timeMs(): number | null {
-    return this.#found[0]?.timeMs ?? this.#reachedMs
+    return this.#buffered[0]?.timeMs ?? this.#reachedMs
   }
 
   /** The span, with `at` advanced only past the rows that were consumed. */
   get span(): Span {
     const end = this.#scan.isBackward ? this.#span.from : this.#span.to
-    return { ...this.#span, at: this.#found[0]?.edge ?? (this.#isAtEnd ? end : this.#at) }
+    return { ...this.#span, at: this.#buffered[0]?.boundary ?? (this.#isAtEnd ? end : this.#at) }
   }
 
   /** The number of records scanned within `span`. */
   get searched(): number {
-    return this.#found[0]?.searched ?? this.#searched
+    return this.#buffered[0]?.searched ?? this.#searched
   }
 
   take(): Row {
-    const { row } = this.#found.shift() as Found<Row>
+    const { row } = this.#buffered.shift() as BufferedRow<Row>
     this.#weight -= this.#scan.weightOf(row)
     return row
   }
@@ -164,7 +164,7 @@ export class Lane<Row> {
         return
       }
       if (this.#window.length === 0) this.#moveTo(this.#windowEnd)
-      if (this.#scan.isSpent()) return
+      if (this.#scan.isBudgetExhausted()) return
     }
   }
 
@@ -179,17 +179,19 @@ export class Lane<Row> {
     const at = this.#at
     const isStable = isBackward ? at <= this.#stable : at < this.#stable
     const floor = isStable ? this.#low : Math.max(this.#low, this.#stable)
-    const offset = isBackward ? Math.max(floor, at - this.#reach) : at
+    const offset = isBackward ? Math.max(floor, at - this.#windowOffsets) : at
     const chunk = await log.fetch(this.partition, offset, { maxBytes, isStable })
     if ('why' in chunk) return this.#recover(chunk)
-    this.#scan.spend({ fetched: chunk.bytes })
+    this.#scan.charge({ fetched: chunk.bytes })
     const { batches } = chunk
     const end = (batches.at(-1) as Batch).header.lastOffset + 1
     if (isBackward) {
       this.#window = end < at ? [] : batches.filter(({ header }) => header.baseOffset < at)
-      const reach = reachOf(batches, maxBytes)
-      if (end < at) this.#reach = Math.min(reach, at - end)
-      else this.#reach = this.#window.length === 0 ? Math.max(reach, 4 * this.#reach) : reach
+      const estimate = estimateWindowOffsets(batches, maxBytes)
+      if (end < at) this.#windowOffsets = Math.min(estimate, at - end)
+      else
+        this.#windowOffsets =
+          this.#window.length === 0 ? Math.max(estimate, 4 * this.#windowOffsets) : estimate
       if (end < at) return
     } else {
       this.#window = batches.filter(({ header }) => header.baseOffset < this.#high).reverse()
@@ -202,12 +204,12 @@ export class Lane<Row> {
    * Handles a failed fetch. Retention or truncation may have removed the next offsets, which
    * narrows the range.
    */
-  async #recover(unread: Unread): Promise<void> {
+  async #recover(unread: ReadError): Promise<void> {
     const before = this.#high - this.#low
-    const bounds = unread.isGone ? await this.#scan.log.bounds([this.partition]) : null
-    const own = bounds?.get(this.partition) ?? unread
-    if (!('why' in own)) this.#narrowTo(own)
-    if (this.#high - this.#low === before) this.unread = 'why' in own ? own : unread
+    const bounds = unread.isOutOfRange ? await this.#scan.log.bounds([this.partition]) : null
+    const current = bounds?.get(this.partition) ?? unread
+    if (!('why' in current)) this.#narrowTo(current)
+    if (this.#high - this.#low === before) this.readError = 'why' in current ? current : unread
   }
 
   /** Returns false if the lane filled up or the time budget ran out before the end of the batch. */
@@ -217,21 +219,21 @@ export class Lane<Row> {
     const isHidden = isControl || (hidesAborted && batch.transaction === 'aborted')
     const records = isHidden ? null : this.#decompress(batch)
     if (records === null) {
-      this.#pass(Math.max(baseOffset, this.#low), Math.min(lastOffset + 1, this.#high))
+      this.#advanceBoundary(Math.max(baseOffset, this.#low), Math.min(lastOffset + 1, this.#high))
       this.#reachedMs = maxTimestampMs
     } else {
       const first = records.indexOf(isBackward ? this.#low : this.#at)
       const count = records.indexOf(isBackward ? this.#at : this.#high) - first
       for (let done = 0; done < count; done++) {
         if (this.#weight >= this.#scan.capacity) return false
-        const looking = this.#scanRecord(
+        const pending = this.#scanRecord(
           records.at(first + (isBackward ? count - 1 - done : done)),
           batch,
         )
-        if (looking !== undefined) await looking
+        if (pending !== undefined) await pending
         if ((done + 1) % recordsPerYield !== 0) continue
         await nextTurn()
-        if (this.#scan.isLate()) return false
+        if (this.#scan.isPastDeadline()) return false
       }
     }
     this.#moveTo(isBackward ? baseOffset : lastOffset + 1)
@@ -240,10 +242,10 @@ export class Lane<Row> {
 
   #decompress(batch: Batch): DecompressedBatch | null {
     const records = DecompressedBatch.of(batch, this.partition)
-    const packed = batch.bytes.length
+    const compressed = batch.bytes.length
     const isFailed = typeof records === 'string'
-    const failedBytes = batch.header.compression === 'none' ? packed : decompressedBytesMax
-    this.#scan.spend({ packed, unpacked: isFailed ? failedBytes : records.size })
+    const failedBytes = batch.header.compression === 'none' ? compressed : decompressedBytesMax
+    this.#scan.charge({ compressed, decompressed: isFailed ? failedBytes : records.size })
     if (isFailed) this.#scan.notice(records)
     return isFailed ? null : records
   }
@@ -251,34 +253,34 @@ export class Lane<Row> {
   /**
    * Advances the boundary over occupied offsets, and adds the empty offsets before them to the gap.
    */
-  #pass(from: number, to: number): void {
+  #advanceBoundary(from: number, to: number): void {
     const { isBackward } = this.#scan
-    this.#gap += Math.max(0, isBackward ? this.#edge - to : from - this.#edge)
-    this.#edge = isBackward ? from : to
-    this.#moveTo(this.#edge)
+    this.#gap += Math.max(0, isBackward ? this.#boundary - to : from - this.#boundary)
+    this.#boundary = isBackward ? from : to
+    this.#moveTo(this.#boundary)
   }
 
   #scanRecord(record: StoredRecord, batch: Batch): Promise<void> | undefined {
-    const [edge, searched] = [this.#edge, this.#searched++]
-    this.#pass(record.offset, record.offset + 1)
+    const [boundary, searched] = [this.#boundary, this.#searched++]
+    this.#advanceBoundary(record.offset, record.offset + 1)
     this.#reachedMs = record.timestampMs
     const row = this.#scan.rowOf({ partition: this.partition, record, batch, gap: this.#gap })
     this.#gap = 0
     if (row === null) return undefined
-    const keep = (made: Row | null): undefined => {
-      if (made === null) return
-      this.#found.push({ row: made, timeMs: record.timestampMs, edge, searched })
-      this.#weight += this.#scan.weightOf(made)
+    const keep = (created: Row | null): undefined => {
+      if (created === null) return
+      this.#buffered.push({ row: created, timeMs: record.timestampMs, boundary, searched })
+      this.#weight += this.#scan.weightOf(created)
     }
     return row instanceof Promise ? row.then(keep) : keep(row)
   }
 }
 
 /** Estimates how many offsets one fetch covers, assuming that the next batches resemble these. */
-function reachOf(batches: readonly Batch[], maxBytes: number): number {
+function estimateWindowOffsets(batches: readonly Batch[], maxBytes: number): number {
   const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0)
   const offsets =
     (batches.at(-1) as Batch).header.lastOffset + 1 - (batches[0] as Batch).header.baseOffset
   const fitting = Math.max(1, Math.floor((maxBytes * batches.length) / bytes))
-  return Math.ceil((windowShare * fitting * offsets) / batches.length)
+  return Math.ceil((windowFraction * fitting * offsets) / batches.length)
 }

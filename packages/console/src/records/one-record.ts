@@ -9,13 +9,13 @@ import { DecompressedBatch, type Transaction } from './batches.ts'
 import type { Content } from './content.ts'
 import type { ScannedRecord } from './lane.ts'
 import { rawFields } from './protobuf.ts'
-import { unreadSentences } from './range.ts'
-import { truncateUtf8, excerptOf, openDecoding, type Excerpt } from './rows.ts'
-import { openForReading, type Bounds, type Unread } from './topic-log.ts'
+import { unreadableMessages } from './range.ts'
+import { truncateUtf8, excerptOf, openDecoder, type Excerpt } from './rows.ts'
+import { openForReading, type Bounds, type ReadError } from './topic-log.ts'
 
-export const placeFields = { topic: text(), partition: integer(), offset: long() }
-export const partFields = { ...placeFields, part: oneOf('key', 'value') }
-export type Place = Input<typeof placeFields>
+export const locationFields = { topic: text(), partition: integer(), offset: long() }
+export const partFields = { ...locationFields, part: oneOf('key', 'value') }
+export type RecordLocation = Input<typeof locationFields>
 
 export interface RecordPart extends Excerpt {
   /** The first raw bytes. */
@@ -48,55 +48,66 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
 /** The amounts of text and hex that the page can render without freezing. */
 const textBytesMax = 128 * 1024
 const hexBytesMax = 16 * 1024
-const headersShown = 200
+const headersMax = 200
 const nameBytesMax = 256
 /** A multiple of three, so that the base64 chunks need no padding. */
-const pieceBytes = 192 * 1024
+const chunkBytes = 192 * 1024
 
 /** Fetching a record fetches its entire batch, which may be huge, so concurrency is limited. */
-const slotsOf = (): Slots => new Slots(2)
+const createReadSlots = (): Slots => new Slots(2)
 
-export function readRecord(context: RequestContext, place: Place): Promise<ScannedRecord> {
-  return context.shared(slotsOf).run(async () => {
+export function readRecord(
+  context: RequestContext,
+  location: RecordLocation,
+): Promise<ScannedRecord> {
+  return context.shared(createReadSlots).run(async () => {
     context.signal.throwIfAborted()
-    const { topic, partition, offset } = place
+    const { topic, partition, offset } = location
     const log = await openForReading(context, topic)
-    const unread = (why: Unread): HttpError =>
-      new HttpError(503, unreadSentences([[partition, why]]).join())
-    const missing = (why: string): HttpError =>
+    const unreadableError = (reason: ReadError): HttpError =>
+      new HttpError(503, unreadableMessages([[partition, reason]]).join())
+    const notFoundError = (reason: string): HttpError =>
       new HttpError(
         404,
-        `Partition ${partition} of ${topic} has no record at offset ${figure(offset)}: ${why}.`,
+        `Partition ${partition} of ${topic} has no record at offset ${figure(offset)}: ${reason}.`,
       )
-    const bounds = (await log.bounds(log.partitions([partition]))).get(partition) as Bounds | Unread
-    if ('why' in bounds) throw unread(bounds)
+    const bounds = (await log.bounds(log.partitions([partition]))).get(partition) as
+      | Bounds
+      | ReadError
+    if ('why' in bounds) throw unreadableError(bounds)
     if (offset < bounds.start)
-      throw missing(`retention or a deletion has removed everything before ${figure(bounds.start)}`)
-    if (offset >= bounds.end) throw missing(`the partition ends at offset ${figure(bounds.end)}`)
+      throw notFoundError(
+        `retention or a deletion has removed everything before ${figure(bounds.start)}`,
+      )
+    if (offset >= bounds.end)
+      throw notFoundError(`the partition ends at offset ${figure(bounds.end)}`)
     const chunk = await log.fetch(partition, offset, {
       maxBytes: 1,
       isStable: offset < bounds.stable,
     })
-    if ('why' in chunk) throw unread(chunk)
+    if ('why' in chunk) throw unreadableError(chunk)
     const batch = chunk.batches.find(
       ({ header }) => header.baseOffset <= offset && offset <= header.lastOffset,
     )
-    if (batch === undefined) throw missing('compaction has removed it')
-    if (batch.header.isControl) throw missing('that offset is a transaction marker')
+    if (batch === undefined) throw notFoundError('compaction has removed it')
+    if (batch.header.isControl) throw notFoundError('that offset is a transaction marker')
     const records = DecompressedBatch.of(batch, partition)
     if (typeof records === 'string') throw new HttpError(422, records)
     const index = records.indexOf(offset)
     const record = index < records.count ? records.at(index) : null
-    if (record?.offset !== offset) throw missing('compaction has removed it')
+    if (record?.offset !== offset) throw notFoundError('compaction has removed it')
     return { partition, record, batch, gap: 0 }
   })
 }
 
-export async function describeRecord(context: RequestContext, place: Place): Promise<RecordDetail> {
-  const { partition, record, batch } = await readRecord(context, place)
+export async function describeRecord(
+  context: RequestContext,
+  location: RecordLocation,
+): Promise<RecordDetail> {
+  const { partition, record, batch } = await readRecord(context, location)
   const { key, value, headers } = await (
-    await openDecoding(context, place.topic)
-  ).subjectOf(partition, record)
+    await openDecoder(context, location.topic)
+  ).toFilterRecord(partition, record)
   const { timestampType, compression, producerId, partitionLeaderEpoch } = batch.header
   return {
     partition,
@@ -105,7 +116,7 @@ export async function describeRecord(context: RequestContext, place: Place): Pro
     timestampType,
     key: key && recordPartOf(key),
     value: value && recordPartOf(value),
-    headers: headers.slice(0, headersShown).map(header => ({
+    headers: headers.slice(0, headersMax).map(header => ({
       name: truncateUtf8(header.name, nameBytesMax).text,
       isNameCut: Buffer.byteLength(header.name) > nameBytesMax,
       value: header.value && excerptOf(header.value),
@@ -136,6 +147,6 @@ export async function* recordBytes(
 ): AsyncGenerator<{ readonly base64: string }> {
   const bytes = (await readRecord(context, input)).record[input.part]
   if (bytes === null) throw new HttpError(404, `This record has no ${input.part}.`)
-  for (let at = 0; at < bytes.length; at += pieceBytes)
-    yield { base64: bytes.toString('base64', at, at + pieceBytes) }
+  for (let at = 0; at < bytes.length; at += chunkBytes)
+    yield { base64: bytes.toString('base64', at, at + chunkBytes) }
 }

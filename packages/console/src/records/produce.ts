@@ -19,36 +19,36 @@ import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } f
 import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
-import { placeFields, readRecord } from './one-record.ts'
+import { locationFields, readRecord } from './one-record.ts'
 import { cleanupPolicyOf } from './cleanup-policy.ts'
 
-const typed = nullable(
+const encodedField = nullable(
   shape({
     text: text({ bytesMax: 2_000_000, mayBeEmpty: true }),
     encoding: optional(oneOf(...encodings), 'text'),
   }),
 )
 const target = { topic: text(), partition: optional(integer()) }
-const typedFields = {
+const newRecordFields = {
   ...target,
-  key: optional(typed, null),
+  key: optional(encodedField, null),
   /** Required, so that a tombstone (null) is always explicit. */
-  value: typed,
+  value: encodedField,
   headers: optional(
-    listOf(shape({ name: text({ mayBeEmpty: true }), value: typed }), { max: 1000 }),
+    listOf(shape({ name: text({ mayBeEmpty: true }), value: encodedField }), { max: 1000 }),
     [],
   ),
 }
-const againFields = { ...target, from: shape(placeFields) }
+const copyFields = { ...target, from: shape(locationFields) }
 
 type Target = Input<typeof target>
 
 const deliveryTimeoutMs = 10_000
 
-const bytesOf = (part: ReturnType<typeof typed.read>): Buffer | null =>
+const bytesOf = (part: ReturnType<typeof encodedField.read>): Buffer | null =>
   part && decoded(Buffer.from(part.text), part.encoding)
 
-const recordOf = ({ key, value, headers }: Input<typeof typedFields>): OutgoingRecord => ({
+const recordOf = ({ key, value, headers }: Input<typeof newRecordFields>): OutgoingRecord => ({
   key: bytesOf(key),
   value: bytesOf(value),
   headers: headers.map(header => ({ key: header.name, value: bytesOf(header.value) })),
@@ -58,8 +58,8 @@ const produceCommand = (context: RequestContext, { topic, partition }: Target): 
   equivalentCommand(context, 'produce', [topic], { format: 'json', 'no-create': true, partition })
 
 export const produce = action({
-  input: typedFields,
-  needs: ({ topic }) => [['write', 'topic', topic]],
+  input: newRecordFields,
+  permissions: ({ topic }) => [['write', 'topic', topic]],
   async preview(context, input) {
     const record = recordOf(input)
     const headers =
@@ -69,7 +69,7 @@ export const produce = action({
       ...fieldsOf('value', record.value, 'text'),
       ...(headers.length > 0 && { headers }),
     })
-    const { sentences, warnings } = await describe(context, input, record)
+    const { sentences, warnings } = await previewProduce(context, input, record)
     const value = record.value && new Content(Buffer.from(record.value))
     if (value?.format === 'text' && /^\s*[[{]/.test(value.text))
       warnings.push('The value looks like JSON but is not valid JSON. It will be sent unchanged.')
@@ -80,15 +80,15 @@ export const produce = action({
 })
 
 export const produceAgain = action({
-  input: againFields,
-  needs: ({ topic, from }) => [
+  input: copyFields,
+  permissions: ({ topic, from }) => [
     ['read', 'topic', from.topic],
     ['write', 'topic', topic],
   ],
   async preview(context, input) {
     const { topic, partition, offset } = input.from
     const { record, batch } = await readRecord(context, input.from)
-    const { sentences, warnings } = await describe(context, input, record)
+    const { sentences, warnings } = await previewProduce(context, input, record)
     if (topic === input.topic)
       warnings.push(`Consumers of ${topic} will receive this record a second time.`)
     if (batch.transaction === 'aborted' || batch.transaction === 'open')
@@ -116,7 +116,7 @@ export const produceAgain = action({
   },
 })
 
-async function describe(
+async function previewProduce(
   context: RequestContext,
   { topic, partition }: Target,
   { key, value, headers = [] }: OutgoingRecord,
@@ -132,22 +132,26 @@ async function describe(
   const isCompacted = (await cleanupPolicyOf(context, topic))?.includes('compact')
   if (isCompacted === true && key === null)
     throw new HttpError(400, `${topic} is compacted, so records must have a key.`)
-  const ofKey = key === null ? undefined : partitionForKey(key, partitions.length)
-  const chosen = partition ?? ofKey
-  const what = value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
+  const keyPartition = key === null ? undefined : partitionForKey(key, partitions.length)
+  const chosen = partition ?? keyPartition
+  const recordText =
+    value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
   const withHeaders =
     headers.length === 0
       ? ''
       : `${value === null ? ' with' : ' and'} ${counted(headers.length, 'header')}`
-  const where = chosen === undefined ? 'any partition' : `partition ${chosen}`
+  const partitionText = chosen === undefined ? 'any partition' : `partition ${chosen}`
   const warnings: string[] = []
-  if (ofKey !== undefined && chosen !== ofKey)
+  if (keyPartition !== undefined && chosen !== keyPartition)
     warnings.push(
-      `Kafka's default partitioner assigns this key to partition ${ofKey}, so the key may end up in two partitions.`,
+      `Kafka's default partitioner assigns this key to partition ${keyPartition}, so the key may end up in two partitions.`,
     )
   if (value === null && key !== null && isCompacted !== false)
     warnings.push('In a compacted topic, a tombstone deletes the earlier records of its key.')
-  return { sentences: [`${what}${withHeaders} will be sent to ${where} of ${topic}.`], warnings }
+  return {
+    sentences: [`${recordText}${withHeaders} will be sent to ${partitionText} of ${topic}.`],
+    warnings,
+  }
 }
 
 async function send(context: RequestContext, { topic, partition }: Target, record: OutgoingRecord) {

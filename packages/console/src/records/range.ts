@@ -2,14 +2,14 @@
  * Resolves a request's offset ranges, and encodes the cursor from which the next request resumes.
  * The server keeps no state between requests.
  */
-import { figure, someOf } from '@trimaran/diagnostics/words'
+import { figure, abbreviatedList } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
 import type { Span } from './lane.ts'
-import { topicRecreated, type Bounds, type TopicLog, type Unread } from './topic-log.ts'
+import { topicRecreated, type Bounds, type TopicLog, type ReadError } from './topic-log.ts'
 
-export const choiceFields = {
+export const selectionFields = {
   topic: text(),
   partitions: optional(listOf(integer(), { min: 1 })),
   /**
@@ -24,7 +24,7 @@ export const filterField = optional(text({ bytesMax: 4 * filterLengthMax, mayBeE
 export const cursorField = optional(text({ bytesMax: 1_000_000 }))
 
 export const rangeFields = {
-  ...choiceFields,
+  ...selectionFields,
   sinceMs: optional(long()),
   untilMs: optional(long()),
   /** The first and the last offset to read, in each of the partitions. */
@@ -50,14 +50,14 @@ export function cursorText({ topicId, isBackward, spans }: Cursor): string {
 
 export function parseCursor(cursor: string): Cursor {
   const [topicId = '', order, ...texts] = cursor.split('.')
-  const broken = new HttpError(400, 'The cursor is invalid. Start the search again.')
-  if (order !== 'newest' && order !== 'oldest') throw broken
+  const invalidCursor = new HttpError(400, 'The cursor is invalid. Start the search again.')
+  if (order !== 'newest' && order !== 'oldest') throw invalidCursor
   const spans = texts.map(each => {
-    if (!/^[\da-z]{1,11}(?:-[\da-z]{1,11}){3}$/.test(each)) throw broken
+    if (!/^[\da-z]{1,11}(?:-[\da-z]{1,11}){3}$/.test(each)) throw invalidCursor
     const [partition = 0, from = 0, below = 0, above = 0] = each
       .split('-')
-      .map(one => parseInt(one, 36))
-    if (!Number.isSafeInteger(from + below + above)) throw broken
+      .map(digits => parseInt(digits, 36))
+    if (!Number.isSafeInteger(from + below + above)) throw invalidCursor
     return { partition, from, at: from + below, to: from + below + above }
   })
   return { topicId, isBackward: order === 'newest', spans }
@@ -66,25 +66,25 @@ export function parseCursor(cursor: string): Cursor {
 export const offsetsLeft = ({ from, at, to }: Span, isBackward: boolean): number =>
   isBackward ? at - from : to - at
 
-export interface Opened {
+export interface ResolvedRange {
   readonly spans: (readonly [Span, Bounds])[]
-  readonly unread: [partition: number, Unread][]
+  readonly unreadable: [partition: number, ReadError][]
   /**
    * The cursor's spans for currently unreadable partitions. They are carried into the next cursor
    * unchanged.
    */
-  readonly kept: Span[]
+  readonly carriedOver: Span[]
 }
 
 /**
  * Resolves the span of each partition. One that is missing from the cursor, because its leader was
  * unresponsive, starts from the request's range.
  */
-export async function openRange(
+export async function resolveRange(
   log: TopicLog,
   input: Input<typeof rangeFields>,
   isBackward: boolean,
-): Promise<Opened> {
+): Promise<ResolvedRange> {
   const { sinceMs, untilMs, fromOffset = 0, toOffset = Infinity } = input
   if ((sinceMs ?? 0) > (untilMs ?? Infinity) || fromOffset > toOffset)
     throw new HttpError(400, 'The range ends before it starts.')
@@ -103,13 +103,13 @@ export async function openRange(
     partitions,
     isNew ? timesMs.filter(each => each !== undefined) : [],
   )
-  const opened: Opened = { spans: [], unread: [], kept: [] }
+  const range: ResolvedRange = { spans: [], unreadable: [], carriedOver: [] }
   for (const partition of partitions) {
-    const bounds = reported.get(partition) as Bounds | Unread
+    const bounds = reported.get(partition) as Bounds | ReadError
     const span = known.get(partition)
     if ('why' in bounds) {
-      opened.unread.push([partition, bounds])
-      if (span !== undefined) opened.kept.push(span)
+      range.unreadable.push([partition, bounds])
+      if (span !== undefined) range.carriedOver.push(span)
       continue
     }
     const end = input.committed ? bounds.stable : bounds.end
@@ -124,32 +124,39 @@ export async function openRange(
       (untilMs === undefined ? end : bounds.atTimes.at(-1)) ?? end,
     )
     const to = Math.max(from, last)
-    opened.spans.push([span ?? { partition, from, at: isBackward ? to : from, to }, bounds])
+    range.spans.push([span ?? { partition, from, at: isBackward ? to : from, to }, bounds])
   }
-  return opened
+  return range
 }
 
 /** Returns one message per distinct reason why partitions could not be read. */
-export const unreadSentences = (unread: readonly (readonly [number, Unread])[]): string[] =>
-  [...Map.groupBy(unread, ([, { why }]) => why)].map(([why, own]) => {
-    const names = someOf(
-      own.map(([partition]) => String(partition)),
+export const unreadableMessages = (
+  unreadable: readonly (readonly [number, ReadError])[],
+): string[] =>
+  [...Map.groupBy(unreadable, ([, { why }]) => why)].map(([why, entries]) => {
+    const names = abbreviatedList(
+      entries.map(([partition]) => String(partition)),
       8,
     )
-    return `${own.length === 1 ? 'Partition' : 'Partitions'} ${names} could not be read: ${why}.`
+    return `${entries.length === 1 ? 'Partition' : 'Partitions'} ${names} could not be read: ${why}.`
   })
 
 /** Explains why the range is empty; null if it is not. */
-export function whyEmpty({ spans, unread }: Opened, topic: string): string | null {
-  if (unread.length > 0 || spans.some(([{ from, to }]) => to > from)) return null
+export function emptyRangeMessage(
+  { spans, unreadable }: ResolvedRange,
+  topic: string,
+): string | null {
+  if (unreadable.length > 0 || spans.some(([{ from, to }]) => to > from)) return null
   const bounds = spans.map(([, each]) => each)
-  const place = spans.length === 1 ? `Partition ${spans[0]?.[0].partition} of ${topic}` : topic
-  if (bounds.every(({ end }) => end === 0)) return `${place} has no records yet.`
+  const subject = spans.length === 1 ? `Partition ${spans[0]?.[0].partition} of ${topic}` : topic
+  if (bounds.every(({ end }) => end === 0)) return `${subject} has no records yet.`
   const [{ start, end } = { start: 0, end: 0 }] = bounds
   if (bounds.every(each => each.start === each.end))
     return `Retention or a deletion has removed ${spans.length === 1 ? `everything before ${figure(start)}` : 'every record'}.`
-  const held = bounds.some(each => each.stable < each.end) ? ' A transaction is open.' : ''
+  const openTransactionText = bounds.some(each => each.stable < each.end)
+    ? ' A transaction is open.'
+    : ''
   return spans.length === 1
-    ? `There are no records in this range. ${place} has offsets ${figure(start)} to ${figure(end - 1)}.${held}`
-    : `There are no records in this range.${held}`
+    ? `There are no records in this range. ${subject} has offsets ${figure(start)} to ${figure(end - 1)}.${openTransactionText}`
+    : `There are no records in this range.${openTransactionText}`
 }

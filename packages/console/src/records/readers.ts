@@ -1,6 +1,6 @@
-import { watchGroups } from '../groups/watch.ts'
+import { startGroupMonitor } from '../groups/watch.ts'
 import type { RequestContext } from '../route.ts'
-import type { Place } from './one-record.ts'
+import type { RecordLocation } from './one-record.ts'
 
 export interface Readers {
   /** The first few groups by name; `total` counts all of them. */
@@ -11,13 +11,13 @@ export interface Readers {
 const groupsMax = 5
 
 /** Returns the groups that have committed past a record, and those that have not reached it. */
-export async function readersOf(
+export async function groupsByProgress(
   context: RequestContext,
-  { topic, partition, offset }: Place,
+  { topic, partition, offset }: RecordLocation,
 ): Promise<{ readonly past: Readers; readonly before: Readers }> {
-  const { groups } = await context.shared(watchGroups).snapshotAll(context.client)
+  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
   const readers = (isWanted: (committed: number) => boolean): Readers => {
-    const own = groups.filter(group =>
+    const matching = groups.filter(group =>
       group.partitions?.some(
         each =>
           each.topic === topic &&
@@ -27,11 +27,11 @@ export async function readersOf(
       ),
     )
     return {
-      groups: own
+      groups: matching
         .map(group => group.groupId)
         .sort()
         .slice(0, groupsMax),
-      total: own.length,
+      total: matching.length,
     }
   }
   return { past: readers(at => at > offset), before: readers(at => at <= offset) }

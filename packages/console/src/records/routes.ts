@@ -3,12 +3,14 @@ import { get, stream } from '../route.ts'
 import { deleteRecords } from './delete-records.ts'
 import { exportFields, exportRecords } from './export.ts'
 import { follow, followFields } from './follow.ts'
-import { describeRecord, partFields, placeFields, recordBytes } from './one-record.ts'
+import { describeRecord, partFields, locationFields, recordBytes } from './one-record.ts'
 import { produce, produceAgain } from './produce.ts'
-import { readersOf } from './readers.ts'
+import { groupsByProgress } from './readers.ts'
 import { browseFields, search, searchFields } from './search.ts'
 
-const needs = ({ topic }: { readonly topic: string }): Permission[] => [['read', 'topic', topic]]
+const permissions = ({ topic }: { readonly topic: string }): Permission[] => [
+  ['read', 'topic', topic],
+]
 
 const searches = { max: 2, name: 'searches' }
 /**
@@ -18,18 +20,28 @@ const searches = { max: 2, name: 'searches' }
 const reads = { max: 4, name: 'record reads' }
 
 export const recordRoutes = {
-  records: stream({ input: browseFields, needs, concurrency: reads, lines: search }),
-  'records/search': stream({ input: searchFields, needs, concurrency: searches, lines: search }),
+  records: stream({ input: browseFields, permissions, concurrency: reads, lines: search }),
+  'records/search': stream({
+    input: searchFields,
+    permissions,
+    concurrency: searches,
+    lines: search,
+  }),
   'records/export': stream({
     input: exportFields,
-    needs,
+    permissions,
     concurrency: searches,
     lines: exportRecords,
   }),
-  'records/follow': stream({ input: followFields, needs, lines: follow }),
-  record: get({ input: placeFields, needs, answer: describeRecord }),
-  'record/groups': get({ input: placeFields, answer: readersOf }),
-  'record/bytes': stream({ input: partFields, needs, concurrency: reads, lines: recordBytes }),
+  'records/follow': stream({ input: followFields, permissions, lines: follow }),
+  record: get({ input: locationFields, permissions, handle: describeRecord }),
+  'record/groups': get({ input: locationFields, handle: groupsByProgress }),
+  'record/bytes': stream({
+    input: partFields,
+    permissions,
+    concurrency: reads,
+    lines: recordBytes,
+  }),
   'actions/produce': produce,
   'actions/produce-again': produceAgain,
   'actions/delete-records': deleteRecords,

@@ -4,7 +4,7 @@ import { HttpError } from '../http-error.ts'
 import type { Scope, RequestContext } from '../route.ts'
 import type { Transaction } from './batches.ts'
 import type { Content, Format } from './content.ts'
-import { Decoding } from './decoding.ts'
+import { RecordDecoder } from './decoding.ts'
 import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
 import { cellOf, columnsOf, compileFilter, type FilterRecord } from './filter.ts'
 import type { ScannedRecord } from './lane.ts'
@@ -54,15 +54,15 @@ export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
   const { format, bytes } = content
   if (format !== 'binary')
     return { ...truncateUtf8(content.text, bytesMax), format, bytes: bytes.length }
-  const shown = bytesMax >> 1
-  const text = bytes.toString('hex', 0, shown)
-  return { text, isCut: bytes.length > shown, format, bytes: bytes.length }
+  const shownBytes = bytesMax >> 1
+  const text = bytes.toString('hex', 0, shownBytes)
+  return { text, isCut: bytes.length > shownBytes, format, bytes: bytes.length }
 }
 
 const schemasOf = ({ settings }: Scope): Schemas => new Schemas(settings)
 
-export const openDecoding = (context: RequestContext, topic: string): Promise<Decoding> =>
-  Decoding.open(context.shared(schemasOf), topic)
+export const openDecoder = (context: RequestContext, topic: string): Promise<RecordDecoder> =>
+  RecordDecoder.open(context.shared(schemasOf), topic)
 
 /**
  * Applies a filter during a scan. It counts records whose fields could not be decoded, since
@@ -70,7 +70,7 @@ export const openDecoding = (context: RequestContext, topic: string): Promise<De
  */
 export class Matcher {
   readonly columns: readonly Column[]
-  readonly #matches: (subject: FilterRecord) => boolean
+  readonly #matches: (filterRecord: FilterRecord) => boolean
   #unsearchedCount = 0
   #unsearchedReason = ''
 
@@ -80,33 +80,36 @@ export class Matcher {
     this.columns = columnsOf(condition).map(path => ({ ...path, text: pathText(path) }))
   }
 
-  /** Returns a `rowOf` function for a scan, which passes matching records to `make`. */
-  picking<Row>(
-    decoding: Decoding,
-    make: (seen: ScannedRecord, subject: FilterRecord) => Row | null,
+  /** Returns a `rowOf` function for a scan, which passes matching records to `createRow`. */
+  selectRows<Row>(
+    decoding: RecordDecoder,
+    createRow: (scanned: ScannedRecord, filterRecord: FilterRecord) => Row | null,
   ) {
-    const pick = (seen: ScannedRecord, subject: FilterRecord): Row | null => {
-      if (this.#matches(subject)) return make(seen, subject)
-      const why = subject.value?.unsearched ?? subject.key?.unsearched ?? null
-      if (why !== null && this.#unsearchedCount++ === 0) this.#unsearchedReason = why
+    const pick = (scanned: ScannedRecord, filterRecord: FilterRecord): Row | null => {
+      if (this.#matches(filterRecord)) return createRow(scanned, filterRecord)
+      const reason = filterRecord.value?.searchError ?? filterRecord.key?.searchError ?? null
+      if (reason !== null && this.#unsearchedCount++ === 0) this.#unsearchedReason = reason
       return null
     }
-    return (seen: ScannedRecord): Row | null | Promise<Row | null> => {
-      const subject = decoding.subjectOf(seen.partition, seen.record)
-      return subject instanceof Promise
-        ? subject.then(each => pick(seen, each))
-        : pick(seen, subject)
+    return (scanned: ScannedRecord): Row | null | Promise<Row | null> => {
+      const filterRecord = decoding.toFilterRecord(scanned.partition, scanned.record)
+      return filterRecord instanceof Promise
+        ? filterRecord.then(each => pick(scanned, each))
+        : pick(scanned, filterRecord)
     }
   }
 
-  rowOf = ({ partition, record, batch, gap }: ScannedRecord, subject: FilterRecord): RecordRow => ({
+  rowOf = (
+    { partition, record, batch, gap }: ScannedRecord,
+    filterRecord: FilterRecord,
+  ): RecordRow => ({
     partition,
     offset: record.offset,
     timeMs: record.timestampMs,
-    key: subject.key && excerptOf(subject.key),
-    value: subject.value && excerptOf(subject.value),
+    key: filterRecord.key && excerptOf(filterRecord.key),
+    value: filterRecord.value && excerptOf(filterRecord.value),
     cells: this.columns.map(column => {
-      const cell = cellOf(subject, column)
+      const cell = cellOf(filterRecord, column)
       if (cell === null) return null
       const { text, isCut } = truncateUtf8(cell, cellBytes)
       return isCut ? `${text}…` : text
@@ -117,11 +120,13 @@ export class Matcher {
 
   /** Returns notices about the records scanned since the last call. */
   takeNotices(): string[] {
-    const blind = this.#unsearchedCount
+    const unsearchedCount = this.#unsearchedCount
     this.#unsearchedCount = 0
-    return blind === 0
+    return unsearchedCount === 0
       ? []
-      : [`The fields of ${counted(blind, 'record')} were not searched. ${this.#unsearchedReason}`]
+      : [
+          `The fields of ${counted(unsearchedCount, 'record')} were not searched. ${this.#unsearchedReason}`,
+        ]
   }
 }
 

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
 import { Lane, type ScanContext, type Span } from './lane.ts'
-import type { Bounds, Unread } from './topic-log.ts'
+import type { Bounds, ReadError } from './topic-log.ts'
 
 export interface Budget {
   readonly rows: number
@@ -15,7 +15,7 @@ export interface Budget {
   readonly bytesPerSecond: number
 }
 
-export type Pause = 'rows' | 'bytes' | 'time'
+export type PauseReason = 'rows' | 'bytes' | 'time'
 
 export interface ScanOptions<Row> extends Pick<
   ScanContext<Row>,
@@ -37,10 +37,10 @@ const fetchBytesMin = 16 * 1024
  * The totals buffered across all lanes (exceeded only above 500 lanes): fetched bytes, and rows of
  * up to 4 KB each.
  */
-const heldBytes = 8 * 1024 * 1024
-const heldRows = 2000
-const heldRowsPerLaneMin = 4
-const heldRowBytes = 4 * 1024 * 1024
+const bufferedBytesMax = 8 * 1024 * 1024
+const bufferedRowsMax = 2000
+const bufferedRowsPerLaneMin = 4
+const bufferedRowBytesMax = 4 * 1024 * 1024
 /** Lets the first page of a topic load without throttling. */
 const burstBytes = 2 * 1024 * 1024
 const noticesMax = 20
@@ -60,31 +60,34 @@ export class Scan<Row> {
     const { budget, bytesOf } = options
     this.#options = options
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)
-    const share = (total: number, min: number, max: number): number =>
+    const perLane = (total: number, min: number, max: number): number =>
       Math.min(max, Math.max(min, Math.floor(total / spans.length)))
-    const course: ScanContext<Row> = {
+    const context: ScanContext<Row> = {
       ...options,
-      fetchBytes: bytesOf ? fetchBytesMax : share(heldBytes, fetchBytesMin, fetchBytesMax),
-      capacity: bytesOf ? heldRowBytes : share(heldRows, heldRowsPerLaneMin, budget.rows),
+      fetchBytes: bytesOf ? fetchBytesMax : perLane(bufferedBytesMax, fetchBytesMin, fetchBytesMax),
+      capacity: bytesOf
+        ? bufferedRowBytesMax
+        : perLane(bufferedRowsMax, bufferedRowsPerLaneMin, budget.rows),
       weightOf: bytesOf ?? (() => 1),
-      spend: ({ fetched = 0, packed = 0, unpacked = 0 }) => {
-        const cost = fetched + Math.max(0, unpacked - packed)
-        this.#bytes += unpacked
+      charge: ({ fetched = 0, compressed = 0, decompressed = 0 }) => {
+        const cost = fetched + Math.max(0, decompressed - compressed)
+        this.#bytes += decompressed
         this.cost += cost
         this.#rate.take(cost, performance.now())
       },
-      isSpent: () => this.#spent !== null || this.#rate.waitMs(performance.now()) > 0,
-      isLate: () => options.signal.aborted || this.tookMs >= budget.timeMs,
-      notice: sentence => this.notice(sentence),
+      isBudgetExhausted: () =>
+        this.#exhaustedLimit !== null || this.#rate.waitMs(performance.now()) > 0,
+      isPastDeadline: () => options.signal.aborted || this.tookMs >= budget.timeMs,
+      notice: message => this.notice(message),
     }
-    this.#lanes = spans.map(([span, bounds]) => new Lane(course, span, bounds))
+    this.#lanes = spans.map(([span, bounds]) => new Lane(context, span, bounds))
   }
 
   /** Yields after each step, even without rows, so that the caller can report progress. */
   async *steps(): AsyncGenerator<Row[]> {
     const { budget, signal } = this.#options
     // Always take the first step, so that resuming from a cursor makes progress.
-    for (let mayRead = true; this.#rows < budget.rows; mayRead = this.#spent === null) {
+    for (let mayRead = true; this.#rows < budget.rows; mayRead = this.#exhaustedLimit === null) {
       signal.throwIfAborted()
       const rows: Row[] = []
       let lane = this.#next(mayRead)
@@ -118,15 +121,15 @@ export class Scan<Row> {
     return best
   }
 
-  get #spent(): Pause | null {
+  get #exhaustedLimit(): PauseReason | null {
     const { bytes, timeMs } = this.#options.budget
     return this.#bytes >= bytes ? 'bytes' : this.tookMs >= timeMs ? 'time' : null
   }
 
   /** The budget limit that paused the scan; null if everything readable was read. */
-  get pause(): Pause | null {
+  get pause(): PauseReason | null {
     if (this.#next(true) === undefined) return null
-    return this.#rows >= this.#options.budget.rows ? 'rows' : this.#spent
+    return this.#rows >= this.#options.budget.rows ? 'rows' : this.#exhaustedLimit
   }
 
   get tookMs(): number {
@@ -153,14 +156,14 @@ export class Scan<Row> {
     return this.#lanes.map(lane => lane.span)
   }
 
-  get unread(): [partition: number, Unread][] {
-    return this.#lanes.flatMap(({ partition, unread }) =>
-      unread ? [[partition, unread] as [number, Unread]] : [],
+  get unreadable(): [partition: number, ReadError][] {
+    return this.#lanes.flatMap(({ partition, readError }) =>
+      readError ? [[partition, readError] as [number, ReadError]] : [],
     )
   }
 
-  notice(sentence: string): void {
-    if (this.#notices.size < noticesMax) this.#notices.add(sentence)
+  notice(message: string): void {
+    if (this.#notices.size < noticesMax) this.#notices.add(message)
     else this.#notices.add('Further notices are omitted.')
   }
 

@@ -54,8 +54,8 @@ export class Schemas {
 
   get(name: SchemaName): Promise<Schema> {
     const key = `${name.by} ${name.name}`
-    const kept = this.#cache.get(key)
-    if (kept !== undefined && performance.now() < kept.untilMs) return kept.schema
+    const cached = this.#cache.get(key)
+    if (cached !== undefined && performance.now() < cached.untilMs) return cached.schema
     this.#cache.delete(key)
     if (this.#cache.size >= cacheSizeMax)
       this.#cache.delete(this.#cache.keys().next().value as string)
@@ -72,11 +72,11 @@ export class Schemas {
         (directory ? await fromDirectory(directory, name.name) : null) ??
         (url && name.by !== 'subject' ? await fromRegistry(url, name) : null)
       if (schema !== null) return schema
-      const asked = [directory && 'console.schema.dir', url && 'the registry'].filter(Boolean)
+      const sources = [directory && 'console.schema.dir', url && 'the registry'].filter(Boolean)
       const problem =
-        asked.length === 0
+        sources.length === 0
           ? `${subject} is unknown: set console.schema.registry.url or console.schema.dir.`
-          : `${subject} is not in ${asked.join(' or ')}.`
+          : `${subject} is not in ${sources.join(' or ')}.`
       return { format: 'none', problem, isAbsent: true }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error
@@ -94,23 +94,24 @@ export class Schemas {
  * with the directory listing, never used to build a path.
  */
 async function fromDirectory(directory: string, name: string): Promise<Schema | null> {
-  const unreadable = (what: string) => (error: NodeJS.ErrnoException) => {
-    throw new DecodeError(`${what} cannot be read (${error.code})`)
+  const unreadable = (source: string) => (error: NodeJS.ErrnoException) => {
+    throw new DecodeError(`${source} cannot be read (${error.code})`)
   }
   const found = (await readdir(directory).catch(unreadable('console.schema.dir')))
     .map(file => /^([^@]+)(?:@(.+))?\.(avsc|desc|binpb|proto)$/.exec(file))
     .filter(match => match !== null)
     .filter(match => match[1] === name)
-  const [file, , messageName, ending] = found.find(match => match[3] !== 'proto') ?? found[0] ?? []
+  const [file, , messageName, extension] =
+    found.find(match => match[3] !== 'proto') ?? found[0] ?? []
   if (file === undefined) return null
-  if (ending === 'proto')
+  if (extension === 'proto')
     throw new DecodeError(`compile it with protoc --include_imports -o ${name}.desc ${file}`)
   const path = join(directory, file)
   const { size } = await stat(path).catch(unreadable(file))
   if (size > schemaBytesMax)
     throw new DecodeError(`${file} is larger than ${sizeText(schemaBytesMax)}`)
   const bytes = await readFile(path).catch(unreadable(file))
-  if (ending === 'avsc') return { format: 'avro', type: parseAvroSchema(bytes.toString()) }
+  if (extension === 'avsc') return { format: 'avro', type: parseAvroSchema(bytes.toString()) }
   const files = parseDescriptorSet(bytes)
   if (messageName === undefined) return { format: 'protobuf', files }
   const message = files.registry.getMessage(messageName)
@@ -118,7 +119,7 @@ async function fromDirectory(directory: string, name: string): Promise<Schema | 
   return { format: 'protobuf', files, message }
 }
 
-interface Registered {
+interface RegisteredSchema {
   readonly schema: string
   readonly schemaType?: unknown
   readonly references?: unknown
@@ -158,12 +159,12 @@ async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Sche
 
 /** Returns the schemas that `main` references, transitively and in dependency order. */
 async function referencesOf(
-  main: Registered,
-  get: (path: string) => Promise<Registered | null>,
+  main: RegisteredSchema,
+  get: (path: string) => Promise<RegisteredSchema | null>,
 ): Promise<{ name: string; schema: string }[]> {
   const seen = new Set<string>()
   const found: { name: string; schema: string }[] = []
-  const visit = async ({ references }: Registered): Promise<void> => {
+  const visit = async ({ references }: RegisteredSchema): Promise<void> => {
     for (const reference of Array.isArray(references) ? references : []) {
       const { name, subject, version } = (reference ?? {}) as Record<string, unknown>
       if (typeof name !== 'string' || typeof subject !== 'string' || !Number.isInteger(version))
@@ -191,15 +192,17 @@ async function fetchFromRegistry(
   base: string,
   path: string,
   signal: AbortSignal,
-): Promise<Registered | null> {
+): Promise<RegisteredSchema | null> {
   try {
     const url = new URL(path, base.endsWith('/') ? base : `${base}/`)
-    const login = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`
+    const credentials = `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`
     url.username = url.password = ''
     const headers =
-      login === ':' ? {} : { authorization: `Basic ${Buffer.from(login).toString('base64')}` }
+      credentials === ':'
+        ? {}
+        : { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }
     const response = await fetch(url, { headers, redirect: 'manual', signal })
-    if (response.status === 200) return await registeredOf(response)
+    if (response.status === 200) return await parseRegistryResponse(response)
     await response.body?.cancel()
     if (response.status === 404) return null
     const isRedirect = response.status >= 300 && response.status < 400
@@ -218,7 +221,7 @@ async function fetchFromRegistry(
   }
 }
 
-async function registeredOf(response: Response): Promise<Registered> {
+async function parseRegistryResponse(response: Response): Promise<RegisteredSchema> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
@@ -227,8 +230,8 @@ async function registeredOf(response: Response): Promise<Registered> {
       throw new DecodeError(`it is larger than ${sizeText(schemaBytesMax)}`)
     chunks.push(chunk)
   }
-  const answer = JSON.parse(Buffer.concat(chunks).toString()) as Partial<Registered> | null
-  if (typeof answer?.schema !== 'string')
+  const body = JSON.parse(Buffer.concat(chunks).toString()) as Partial<RegisteredSchema> | null
+  if (typeof body?.schema !== 'string')
     throw new DecodeError("the registry's response contains no schema")
-  return answer as Registered
+  return body as RegisteredSchema
 }

@@ -8,15 +8,15 @@ import {
   cursorText,
   filterField,
   offsetsLeft,
-  openRange,
+  resolveRange,
   orderField,
   rangeFields,
-  unreadSentences,
-  whyEmpty,
-  type Opened,
+  unreadableMessages,
+  emptyRangeMessage,
+  type ResolvedRange,
 } from './range.ts'
-import { Matcher, openDecoding, type Column, type RecordRow } from './rows.ts'
-import { Scan, type Budget, type Pause } from './scan.ts'
+import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
+import { Scan, type Budget, type PauseReason } from './scan.ts'
 import { openForReading, type TopicLog } from './topic-log.ts'
 
 export const browseFields = {
@@ -49,13 +49,13 @@ export interface Coverage {
   readonly notices: readonly string[]
 }
 
-export interface Ending extends Coverage {
+export interface SearchEnd extends Coverage {
   readonly kind: 'end'
   /**
    * Why the search paused. `unread` means that only unreadable partitions remain, and null that the
    * search is complete.
    */
-  readonly pause: Pause | 'unread' | null
+  readonly pause: PauseReason | 'unread' | null
 }
 
 export type SearchLine =
@@ -65,7 +65,7 @@ export type SearchLine =
       readonly whyEmpty: string | null
     }
   | ({ readonly kind: 'rows'; readonly rows: readonly RecordRow[] } & Coverage)
-  | Ending
+  | SearchEnd
 
 export const progressMs = 250
 
@@ -77,8 +77,8 @@ export async function* search(
   const matcher = new Matcher(input.filter ?? '')
   const isBackward = input.order === 'newest'
   const log = await openForReading(context, input.topic)
-  const opened = await openRange(log, input, isBackward)
-  const rowOf = matcher.picking(await openDecoding(context, input.topic), matcher.rowOf)
+  const range = await resolveRange(log, input, isBackward)
+  const rowOf = matcher.selectRows(await openDecoder(context, input.topic), matcher.rowOf)
   const scan = new Scan(
     {
       log,
@@ -88,30 +88,30 @@ export async function* search(
       signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
-    opened.spans,
+    range.spans,
   )
-  yield { kind: 'begin', columns: matcher.columns, whyEmpty: whyEmpty(opened, input.topic) }
+  yield { kind: 'begin', columns: matcher.columns, whyEmpty: emptyRangeMessage(range, input.topic) }
   let rows: RecordRow[] = []
   let reportedMs = 0
   for await (const found of scan.steps()) {
     rows.push(...found)
     if (scan.tookMs - reportedMs < progressMs) continue
-    yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
+    yield { kind: 'rows', rows, ...coverageOf(scan, range, log, isBackward) }
     rows = []
     reportedMs = scan.tookMs
   }
-  if (rows.length > 0) yield { kind: 'rows', rows, ...coverageOf(scan, opened, log, isBackward) }
-  for (const sentence of matcher.takeNotices()) scan.notice(sentence)
-  yield endingOf(scan, opened, log, isBackward)
+  if (rows.length > 0) yield { kind: 'rows', rows, ...coverageOf(scan, range, log, isBackward) }
+  for (const message of matcher.takeNotices()) scan.notice(message)
+  yield searchEndOf(scan, range, log, isBackward)
 }
 
 function coverageOf<Row>(
   scan: Scan<Row>,
-  opened: Opened,
+  range: ResolvedRange,
   log: TopicLog,
   isBackward: boolean,
 ): Coverage {
-  const spans = [...scan.spans, ...opened.kept]
+  const spans = [...scan.spans, ...range.carriedOver]
   return {
     records: scan.searched,
     bytes: scan.bytes,
@@ -120,17 +120,17 @@ function coverageOf<Row>(
     offsets: spans.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsLeft: spans.reduce((sum, span) => sum + offsetsLeft(span, isBackward), 0),
     cursor: cursorText({ topicId: log.id, isBackward, spans }),
-    notices: [...unreadSentences([...opened.unread, ...scan.unread]), ...scan.notices],
+    notices: [...unreadableMessages([...range.unreadable, ...scan.unreadable]), ...scan.notices],
   }
 }
 
-export function endingOf<Row>(
+export function searchEndOf<Row>(
   scan: Scan<Row>,
-  opened: Opened,
+  range: ResolvedRange,
   log: TopicLog,
   isBackward: boolean,
-): Ending {
-  const isUnread = opened.unread.length + scan.unread.length > 0
-  const pause = scan.pause ?? (isUnread ? 'unread' : null)
-  return { kind: 'end', pause, ...coverageOf(scan, opened, log, isBackward) }
+): SearchEnd {
+  const hasUnreadable = range.unreadable.length + scan.unreadable.length > 0
+  const pause = scan.pause ?? (hasUnreadable ? 'unread' : null)
+  return { kind: 'end', pause, ...coverageOf(scan, range, log, isBackward) }
 }

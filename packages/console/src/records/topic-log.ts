@@ -36,12 +36,12 @@ export interface Chunk {
 }
 
 /** The reason why a partition is currently unreadable, such as "node 2 is not responding". */
-export interface Unread {
+export interface ReadError {
   readonly why: string
   /** True if the offset is no longer in the log. */
-  readonly isGone?: boolean
+  readonly isOutOfRange?: boolean
   /** True if a retry would fail in the same way. */
-  readonly isLasting?: boolean
+  readonly isPermanent?: boolean
 }
 
 /**
@@ -51,11 +51,11 @@ export interface Unread {
 const slowLeaderMs = 1000
 const responseTimeoutMs = 3000
 /** The first batch of a fetch is always returned in full, and may be 100 MB. */
-const fetchMs = 8000
+const fetchTimeoutMs = 8000
 /** Fetches target only existing records, so they wait only while the node is short of memory. */
 const fetchWaitMs = 200
-const tries = 4
-const retryPauseMs = 150
+const attemptsMax = 4
+const retryBackoffMs = 150
 
 export class TopicLog {
   readonly #client: ClusterClient
@@ -80,8 +80,8 @@ export class TopicLog {
   }
 
   /** Returns the requested partitions, or all of them, in ascending order. */
-  partitions(asked?: readonly number[]): number[] {
-    const unknownPartition = asked?.find(each => !this.#leaders.has(each))
+  partitions(requested?: readonly number[]): number[] {
+    const unknownPartition = requested?.find(each => !this.#leaders.has(each))
     if (unknownPartition !== undefined) {
       const last = this.#leaders.size - 1
       throw new HttpError(
@@ -89,11 +89,11 @@ export class TopicLog {
         `${this.name} has no partition ${unknownPartition}; the highest is ${last}.`,
       )
     }
-    return [...new Set(asked ?? this.#leaders.keys())].sort((a, b) => a - b)
+    return [...new Set(requested ?? this.#leaders.keys())].sort((a, b) => a - b)
   }
 
   /** Refreshes the metadata, and allows unresponsive leaders to be retried. */
-  async renew(): Promise<void> {
+  async refreshLeaders(): Promise<void> {
     this.#unresponsive.clear()
     await this.#refresh()
   }
@@ -116,20 +116,23 @@ export class TopicLog {
   async bounds(
     partitions: readonly number[],
     timesMs: readonly number[] = [],
-  ): Promise<Map<number, Bounds | Unread>> {
-    const reported = new Map<number, Bounds | Unread>()
-    let open = partitions
-    for (let attempt = 0; attempt < 2 && open.length > 0; attempt++) {
-      if (attempt > 0) await sleep(retryPauseMs).then(() => this.#refresh())
-      const groups = [...Map.groupBy(open, each => this.#leaderOf(each))]
-      const asked = groups.filter(([leader]) => leader >= 0 && !this.#unresponsive.has(leader))
-      const responses = await inTime(asked.map(([id, own]) => this.#boundsAt(id, own, timesMs)))
-      for (const [leader, own] of groups) {
-        const answer = responses[asked.findIndex(([id]) => id === leader)]
-        if (answer === undefined && leader >= 0) this.#unresponsive.add(leader)
-        for (const each of own) reported.set(each, answer?.get(each) ?? leaderUnavailable(leader))
+  ): Promise<Map<number, Bounds | ReadError>> {
+    const reported = new Map<number, Bounds | ReadError>()
+    let pending = partitions
+    for (let attempt = 0; attempt < 2 && pending.length > 0; attempt++) {
+      if (attempt > 0) await sleep(retryBackoffMs).then(() => this.#refresh())
+      const groups = [...Map.groupBy(pending, each => this.#leaderOf(each))]
+      const requested = groups.filter(([leader]) => leader >= 0 && !this.#unresponsive.has(leader))
+      const responses = await collectWithinTimeout(
+        requested.map(([id, leaderPartitions]) => this.#boundsAt(id, leaderPartitions, timesMs)),
+      )
+      for (const [leader, leaderPartitions] of groups) {
+        const result = responses[requested.findIndex(([id]) => id === leader)]
+        if (result === undefined && leader >= 0) this.#unresponsive.add(leader)
+        for (const each of leaderPartitions)
+          reported.set(each, result?.get(each) ?? leaderUnavailable(leader))
       }
-      open = open.filter(
+      pending = pending.filter(
         each => 'why' in reported.get(each)! && !this.#unresponsive.has(this.#leaderOf(each)),
       )
     }
@@ -140,41 +143,45 @@ export class TopicLog {
     leaderId: number,
     partitions: readonly number[],
     timesMs: readonly number[],
-  ): Promise<Map<number, Bounds | Unread>> {
+  ): Promise<Map<number, Bounds | ReadError>> {
     const wanted = partitions.map(partition => ({ topic: this.name, partition }))
-    const ask = async (timestamp: number, readCommitted = false) => {
+    const listOffsets = async (timestamp: number, readCommitted = false) => {
       const leader = await this.#client.broker(leaderId)
       const options = { readCommitted, timeoutMs: responseTimeoutMs }
       const results = await requestOffsets(leader, wanted, timestamp, options)
       return new Map(results.map(each => [each.partition, each]))
     }
     const responses = await Promise.all([
-      ask(earliest),
-      ask(latest, true),
-      ask(latest),
-      ...timesMs.map(each => ask(each)),
-    ]).catch(unlessDisconnected)
+      listOffsets(earliest),
+      listOffsets(latest, true),
+      listOffsets(latest),
+      ...timesMs.map(each => listOffsets(each)),
+    ]).catch(ignoreConnectionError)
     if (responses === null) return new Map()
     return new Map(
-      partitions.map((partition): [number, Bounds | Unread] => {
-        const reported = responses.map(answer => answer.get(partition))
+      partitions.map((partition): [number, Bounds | ReadError] => {
+        const reported = responses.map(result => result.get(partition))
         const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
-        if (errorCode !== undefined) return [partition, this.#unreadOf(errorCode)]
+        if (errorCode !== undefined) return [partition, this.#readErrorOf(errorCode)]
         const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
         return [partition, { start, stable, end, atTimes: rest.map(at => (at < 0 ? end : at)) }]
       }),
     )
   }
 
-  #unreadOf(errorCode: number): Unread {
+  #readErrorOf(errorCode: number): ReadError {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       throw withDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
         errorCode,
         topic: this.name,
       })
-    const isGone = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
-    return { why: `the leader returned ${errorInfo(errorCode).name}`, isGone, isLasting: isGone }
+    const isOutOfRange = errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+    return {
+      why: `the leader returned ${errorInfo(errorCode).name}`,
+      isOutOfRange,
+      isPermanent: isOutOfRange,
+    }
   }
 
   /**
@@ -185,7 +192,7 @@ export class TopicLog {
     partition: number,
     offset: number,
     { maxBytes, isStable }: { readonly maxBytes: number; readonly isStable: boolean },
-  ): Promise<Chunk | Unread> {
+  ): Promise<Chunk | ReadError> {
     for (let attempt = 1; ; attempt++) {
       const leaderId = this.#leaderOf(partition)
       if (this.#unresponsive.has(leaderId)) return leaderUnavailable(leaderId)
@@ -195,13 +202,13 @@ export class TopicLog {
           ? null
           : await this.#fetchAt(leaderId, partition, offset, maxBytes, isStable).catch(
               (error: unknown) =>
-                tooLargeToRelay(error, leaderId, offset) ?? unlessDisconnected(error),
+                tooLargeToRelay(error, leaderId, offset) ?? ignoreConnectionError(error),
             )
-      if (chunk !== null && (!('why' in chunk) || chunk.isLasting === true)) return chunk
+      if (chunk !== null && (!('why' in chunk) || chunk.isPermanent === true)) return chunk
       if (chunk === null && performance.now() - startMs >= responseTimeoutMs)
         this.#unresponsive.add(leaderId)
-      if (attempt === tries) return chunk ?? leaderUnavailable(leaderId)
-      await sleep(retryPauseMs * attempt)
+      if (attempt === attemptsMax) return chunk ?? leaderUnavailable(leaderId)
+      await sleep(retryBackoffMs * attempt)
       await this.#refresh()
     }
   }
@@ -212,7 +219,7 @@ export class TopicLog {
     fetchOffset: number,
     maxBytes: number,
     isStable: boolean,
-  ): Promise<Chunk | Unread> {
+  ): Promise<Chunk | ReadError> {
     const leader = await this.#client.broker(leaderId)
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: maxBytes }]
     const request = {
@@ -223,10 +230,10 @@ export class TopicLog {
       topics: [{ topic: this.name, topicId: this.id, partitions }],
       rackId: '',
     }
-    const response = await leader.request(apis.fetch, request, fetchMs)
+    const response = await leader.request(apis.fetch, request, fetchTimeoutMs)
     const data = response.responses[0]?.partitions[0]
     const errorCode = response.errorCode || (data?.errorCode ?? errorCodes.NONE)
-    if (errorCode !== errorCodes.NONE) return this.#unreadOf(errorCode)
+    if (errorCode !== errorCodes.NONE) return this.#readErrorOf(errorCode)
     const records = data?.records ?? new Uint8Array()
     const batches = batchesOf(records, isStable ? (data?.abortedTransactions ?? []) : null)
     if (typeof batches === 'string') return { why: `offset ${fetchOffset} is in ${batches}` }
@@ -248,20 +255,20 @@ export async function openForReading(
   { client, ceiling }: RequestContext,
   name: string,
 ): Promise<TopicLog> {
-  const need = ['read', 'topic', name] as const
-  if (isBelowCeiling(ceiling, need) && (await firstDenied(client, [need])) === null)
+  const permission = ['read', 'topic', name] as const
+  if (isBelowCeiling(ceiling, permission) && (await firstDenied(client, [permission])) === null)
     return TopicLog.open(client, name)
   throw new HttpError(
     403,
     `Not authorized to read ${name}: it requires READ on the topic.`,
-    permissionText(need),
+    permissionText(permission),
   )
 }
 
 export const topicRecreated = (topic: string): HttpError =>
   new HttpError(409, `${topic} was deleted and recreated during the search. Start again.`)
 
-const leaderUnavailable = (leaderId: number): Unread => ({
+const leaderUnavailable = (leaderId: number): ReadError => ({
   why: leaderId < 0 ? 'there is no leader' : `node ${leaderId} is not responding`,
 })
 
@@ -270,31 +277,33 @@ const leaderUnavailable = (leaderId: number): Unread => ({
  * the leader would read the batch again. The matched text is sent between nodes and must not
  * change.
  */
-function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Unread | null {
+function tooLargeToRelay(error: unknown, leaderId: number, offset: number): ReadError | null {
   const size =
     error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
   if (!size) return null
   const why = `the batch at offset ${figure(offset)} is ${sizeText(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
-  return { why, isLasting: true }
+  return { why, isPermanent: true }
 }
 
-function unlessDisconnected(error: unknown): null {
+function ignoreConnectionError(error: unknown): null {
   if (error instanceof ConnectionError) return null
   throw error
 }
 
 /** Returns the responses that arrive in time, with undefined for the others. */
-async function inTime<T extends ReadonlyMap<unknown, unknown>>(
+async function collectWithinTimeout<T extends ReadonlyMap<unknown, unknown>>(
   requests: readonly Promise<T>[],
 ): Promise<(T | undefined)[]> {
   const responses: (T | undefined)[] = []
   const late = Promise.withResolvers<void>()
   const timers = [setTimeout(late.resolve, responseTimeoutMs)]
-  const taken = requests.map(async (question, at) => {
-    const answer = await question
-    responses[at] = answer
-    if (answer.size > 0) timers.push(setTimeout(late.resolve, slowLeaderMs).unref())
+  const completions = requests.map(async (pendingRequest, at) => {
+    const result = await pendingRequest
+    responses[at] = result
+    if (result.size > 0) timers.push(setTimeout(late.resolve, slowLeaderMs).unref())
   })
-  await Promise.race([Promise.all(taken), late.promise]).finally(() => timers.forEach(clearTimeout))
+  await Promise.race([Promise.all(completions), late.promise]).finally(() =>
+    timers.forEach(clearTimeout),
+  )
   return [...responses]
 }

@@ -21,7 +21,7 @@ import { action, get, type RequestContext } from '../route.ts'
 import { authorizedViewOf } from '../authorized-view.ts'
 import { requireValid } from '../topics/checks.ts'
 import { byName, topicRowOf } from '../topics/rows.ts'
-import { lossOf, settingWarnings } from './warnings.ts'
+import { dataLossWarning, settingWarnings } from './warnings.ts'
 
 export type Source = keyof typeof configSources | 'unknown'
 
@@ -51,7 +51,7 @@ function resourceOf({ of, name }: Owner): Resource {
   throw new HttpError(400, 'name must be a node ID, or "default" for all nodes.')
 }
 
-const needsOf =
+const permissionsFor =
   (operation: Operation) =>
   ({ of, name }: Owner): Permission[] => [
     of === 'topic' ? [operation, 'topic', name] : [operation, 'cluster'],
@@ -69,7 +69,7 @@ async function connectionFor(
   const view = await authorizedViewOf(context, [])
   const broker = view.brokers.find(({ nodeId }) => nodeId === Number(name))
   if (broker === undefined) throw new HttpError(404, `There is no broker ${name}.`)
-  if (view.silent.includes(broker.nodeId))
+  if (view.unresponsive.includes(broker.nodeId))
     throw new HttpError(503, `Node ${name} is not responding, so its settings cannot be read.`)
   return context.client.nodeAt(broker)
 }
@@ -83,23 +83,24 @@ const sourceOf = (code: number): Source =>
  * Returns the configs in three groups, each sorted by name: own overrides, other non-default
  * values, defaults.
  */
-async function settingsOf(context: RequestContext, given: Owner): Promise<SettingRow[]> {
-  const resource = resourceOf(given)
-  const connection = await connectionFor(context, given)
+async function fetchSettings(context: RequestContext, settingsOwner: Owner): Promise<SettingRow[]> {
+  const resource = resourceOf(settingsOwner)
+  const connection = await connectionFor(context, settingsOwner)
   const results = await describeConfigs(connection, [resource], {
     includeSynonyms: true,
     includeDocumentation: true,
   })
   for (const result of results) requireSuccess(result)
-  const own = ownSourceOf(resource)
+  const ownSource = ownSourceOf(resource)
   const rows = (results[0]?.configs ?? []).map(
     ({ name, value, configSource, readOnly, isSensitive, synonyms, documentation }) => {
-      const fallback = configSource === own ? synonyms.find(each => each.source !== own) : undefined
+      const fallback =
+        configSource === ownSource ? synonyms.find(each => each.source !== ownSource) : undefined
       return {
         name,
         value: isSensitive ? null : value,
         source: sourceOf(configSource),
-        isOwn: configSource === own,
+        isOwn: configSource === ownSource,
         isReadOnly: readOnly,
         isSecret: isSensitive,
         fallback:
@@ -133,10 +134,10 @@ const hidden = '(hidden)'
 /** Returns null if reading is denied. A user can have ALTER_CONFIGS without DESCRIBE_CONFIGS. */
 async function readableSettingsOf(
   context: RequestContext,
-  given: Owner,
+  settingsOwner: Owner,
 ): Promise<ReadonlyMap<string, SettingRow> | null> {
   try {
-    return new Map((await settingsOf(context, given)).map(row => [row.name, row]))
+    return new Map((await fetchSettings(context, settingsOwner)).map(row => [row.name, row]))
   } catch (error) {
     if (error instanceof ResponseError && isDenial(error.status.errorCode)) return null
     throw error
@@ -160,7 +161,10 @@ function commandOfChanges(
   )
 }
 
-async function replicasOf(context: RequestContext, { of, name }: Owner): Promise<number | null> {
+async function replicationFactorOf(
+  context: RequestContext,
+  { of, name }: Owner,
+): Promise<number | null> {
   if (of !== 'topic') return null
   const view = await authorizedViewOf(context, [name])
   return view.topics[0] === undefined ? null : topicRowOf(view, view.topics[0]).replicationFactor
@@ -168,7 +172,7 @@ async function replicasOf(context: RequestContext, { of, name }: Owner): Promise
 
 const changeSettings = action({
   input: change,
-  needs: input => needsOf('alterConfigs')(input),
+  permissions: input => permissionsFor('alterConfigs')(input),
   async preview(context, input) {
     const changes = [...input.settings]
     if (changes.length === 0)
@@ -179,36 +183,41 @@ const changeSettings = action({
       changes,
       { validateOnly: true },
     )
-    await requireValid(context, needsOf('alterConfigs')(input), results)
-    const [known, replicas] = await Promise.all([
+    await requireValid(context, permissionsFor('alterConfigs')(input), results)
+    const [currentSettings, replicas] = await Promise.all([
       readableSettingsOf(context, input),
-      replicasOf(context, input),
+      replicationFactorOf(context, input),
     ])
-    const isSecret = (key: string): boolean => known?.get(key)?.isSecret ?? secretKey.test(key)
+    const isSecret = (key: string): boolean =>
+      currentSettings?.get(key)?.isSecret ?? secretKey.test(key)
     const steps = changes.map(([key, value]) => {
-      const old = known?.get(key)
+      const old = currentSettings?.get(key)
       // The cluster-wide resource reports only explicit values; the fallback differs from node to
       // node.
       const to = value ?? (old?.isOwn === false ? old.value : old?.fallback?.value)
-      const shown = (each: string | null): string =>
+      const displayValue = (each: string | null): string =>
         isSecret(key) ? hidden : each === '' ? 'empty' : (each ?? 'not set')
-      const from = old === undefined ? '' : ` from ${shown(old.value)}`
-      const target = to === undefined ? 'its default' : shown(to)
+      const from = old === undefined ? '' : ` from ${displayValue(old.value)}`
+      const target = to === undefined ? 'its default' : displayValue(to)
       const mayLose =
         to === undefined &&
-        lossOf(key, old?.value ?? null, key.endsWith('policy') ? 'compact,delete' : '0') !== null
+        dataLossWarning(
+          key,
+          old?.value ?? null,
+          key.endsWith('policy') ? 'compact,delete' : '0',
+        ) !== null
       return {
         sentence: `${key} of ${labelOf(input)} changes${from} to ${target}.`,
         loss: mayLose
           ? `Records will be deleted if the default of ${key} retains less.`
-          : lossOf(key, old?.value ?? null, to ?? null),
+          : dataLossWarning(key, old?.value ?? null, to ?? null),
         warnings: typeof to === 'string' ? settingWarnings(key, to, replicas) : [],
       }
     })
     const losses = steps.flatMap(step => step.loss ?? [])
-    const back = changes.map(([key]): ConfigChange => [
+    const rollbackChanges = changes.map(([key]): ConfigChange => [
       key,
-      known?.get(key)?.isOwn ? (known.get(key)?.value ?? null) : null,
+      currentSettings?.get(key)?.isOwn ? (currentSettings.get(key)?.value ?? null) : null,
     ])
     return {
       sentences: steps.map(step => step.sentence),
@@ -220,9 +229,9 @@ const changeSettings = action({
       ),
       /** The rollback command, which restores the old values; null if they are not known. */
       wayBack:
-        known === null || changes.some(([key]) => isSecret(key))
+        currentSettings === null || changes.some(([key]) => isSecret(key))
           ? null
-          : commandOfChanges(context, input, back),
+          : commandOfChanges(context, input, rollbackChanges),
       ...(losses.length > 0 && { confirm: input.name }),
     }
   },
@@ -244,10 +253,13 @@ const changeSettings = action({
 export const settingRoutes = {
   settings: get({
     input: owner,
-    needs: needsOf('describeConfigs'),
-    async answer(context, given) {
-      const rows = await settingsOf(context, given)
-      return { rows, whyNotChange: await context.whyNot(needsOf('alterConfigs')(given)) }
+    permissions: permissionsFor('describeConfigs'),
+    async handle(context, settingsOwner) {
+      const rows = await fetchSettings(context, settingsOwner)
+      return {
+        rows,
+        whyNotChange: await context.whyNot(permissionsFor('alterConfigs')(settingsOwner)),
+      }
     },
   }),
   'actions/change-settings': changeSettings,

@@ -16,8 +16,8 @@ const topicKeys: ReadonlyMap<string, string> = new Map([
 const asTopicKey = (key: string): string => topicKeys.get(key) ?? key
 
 /** `replicas` is the topic's replication factor; null for a broker config. */
-export function settingWarnings(key: string, given: string, replicas: number | null): string[] {
-  const value = given.trim().toLowerCase()
+export function settingWarnings(key: string, rawValue: string, replicas: number | null): string[] {
+  const value = rawValue.trim().toLowerCase()
   const number = Number(value)
   switch (asTopicKey(key)) {
     case 'unclean.leader.election.enable':
@@ -63,7 +63,11 @@ const policiesOf = (value: string | null): string[] =>
  * Describes the records that a change makes eligible for deletion; null if there are none. An
  * unknown old value is treated as retaining everything.
  */
-export function lossOf(key: string, from: string | null, to: string | null): string | null {
+export function dataLossWarning(
+  key: string,
+  from: string | null,
+  to: string | null,
+): string | null {
   const isLower = limitOf(to) < limitOf(from)
   switch (asTopicKey(key)) {
     case 'retention.ms':

@@ -1,7 +1,7 @@
 import { reasonOf, requireSuccess } from '@trimaran/admin/client'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { counted, figure, nodes, sizeText, someOf } from '@trimaran/diagnostics/words'
+import { counted, figure, nodes, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
@@ -20,30 +20,30 @@ const newTopic = {
   settings: optional(mapOf(text({ mayBeEmpty: true })), new Map()),
 }
 
-const wantedOf = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
+const topicSpecsOf = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
   { name: topic, ...sizes, configs: [...settings] },
 ]
-const needsToCreate = ({ topic }: Input<typeof newTopic>): Permission[] => [
+const createPermissions = ({ topic }: Input<typeof newTopic>): Permission[] => [
   ['create', 'topic', topic],
 ]
 
 export const createTopic = action({
   input: newTopic,
-  needs: needsToCreate,
+  permissions: createPermissions,
   async preview(context, input) {
     const { topic, settings } = input
-    const results = await createTopics(context.client, wantedOf(input), { validateOnly: true })
-    await requireValid(context, needsToCreate(input), results)
+    const results = await createTopics(context.client, topicSpecsOf(input), { validateOnly: true })
+    await requireValid(context, createPermissions(input), results)
     const [result] = results
-    const known = (value: number | undefined): number | undefined =>
+    const ifPositive = (value: number | undefined): number | undefined =>
       (value ?? -1) > 0 ? value : undefined
-    const partitions = input.partitions ?? known(result?.numPartitions)
-    const replicas = input.replicationFactor ?? known(result?.replicationFactor)
+    const partitions = input.partitions ?? ifPositive(result?.numPartitions)
+    const replicas = input.replicationFactor ?? ifPositive(result?.replicationFactor)
     const size =
       partitions === undefined
         ? 'the default number of partitions'
         : counted(partitions, 'partition')
-    const copies =
+    const replicasText =
       replicas === undefined ? 'the default number of replicas' : counted(replicas, 'replica')
     const config = [...settings].map(([key, value]) => `${key}=${value}`)
     const options = {
@@ -52,7 +52,7 @@ export const createTopic = action({
       config,
     }
     return {
-      sentences: [`Creates ${topic} with ${size}, and ${copies} of each.`],
+      sentences: [`Creates ${topic} with ${size}, and ${replicasText} of each.`],
       warnings: [
         ...(replicas === 1
           ? [
@@ -65,20 +65,24 @@ export const createTopic = action({
     }
   },
   async run(context, input) {
-    for (const result of await createTopics(context.client, wantedOf(input))) requireSuccess(result)
+    for (const result of await createTopics(context.client, topicSpecsOf(input)))
+      requireSuccess(result)
     return { sentence: `Created ${input.topic}.` }
   },
 })
 
-const growth = { topics: listOf(text(), { min: 1, max: 1000 }), partitions: integer({ min: 1 }) }
-const grownOf = ({ topics, partitions }: Input<typeof growth>) =>
+const addPartitionsFields = {
+  topics: listOf(text(), { min: 1, max: 1000 }),
+  partitions: integer({ min: 1 }),
+}
+const partitionSpecsOf = ({ topics, partitions }: Input<typeof addPartitionsFields>) =>
   [...new Set(topics)].map(name => ({ name, count: partitions, assignments: null }))
-const needsToGrow = ({ topics }: Input<typeof growth>): Permission[] =>
+const addPartitionsPermissions = ({ topics }: Input<typeof addPartitionsFields>): Permission[] =>
   topics.map(name => ['alter', 'topic', name])
 
 export const addPartitions = action({
-  input: growth,
-  needs: needsToGrow,
+  input: addPartitionsFields,
+  permissions: addPartitionsPermissions,
   async preview(context, input) {
     const names = [...new Set(input.topics)]
     const view = await authorizedViewOf(context, names)
@@ -92,8 +96,8 @@ export const addPartitions = action({
     }
     await requireValid(
       context,
-      needsToGrow(input),
-      await createPartitions(context.client, grownOf(input), { validateOnly: true }),
+      addPartitionsPermissions(input),
+      await createPartitions(context.client, partitionSpecsOf(input), { validateOnly: true }),
     )
     const more =
       counts.length > 10
@@ -125,12 +129,14 @@ export const addPartitions = action({
     }
   },
   async run(context, input) {
-    const results = await createPartitions(context.client, grownOf(input))
-    const grown = results.filter(each => each.errorCode === errorCodes.NONE).map(each => each.name)
+    const results = await createPartitions(context.client, partitionSpecsOf(input))
+    const expanded = results
+      .filter(each => each.errorCode === errorCodes.NONE)
+      .map(each => each.name)
     const failed = results.find(each => each.errorCode !== errorCodes.NONE)
-    const sentence = `${someOf(grown)} ${grown.length === 1 ? 'has' : 'have'} ${figure(input.partitions)} partitions now.`
+    const sentence = `${abbreviatedList(expanded)} ${expanded.length === 1 ? 'has' : 'have'} ${figure(input.partitions)} partitions now.`
     if (failed === undefined) return { sentence }
-    if (grown.length === 0) requireSuccess(failed)
+    if (expanded.length === 0) requireSuccess(failed)
     throw new HttpError(
       400,
       `${sentence} Adding partitions to ${failed.name} failed: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
@@ -140,12 +146,12 @@ export const addPartitions = action({
 
 export const deleteTopic = action({
   input: { topic: text() },
-  needs: ({ topic }) => [['delete', 'topic', topic]],
+  permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, { topic: name }) {
     const view = await authorizedViewOf(context, [name])
     const row = topicRowOf(view, view.topic(name))
-    const away = row.brokerIds.filter(
-      id => view.missing.includes(id) || !view.brokers.some(each => each.nodeId === id),
+    const downNodes = row.brokerIds.filter(
+      id => view.downNodes.includes(id) || !view.brokers.some(each => each.nodeId === id),
     )
     const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} across all replicas)` : ''
     const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'
@@ -159,9 +165,9 @@ export const deleteTopic = action({
           ? ['This is an internal topic that stores the state of groups or transactions.']
           : []),
         ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
-        ...(away.length > 0
+        ...(downNodes.length > 0
           ? [
-              `The files on ${nodes(away)} remain until ${away.length === 1 ? 'it is' : 'they are'} back.`,
+              `The files on ${nodes(downNodes)} remain until ${downNodes.length === 1 ? 'it is' : 'they are'} back.`,
             ]
           : []),
       ],

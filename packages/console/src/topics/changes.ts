@@ -50,20 +50,25 @@ const electionReasons: Partial<Record<EventFacts['quorum.leader']['reason'], str
   handedOver: '@ was shutting down',
 }
 
-const becauseOf = (reason: string | null | undefined, left: readonly NodeId[]): string | null =>
-  reason ? `because ${reason.replace('@', left.length === 0 ? 'a node' : nodes(left, 'or'))}` : null
+const causeClause = (
+  reason: string | null | undefined,
+  removedNodes: readonly NodeId[],
+): string | null =>
+  reason
+    ? `because ${reason.replace('@', removedNodes.length === 0 ? 'a node' : nodes(removedNodes, 'or'))}`
+    : null
 
 function changeOf(event: ClusterEvent): Change | null {
   const change = (
     /** The summary of the change, such as `Leader elected`. */
     what: string,
     reason: keyof typeof partitionReasons,
-    left: readonly NodeId[],
+    removedNodes: readonly NodeId[],
   ): Change => ({
     eventId: event.id,
     timeMs: event.time,
     what,
-    because: becauseOf(partitionReasons[reason], left),
+    because: causeClause(partitionReasons[reason], removedNodes),
   })
   switch (event.kind) {
     case 'partition.leader':
@@ -99,24 +104,24 @@ export async function lastChanges(
 ) {
   const view = await authorizedViewOf(context, [topic])
   const { partitions } = view.topic(topic)
-  const asked = view.brokers.filter(({ nodeId }) => !view.silent.includes(nodeId))
+  const responsive = view.brokers.filter(({ nodeId }) => !view.unresponsive.includes(nodeId))
   const { events } = await describeEvents(context.client, {
     streams: ['metadata'],
     limit: eventsMax,
-    nodes: asked,
+    nodes: responsive,
   })
-  const ofTopic = events.filter(({ about }) => concerns(about, topic))
+  const topicEvents = events.filter(({ about }) => concerns(about, topic))
   // An earlier topic may have had the same name.
-  const since = ofTopic
-    .slice(ofTopic.findLastIndex(({ kind }) => kind === 'topic.created') + 1)
+  const changeEvents = topicEvents
+    .slice(topicEvents.findLastIndex(({ kind }) => kind === 'topic.created') + 1)
     .filter(event => changeOf(event) !== null)
   const lastOf = (partition: number) => {
-    const own = since.filter(({ about }) => concerns(about, topic, partition))
+    const partitionEvents = changeEvents.filter(({ about }) => concerns(about, topic, partition))
     // Fencing changes the leader and the ISR together; the leader change is more informative.
     const last =
-      own.findLast(
-        ({ kind, time }) => time === own.at(-1)?.time && kind.startsWith('partition.'),
-      ) ?? own.at(-1)
+      partitionEvents.findLast(
+        ({ kind, time }) => time === partitionEvents.at(-1)?.time && kind.startsWith('partition.'),
+      ) ?? partitionEvents.at(-1)
     const change = last && changeOf(last)
     return change ? [{ partition, ...change }] : []
   }
@@ -133,7 +138,7 @@ export async function lastChanges(
             eventId: election.id,
             timeMs: election.time,
             leaderId: election.facts.leader,
-            because: becauseOf(
+            because: causeClause(
               electionReasons[election.facts.reason],
               election.facts.former === null ? [] : [election.facts.former],
             ),

@@ -10,11 +10,11 @@ import type { RequestContext } from '../route.ts'
  */
 export async function requireValid(
   context: RequestContext,
-  needs: readonly Permission[],
+  permissions: readonly Permission[],
   statuses: readonly ItemStatus[],
 ): Promise<void> {
   const isExplained =
-    statuses.some(each => isDenial(each.errorCode)) && (await context.whyNot(needs)) !== null
+    statuses.some(each => isDenial(each.errorCode)) && (await context.whyNot(permissions)) !== null
   for (const status of statuses)
     if (!isExplained || !isDenial(status.errorCode)) requireSuccess(status)
 }

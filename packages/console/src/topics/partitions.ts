@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { nodeTimeoutMs } from '@trimaran/admin/every-node'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
-import { watchGroups } from '../groups/watch.ts'
+import { startGroupMonitor } from '../groups/watch.ts'
 import type { Page } from '../input.ts'
 import { quorumOf, type QuorumSummary } from '../nodes/quorum.ts'
 import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
-import { ReplicaWatch, type ReplicaState } from './replica-watch.ts'
+import { ReplicaPoller, type ReplicaState } from './replica-watch.ts'
 import {
   healthOf,
   partitionStates,
@@ -49,16 +49,16 @@ const readersMax = 3
 function rowsOf(
   view: AuthorizedView,
   topic: TopicMetadata,
-  watch: ReplicaWatch,
+  poller: ReplicaPoller,
 ): (PartitionRow & { readonly copies: ReplicaState[] })[] {
-  const figures = view.statsOf(topic)
+  const stats = view.statsOf(topic)
   const rowOf = (partition: PartitionMetadata) => {
     const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
-    const copies = watch.replicasOf(partition)
-    const ends = watch.endsOf(partition)
-    const led = copies.find(each => each.nodeId === leaderId)?.replica
-    const health = healthOf(partition, figures, view.missing)
-    const lackOf = ({ nodeId, logEndOffset, divergesAt }: ReplicaState) => ({
+    const copies = poller.replicasOf(partition)
+    const ends = poller.logBoundsOf(partition)
+    const leaderReplica = copies.find(each => each.nodeId === leaderId)?.replica
+    const health = healthOf(partition, stats, view.downNodes)
+    const replicaLagOf = ({ nodeId, logEndOffset, divergesAt }: ReplicaState) => ({
       nodeId,
       records:
         ends === null || logEndOffset === null
@@ -77,13 +77,13 @@ function rowsOf(
       state: { health, ...partitionStates[health] },
       logStartOffset: ends?.logStartOffset ?? null,
       highWatermark: ends?.highWatermark ?? null,
-      uncommitted: led ? led.logEndOffset - led.highWatermark : null,
-      sizeBytes: led && led.sizeBytes >= 0 ? led.sizeBytes : null,
-      lacks: copies.filter(each => !isrNodes.includes(each.nodeId)).map(lackOf),
+      uncommitted: leaderReplica ? leaderReplica.logEndOffset - leaderReplica.highWatermark : null,
+      sizeBytes: leaderReplica && leaderReplica.sizeBytes >= 0 ? leaderReplica.sizeBytes : null,
+      lacks: copies.filter(each => !isrNodes.includes(each.nodeId)).map(replicaLagOf),
       copies,
     }
   }
-  return watch.partitionsOf(topic).map(rowOf)
+  return poller.partitionsOf(topic).map(rowOf)
 }
 
 export async function partitionRows(
@@ -96,10 +96,10 @@ export async function partitionRows(
 ): Promise<Page<PartitionRow> & { readonly silent: readonly NodeId[] }> {
   const view = await authorizedViewOf(context, [name])
   const topic = view.topic(name)
-  const watch = new ReplicaWatch(context.client, offset, limit)
-  await watch.poll(topic, view.brokers, view.silent, nodeTimeoutMs)
-  const rows = rowsOf(view, topic, watch).map(({ copies: _copies, ...row }) => row)
-  return { rows, offset, total: topic.partitions.length, silent: view.silent }
+  const poller = new ReplicaPoller(context.client, offset, limit)
+  await poller.poll(topic, view.brokers, view.unresponsive, nodeTimeoutMs)
+  const rows = rowsOf(view, topic, poller).map(({ copies: _copies, ...row }) => row)
+  return { rows, offset, total: topic.partitions.length, silent: view.unresponsive }
 }
 
 /**
@@ -109,7 +109,7 @@ export async function readersOf(
   context: RequestContext,
   { topic, partition }: { readonly topic: string; readonly partition: number },
 ) {
-  const { groups } = await context.shared(watchGroups).snapshotAll(context.client)
+  const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
   const readers = groups.flatMap(({ groupId: group, partitions }) => {
     const place = partitions?.find(each => each.topic === topic && each.partition === partition)
     return place === undefined || place.offset === null
@@ -129,14 +129,14 @@ export async function* snapshotsOf(
   name: string,
   partition: number,
 ): AsyncIterable<PartitionSnapshot> {
-  const watch = new ReplicaWatch(context.client, partition, 1)
+  const poller = new ReplicaPoller(context.client, partition, 1)
   let view = await authorizedViewOf(context, [name])
-  let sightMs = performance.now()
+  let viewLoadedMs = performance.now()
   for (let timeoutMs = nodeTimeoutMs; !context.signal.aborted; timeoutMs = frameMs) {
-    const pause = sleep(frameMs)
+    const frameDelay = sleep(frameMs)
     const topic = view.topic(name)
-    await watch.poll(topic, view.brokers, view.silent, timeoutMs)
-    const [row] = rowsOf(view, topic, watch)
+    await poller.poll(topic, view.brokers, view.unresponsive, timeoutMs)
+    const [row] = rowsOf(view, topic, poller)
     if (row === undefined)
       throw new HttpError(
         404,
@@ -146,18 +146,21 @@ export async function* snapshotsOf(
     yield {
       ...row,
       minInSyncReplicas: view.statsOf(topic).minInSyncReplicas,
-      copies: row.copies.map(copy => ({ ...copy, health: healths.get(copy.nodeId) ?? 'down' })),
+      copies: row.copies.map(replicaState => ({
+        ...replicaState,
+        health: healths.get(replicaState.nodeId) ?? 'down',
+      })),
       quorum: quorumOf(view),
     }
-    await pause
+    await frameDelay
     // Metadata is large for a topic with thousands of partitions, so refresh it less often, unless
     // a replica reports a newer leader epoch.
     const isOutdated = row.copies.some(
       ({ replica, isSilent }) =>
         !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,
     )
-    if (!isOutdated && performance.now() - sightMs < nodeTimeoutMs - frameMs / 2) continue
+    if (!isOutdated && performance.now() - viewLoadedMs < nodeTimeoutMs - frameMs / 2) continue
     view = await authorizedViewOf(context, [name])
-    sightMs = performance.now()
+    viewLoadedMs = performance.now()
   }
 }

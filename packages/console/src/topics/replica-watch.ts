@@ -25,7 +25,7 @@ export interface ReplicaState {
   readonly divergesAt: number | null
 }
 
-export interface Ends {
+export interface LogBounds {
   readonly logStartOffset: number
   readonly highWatermark: number
 }
@@ -34,10 +34,10 @@ interface NodeReport {
   readonly timeMs: number
   readonly replicas: ReadonlyMap<number, NodeReplica>
   /** From ListOffsets, for leaders without DescribeNode. */
-  readonly ends: ReadonlyMap<number, Ends>
+  readonly ends: ReadonlyMap<number, LogBounds>
 }
 
-export class ReplicaWatch {
+export class ReplicaPoller {
   readonly #client: ClusterClient
   readonly #range: { readonly first: number; readonly count: number }
   readonly #reports = new Map<NodeId, NodeReport>()
@@ -59,13 +59,13 @@ export class ReplicaWatch {
   }
 
   /**
-   * Queries the nodes that host replicas. It does not wait for those in `silent`, and keeps late
+   * Queries the nodes that host replicas. It does not wait for the unresponsive ones, and keeps late
    * responses for the next call.
    */
   async poll(
     topic: TopicMetadata,
     nodes: readonly NodeAddress[],
-    silent: readonly NodeId[],
+    unresponsive: readonly NodeId[],
     timeoutMs: number,
   ): Promise<void> {
     if (topic.topicId !== this.#topicId) this.#reports.clear()
@@ -73,11 +73,11 @@ export class ReplicaWatch {
     const hosts = new Set(this.partitionsOf(topic).flatMap(each => each.replicaNodes))
     const awaited: Promise<void>[] = []
     for (const node of nodes.filter(({ nodeId }) => hosts.has(nodeId))) {
-      const asked =
+      const request =
         this.#inFlight.get(node.nodeId) ??
         this.#query(node, topic).finally(() => this.#inFlight.delete(node.nodeId))
-      this.#inFlight.set(node.nodeId, asked)
-      if (!silent.includes(node.nodeId)) awaited.push(asked)
+      this.#inFlight.set(node.nodeId, request)
+      if (!unresponsive.includes(node.nodeId)) awaited.push(request)
     }
     await Promise.race([Promise.all(awaited), sleep(timeoutMs, null, { ref: false })])
     if (this.#failure !== null) throw this.#failure
@@ -102,7 +102,7 @@ export class ReplicaWatch {
   }
 
   /** Returns null if the leader has not reported its offsets. */
-  endsOf({ partitionIndex, leaderId }: PartitionMetadata): Ends | null {
+  logBoundsOf({ partitionIndex, leaderId }: PartitionMetadata): LogBounds | null {
     const report = this.#reports.get(leaderId)
     return report?.replicas.get(partitionIndex) ?? report?.ends.get(partitionIndex) ?? null
   }
@@ -118,7 +118,7 @@ export class ReplicaWatch {
       })
       const replicas =
         described?.topics.find(each => each.topicId === topic.topicId)?.replicas ?? []
-      const ends = new Map<number, Ends>()
+      const ends = new Map<number, LogBounds>()
       if (described === null) {
         const partitions = this.partitionsOf(topic)
           .filter(each => each.leaderId === node.nodeId)

@@ -29,7 +29,7 @@ const measures = {
 
 export type TopicOrder = 'state' | 'name' | keyof typeof measures
 
-function comparing(order: TopicOrder): (a: TopicRow, b: TopicRow) => number {
+function comparatorFor(order: TopicOrder): (a: TopicRow, b: TopicRow) => number {
   if (order === 'state' || order === 'name') return order === 'state' ? worstFirst : byName
   return (a, b) => (measures[order](a) ?? -1) - (measures[order](b) ?? -1)
 }
@@ -40,7 +40,7 @@ export interface Deletion {
   readonly awaited: readonly NodeId[]
 }
 
-const needsToSee = ({ topic }: { readonly topic: string }): Permission[] => [
+const describePermissions = ({ topic }: { readonly topic: string }): Permission[] => [
   ['describe', 'topic', topic],
 ]
 
@@ -56,10 +56,10 @@ const topics = get({
     ),
     descending: flag(),
   },
-  async answer(context, input) {
-    const [sight, all] = await Promise.all([authorizedViewOf(context), topicRows(context)])
-    const wanted = input.filter.trim().toLowerCase()
-    const isWanted = (name: string): boolean => name.toLowerCase().includes(wanted)
+  async handle(context, input) {
+    const [userView, all] = await Promise.all([authorizedViewOf(context), topicRows(context)])
+    const searchText = input.filter.trim().toLowerCase()
+    const isWanted = (name: string): boolean => name.toLowerCase().includes(searchText)
     const matching = all.filter(
       row => isWanted(row.name) && (input.node === undefined || row.brokerIds.includes(input.node)),
     )
@@ -67,9 +67,9 @@ const topics = get({
     const rows = matching.filter(
       row => input.internal || !row.isInternal || row.state.tone === 'bad',
     )
-    const compare = comparing(input.sort)
+    const compare = comparatorFor(input.sort)
     rows.sort((a, b) => (input.descending ? -1 : 1) * compare(a, b) || byName(a, b))
-    const deleted = Map.groupBy(await sight.deletions(context.client), each => each.topicName)
+    const deleted = Map.groupBy(await userView.deletions(context.client), each => each.topicName)
     const deletions: Deletion[] = [...deleted]
       .filter(([name]) => isWanted(name))
       .map(([name, parts]) => ({
@@ -83,9 +83,9 @@ const topics = get({
       rates: totalOf(rows.map(row => row.rates)),
       deletions: deletions.sort(byName).slice(0, input.limit),
       /** The unresponsive nodes. */
-      silent: sight.silent,
-      sampledMs: sight.sampledMs,
-      curvesSinceMs: sight.curvesSinceMs,
+      silent: userView.unresponsive,
+      sampledMs: userView.sampledMs,
+      curvesSinceMs: userView.curvesSinceMs,
       createCommand: equivalentCommand(context, 'topics create', ['orders']),
       whyNotCreate: await context.whyNot([['create', 'topic']]),
     }
@@ -94,8 +94,8 @@ const topics = get({
 
 const topic = get({
   input: { topic: text() },
-  needs: needsToSee,
-  async answer(context, { topic: name }) {
+  permissions: describePermissions,
+  async handle(context, { topic: name }) {
     const view = await authorizedViewOf(context, [name])
     const found = view.topic(name)
     const [write, grow, remove, move] = await Promise.all([
@@ -115,8 +115,8 @@ const topic = get({
       ...row,
       nodes: row.brokerIds.map(nodeOf),
       meters: (await context.isTrimaran()) ? meterRowsOf(view.statsOf(found).traffic) : [],
-      ...chartsOf(view, view.topicCurves(found, chartSpanMs, chartPointCount)),
-      silent: view.silent,
+      ...chartsOf(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
+      silent: view.unresponsive,
       whyNot: {
         write: write ?? null,
         grow: grow ?? null,
@@ -132,22 +132,22 @@ export const topicRoutes = {
   topic,
   'topic/partitions': get({
     input: { topic: text(), ...paging },
-    needs: needsToSee,
-    answer: partitionRows,
+    permissions: describePermissions,
+    handle: partitionRows,
   }),
   'topic/changes': get({
     input: { topic: text(), ...paging },
-    needs: needsToSee,
-    answer: lastChanges,
+    permissions: describePermissions,
+    handle: lastChanges,
   }),
   'topic/readers': get({
     input: { topic: text(), partition: integer() },
-    needs: needsToSee,
-    answer: readersOf,
+    permissions: describePermissions,
+    handle: readersOf,
   }),
   'topic/replicas': stream({
     input: { topic: text(), partition: integer() },
-    needs: needsToSee,
+    permissions: describePermissions,
     lines: (context, input) => snapshotsOf(context, input.topic, input.partition),
   }),
   'actions/create-topic': createTopic,

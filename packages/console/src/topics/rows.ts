@@ -62,25 +62,25 @@ export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
 }
 
 export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow {
-  const figures = view.statsOf(topic)
+  const stats = view.statsOf(topic)
   const { partitions } = topic
-  const { missing } = view
+  const { downNodes } = view
   return {
     name: topic.name ?? '',
     topicId: topic.topicId,
     isInternal: topic.isInternal,
-    state: topicStateOf(partitions.map(each => healthOf(each, figures, missing))),
+    state: topicStateOf(partitions.map(each => healthOf(each, stats, downNodes))),
     partitionCount: partitions.length,
     // A partition temporarily has extra replicas during a reassignment.
     replicationFactor: partitions.reduce(
-      (least, each) => Math.min(least, each.replicaNodes.length),
+      (lowest, each) => Math.min(lowest, each.replicaNodes.length),
       partitions[0]?.replicaNodes.length ?? 0,
     ),
-    minInSyncReplicas: figures.minInSyncReplicas,
-    sizeBytes: figures.sizeBytes,
-    records: figures.records,
-    rates: figures.rates,
-    curve: view.topicCurves(topic, sparkSpanMs, sparkPointCount).records,
+    minInSyncReplicas: stats.minInSyncReplicas,
+    sizeBytes: stats.sizeBytes,
+    records: stats.records,
+    rates: stats.rates,
+    curve: view.topicRateSeries(topic, sparkSpanMs, sparkPointCount).records,
     brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
     balance: balanceOf(partitions, view.brokers.length),
   }
@@ -89,24 +89,24 @@ export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow
 export function balanceOf(partitions: TopicMetadata['partitions'], brokerCount: number): Balance {
   const replicas = partitions.flatMap(each => each.replicaNodes)
   const usedCount = new Set(replicas).size
-  const share = (part: number, whole: number): number =>
-    whole === 0 ? 0 : Math.min(1, part / whole)
+  const fraction = (part: number, denominator: number): number =>
+    denominator === 0 ? 0 : Math.min(1, part / denominator)
   const skewOf = (ids: readonly NodeId[], total: number): number => {
     const overloaded = [...Map.groupBy(ids, id => id).values()].filter(
       same => same.length > Math.ceil(total / usedCount),
     )
-    return share(overloaded.length, usedCount)
+    return fraction(overloaded.length, usedCount)
   }
-  const shareWhere = (holds: (partition: (typeof partitions)[number]) => boolean): number =>
-    share(partitions.filter(holds).length, partitions.length)
+  const fractionWhere = (predicate: (partition: (typeof partitions)[number]) => boolean): number =>
+    fraction(partitions.filter(predicate).length, partitions.length)
   return {
-    spread: share(usedCount, brokerCount),
+    spread: fraction(usedCount, brokerCount),
     skew: skewOf(replicas, replicas.length),
     leaderSkew: skewOf(
       partitions.map(each => each.leaderId).filter(id => id >= 0),
       partitions.length,
     ),
-    preferred: shareWhere(each => each.leaderId === each.replicaNodes[0]),
-    underReplicated: shareWhere(each => each.isrNodes.length < each.replicaNodes.length),
+    preferred: fractionWhere(each => each.leaderId === each.replicaNodes[0]),
+    underReplicated: fractionWhere(each => each.isrNodes.length < each.replicaNodes.length),
   }
 }

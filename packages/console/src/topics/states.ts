@@ -20,12 +20,12 @@ export { healths, type Health }
 
 export function healthOf(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
-  { refusing, minInSyncReplicas }: TopicStats,
-  missing: readonly NodeId[],
+  { underMinIsr, minInSyncReplicas }: TopicStats,
+  downNodes: readonly NodeId[],
 ): Health {
-  const isBelowMinimum = refusing.has(partitionIndex)
+  const isBelowMinimum = underMinIsr.has(partitionIndex)
   const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
-  return partitionHealth(partition, minInSyncReplicas, missing)
+  return partitionHealth(partition, minInSyncReplicas, downNodes)
 }
 
 export const partitionStates: Readonly<Record<Health, State>> = {

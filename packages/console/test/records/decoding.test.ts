@@ -17,7 +17,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { parseAvroSchema } from '../../src/records/avro-schema.ts'
 import { avroToJson } from '../../src/records/avro.ts'
 import { DecodeError } from '../../src/records/content.ts'
-import { Decoding } from '../../src/records/decoding.ts'
+import { RecordDecoder } from '../../src/records/decoding.ts'
 import { rawFields } from '../../src/records/protobuf.ts'
 import { Schemas } from '../../src/records/schema-sources.ts'
 
@@ -205,8 +205,8 @@ const framed = (id: number, ...parts: Uint8Array[]) =>
   Buffer.concat([Buffer.of(0, 0, 0, 0, id), ...parts])
 
 async function decoded(settings: object, value: Buffer, { topic = 'orders', headers = [] } = {}) {
-  const decoding = await Decoding.open(new Schemas(settings), topic)
-  const subject = await decoding.subjectOf(0, {
+  const decoding = await RecordDecoder.open(new Schemas(settings), topic)
+  const subject = await decoding.toFilterRecord(0, {
     offset: 0,
     timestampMs: 0,
     key: null,
@@ -336,9 +336,9 @@ test('a schema has at most 50 references', async () => {
 
 test('records that each appear to reference a different schema cause at most 50 lookups', async () => {
   const registry = await registryOf({})
-  const decoding = await Decoding.open(new Schemas(registry), 'orders')
+  const decoding = await RecordDecoder.open(new Schemas(registry), 'orders')
   for (let id = 1; id < 120; id++)
-    await decoding.subjectOf(0, { key: null, value: framed(id % 60), headers: [] })
+    await decoding.toFilterRecord(0, { key: null, value: framed(id % 60), headers: [] })
   expect(registry.asked).toHaveLength(50)
 })
 
@@ -375,9 +375,9 @@ test('a missing schema shows its ID and the raw fields, and a long is not taken 
 })
 
 test('the records of the offsets topic show their fields', async () => {
-  const decoding = await Decoding.open(new Schemas({}), '__consumer_offsets')
+  const decoding = await RecordDecoder.open(new Schemas({}), '__consumer_offsets')
   const key = Buffer.from(encodeOffsetCommitKey('billing', 'orders', 3))
-  const subject = await decoding.subjectOf(0, { key, value: Buffer.of(0), headers: [] })
+  const subject = await decoding.toFilterRecord(0, { key, value: Buffer.of(0), headers: [] })
   expect(subject.key.tree(false)).toMatchObject({ group: 'billing', partition: 3 })
   expect(subject.value.decoded.problem).toMatch(/^The record cannot be decoded/)
 })
@@ -396,8 +396,8 @@ test.each([
     { snapshotEpoch: 1, leaderEpoch: 4, startOffset: 9, stateBatches: [] },
   ],
 ])('the records of the new groups in %s show their fields', async (topic, schema, key, value) => {
-  const decoding = await Decoding.open(new Schemas({}), topic)
-  const subject = await decoding.subjectOf(0, {
+  const decoding = await RecordDecoder.open(new Schemas({}), topic)
+  const subject = await decoding.toFilterRecord(0, {
     key: Buffer.from(schema.encodeKey(key)),
     value: Buffer.from(schema.encodeValue(value)),
     headers: [],

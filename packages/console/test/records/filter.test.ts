@@ -159,7 +159,7 @@ test('a list carries 1 KiB of a value, and JSON that is too deep or too large is
   expect(contentOf('['.repeat(100_000) + ']'.repeat(100_000)).format).toBe('text')
   const large = subjectOf(`{"a":1,"b":"${'x'.repeat(2_000_000)}needle"}`)
   expect(compileFilter(parseFilter('value.a = 1'))(large)).toBe(false)
-  expect(large.value.unsearched).toMatch(/up to 2 MB/)
+  expect(large.value.searchError).toMatch(/up to 2 MB/)
   expect(compileFilter(parseFilter('needle'))(large)).toBe(true)
   expect(excerptOf(new Content(Buffer.of(0, 0, 1)))).toMatchObject({
     text: '000001',

@@ -203,7 +203,7 @@ test('a corrupt batch is reported and skipped, and a search continues after rete
   const { fetch } = logOf([partition], 1)
   const log = {
     fetch: (at: number, offset: number) =>
-      offset < 2 ? { why: 'gone', isGone: true } : fetch(at, offset),
+      offset < 2 ? { why: 'gone', isOutOfRange: true } : fetch(at, offset),
     bounds: () => new Map([[0, { start: 2, stable: 8, end: 8 }]]),
   }
   const scan = scanOf(log, [{ partition: 0, from: 0, at: 8, to: 8 }], {})
@@ -211,7 +211,7 @@ test('a corrupt batch is reported and skipped, and a search continues after rete
   expect(scan.notices).toEqual([
     'Skipped the batch at offsets 4 to 5 of partition 0: checksum mismatch.',
   ])
-  expect([scan.pause, scan.unread]).toEqual([null, []])
+  expect([scan.pause, scan.unreadable]).toEqual([null, []])
 })
 
 test('a search pauses in the middle of a large batch at its time limit', async () => {

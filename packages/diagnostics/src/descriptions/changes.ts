@@ -1,29 +1,29 @@
 /** Describes administrative changes: topics, configs, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
-import { subjectOf, type StoryEvent } from '../absences.ts'
+import { affectedNodeOf, type StoryEvent } from '../absences.ts'
 import {
   counted,
   duration,
   named,
   nodes,
   partitions,
-  partitionsThat,
+  partitionsWithVerb,
   sizeText,
-  someOf,
+  abbreviatedList,
   topicNames,
 } from '../words.ts'
 import {
-  byWhom,
+  requesterText,
   type EventOfKind,
   type KindsOf,
   type Describers,
   type DescriptionDraft,
 } from './description.ts'
 
-const topics = ({ about }: StoryEvent, one: string, many: string): string =>
+const topicsSubject = ({ about }: StoryEvent, singular: string, plural: string): string =>
   (about.topics?.length ?? 0) > 1
-    ? `Topics ${topicNames(about.topics)} ${many}`
-    : `Topic ${topicNames(about.topics)} ${one}`
+    ? `Topics ${topicNames(about.topics)} ${plural}`
+    : `Topic ${topicNames(about.topics)} ${singular}`
 
 function valueText(key: string, value: string | null): string {
   if (value === null) return 'default'
@@ -37,12 +37,12 @@ const changeText = ({ key, from, to, isSecret }: ConfigChangeFacts): string =>
     ? `${named(key)} changed`
     : `${named(key)} ${valueText(key, from)} → ${valueText(key, to)}`
 
-function configChanged(event: EventOfKind<'config.changed'>): DescriptionDraft {
+function describeConfigChange(event: EventOfKind<'config.changed'>): DescriptionDraft {
   const { resource, changes } = event.facts
   const owner = {
     topic: topicNames(event.about.topics),
     group: `group ${named(event.about.group ?? '')}`,
-    broker: `node ${subjectOf(event)}`,
+    broker: `node ${affectedNodeOf(event)}`,
     cluster: 'the cluster',
   }[resource]
   const [only, second] = changes ?? []
@@ -51,20 +51,20 @@ function configChanged(event: EventOfKind<'config.changed'>): DescriptionDraft {
       ? `The configuration of ${owner} was changed`
       : second === undefined && !only.isSecret
         ? `${named(only.key)} of ${owner} was changed from ${valueText(only.key, only.from)} to ${valueText(only.key, only.to)}`
-        : `The configuration of ${owner} was changed: ${someOf((changes ?? []).map(changeText))}`
-  return { sentence, detail: byWhom(event) }
+        : `The configuration of ${owner} was changed: ${abbreviatedList((changes ?? []).map(changeText))}`
+  return { sentence, detail: requesterText(event) }
 }
 
-function aclsText(
+function describeAclChange(
   event: EventOfKind<'acl.created' | 'acl.deleted'>,
-  done: string,
+  verb: string,
 ): DescriptionDraft {
   const { count, acls } = event.facts
   const principals = [...new Set(acls.map(({ principal }) => named(principal)))]
-  const whose = principals.length === 0 ? '' : ` for ${someOf(principals, 2)}`
+  const principalsText = principals.length === 0 ? '' : ` for ${abbreviatedList(principals, 2)}`
   return {
-    sentence: `${counted(count, 'ACL')}${whose} ${count === 1 ? 'was' : 'were'} ${done}`,
-    detail: byWhom(event),
+    sentence: `${counted(count, 'ACL')}${principalsText} ${count === 1 ? 'was' : 'were'} ${verb}`,
+    detail: requesterText(event),
   }
 }
 
@@ -72,18 +72,18 @@ export const changeDescribers: Describers<
   KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
 > = {
   'topic.created': event => ({
-    sentence: `${topics(event, 'was', 'were')} created with ${counted(event.facts.partitions, 'partition')}`,
-    detail: event.facts.isAutomatic ? 'on first use' : byWhom(event),
+    sentence: `${topicsSubject(event, 'was', 'were')} created with ${counted(event.facts.partitions, 'partition')}`,
+    detail: event.facts.isAutomatic ? 'on first use' : requesterText(event),
     rule: `Each partition has ${counted(event.facts.replicationFactor, 'replica')}.`,
   }),
   'topic.grown': event => ({
-    sentence: `${topics(event, 'was', 'were')} expanded from ${event.facts.from} to ${counted(event.facts.to, 'partition')}`,
-    detail: byWhom(event),
+    sentence: `${topicsSubject(event, 'was', 'were')} expanded from ${event.facts.from} to ${counted(event.facts.to, 'partition')}`,
+    detail: requesterText(event),
     next: 'Existing keys may now map to different partitions.',
   }),
   'topic.deleted': event => ({
-    sentence: `${topics(event, 'was', 'were')} deleted`,
-    detail: byWhom(event),
+    sentence: `${topicsSubject(event, 'was', 'were')} deleted`,
+    detail: requesterText(event),
     loss: 'All records.',
   }),
   'config.overridden': ({ facts }) => ({
@@ -96,36 +96,36 @@ export const changeDescribers: Describers<
     sentence: `The configured ${named(facts.key)} is no longer overridden`,
     severity: 'good',
   }),
-  'config.changed': configChanged,
+  'config.changed': describeConfigChange,
   'feature.changed': event => ({
     sentence: `Feature ${named(event.facts.name)} was turned ${event.facts.level > 0 ? 'on' : 'off'}`,
-    detail: byWhom(event),
+    detail: requesterText(event),
     ...(event.facts.level === 0 && {
       next: 'Its clients get UNSUPPORTED_VERSION. Groups and their offsets are kept.',
     }),
   }),
   'reassign.started': event => {
     const { adding, removing } = event.facts
-    const way = [
+    const direction = [
       ...(removing.length === 0 ? [] : [` from ${nodes(removing)}`]),
       ...(adding.length === 0 ? [] : [` to ${nodes(adding)}`]),
     ]
     return {
-      sentence: `${partitionsThat(event.about.topics, 'is', 'are')} being reassigned${way.join('')}`,
-      detail: byWhom(event),
+      sentence: `${partitionsWithVerb(event.about.topics, 'is', 'are')} being reassigned${direction.join('')}`,
+      detail: requesterText(event),
       rule: 'The old replicas stay until the new ones are in sync.',
     }
   },
   'reassign.cancelled': event => ({
     sentence: `The reassignment of ${partitions(event.about.topics)} was cancelled`,
-    detail: byWhom(event),
+    detail: requesterText(event),
   }),
   'reassign.completed': ({ about }) => ({
     sentence: `The reassignment of ${partitions(about.topics)} is complete`,
     severity: 'good',
   }),
-  'acl.created': event => aclsText(event, 'created'),
-  'acl.deleted': event => aclsText(event, 'deleted'),
+  'acl.created': event => describeAclChange(event, 'created'),
+  'acl.deleted': event => describeAclChange(event, 'deleted'),
   'user.changed': event => {
     const { count, users } = event.facts
     const [only] = users
@@ -134,24 +134,24 @@ export const changeDescribers: Describers<
         count === 1 && only !== undefined
           ? `The password of ${named(only.name)} was ${only.change}`
           : `${counted(count, 'password')} ${count === 1 ? 'was' : 'were'} changed`,
-      detail: byWhom(event),
+      detail: requesterText(event),
     }
   },
   'quota.changed': event => {
     const { count, quotas } = event.facts
     const [only] = quotas
     if (count !== 1 || only === undefined)
-      return { sentence: `${counted(count, 'quota')} changed`, detail: byWhom(event) }
+      return { sentence: `${counted(count, 'quota')} changed`, detail: requesterText(event) }
     const parts = Object.values(only.entity).map(name =>
       name === null ? 'the default' : named(name),
     )
     return {
       sentence: `${named(only.key)} of ${parts.join(', ')} was changed from ${only.from ?? 'none'} to ${only.to ?? 'none'}`,
-      detail: byWhom(event),
+      detail: requesterText(event),
     }
   },
   'token.changed': event => ({
     sentence: `${counted(event.facts.count, 'delegation token')} ${event.facts.count === 1 ? 'was' : 'were'} ${event.facts.change}`,
-    detail: byWhom(event),
+    detail: requesterText(event),
   }),
 }

@@ -7,14 +7,14 @@ import {
   figure,
   named,
   partitions,
-  partitionsThat,
+  partitionsWithVerb,
   topicNames,
 } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
 
-const group = ({ about }: StoryEvent): string => `Group ${named(about.group ?? '')}`
+const groupSubject = ({ about }: StoryEvent): string => `Group ${named(about.group ?? '')}`
 
-const transaction = ({ about }: StoryEvent, producerId: string | number): string =>
+const transactionSubject = ({ about }: StoryEvent, producerId: string | number): string =>
   about.transactionalId === undefined
     ? `A transaction of producer ${named(String(producerId))}`
     : `Transaction ${named(about.transactionalId)}`
@@ -22,21 +22,21 @@ const transaction = ({ about }: StoryEvent, producerId: string | number): string
 const memberText = (member: GroupMemberFacts | null): string =>
   member === null ? 'a member' : named(member.groupInstanceId ?? (member.clientId || 'a member'))
 
-function because({ reason, member }: RebalanceFacts): string {
-  const who = memberText(member)
+function rebalanceCauseText({ reason, member }: RebalanceFacts): string {
+  const memberName = memberText(member)
   return {
-    joined: `${who} joined`,
-    left: `${who} left`,
-    sessionExpired: `${who} missed its session timeout`,
-    rejoined: `${who} rejoined`,
-    subscriptionChanged: `${who} changed its subscription`,
+    joined: `${memberName} joined`,
+    left: `${memberName} left`,
+    sessionExpired: `${memberName} missed its session timeout`,
+    rejoined: `${memberName} rejoined`,
+    subscriptionChanged: `${memberName} changed its subscription`,
     topicsChanged: 'its topics changed',
-    assignorChanged: `${who} requested a different assignor`,
-    revocationTimeout: `${who} did not revoke its partitions in time`,
+    assignorChanged: `${memberName} requested a different assignor`,
+    revocationTimeout: `${memberName} did not revoke its partitions in time`,
     converted: 'it changed its protocol',
-    replaced: `${who} restarted`,
-    joinTimeout: `${who} did not poll in time`,
-    syncTimeout: `${who} did not fetch its assignment`,
+    replaced: `${memberName} restarted`,
+    joinTimeout: `${memberName} did not poll in time`,
+    syncTimeout: `${memberName} did not fetch its assignment`,
     groupFull: 'it exceeds group.max.size',
     notStored: 'its state could not be stored',
     coordinatorMoved: 'its coordinator moved',
@@ -44,7 +44,7 @@ function because({ reason, member }: RebalanceFacts): string {
 }
 
 const reasonLengthMax = 200
-const failures = new Set([
+const failureReasons = new Set([
   'sessionExpired',
   'joinTimeout',
   'syncTimeout',
@@ -52,22 +52,26 @@ const failures = new Set([
   'notStored',
 ])
 
-function rebalance(facts: RebalanceFacts): Pick<DescriptionDraft, 'rule' | 'severity'> {
+function rebalanceDetails(facts: RebalanceFacts): Pick<DescriptionDraft, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
-  const where = member === null ? '' : ` The member's host is ${named(member.clientHost)}.`
-  const said = clientReason
+  const hostText = member === null ? '' : ` The member's host is ${named(member.clientHost)}.`
+  const clientReasonText = clientReason
     ? ` Reason given by the client: "${named(clientReason, reasonLengthMax)}".`
     : ''
   return {
-    rule: `A group reassigns its partitions when its membership changes.${where}${said}`,
-    severity: failures.has(reason) ? 'warn' : 'plain',
+    rule: `A group reassigns its partitions when its membership changes.${hostText}${clientReasonText}`,
+    severity: failureReasons.has(reason) ? 'warn' : 'plain',
   }
 }
 
-function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): DescriptionDraft {
+function describeRejectedWrites({
+  about,
+  facts,
+  cost,
+}: EventOfKind<'writes.refused'>): DescriptionDraft {
   const count = cost.refusedRequests ?? 0
   return {
-    sentence: `${partitionsThat(about.topics, 'rejects', 'reject')} writes`,
+    sentence: `${partitionsWithVerb(about.topics, 'rejects', 'reject')} writes`,
     detail: count === 0 ? null : `${figure(count)} rejected`,
     severity: 'bad',
     rule:
@@ -80,51 +84,51 @@ function refused({ about, facts, cost }: EventOfKind<'writes.refused'>): Descrip
 }
 
 export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' | 'transaction'>> = {
-  'writes.refused': refused,
+  'writes.refused': describeRejectedWrites,
   'writes.resumed': ({ node, about, facts }) =>
     facts.reason === 'leaderMoved'
       ? { sentence: `Node ${node} no longer leads ${partitions(about.topics)}` }
       : {
-          sentence: `${partitionsThat(about.topics, 'accepts', 'accept')} writes again`,
+          sentence: `${partitionsWithVerb(about.topics, 'accepts', 'accept')} writes again`,
           severity: 'good',
         },
 
   'group.rebalancing': event => ({
-    ...rebalance(event.facts),
-    sentence: `${group(event)} is rebalancing, because ${because(event.facts)}`,
+    ...rebalanceDetails(event.facts),
+    sentence: `${groupSubject(event)} is rebalancing, because ${rebalanceCauseText(event.facts)}`,
   }),
   'group.rebalanced': event => {
     const { members, membersBefore } = event.facts
     const { pauseMs } = event.cost
     return {
-      ...rebalance(event.facts),
-      sentence: `${group(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${because(event.facts)}`,
+      ...rebalanceDetails(event.facts),
+      sentence: `${groupSubject(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${rebalanceCauseText(event.facts)}`,
       detail: `${membersBefore} → ${counted(members, 'member')}`,
       cost: pauseMs === undefined || members === 0 ? null : `${duration(pauseMs)} of rebalancing`,
     }
   },
   'group.moved': event => ({
-    sentence: `${group(event)} has a new coordinator, node ${event.node}`,
+    sentence: `${groupSubject(event)} has a new coordinator, node ${event.node}`,
     rule: `Its coordinator is the leader of __consumer_offsets-${event.facts.partition}.`,
   }),
   'group.converted': event => ({
-    sentence: `${group(event)} is now a ${named(event.facts.to)} group`,
+    sentence: `${groupSubject(event)} is now a ${named(event.facts.to)} group`,
     detail: counted(event.facts.members, 'member'),
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
   'group.stalled': event => ({
-    sentence: `${group(event)} is stalled on ${topicNames(event.about.topics)}`,
+    sentence: `${groupSubject(event)} is stalled on ${topicNames(event.about.topics)}`,
     detail: `${counted(event.facts.lag, 'record')} behind`,
     severity: 'warn',
     rule: `It has ${counted(event.facts.members, 'member')}, but committed no progress for ${duration(event.facts.idleMs)} despite its lag.`,
     loss: 'Nothing, unless retention deletes the unread records.',
   }),
   'group.resumed': event => ({
-    sentence: `${group(event)} ${{ committed: 'is making progress again', empty: 'is now empty', moved: 'moved to another coordinator' }[event.facts.reason]}`,
+    sentence: `${groupSubject(event)} ${{ committed: 'is making progress again', empty: 'is now empty', moved: 'moved to another coordinator' }[event.facts.reason]}`,
     severity: event.facts.reason === 'committed' ? 'good' : 'plain',
   }),
   'share.archived': event => ({
-    sentence: `${group(event)} stopped delivering ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
+    sentence: `${groupSubject(event)} stopped delivering ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
     detail: `${event.facts.records === 1 ? 'at' : 'including'} offset ${figure(event.facts.offset)} of partition ${event.facts.partition}`,
     severity: 'warn',
     rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released again or its lock expires.`,
@@ -134,7 +138,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     const { reason, toOffset } = event.facts
     const target = toOffset === null ? 'the log start offset' : `offset ${figure(toOffset)}`
     return {
-      sentence: `${group(event)} was reset to ${target} of ${partitions(event.about.topics)}`,
+      sentence: `${groupSubject(event)} was reset to ${target} of ${partitions(event.about.topics)}`,
       detail: reason === 'stateLost' ? 'its stored state was lost' : 'the log was truncated',
       severity: 'warn',
       rule: 'Share groups deliver at least once, so accepted records may be delivered again.',
@@ -142,20 +146,20 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   },
 
   'transaction.aborted': event => ({
-    sentence: `${transaction(event, event.facts.producerId)} was aborted`,
+    sentence: `${transactionSubject(event, event.facts.producerId)} was aborted`,
     detail: event.facts.reason === 'timeout' ? 'it timed out' : 'its producer was fenced',
     severity: 'warn',
     rule: 'The coordinator aborts a transaction when transaction.timeout.ms expires, or when another producer starts with the same transactional id.',
     loss: 'Its records, which were never committed.',
   }),
   'transaction.slow': event => ({
-    sentence: `${transaction(event, event.facts.producerId)} cannot complete in ${partitions(event.about.topics)}`,
+    sentence: `${transactionSubject(event, event.facts.producerId)} cannot complete in ${partitions(event.about.topics)}`,
     detail: `for ${duration(event.facts.waitMs)}`,
     severity: 'warn',
     rule: 'A transaction completes when its marker has been written to each of its partitions.',
   }),
   'transaction.hanging': event => ({
-    sentence: `${transaction(event, event.facts.producerId)} is still open in ${partitions(event.about.topics)}`,
+    sentence: `${transactionSubject(event, event.facts.producerId)} is still open in ${partitions(event.about.topics)}`,
     detail: `from offset ${figure(event.facts.firstOffset)}`,
     severity: 'warn',
     rule: 'Consumers with read_committed read only up to the first open transaction.',
@@ -164,7 +168,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   'transaction.released': event => ({
     sentence:
       event.facts.reason === 'ended'
-        ? `${transaction(event, event.facts.producerId)} has ended in ${partitions(event.about.topics)}`
+        ? `${transactionSubject(event, event.facts.producerId)} has ended in ${partitions(event.about.topics)}`
         : `Node ${event.node} no longer leads ${partitions(event.about.topics)}`,
     severity: event.facts.reason === 'ended' ? 'good' : 'plain',
   }),

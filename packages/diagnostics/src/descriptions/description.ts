@@ -31,7 +31,7 @@ export type Describers<Kind extends StoryEvent['kind']> = {
 export type KindsOf<Word extends string> = Extract<StoryEvent['kind'], `${Word}.${string}`>
 
 /** Returns `by alice`, or identifies the client if it is not authenticated. */
-export function byWhom({ by, facts }: StoryEvent): string | null {
+export function requesterText({ by, facts }: StoryEvent): string | null {
   if (by === null) return null
   const client = 'client' in facts ? facts.client : undefined
   if (by !== 'User:ANONYMOUS') return `by ${named(by.replace(/^User:/, ''))}`

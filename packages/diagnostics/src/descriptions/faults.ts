@@ -1,5 +1,5 @@
 /** Describes the faults that a chaos run or the lab injected into a node. */
-import { subjectOf } from '../absences.ts'
+import { affectedNodeOf } from '../absences.ts'
 import { named } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'
 
@@ -26,7 +26,7 @@ const actionTexts = new Map(
 
 function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
   const { tool, action } = event.facts
-  const node = `node ${subjectOf(event)}`
+  const node = `node ${affectedNodeOf(event)}`
   const actionText =
     actionTexts.get(action)?.replace('NODE', node) ??
     `tampered with the files of ${node}: ${named(action)}`

@@ -1,5 +1,5 @@
 /** Describes events about nodes, their disks and the quorum. */
-import { subjectOf, type StoryEvent } from '../absences.ts'
+import { affectedNodeOf, type StoryEvent } from '../absences.ts'
 import {
   counted,
   duration,
@@ -9,24 +9,24 @@ import {
   nodes,
   roughly,
   sizeText,
-  someOf,
+  abbreviatedList,
 } from '../words.ts'
 import {
-  byWhom,
+  requesterText,
   type EventOfKind,
   type KindsOf,
   type Describers,
   type DescriptionDraft,
 } from './description.ts'
 
-const node = (event: StoryEvent): string => `Node ${subjectOf(event)}`
-const disk = (event: StoryEvent): string => `The disk of node ${subjectOf(event)}`
-const free = (bytes: number | null): string | null =>
+const node = (event: StoryEvent): string => `Node ${affectedNodeOf(event)}`
+const disk = (event: StoryEvent): string => `The disk of node ${affectedNodeOf(event)}`
+const freeSpaceText = (bytes: number | null): string | null =>
   bytes === null ? null : `${sizeText(bytes)} free`
 
 const errorLengthMax = 200
 
-function away(event: EventOfKind<'node.away'>): DescriptionDraft {
+function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
   const { how, seenBy, error, backTime } = event.facts
   const { pauseMs } = event.cost
   const common = {
@@ -75,14 +75,14 @@ function away(event: EventOfKind<'node.away'>): DescriptionDraft {
   }
 }
 
-function started(event: EventOfKind<'node.started'>): DescriptionDraft {
+function describeStart(event: EventOfKind<'node.started'>): DescriptionDraft {
   const { version, previous, previousVersion, changedSettings } = event.facts
   const keys = (changedSettings ?? []).map(({ key }) => named(key))
   const changes = [
     ...(previousVersion === null || previousVersion === version
       ? []
       : [`version ${named(version)}`]),
-    ...(keys.length === 0 ? [] : [`a changed ${someOf(keys, 2)}`]),
+    ...(keys.length === 0 ? [] : [`a changed ${abbreviatedList(keys, 2)}`]),
   ]
   return {
     sentence: `${node(event)} started${changes.length === 0 ? '' : ` with ${listed(changes)}`}`,
@@ -96,7 +96,7 @@ function started(event: EventOfKind<'node.started'>): DescriptionDraft {
   }
 }
 
-const fencedBecause = {
+const fenceReasonTexts = {
   linkBroken: 'its link broke',
   sessionTimeout: 'its session timed out',
   silent: 'it is unresponsive',
@@ -105,16 +105,16 @@ const fencedBecause = {
   asked: 'it requested fencing',
 }
 
-function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): DescriptionDraft {
-  const former = facts.former === null ? 'The previous leader' : `Node ${facts.former}`
-  const because = {
+function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): DescriptionDraft {
+  const previousLeader = facts.former === null ? 'The previous leader' : `Node ${facts.former}`
+  const reasonText = {
     founded: 'The quorum was just bootstrapped.',
     started: 'It had found no leader since it started.',
-    linkBroken: `${former} was the leader until its link broke.`,
-    silent: `${former} was the leader until it stopped responding for much longer than usual, or for controller.quorum.fetch.timeout.ms.`,
-    handedOver: `${former} transferred leadership before shutting down.`,
-    removed: `${former} is no longer a voter.`,
-    resigned: `${former} resigned or restarted.`,
+    linkBroken: `${previousLeader} was the leader until its link broke.`,
+    silent: `${previousLeader} was the leader until it stopped responding for much longer than usual, or for controller.quorum.fetch.timeout.ms.`,
+    handedOver: `${previousLeader} transferred leadership before shutting down.`,
+    removed: `${previousLeader} is no longer a voter.`,
+    resigned: `${previousLeader} resigned or restarted.`,
     noMajority: 'It had resigned because a majority of voters stopped fetching from it.',
     challenged: 'Another voter started an election.',
     unknown: 'The reason for the election is unknown.',
@@ -124,7 +124,7 @@ function quorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): Descriptio
   return {
     sentence: `Node ${facts.leader} became the quorum leader in epoch ${figure(facts.epoch)}`,
     detail: pause,
-    rule: `${because}${votes}`,
+    rule: `${reasonText}${votes}`,
     loss: 'Nothing. A majority elects only a voter that has every committed change.',
     cost: pause,
   }
@@ -137,7 +137,7 @@ const diskLow = (event: StoryEvent, usableBytes: number | null): DescriptionDraf
 
 const diskFull = (event: StoryEvent, usableBytes: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is full`,
-  detail: free(usableBytes),
+  detail: freeSpaceText(usableBytes),
   severity: 'bad',
   rule: 'A node rejects produce requests when only its reserve (disk.reserve.bytes) is left.',
   next: 'It accepts writes again as soon as space is freed, without a restart.',
@@ -169,8 +169,8 @@ export const nodeDescribers: Describers<
     'node' | 'peer' | 'broker' | 'disk' | 'storage' | 'quorum' | 'controller' | 'journal' | 'format'
   >
 > = {
-  'node.away': away,
-  'node.started': started,
+  'node.away': describeOutage,
+  'node.started': describeStart,
   'node.stopping': event => ({ sentence: `${node(event)} is shutting down` }),
   'node.stopped': event => ({ sentence: `${node(event)} has shut down` }),
   'node.died': event => ({
@@ -187,16 +187,16 @@ export const nodeDescribers: Describers<
     severity: 'bad',
   }),
   'peer.gone': event => ({
-    sentence: `Node ${event.node} lost its link to node ${subjectOf(event)}`,
+    sentence: `Node ${event.node} lost its link to node ${affectedNodeOf(event)}`,
     severity: 'warn',
   }),
   'peer.unreachable': event => ({
-    sentence: `Node ${event.node} cannot reach node ${subjectOf(event)}`,
+    sentence: `Node ${event.node} cannot reach node ${affectedNodeOf(event)}`,
     detail: named(event.facts.reason),
     severity: 'warn',
   }),
   'peer.back': event => ({
-    sentence: `Node ${event.node} reconnected to node ${subjectOf(event)}`,
+    sentence: `Node ${event.node} reconnected to node ${affectedNodeOf(event)}`,
     detail: `after ${duration(event.facts.awayMs)}`,
     severity: 'good',
   }),
@@ -219,23 +219,23 @@ export const nodeDescribers: Describers<
   'broker.stopping': event => ({ sentence: `${node(event)} began a controlled shutdown` }),
   'broker.fenced': event => {
     const { reason, silentMs, patienceMs } = event.facts
-    const isSilent = reason === 'sessionTimeout' || reason === 'silent'
-    const when =
+    const isUnresponsive = reason === 'sessionTimeout' || reason === 'silent'
+    const timeoutText =
       patienceMs === undefined
         ? 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat.'
         : `Its failure detection timeout was ${duration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
     return {
-      sentence: `${node(event)} is fenced, because ${fencedBecause[reason]}`,
+      sentence: `${node(event)} is fenced, because ${fenceReasonTexts[reason]}`,
       detail:
-        isSilent && silentMs !== null
+        isUnresponsive && silentMs !== null
           ? `${reason === 'silent' ? 'no response' : 'no heartbeat'} for ${duration(silentMs)}`
           : null,
-      rule: `${when} A fenced broker cannot be a leader or an in-sync replica.`,
+      rule: `${timeoutText} A fenced broker cannot be a leader or an in-sync replica.`,
     }
   },
   'broker.unregistered': event => ({
     sentence: `${node(event)} was removed from the cluster`,
-    detail: byWhom(event),
+    detail: requesterText(event),
   }),
 
   'disk.low': event => ({
@@ -255,7 +255,7 @@ export const nodeDescribers: Describers<
   },
   'disk.freed': event => ({
     sentence: `${disk(event)} has free space again`,
-    detail: free(event.facts.usableBytes),
+    detail: freeSpaceText(event.facts.usableBytes),
     severity: 'good',
   }),
   'disk.hung': event => diskHung(event, event.facts.waitMs),
@@ -275,28 +275,28 @@ export const nodeDescribers: Describers<
     severity: 'good',
   }),
 
-  'quorum.leader': quorumLeader,
+  'quorum.leader': describeQuorumLeader,
   'quorum.lost': ({ facts }) => ({
     sentence: 'The quorum has no leader',
     severity: 'bad',
     rule: `An election needs ${(facts.voters.length >> 1) + 1} of the ${counted(facts.voters.length, 'voter')}.`,
     cost: 'Leaders, ISRs, topics and configs cannot change.',
   }),
-  'quorum.found': ({ node: describer, facts, cost }) => ({
-    sentence: `Node ${describer} found the quorum leader, node ${facts.leader}`,
+  'quorum.found': ({ node: reporter, facts, cost }) => ({
+    sentence: `Node ${reporter} found the quorum leader, node ${facts.leader}`,
     detail: cost.pauseMs === undefined ? null : `after ${duration(cost.pauseMs)}`,
     severity: 'good',
   }),
   'quorum.voters': event => ({
     sentence: `The voters are now ${nodes(event.facts.voters)}`,
     detail: {
-      asked: byWhom(event),
+      asked: requesterText(event),
       diskLost: 'a voter lost its disk',
       diskReplaced: 'a voter has a new disk',
     }[event.facts.reason],
   }),
-  'quorum.truncated': ({ node: describer, facts }) => ({
-    sentence: `Node ${describer} truncated uncommitted metadata`,
+  'quorum.truncated': ({ node: reporter, facts }) => ({
+    sentence: `Node ${reporter} truncated uncommitted metadata`,
     rule: `A follower's log must match that of its leader, node ${facts.leader}.`,
     loss: 'Nothing that was acknowledged to a client.',
   }),
@@ -304,8 +304,8 @@ export const nodeDescribers: Describers<
     sentence: `Node ${event.node} became the active controller`,
     rule: 'The quorum leader becomes the controller once it has replayed its log.',
   }),
-  'controller.resigned': ({ node: describer, facts }) => ({
-    sentence: `Node ${describer} resigned as controller`,
+  'controller.resigned': ({ node: reporter, facts }) => ({
+    sentence: `Node ${reporter} resigned as controller`,
     detail: {
       stopping: 'shutting down',
       removed: 'no longer a voter',
@@ -316,8 +316,8 @@ export const nodeDescribers: Describers<
     severity: facts.reason === 'noMajority' ? 'warn' : 'plain',
   }),
 
-  'journal.gap': ({ node: describer, facts }) => ({
-    sentence: `Node ${describer} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
+  'journal.gap': ({ node: reporter, facts }) => ({
+    sentence: `Node ${reporter} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
     rule: 'It received this metadata as a snapshot, so only other nodes have the events.',
   }),
   'format.raised': ({ facts }) => ({

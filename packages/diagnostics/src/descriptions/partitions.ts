@@ -1,5 +1,5 @@
 /** Describes events about leaders, replicas and their logs. */
-import { subjectOf } from '../absences.ts'
+import { affectedNodeOf } from '../absences.ts'
 import {
   capital,
   counted,
@@ -7,19 +7,19 @@ import {
   figure,
   nodes,
   partitions,
-  partitionsThat,
+  partitionsWithVerb,
   sizeText,
   topicNames,
 } from '../words.ts'
 import {
-  byWhom,
+  requesterText,
   type EventOfKind,
   type KindsOf,
   type Describers,
   type DescriptionDraft,
 } from './description.ts'
 
-const elections = {
+const electionTexts = {
   isr: {
     rule: 'The first in-sync replica in the assignment becomes the leader.',
     loss: 'Nothing committed. Each new leader was in the ISR, so it has every committed record.',
@@ -38,17 +38,21 @@ const elections = {
   },
 }
 
-function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): DescriptionDraft {
+function describeLeaderChange({
+  about,
+  facts,
+  cost,
+}: EventOfKind<'partition.leader'>): DescriptionDraft {
   const { from, to, reason, rule } = facts
   const isPreferredElection = reason === 'rebalance' || reason === 'preferredElection'
   const pause = cost.pauseMs === undefined ? null : duration(cost.pauseMs)
-  const led =
+  const summary =
     from.length === 0
-      ? `${partitionsThat(about.topics, 'has', 'have')} a leader again: ${nodes(to)}`
+      ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${nodes(to)}`
       : `The leadership of ${partitions(about.topics)} moved from ${nodes(from)} to ${nodes(to)}`
   return {
-    ...elections[rule],
-    sentence: led,
+    ...electionTexts[rule],
+    sentence: summary,
     detail: pause === null || isPreferredElection ? null : `${pause} without a leader`,
     severity:
       rule === 'outOfSync' || rule === 'compared' ? 'warn' : from.length === 0 ? 'good' : 'plain',
@@ -63,7 +67,7 @@ function leader({ about, facts, cost }: EventOfKind<'partition.leader'>): Descri
   }
 }
 
-function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
+function describeIsrShrink({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
   const isPlanned = facts.reason === 'reassignment'
   return {
     sentence: `${capital(nodes(facts.removed))} left the ISR of ${partitions(about.topics)}`,
@@ -76,9 +80,9 @@ function shrunk({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
   }
 }
 
-function failing(event: EventOfKind<'replica.failing'>): DescriptionDraft {
+function describeFailingReplica(event: EventOfKind<'replica.failing'>): DescriptionDraft {
   const { reason, lagMs, lagRecords } = event.facts
-  const what = {
+  const predicate = {
     lagging: 'is lagging',
     lostLog: 'has lost records that it had replicated',
     diskFull: 'has no disk space for more records',
@@ -90,7 +94,7 @@ function failing(event: EventOfKind<'replica.failing'>): DescriptionDraft {
     ...(lagRecords === null ? [] : [counted(lagRecords, 'record')]),
   ]
   return {
-    sentence: `Node ${subjectOf(event)} ${what}`,
+    sentence: `Node ${affectedNodeOf(event)} ${predicate}`,
     detail: reason === 'lagging' && lags.length > 0 ? `by ${lags.join(', ')}` : null,
     severity: 'warn',
     rule:
@@ -100,7 +104,12 @@ function failing(event: EventOfKind<'replica.failing'>): DescriptionDraft {
   }
 }
 
-function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): DescriptionDraft {
+function describeTruncation({
+  node,
+  about,
+  facts,
+  cost,
+}: EventOfKind<'log.truncated'>): DescriptionDraft {
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
   const where = `of ${partitions(about.topics)}`
@@ -130,9 +139,9 @@ function truncated({ node, about, facts, cost }: EventOfKind<'log.truncated'>): 
 export const partitionDescribers: Describers<
   KindsOf<'partition' | 'isr' | 'replica' | 'log' | 'records' | 'segments' | 'leaders' | 'election'>
 > = {
-  'partition.leader': leader,
+  'partition.leader': describeLeaderChange,
   'partition.offline': ({ about, facts }) => ({
-    sentence: `${partitionsThat(about.topics, 'has', 'have')} no leader`,
+    sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} no leader`,
     detail: facts.waitsFor.length === 0 ? null : `waiting for ${nodes(facts.waitsFor)}`,
     severity: 'bad',
     rule: {
@@ -144,27 +153,27 @@ export const partitionDescribers: Describers<
     }[facts.rule],
     cost: 'Reads and writes fail.',
   }),
-  'isr.shrunk': shrunk,
+  'isr.shrunk': describeIsrShrink,
   'isr.expanded': ({ about, facts }) => ({
     sentence: `${capital(nodes(facts.added))} ${facts.added.length === 1 ? 'is' : 'are'} in sync on ${partitions(about.topics)}`,
     severity: 'good',
     rule: 'A replica joins the ISR when it has every committed record.',
   }),
-  'replica.failing': failing,
+  'replica.failing': describeFailingReplica,
   'replica.caughtUp': event => ({
-    sentence: `Node ${subjectOf(event)} has caught up`,
+    sentence: `Node ${affectedNodeOf(event)} has caught up`,
     severity: 'good',
   }),
   'replica.deletion': event => {
     const state = event.facts.replicaStates.at(-1)
-    const what =
+    const predicate =
       state === 'deletionIneligible'
         ? 'is down and has yet to delete'
         : state === 'deletionStarted'
           ? 'is deleting'
           : 'has deleted'
     return {
-      sentence: `Node ${subjectOf(event)} ${what} its replicas of ${topicNames(event.about.topics)}`,
+      sentence: `Node ${affectedNodeOf(event)} ${predicate} its replicas of ${topicNames(event.about.topics)}`,
     }
   },
   'replica.damaged': ({ node, about, facts }) => ({
@@ -193,7 +202,7 @@ export const partitionDescribers: Describers<
     sentence: `Node ${node} quarantined its replica of ${partitions(about.topics)} and is rebuilding it from the leader`,
   }),
   'replica.salvaged': ({ node, about, facts, cost }) => ({
-    sentence: `${partitionsThat(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
+    sentence: `${partitionsWithVerb(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
     detail: `on node ${node}`,
     severity: 'bad',
     rule: 'No replica had an intact log.',
@@ -202,7 +211,7 @@ export const partitionDescribers: Describers<
         ? 'An unknown number of records.'
         : `The records at ${counted(cost.lostRecords, 'offset')}.`,
   }),
-  'log.truncated': truncated,
+  'log.truncated': describeTruncation,
   'records.lost': ({ about, facts }) => ({
     sentence: `${partitions(about.topics)} may have lost committed records`,
     detail: facts.reason === 'diskLost' ? 'disk lost' : 'unclean election',
@@ -233,7 +242,7 @@ export const partitionDescribers: Describers<
   }),
   'election.requested': event => ({
     sentence: `${event.facts.type === 'unclean' ? 'An unclean' : 'A preferred'} leader election was requested`,
-    detail: byWhom(event),
+    detail: requesterText(event),
     severity: event.facts.type === 'unclean' ? 'warn' : 'plain',
   }),
 }

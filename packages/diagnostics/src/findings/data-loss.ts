@@ -1,12 +1,12 @@
 /** The rule for acknowledged records that were lost recently. */
-import { overlap } from '../causes.ts'
-import { summed } from '../incidents.ts'
+import { sharesPartition } from '../causes.ts'
+import { mergeEvents } from '../incidents.ts'
 import { concerns } from '@trimaran/journal/partition-ranges'
 import type { StoryEvent } from '../story.ts'
-import type { Situation } from '../view.ts'
+import type { ClusterState } from '../view.ts'
 import { counted, partitionCount, partitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
-import { problemsOf, topicsOf } from './replicas.ts'
+import { replicaProblemsOf, topicsOf } from './replicas.ts'
 
 /** A loss is a single event, so it stays in the verdict long enough for an operator to see it. */
 export const lossReportedForMs = 3_600_000
@@ -31,27 +31,27 @@ export const isLossEvent = (event: StoryEvent): boolean =>
  * Only the leader reports the loss of deleted segments, but the loss requires a deletion on every
  * replica. Returns the other replicas' events.
  */
-function deletionsBehind(loss: StoryEvent | undefined, { story }: Situation): StoryEvent[] {
+function relatedDeletions(loss: StoryEvent | undefined, { history }: ClusterState): StoryEvent[] {
   if (loss?.kind !== 'replica.salvaged' || loss.facts.reason !== 'missing') return []
-  const deletions = story.events.filter(
+  const deletions = history.events.filter(
     each =>
       each.kind === 'replica.damaged' &&
       each.facts.reason === 'missingStart' &&
       each.node !== loss.node &&
       each.time <= lastTimeOf(loss) + clockSlackMs &&
       each.time > loss.time - lossReportedForMs &&
-      overlap(each.about, { topics: loss.about.topics ?? [] }),
+      sharesPartition(each.about, { topics: loss.about.topics ?? [] }),
   )
   return [...new Map(deletions.map(each => [each.node, each])).values()]
 }
 
 /** Returns the recent losses, except those that `trimaran strays restore` has undone. */
-function lossesOf(situation: Situation): StoryEvent[] {
-  const restored = problemsOf(situation, 'restored')
-  const outstanding = { topics: topicsOf(problemsOf(situation, 'quarantined')) }
+function recentLosses(cluster: ClusterState): StoryEvent[] {
+  const restored = replicaProblemsOf(cluster, 'restored')
+  const outstanding = { topics: topicsOf(replicaProblemsOf(cluster, 'quarantined')) }
   const isRestored = (loss: StoryEvent): boolean => {
     // Corrupt and missing records are in no stray folder.
-    if (loss.kind === 'replica.salvaged' || overlap(loss.about, outstanding)) return false
+    if (loss.kind === 'replica.salvaged' || sharesPartition(loss.about, outstanding)) return false
     const folders = restored.filter(
       ({ topic, partition, timeMs }) =>
         timeMs >= loss.time - clockSlackMs && concerns(loss.about, topic, partition),
@@ -61,16 +61,16 @@ function lossesOf(situation: Situation): StoryEvent[] {
       partitionCount(topicsOf(folders)) >= partitionCount(loss.about.topics)
     )
   }
-  return situation.story.events.filter(
+  return cluster.history.events.filter(
     each =>
       isLossEvent(each) &&
-      situation.nowMs - lastTimeOf(each) < lossReportedForMs &&
+      cluster.nowMs - lastTimeOf(each) < lossReportedForMs &&
       !isRestored(each),
   )
 }
 
-export const recordsLost: HealthRule = (situation, remedies) => {
-  const all = lossesOf(situation)
+export const recordsLost: HealthRule = (cluster, remedies) => {
+  const all = recentLosses(cluster)
   if (all.length === 0) return null
   const heading = { rule: 'recordsLost', severity: 'bad', label: 'Records lost' } as const
   const losses = all.filter(isCommittedLoss)
@@ -78,7 +78,7 @@ export const recordsLost: HealthRule = (situation, remedies) => {
     const count = all.reduce((sum, each) => sum + uncommittedCountOf(each), 0)
     return {
       ...heading,
-      sentence: `${partitions(summed(all).about.topics)} lost up to ${counted(count, 'record')} acknowledged with acks=1.`,
+      sentence: `${partitions(mergeEvents(all).about.topics)} lost up to ${counted(count, 'record')} acknowledged with acks=1.`,
       symptoms: all.toReversed(),
       note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
       remedies: [
@@ -99,22 +99,24 @@ export const recordsLost: HealthRule = (situation, remedies) => {
     losses.map(each => (each.kind === 'records.lost' ? each.facts.reason : each.kind)),
   )
   const isUnclean = reasons.has('uncleanElection')
-  const how = isUnclean
+  const causeText = isUnclean
     ? ' in an unclean election'
     : reasons.has('diskLost')
       ? ' in a disk failure'
       : ''
-  const where = partitions(summed(losses).about.topics)
+  const partitionsText = partitions(mergeEvents(losses).about.topics)
   const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
   return {
     ...heading,
     sentence:
       count > 0
-        ? `${where} lost ${counted(count, 'committed record')}${how}.`
-        : `${where} may have lost committed records${how}.`,
-    symptoms: losses.toReversed().toSpliced(1, 0, ...deletionsBehind(losses.at(-1), situation)),
+        ? `${partitionsText} lost ${counted(count, 'committed record')}${causeText}.`
+        : `${partitionsText} may have lost committed records${causeText}.`,
+    symptoms: losses.toReversed().toSpliced(1, 0, ...relatedDeletions(losses.at(-1), cluster)),
     remedies: [
-      ...(isUnclean && count === 0 ? situation.away.flatMap(node => remedies.forAway(node)) : []),
+      ...(isUnclean && count === 0
+        ? cluster.downNodes.flatMap(node => remedies.forDownNode(node))
+        : []),
       ...(isUnclean || reasons.has('log.truncated')
         ? [{ text, command: remedies.restoreStrays() }]
         : []),

@@ -2,133 +2,140 @@
 import type { NodeId } from '@trimaran/common'
 import type { Condition, ConditionKind } from '../conditions.ts'
 import type { StoryEvent } from '../story.ts'
-import { openOf, type Situation } from '../view.ts'
+import { openOf, type ClusterState } from '../view.ts'
 import { ascending, nodes, roughly } from '../words.ts'
-import { type HealthRule, ofNodes, underReplicatedText, riskOf } from './finding.ts'
+import {
+  type HealthRule,
+  nodeConditionEvents,
+  underReplicatedText,
+  failureRiskText,
+} from './finding.ts'
 
 /** A healthy device may take a second or two under heavy writeback. */
 const diskWaitMsMax = 3000
-const soonMs = 6 * 3_600_000
+const fullWarningMs = 6 * 3_600_000
 
-const reportHoldsMs = 600_000
+const reportValidMs = 600_000
 
 /** Returns the running nodes whose events show this disk condition. */
-function nodesWith(situation: Situation, kind: ConditionKind): NodeId[] {
+function nodesWith(cluster: ClusterState, kind: ConditionKind): NodeId[] {
   // The controller is notified when a disk problem starts, but not when it ends.
-  const holds = ({ latest }: Condition): boolean =>
-    latest.kind !== 'disk.reported' || situation.nowMs - latest.time < reportHoldsMs
-  const ids = openOf(situation.story, kind)
-    .filter(holds)
+  const isCurrent = ({ latest }: Condition): boolean =>
+    latest.kind !== 'disk.reported' || cluster.nowMs - latest.time < reportValidMs
+  const ids = openOf(cluster.history, kind)
+    .filter(isCurrent)
     .map(({ node }) => node)
-  return ascending(ids).filter(id => !situation.away.includes(id))
+  return ascending(ids).filter(id => !cluster.downNodes.includes(id))
 }
 
 /** Prefers the nodes' current state, and falls back to events if there is no snapshot. */
-export const fullNodes = (situation: Situation): NodeId[] =>
-  situation.view?.nodes.filter(each => each.hasFullDisk).map(({ id }) => id) ??
-  nodesWith(situation, 'diskFull')
+export const fullDiskNodes = (cluster: ClusterState): NodeId[] =>
+  cluster.snapshot?.nodes.filter(each => each.hasFullDisk).map(({ id }) => id) ??
+  nodesWith(cluster, 'diskFull')
 
-export const slowNodes = (situation: Situation): NodeId[] =>
+export const slowDiskNodes = (cluster: ClusterState): NodeId[] =>
   ascending([
-    ...nodesWith(situation, 'diskSlow'),
-    ...(situation.view?.nodes ?? [])
+    ...nodesWith(cluster, 'diskSlow'),
+    ...(cluster.snapshot?.nodes ?? [])
       .filter(each => each.diskWaitMs > diskWaitMsMax)
       .map(({ id }) => id),
   ])
 
-const disksAre = (ids: readonly NodeId[]): string =>
+const disksSubject = (ids: readonly NodeId[]): string =>
   ids.length === 1 ? `The disk of ${nodes(ids)} is` : `The disks of ${nodes(ids)} are`
-export const fullText = (ids: readonly NodeId[]): string => `${disksAre(ids)} full.`
+export const diskFullText = (ids: readonly NodeId[]): string => `${disksSubject(ids)} full.`
 
 /**
  * Returns a disk condition's events after the ISR shrinks they caused, so that the chain shows the
  * impact.
  */
 function withEffects(
-  situation: Situation,
+  cluster: ClusterState,
   kind: ConditionKind,
   ids: readonly NodeId[],
 ): StoryEvent[] {
-  const own = ofNodes(situation, kind, ids)
+  const diskEvents = nodeConditionEvents(cluster, kind, ids)
   const isEffect = ({ id }: StoryEvent): boolean =>
-    situation.story.chainOf(id).some(cause => own.some(each => each.id === cause.id))
-  return [...ofNodes(situation, 'outOfSync', ids).filter(isEffect), ...own]
+    cluster.history.chainOf(id).some(cause => diskEvents.some(each => each.id === cause.id))
+  return [...nodeConditionEvents(cluster, 'outOfSync', ids).filter(isEffect), ...diskEvents]
 }
 
-export const diskFull: HealthRule = (situation, remedies) => {
-  const ids = fullNodes(situation)
+export const diskFull: HealthRule = (cluster, remedies) => {
+  const ids = fullDiskNodes(cluster)
   if (ids.length === 0) return null
   return {
     rule: 'diskFull',
     severity: 'bad',
     label: 'Disk full',
-    sentence: fullText(ids),
-    symptoms: withEffects(situation, 'diskFull', ids),
-    note: riskOf(situation) === null ? underReplicatedText(situation) : null,
+    sentence: diskFullText(ids),
+    symptoms: withEffects(cluster, 'diskFull', ids),
+    note: failureRiskText(cluster) === null ? underReplicatedText(cluster) : null,
     remedies: ids.flatMap(node => remedies.forFullDisk(node)),
   }
 }
 
 /** A hung disk can get its node fenced, so the node counts for as long as it responds. */
-const hungNodes = ({ story, view }: Situation): NodeId[] =>
-  ascending(openOf(story, 'diskHung').map(({ node }) => node)).filter(
-    node => view === null || view.nodes.some(({ id, answers }) => id === node && answers === true),
+const hungDiskNodes = ({ history, snapshot }: ClusterState): NodeId[] =>
+  ascending(openOf(history, 'diskHung').map(({ node }) => node)).filter(
+    node =>
+      snapshot === null ||
+      snapshot.nodes.some(({ id, answers }) => id === node && answers === true),
   )
 
-export const diskHung: HealthRule = (situation, remedies) => {
-  const ids = hungNodes(situation)
+export const diskHung: HealthRule = (cluster, remedies) => {
+  const ids = hungDiskNodes(cluster)
   if (ids.length === 0) return null
   return {
     rule: 'diskHung',
     severity: 'bad',
     label: 'Disk hung',
-    sentence: `${disksAre(ids)} hung.`,
-    symptoms: ofNodes(situation, 'diskHung', ids),
+    sentence: `${disksSubject(ids)} hung.`,
+    symptoms: nodeConditionEvents(cluster, 'diskHung', ids),
     note: 'In-sync replicas on other nodes take over. A partition without one stalls.',
     remedies: ids.map(node => ({
       // A clean shutdown would wait for the disk.
       text: `Kill node ${node} and check its volume.`,
-      command: remedies.local('cluster', 'kill', node),
+      command: remedies.localCommand('cluster', 'kill', node),
     })),
   }
 }
 
-export const slowDisk: HealthRule = (situation, remedies) => {
-  const hung = hungNodes(situation)
-  const ids = slowNodes(situation).filter(id => !hung.includes(id))
+export const slowDisk: HealthRule = (cluster, remedies) => {
+  const hung = hungDiskNodes(cluster)
+  const ids = slowDiskNodes(cluster).filter(id => !hung.includes(id))
   if (ids.length === 0) return null
   return {
     rule: 'slowDisk',
     severity: 'warn',
     label: 'Slow disk',
-    sentence: `${disksAre(ids)} slow.`,
-    symptoms: withEffects(situation, 'diskSlow', ids),
+    sentence: `${disksSubject(ids)} slow.`,
+    symptoms: withEffects(cluster, 'diskSlow', ids),
     note: 'It delays writes with acks=all on every partition where it hosts an in-sync replica.',
     remedies: ids.flatMap(node => remedies.forSlowDisk(node)),
   }
 }
 
-export const soonFull: HealthRule = (situation, remedies) => {
-  const ids = nodesWith(situation, 'diskLow').filter(id => !fullNodes(situation).includes(id))
-  const [first] = openOf(situation.story, 'diskLow')
+export const soonFull: HealthRule = (cluster, remedies) => {
+  const ids = nodesWith(cluster, 'diskLow').filter(id => !fullDiskNodes(cluster).includes(id))
+  const [first] = openOf(cluster.history, 'diskLow')
     .filter(({ node }) => ids.includes(node))
     .map(({ node, latest }) => {
       const inMs = latest.kind === 'disk.low' ? latest.facts.fullInMs : null
       return {
         node,
         latest,
-        leftMs: inMs === null ? Infinity : latest.time + inMs - situation.nowMs,
+        remainingMs: inMs === null ? Infinity : latest.time + inMs - cluster.nowMs,
       }
     })
     // If the estimated time has passed, the disk has stopped filling.
-    .filter(({ leftMs }) => leftMs > 0 && leftMs < soonMs)
-    .sort((a, b) => a.leftMs - b.leftMs)
+    .filter(({ remainingMs }) => remainingMs > 0 && remainingMs < fullWarningMs)
+    .sort((a, b) => a.remainingMs - b.remainingMs)
   if (first === undefined) return null
   return {
     rule: 'soonFull',
     severity: 'warn',
     label: 'Low disk space',
-    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughly(first.leftMs)}.`,
+    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughly(first.remainingMs)}.`,
     symptoms: [first.latest],
     note: 'The node will then reject produce requests.',
     remedies: remedies.forFullDisk(first.node),

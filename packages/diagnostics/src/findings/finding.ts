@@ -4,13 +4,13 @@
  * stalled group, `hanging` a hanging transaction, and `fragile` reduced redundancy.
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { overlap } from '../causes.ts'
+import { sharesPartition } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
 import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { StoryEvent } from '../story.ts'
-import { openOf, partitionsWhere, type Situation } from '../view.ts'
-import { capital, nodes, partitionsThat } from '../words.ts'
+import { openOf, partitionsWhere, type ClusterState } from '../view.ts'
+import { capital, nodes, partitionsWithVerb } from '../words.ts'
 
 export type Rule =
   | 'cutOff'
@@ -48,53 +48,64 @@ export interface Finding {
   readonly remedies: readonly Remedy[]
 }
 
-export type HealthRule = (situation: Situation, remedies: Remedies) => Finding | null
+export type HealthRule = (cluster: ClusterState, remedies: Remedies) => Finding | null
 
 export const eventsOf = (conditions: readonly Condition[]): StoryEvent[] =>
   conditions.map(({ event }) => event)
 
-export const ofNodes = (
-  { story }: Situation,
+export const nodeConditionEvents = (
+  { history }: ClusterState,
   kind: ConditionKind,
   ids: readonly NodeId[],
-): StoryEvent[] => eventsOf(openOf(story, kind).filter(({ node }) => ids.includes(node)))
+): StoryEvent[] => eventsOf(openOf(history, kind).filter(({ node }) => ids.includes(node)))
 
-export const ofPartitions = (
-  { story }: Situation,
+export const partitionConditionEvents = (
+  { history }: ClusterState,
   kind: ConditionKind,
   topics: readonly TopicPartitions[],
-): StoryEvent[] => eventsOf(openOf(story, kind)).filter(({ about }) => overlap(about, { topics }))
+): StoryEvent[] =>
+  eventsOf(openOf(history, kind)).filter(({ about }) => sharesPartition(about, { topics }))
 
-export const are = (ids: readonly NodeId[], one: string, many: string): string =>
-  `${capital(nodes(ids))} ${ids.length === 1 ? one : many}`
+export const nodesWithVerb = (ids: readonly NodeId[], singular: string, plural: string): string =>
+  `${capital(nodes(ids))} ${ids.length === 1 ? singular : plural}`
 
-export const missing = ({ away }: Situation): string | null =>
-  away.length === 0 ? null : `${are(away, 'is', 'are')} down or unreachable.`
+export const downNodesText = ({ downNodes }: ClusterState): string | null =>
+  downNodes.length === 0 ? null : `${nodesWithVerb(downNodes, 'is', 'are')} down or unreachable.`
 
-export const underReplicatedText = ({ short }: Situation): string | null =>
-  short.length === 0 ? null : `${partitionsThat(short, 'is', 'are')} under-replicated.`
+export const underReplicatedText = ({ underReplicated }: ClusterState): string | null =>
+  underReplicated.length === 0
+    ? null
+    : `${partitionsWithVerb(underReplicated, 'is', 'are')} under-replicated.`
 
 /** Describes the impact of one more node failure. Null if there is none, or it is unknown. */
-export function riskOf({ view, voters, away, lacksQuorum }: Situation): string | null {
+export function failureRiskText({
+  snapshot,
+  voters,
+  downNodes,
+  lacksQuorum,
+}: ClusterState): string | null {
   if (lacksQuorum) return null
-  const left = voters.filter(id => !away.includes(id)).length
-  if (voters.length > 0 && (left - 1) * 2 <= voters.length)
-    return `If ${away.length === 0 ? 'a' : 'one more'} voter fails, the quorum is lost.`
-  const tight = view && partitionsWhere(view, (each, { minInSync }) => isAtMinIsr(each, minInSync))
-  return tight === null || tight.length === 0
+  const liveVoterCount = voters.filter(id => !downNodes.includes(id)).length
+  if (voters.length > 0 && (liveVoterCount - 1) * 2 <= voters.length)
+    return `If ${downNodes.length === 0 ? 'a' : 'one more'} voter fails, the quorum is lost.`
+  const atMinIsr =
+    snapshot && partitionsWhere(snapshot, (each, { minInSync }) => isAtMinIsr(each, minInSync))
+  return atMinIsr === null || atMinIsr.length === 0
     ? null
-    : `${partitionsThat(tight, 'is', 'are')} at the minimum ISR size and cannot lose another replica.`
+    : `${partitionsWithVerb(atMinIsr, 'is', 'are')} at the minimum ISR size and cannot lose another replica.`
 }
 
 /** Names the replicated partitions that the failure of a single rack would take offline. */
-export function rackRiskOf({ view }: Situation): string | null {
-  const racks = new Map(view?.nodes.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack]])))
-  if (view === null || new Set(racks.values()).size < 2) return null
-  const confined = partitionsWhere(view, ({ replicas }) => {
+export function rackRiskText({ snapshot }: ClusterState): string | null {
+  const racks = new Map(
+    snapshot?.nodes.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack]])),
+  )
+  if (snapshot === null || new Set(racks.values()).size < 2) return null
+  const singleRack = partitionsWhere(snapshot, ({ replicas }) => {
     const used = new Set(replicas.map(id => racks.get(id)))
     return replicas.length > 1 && used.size === 1 && !used.has(undefined)
   })
-  return confined.length === 0
+  return singleRack.length === 0
     ? null
-    : `${partitionsThat(confined, 'has', 'have')} all replicas in one rack.`
+    : `${partitionsWithVerb(singleRack, 'has', 'have')} all replicas in one rack.`
 }

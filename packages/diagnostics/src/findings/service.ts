@@ -1,9 +1,9 @@
 /** The rules for nodes that are down and partitions that are unavailable. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { overlap } from '../causes.ts'
+import { sharesPartition } from '../causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { StoryEvent } from '../story.ts'
-import { openOf, partitionsWhere, type Situation } from '../view.ts'
+import { openOf, partitionsWhere, type ClusterState } from '../view.ts'
 import {
   ascending,
   counted,
@@ -11,40 +11,44 @@ import {
   isInternal,
   named,
   partitionCount,
-  partitionsThat,
+  partitionsWithVerb,
   roughly,
   topicNames,
 } from '../words.ts'
 import {
   type HealthRule,
   eventsOf,
-  ofNodes,
-  ofPartitions,
-  are,
-  missing,
+  nodeConditionEvents,
+  partitionConditionEvents,
+  nodesWithVerb,
+  downNodesText,
   underReplicatedText,
-  riskOf,
+  failureRiskText,
 } from './finding.ts'
-import { fullNodes, slowNodes, fullText } from './disks.ts'
+import { fullDiskNodes, slowDiskNodes, diskFullText } from './disks.ts'
 
-const replicasOf = ({ view }: Situation, topics: readonly TopicPartitions[]): Set<NodeId> => {
+const replicasOf = (
+  { snapshot }: ClusterState,
+  topics: readonly TopicPartitions[],
+): Set<NodeId> => {
   const names = new Set(topics.map(({ name }) => name))
-  const own = (view?.topics ?? []).filter(({ name }) => names.has(name))
+  const own = (snapshot?.topics ?? []).filter(({ name }) => names.has(name))
   return new Set(own.flatMap(each => each.partitions.flatMap(({ replicas }) => replicas)))
 }
 
-export const cutOff: HealthRule = (situation, remedies) => {
-  const { view, story, lacksQuorum, nowMs } = situation
-  const via = view?.via ?? null
-  const others = (view?.nodes ?? []).filter(({ id }) => id !== via)
+export const isolatedNode: HealthRule = (cluster, remedies) => {
+  const { snapshot, history, lacksQuorum, nowMs } = cluster
+  const via = snapshot?.via ?? null
+  const others = (snapshot?.nodes ?? []).filter(({ id }) => id !== via)
   if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
     return null
   // Peers that are known to have stopped are a better explanation than a network partition.
-  const hows = eventsOf(openOf(story, 'away')).map(
+  const failureModes = eventsOf(openOf(history, 'away')).map(
     each => each.kind === 'node.away' && each.facts.how,
   )
-  if (hows.some(how => how !== 'silent' && how !== 'cutOff')) return null
-  const symptoms = ofNodes(situation, 'noQuorum', [via])
+  if (failureModes.some(failureMode => failureMode !== 'silent' && failureMode !== 'cutOff'))
+    return null
+  const symptoms = nodeConditionEvents(cluster, 'noQuorum', [via])
   const age =
     symptoms[0] === undefined ? 'may be stale' : `is ${roughly(nowMs - symptoms[0].time)} old`
   return {
@@ -58,21 +62,24 @@ export const cutOff: HealthRule = (situation, remedies) => {
     remedies: [
       {
         text: `Query another node, and check the network of node ${via}.`,
-        command: remedies.local('why'),
+        command: remedies.localCommand('why'),
       },
     ],
   }
 }
 
-export const noQuorum: HealthRule = (situation, remedies) => {
-  const { lacksQuorum, voters, away, view, story } = situation
+export const noQuorum: HealthRule = (cluster, remedies) => {
+  const { lacksQuorum, voters, downNodes, snapshot, history } = cluster
   if (!lacksQuorum) return null
-  const gone = voters.filter(id => away.includes(id))
-  const left = voters.length - gone.length
-  const stuck =
-    view && partitionCount(partitionsWhere(view, ({ isr }) => isr.some(id => away.includes(id))))
-  const writes = stuck ? `Writes with acks=all fail on ${counted(stuck, 'partition')}. ` : ''
-  const symptoms = ofNodes(situation, 'away', gone)
+  const downVoters = voters.filter(id => downNodes.includes(id))
+  const liveVoterCount = voters.length - downVoters.length
+  const blockedCount =
+    snapshot &&
+    partitionCount(partitionsWhere(snapshot, ({ isr }) => isr.some(id => downNodes.includes(id))))
+  const writes = blockedCount
+    ? `Writes with acks=all fail on ${counted(blockedCount, 'partition')}. `
+    : ''
+  const symptoms = nodeConditionEvents(cluster, 'away', downVoters)
   return {
     rule: 'noQuorum',
     severity: 'bad',
@@ -80,69 +87,72 @@ export const noQuorum: HealthRule = (situation, remedies) => {
     sentence:
       voters.length === 0
         ? 'The cluster has no active controller.'
-        : left * 2 > voters.length
+        : liveVoterCount * 2 > voters.length
           ? 'The quorum has no leader, although a majority of its voters is running.'
-          : `No quorum leader can be elected: ${left} of ${counted(voters.length, 'voter')} ${left === 1 ? 'is' : 'are'} available.`,
-    symptoms: [...eventsOf(openOf(story, 'noQuorum')), ...symptoms.toReversed()],
-    why: missing(situation),
+          : `No quorum leader can be elected: ${liveVoterCount} of ${counted(voters.length, 'voter')} ${liveVoterCount === 1 ? 'is' : 'are'} available.`,
+    symptoms: [...eventsOf(openOf(history, 'noQuorum')), ...symptoms.toReversed()],
+    why: downNodesText(cluster),
     note: `${writes}Leaders, topics and configs cannot change.`,
     remedies:
-      gone.length === 0
+      downVoters.length === 0
         ? [
             {
               text: 'An election takes a few seconds. If this persists, check the network between the voters.',
               command: null,
             },
           ]
-        : gone.flatMap(node => remedies.forAway(node)),
+        : downVoters.flatMap(node => remedies.forDownNode(node)),
   }
 }
 
-function rejectedWritesText({ view }: Situation, topics: readonly TopicPartitions[]): string {
+function rejectedWritesText(
+  { snapshot }: ClusterState,
+  topics: readonly TopicPartitions[],
+): string {
   const count = partitionCount(topics)
-  const users = topics.filter(({ name }) => !isInternal(name))
+  const userTopics = topics.filter(({ name }) => !isInternal(name))
   const [only] = topics
   if (only === undefined || topics.length > 1) {
-    const names = topicNames(users.length > 0 ? users : topics, 2)
-    return `${counted(count, 'partition')} reject writes, ${users.length < topics.length && users.length > 0 ? 'including those of' : 'in'} ${names}.`
+    const names = topicNames(userTopics.length > 0 ? userTopics : topics, 2)
+    return `${counted(count, 'partition')} reject writes, ${userTopics.length < topics.length && userTopics.length > 0 ? 'including those of' : 'in'} ${names}.`
   }
-  const all = view?.topics.find(({ name }) => name === only.name)?.partitions.length
-  if (all === undefined) return `${partitionsThat(topics, 'rejects', 'reject')} writes.`
+  const all = snapshot?.topics.find(({ name }) => name === only.name)?.partitions.length
+  if (all === undefined) return `${partitionsWithVerb(topics, 'rejects', 'reject')} writes.`
   const share = count === all ? '' : ` on ${figure(count)} of its ${counted(all, 'partition')}`
   return `${named(only.name)} rejects writes${share}.`
 }
 
-export const writesRefused: HealthRule = (situation, remedies) => {
-  const { refusing, story, behind, view } = situation
-  if (refusing.length === 0) return null
-  const refusals = ofPartitions(situation, 'refused', refusing)
-  const full = fullNodes(situation)
+export const writesRejected: HealthRule = (cluster, remedies) => {
+  const { rejectingWrites, history, outOfSyncNodes, snapshot } = cluster
+  if (rejectingWrites.length === 0) return null
+  const rejections = partitionConditionEvents(cluster, 'refused', rejectingWrites)
+  const full = fullDiskNodes(cluster)
   const symptoms =
-    refusals.length > 0
-      ? refusals
-      : [...minIsrCauses(situation), ...ofNodes(situation, 'diskFull', full)]
+    rejections.length > 0
+      ? rejections
+      : [...minIsrCauses(cluster), ...nodeConditionEvents(cluster, 'diskFull', full)]
   const changes = symptoms
-    .flatMap(({ id }) => story.chainOf(id))
+    .flatMap(({ id }) => history.chainOf(id))
     .filter(({ kind }) => kind === 'config.changed')
-  const holders = replicasOf(situation, refusing)
-  const isHolder = (id: NodeId): boolean => view === null || holders.has(id)
+  const replicaHosts = replicasOf(cluster, rejectingWrites)
+  const hostsReplica = (id: NodeId): boolean => snapshot === null || replicaHosts.has(id)
   return {
     rule: 'writesRefused',
     severity: 'bad',
     label: 'Writes rejected',
-    sentence: rejectedWritesText(situation, refusing),
-    topics: refusing,
+    sentence: rejectedWritesText(cluster, rejectingWrites),
+    topics: rejectingWrites,
     symptoms,
     why:
-      missing(situation) ??
+      downNodesText(cluster) ??
       (full.length > 0
-        ? fullText(full)
+        ? diskFullText(full)
         : 'Fewer replicas are in sync than min.insync.replicas requires.'),
     remedies: [
       ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
-      ...ascending([...behind, ...full])
-        .filter(isHolder)
-        .flatMap(node => forBehind(situation, remedies, node)),
+      ...ascending([...outOfSyncNodes, ...full])
+        .filter(hostsReplica)
+        .flatMap(node => outOfSyncRemedies(cluster, remedies, node)),
     ],
   }
 }
@@ -151,42 +161,49 @@ export const writesRefused: HealthRule = (situation, remedies) => {
  * Returns the events that took partitions below min.insync.replicas. Used when no write has been
  * rejected yet.
  */
-function minIsrCauses(situation: Situation): StoryEvent[] {
-  const shrinks = ofPartitions(situation, 'outOfSync', situation.refusing).toReversed()
-  const change = situation.story.events.findLast(
+function minIsrCauses(cluster: ClusterState): StoryEvent[] {
+  const shrinks = partitionConditionEvents(
+    cluster,
+    'outOfSync',
+    cluster.rejectingWrites,
+  ).toReversed()
+  const change = cluster.history.events.findLast(
     each =>
       each.kind === 'config.changed' &&
       each.time > (shrinks[0]?.time ?? Infinity) &&
       each.facts.changes?.some(({ key }) => key === 'min.insync.replicas') === true &&
-      (each.facts.resource !== 'topic' || overlap(each.about, { topics: situation.refusing })),
+      (each.facts.resource !== 'topic' ||
+        sharesPartition(each.about, { topics: cluster.rejectingWrites })),
   )
   return change === undefined ? shrinks : [change, ...shrinks]
 }
 
-function forBehind(situation: Situation, remedies: Remedies, node: NodeId): Remedy[] {
-  if (situation.away.includes(node)) return remedies.forAway(node)
-  if (fullNodes(situation).includes(node)) return remedies.forFullDisk(node)
-  if (slowNodes(situation).includes(node)) return remedies.forSlowDisk(node)
-  if (situation.view === null) return []
-  const command = remedies.client('topics describe', null, '--under-replicated-partitions')
+function outOfSyncRemedies(cluster: ClusterState, remedies: Remedies, node: NodeId): Remedy[] {
+  if (cluster.downNodes.includes(node)) return remedies.forDownNode(node)
+  if (fullDiskNodes(cluster).includes(node)) return remedies.forFullDisk(node)
+  if (slowDiskNodes(cluster).includes(node)) return remedies.forSlowDisk(node)
+  if (cluster.snapshot === null) return []
+  const command = remedies.clientCommand('topics describe', null, '--under-replicated-partitions')
   return [{ text: `Node ${node} rejoins the ISR automatically once it has caught up.`, command }]
 }
 
-export const unanswered: HealthRule = situation => {
-  const { view, away } = situation
-  const ids = (view?.nodes ?? [])
-    .filter(({ id, answers }) => answers === false && !away.includes(id))
+export const unresponsiveNodes: HealthRule = cluster => {
+  const { snapshot, downNodes } = cluster
+  const ids = (snapshot?.nodes ?? [])
+    .filter(({ id, answers }) => answers === false && !downNodes.includes(id))
     // The `warning` rule reports a TLS or SASL error, which waiting does not resolve.
     .filter(({ warnings }) => warnings.length === 0)
     .map(({ id }) => id)
-  if (view === null || ids.length === 0) return null
-  const led = partitionCount(partitionsWhere(view, ({ leader }) => ids.includes(leader)))
+  if (snapshot === null || ids.length === 0) return null
+  const leaderCount = partitionCount(
+    partitionsWhere(snapshot, ({ leader }) => ids.includes(leader)),
+  )
   return {
     rule: 'unanswered',
     severity: 'warn',
     label: 'No response',
-    sentence: `${are(ids, 'is', 'are')} not responding${led === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(led, 'partition')}`}.`,
-    symptoms: ofNodes(situation, 'away', ids),
+    sentence: `${nodesWithVerb(ids, 'is', 'are')} not responding${leaderCount === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(leaderCount, 'partition')}`}.`,
+    symptoms: nodeConditionEvents(cluster, 'away', ids),
     why: 'The cluster has not fenced it. It has just failed, is overloaded, or is unreachable from this client.',
     remedies: [
       {
@@ -197,39 +214,44 @@ export const unanswered: HealthRule = situation => {
   }
 }
 
-const warnedNodes = ({ view }: Situation) =>
-  view?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
+const warnedNodes = ({ snapshot }: ClusterState) =>
+  snapshot?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
 
-export const fragile: HealthRule = (situation, remedies) => {
-  const { away, short, behind, view } = situation
-  const ids = ascending([...away, ...behind])
+export const reducedRedundancy: HealthRule = (cluster, remedies) => {
+  const { downNodes, underReplicated, outOfSyncNodes, snapshot } = cluster
+  const ids = ascending([...downNodes, ...outOfSyncNodes])
   if (ids.length === 0) return null
   const state =
-    away.length > 0 ? `${are(away, 'is', 'are')} down.` : `${are(behind, 'is', 'are')} out of sync.`
-  const risk = riskOf(situation)
+    downNodes.length > 0
+      ? `${nodesWithVerb(downNodes, 'is', 'are')} down.`
+      : `${nodesWithVerb(outOfSyncNodes, 'is', 'are')} out of sync.`
+  const risk = failureRiskText(cluster)
   const hasOutage =
-    situation.lacksQuorum || situation.offline.length + situation.refusing.length > 0
+    cluster.lacksQuorum || cluster.offline.length + cluster.rejectingWrites.length > 0
   // A warning can mean that only the absent node has some records, which the ISR does not show.
-  const hasWarning = warnedNodes(situation).length > 0
+  const hasWarning = warnedNodes(cluster).length > 0
   return {
     rule: 'fragile',
     severity: 'warn',
     label: risk === null ? 'Degraded' : 'At risk',
-    topics: short,
+    topics: underReplicated,
     sentence:
-      view === null || hasOutage || hasWarning
-        ? `${state.slice(0, -1)}${away.length > 0 && short.length > 0 ? `, and ${underReplicatedText(situation)}` : '.'}`
+      snapshot === null || hasOutage || hasWarning
+        ? `${state.slice(0, -1)}${downNodes.length > 0 && underReplicated.length > 0 ? `, and ${underReplicatedText(cluster)}` : '.'}`
         : `The cluster is available, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'cannot tolerate another node failure.'}`,
-    symptoms: [...ofNodes(situation, 'outOfSync', ids), ...ofNodes(situation, 'away', away)],
-    why: view === null || risk === null ? null : (missing(situation) ?? state),
-    remedies: ids.flatMap(node => forBehind(situation, remedies, node)),
+    symptoms: [
+      ...nodeConditionEvents(cluster, 'outOfSync', ids),
+      ...nodeConditionEvents(cluster, 'away', downNodes),
+    ],
+    why: snapshot === null || risk === null ? null : (downNodesText(cluster) ?? state),
+    remedies: ids.flatMap(node => outOfSyncRemedies(cluster, remedies, node)),
   }
 }
 
 const warningsMax = 5
 
-export const warning: HealthRule = situation => {
-  const warned = warnedNodes(situation)
+export const warning: HealthRule = cluster => {
+  const warned = warnedNodes(cluster)
   if (warned.length === 0) return null
   const ids = warned.map(({ id }) => id)
   const texts = [...new Set(warned.flatMap(({ warnings }) => warnings))]
@@ -240,7 +262,7 @@ export const warning: HealthRule = situation => {
     rule: 'warning',
     severity: 'warn',
     label: 'Warning',
-    sentence: `${are(ids, 'has a warning', 'have warnings')}.`,
+    sentence: `${nodesWithVerb(ids, 'has a warning', 'have warnings')}.`,
     symptoms: [],
     // One per line, because a warning can end with a command.
     why: lines.join('\n'),

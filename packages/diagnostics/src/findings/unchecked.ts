@@ -1,11 +1,11 @@
 /** Lists what could not be checked. The status is never healthy while this list has entries. */
 import type { NodeId } from '@trimaran/common'
-import { subjectOf } from '../absences.ts'
-import { overlap } from '../causes.ts'
+import { affectedNodeOf } from '../absences.ts'
+import { sharesPartition } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
-import { summed } from '../incidents.ts'
+import { mergeEvents } from '../incidents.ts'
 import type { Story, StoryEvent } from '../story.ts'
-import type { Situation } from '../view.ts'
+import type { ClusterState } from '../view.ts'
 import { nodes, partitions } from '../words.ts'
 import { isLossEvent, lossReportedForMs } from './data-loss.ts'
 
@@ -25,8 +25,8 @@ const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) =>
   journalTruncated: names => `data loss on ${names} (not all events of the last hour were read)`,
 }
 
-export function uncheckedOf(situation: Situation): string[] {
-  const { view: snapshot } = situation
+export function uncheckedOf(cluster: ClusterState): string[] {
+  const { snapshot } = cluster
   if (snapshot === null) return ['the current state (only journal files were read)']
   const { quorumRecoveredAtMs, nowMs } = snapshot
   const isJustRecovered =
@@ -36,8 +36,8 @@ export function uncheckedOf(situation: Situation): string[] {
       reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),
-    ...unverifiedRecoveries(situation),
-    ...unverifiedTruncations(situation),
+    ...unverifiedRecoveries(cluster),
+    ...unverifiedTruncations(cluster),
     ...(isJustRecovered
       ? ['what the quorum recovery lost (records and metadata that the surviving node lacked)']
       : []),
@@ -73,22 +73,22 @@ export const lossEvidenceAt = (nowMs: number) => ({
  * is at risk if the previous leaders shut down cleanly, which flushes their logs, and nothing but
  * the start of a log is missing. The rule `recordsLost` reports the deleted records.
  */
-function keptUnflushedRecords({ time, about }: StoryEvent, story: Story): boolean {
-  const damage = story.events
+function keptUnflushedRecords({ time, about }: StoryEvent, history: Story): boolean {
+  const corruptions = history.events
     .filter(each => each.kind === 'replica.damaged')
     .filter(each => (each.lastTime ?? each.time) > time - lossReportedForMs)
-    .filter(each => overlap(each.about, about))
-  if (damage.length === 0 || damage.some(({ facts }) => facts.reason !== 'missingStart'))
+    .filter(each => sharesPartition(each.about, about))
+  if (corruptions.length === 0 || corruptions.some(({ facts }) => facts.reason !== 'missingStart'))
     return false
-  const outages = story.conditions.all
+  const outages = history.conditions.all
     .filter(({ event, endMs }) => event.time <= time && (endMs ?? Infinity) >= time)
     .map(({ event }) => event)
     .filter(each => each.kind === 'partition.offline')
-    .filter(each => overlap(each.about, about))
+    .filter(each => sharesPartition(each.about, about))
   return (
     outages.length > 0 &&
     outages.every(outage =>
-      outage.facts.from.every(node => restartedCleanly(story, node, outage.time, time)),
+      outage.facts.from.every(node => restartedCleanly(history, node, outage.time, time)),
     )
   )
 }
@@ -97,26 +97,35 @@ function keptUnflushedRecords({ time, about }: StoryEvent, story: Story): boolea
  * Checks every start of a node between its last service before the outage and the election. The
  * registration is no evidence, because a broker that lost files always registers as unclean.
  */
-function restartedCleanly(story: Story, node: NodeId, outageMs: number, untilMs: number): boolean {
-  const own = story.events.filter(each => subjectOf(each) === node && each.time <= untilMs)
-  const served = own.findLast(each => each.kind === 'broker.unfenced' && each.time < outageMs)
-  const starts = own
+function restartedCleanly(
+  history: Story,
+  node: NodeId,
+  outageMs: number,
+  untilMs: number,
+): boolean {
+  const nodeEvents = history.events.filter(
+    each => affectedNodeOf(each) === node && each.time <= untilMs,
+  )
+  const lastUnfencing = nodeEvents.findLast(
+    each => each.kind === 'broker.unfenced' && each.time < outageMs,
+  )
+  const starts = nodeEvents
     .filter(each => each.kind === 'node.started')
-    .filter(each => each.time > (served?.time ?? -Infinity))
+    .filter(each => each.time > (lastUnfencing?.time ?? -Infinity))
   return starts.length > 0 && starts.every(({ facts }) => facts.previous === 'stopped')
 }
 
 /** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */
-function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
-  const elections = story.events.filter(
+function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
+  const elections = history.events.filter(
     each =>
       isRecoveryElection(each) &&
       nowMs - each.time < lossReportedForMs &&
-      !keptUnflushedRecords(each, story),
+      !keptUnflushedRecords(each, history),
   )
   if (elections.length === 0) return []
   return [
-    `whether ${partitions(summed(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
+    `whether ${partitions(mergeEvents(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
   ]
 }
 
@@ -124,21 +133,21 @@ function unverifiedRecoveries({ story, nowMs }: Situation): string[] {
  * A leader that returns from an outage with less than its followers has lost writes. Followers that
  * restarted too have an old high watermark, and cannot tell whether those had been acknowledged.
  */
-function unverifiedTruncations({ story, nowMs }: Situation): string[] {
-  const outages = story.events.filter(each => each.kind === 'partition.offline')
-  const truncations = story.events.filter(each => {
+function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
+  const outages = history.events.filter(each => each.kind === 'partition.offline')
+  const truncations = history.events.filter(each => {
     if (each.kind !== 'log.truncated' || nowMs - each.time >= lossReportedForMs) return false
     const { leader, records } = each.facts
     // A known loss is reported by the rule `recordsLost`.
     if (records === 0 || (each.cost.lostRecords ?? 0) > 0) return false
-    const election = story.find(each.cause)
+    const election = history.find(each.cause)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
     return outages.some(
-      ({ about, facts }) => facts.from.includes(leader) && overlap(about, each.about),
+      ({ about, facts }) => facts.from.includes(leader) && sharesPartition(about, each.about),
     )
   })
   if (truncations.length === 0) return []
   return [
-    `whether the records truncated from ${partitions(summed(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
+    `whether the records truncated from ${partitions(mergeEvents(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
   ]
 }

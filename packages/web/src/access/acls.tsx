@@ -64,9 +64,9 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
   const [resourceType, setType] = useState<ResourceType>('topic')
   const [resourceName, setName] = useState(topic)
   const [patternType, setPattern] = useState<'literal' | 'prefixed'>('literal')
-  const [ticked, setTicked] = useState<string[]>([])
-  const offered = [...operationsByType[resourceType], 'all']
-  const operations = offered.filter(each => ticked.includes(each))
+  const [selected, setSelected] = useState<string[]>([])
+  const available = [...operationsByType[resourceType], 'all']
+  const operations = available.filter(each => selected.includes(each))
   const isCluster = resourceType === 'cluster'
   const isComplete = principal !== '' && operations.length > 0 && (isCluster || resourceName !== '')
   const input = {
@@ -107,7 +107,12 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
           />
         )}
       </div>
-      <CheckboxGroup label="Operations" offered={offered} ticked={ticked} onChange={setTicked} />
+      <CheckboxGroup
+        label="Operations"
+        available={available}
+        selected={selected}
+        onChange={setSelected}
+      />
     </ActionDialog>
   )
 }
@@ -165,12 +170,12 @@ function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNo
   const resourceType =
     (topic === undefined && types.find(([each]) => each === type)?.[0]) || 'topic'
   const resourceName = resourceType === 'cluster' ? undefined : (topic ?? name)
-  const question = useDebounced(
+  const checkInput = useDebounced(
     principal === '' || resourceName === ''
       ? null
       : { principal, resourceType, resourceName, host: host || undefined },
   )
-  const query = useApi('acls/check', question, { keepsData: true })
+  const query = useApi('acls/check', checkInput, { keepsData: true })
   return (
     <Card title="Check permissions" note="evaluated with the brokers' authorization rules" padded>
       <div class="fields">
@@ -188,7 +193,7 @@ function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNo
           <TextField label="Name" value={name} onChange={setName} />
         )}
       </div>
-      {question !== null && (
+      {checkInput !== null && (
         <Loaded query={query}>
           {({ rows, warnings, command }) => (
             <>
@@ -239,7 +244,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
       </DialogButton>
     </>
   )
-  const none =
+  const emptyTitle =
     search === ''
       ? `No ACL${topic === undefined ? 's yet' : ` applies to ${topic}`}`
       : `No ACL matches "${search}"`
@@ -254,7 +259,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
                 rows={rows}
                 rowKey={row => JSON.stringify(row)}
                 columns={columns}
-                empty={<Empty title={none} />}
+                empty={<Empty title={emptyTitle} />}
               />
               {pager(total)}
             </Card>

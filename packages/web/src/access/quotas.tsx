@@ -2,7 +2,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
 import { bytesPerSecond, counted } from '../format.ts'
-import { ListField, numberIn, TextField } from '../inputs.tsx'
+import { ListField, parseNumberField, TextField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -48,7 +48,7 @@ function SetQuota({
   const entity =
     quota?.entity ??
     (key === ipKey ? { ip: nameOf(ip) } : { user: nameOf(user), 'client-id': nameOf(clientId) })
-  const value = numberIn(amount, factorOf(key))
+  const value = parseNumberField(amount, factorOf(key))
   const isComplete = value !== undefined && Object.values(entity).some(each => each !== undefined)
   const placeholder = '* for the default'
   return (

@@ -18,10 +18,10 @@ import {
 import { href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 
-type Answer = ResponseOf<'transactions'>
+type TransactionsResponse = ResponseOf<'transactions'>
 type Producer = ResponseOf<'producers'>['rows'][number]
 
-interface Open {
+interface OpenTransaction {
   readonly topic: string
   readonly partition: number
   readonly startOffset: number | null
@@ -43,7 +43,13 @@ const AbortById = ({ id }: { readonly id: string }): VNode => (
   </DialogButton>
 )
 
-function Abort({ topic, partition, startOffset, transactionalId, hangs }: Open): VNode | null {
+function Abort({
+  topic,
+  partition,
+  startOffset,
+  transactionalId,
+  hangs,
+}: OpenTransaction): VNode | null {
   if (startOffset === null) return null
   if (!hangs) return transactionalId === null ? null : <AbortById id={transactionalId} />
   return (
@@ -61,7 +67,7 @@ function Abort({ topic, partition, startOffset, transactionalId, hangs }: Open):
   )
 }
 
-const abortColumn: Column<Open> = {
+const abortColumn: Column<OpenTransaction> = {
   title: 'Abort',
   hidesTitle: true,
   isNumber: true,
@@ -69,12 +75,12 @@ const abortColumn: Column<Open> = {
 }
 const hanging = <State tone="bad">Hanging: no coordinator will complete it</State>
 
-function openText({ producerId, transactionalId }: Answer['holds'][number]): string {
+function openText({ producerId, transactionalId }: TransactionsResponse['holds'][number]): string {
   if (producerId === null) return 'Open; producer details require READ'
   return transactionalId === null ? 'Open; no matching transactional ID is visible to you' : 'Open'
 }
 
-const Holds = ({ holds, holdCount }: Answer): VNode => (
+const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode => (
   <Card
     title="Open transactions"
     note={`${counted(holdCount, 'transaction')} blocking read_committed consumers`}
@@ -113,7 +119,7 @@ const Holds = ({ holds, holdCount }: Answer): VNode => (
   </Card>
 )
 
-const stateWords: Readonly<Record<string, string>> = {
+const stateLabels: Readonly<Record<string, string>> = {
   Empty: 'Not started',
   CompleteCommit: 'Committed',
   CompleteAbort: 'Aborted',
@@ -122,13 +128,13 @@ const stateWords: Readonly<Record<string, string>> = {
   PrepareEpochFence: 'Fencing',
 }
 
-function idColumns(atMs: number): Column<Answer['rows'][number]>[] {
+function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[] {
   return [
     { title: 'Transactional ID', cell: row => row.transactionalId },
     {
       title: 'State',
       cell({ state, startedMs, timeoutMs }) {
-        if (state !== 'Ongoing') return <State tone="plain">{stateWords[state] ?? state}</State>
+        if (state !== 'Ongoing') return <State tone="plain">{stateLabels[state] ?? state}</State>
         const openMs = atMs - (startedMs ?? atMs)
         return (
           <State
@@ -173,7 +179,7 @@ export function Transactions(): VNode {
               hanging transactions cannot be distinguished from active ones.
             </Notice>
           )}
-          {data.holdCount > 0 && <Holds {...data} />}
+          {data.holdCount > 0 && <BlockingTransactions {...data} />}
           <Card
             title={counted(data.total, 'transactional ID')}
             note="oldest open transaction first"

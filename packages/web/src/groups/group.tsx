@@ -1,4 +1,4 @@
-import type { Outlook } from '@trimaran/console/groups/outlook'
+import type { LagStatus } from '@trimaran/console/groups/outlook'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted, duration, rate, roughly, unknown } from '../format.ts'
@@ -18,24 +18,24 @@ import {
   Title,
   UserText,
 } from '../kit/index.ts'
-import { go, href } from '../location.ts'
+import { navigateTo, href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 import { typeText } from './groups.tsx'
-import { behindText, lagText, OutlookState, wordsOf } from './outlook.tsx'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.tsx'
 import { ResetGroup } from './reset.tsx'
 
 type Detail = ResponseOf<'group'>
 type GroupPartition = Detail['partitions']['rows'][number]
 
-function adviceOf(outlook: Outlook): string | null {
+function adviceText(outlook: LagStatus): string | null {
   if (outlook.kind === 'overtaken')
     return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
   if (outlook.kind !== 'stuck' && outlook.kind !== 'held') return null
   const others = outlook.count > 1 ? ` and ${count(outlook.count - 1)} more` : ''
-  const where = `The group has lag on ${outlook.topic}-${outlook.partition}${others}, and has not committed there for ${roughly(outlook.forMs)}.`
+  const stallText = `The group has lag on ${outlook.topic}-${outlook.partition}${others}, and has not committed there for ${roughly(outlook.forMs)}.`
   return outlook.kind === 'held'
-    ? `${where} An open transaction is blocking read_committed consumers; see Clients > Transactions for its producer.`
-    : `${where} The consumer may be hung, or failing repeatedly on the next record.`
+    ? `${stallText} An open transaction is blocking read_committed consumers; see Clients > Transactions for its producer.`
+    : `${stallText} The consumer may be hung, or failing repeatedly on the next record.`
 }
 
 function PartitionState({ place }: { readonly place: GroupPartition }): VNode {
@@ -96,13 +96,13 @@ const Lag = ({ group, curve }: Detail): VNode => (
         ? 'unread records'
         : `${count(group.unread)} unread, the rest were deleted`
     }
-    end={<OutlookState outlook={group.outlook} />}
+    end={<LagStatusLabel outlook={group.outlook} />}
     padded
   >
     <Numbers
       facts={[
         ['Lag', lagText(group)],
-        ['Time lag', behindText(group)],
+        ['Time lag', timeLagText(group)],
         ['Consume rate', group.readPerSecond === null ? unknown : `${rate(group.readPerSecond)}/s`],
         ['Assigned partitions', `${count(group.owned)} of ${count(group.partitions)}`],
       ]}
@@ -114,7 +114,7 @@ const Lag = ({ group, curve }: Detail): VNode => (
         fromMs={curve.fromMs}
         toMs={curve.toMs}
         format={count}
-        tone={wordsOf(group.outlook)[0]}
+        tone={statusLabelOf(group.outlook)[0]}
       />
     )}
   </Card>
@@ -177,9 +177,9 @@ const Topics = ({ topics }: Detail): VNode => (
       rowKey={row => row.topic}
       columns={[
         { title: 'Name', cell: row => topicLink(row.topic) },
-        { title: 'Status', cell: row => <OutlookState outlook={row.outlook} /> },
+        { title: 'Status', cell: row => <LagStatusLabel outlook={row.outlook} /> },
         { title: 'Lag', isNumber: true, cell: lagText },
-        { title: 'Time lag', isNumber: true, cell: behindText },
+        { title: 'Time lag', isNumber: true, cell: timeLagText },
         {
           title: 'Assigned partitions',
           isNumber: true,
@@ -190,7 +190,7 @@ const Topics = ({ topics }: Detail): VNode => (
   </Card>
 )
 
-const noteOf = ({ group, assignor }: Detail): string =>
+const subtitleOf = ({ group, assignor }: Detail): string =>
   [typeText(group), group.state, assignor, `coordinator: node ${group.coordinator}`]
     .filter(Boolean)
     .join(' · ')
@@ -199,13 +199,13 @@ export function Group({ id }: { readonly id: string }): VNode {
   const { page, pager } = usePaged()
   const query = useApi('group', { id, ...page })
   const { data } = query
-  const advice = data && adviceOf(data.group.outlook)
+  const advice = data && adviceText(data.group.outlook)
   return (
     <>
       <Title
         name={id}
         parent={{ label: 'Groups', href: href(['groups']) }}
-        note={data && noteOf(data)}
+        note={data && subtitleOf(data)}
       >
         <a class="button" href={href(['why'], { group: id })}>
           View events
@@ -226,7 +226,7 @@ export function Group({ id }: { readonly id: string }): VNode {
               action="actions/delete-group"
               input={{ group: id }}
               submitLabel="Delete group"
-              onDone={() => go(href(['groups']))}
+              onDone={() => navigateTo(href(['groups']))}
               onClose={close}
             />
           )}

@@ -18,7 +18,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
-import { behindText, lagText, OutlookState, wordsOf } from './outlook.tsx'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.tsx'
 
 const topicsText = ({ topics, topicCount }: GroupRow): string =>
   topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${count(topicCount - 2)} more` : '')
@@ -32,17 +32,17 @@ const columnsOf = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
       </a>
     ),
   },
-  { title: 'Status', cell: row => <OutlookState outlook={row.outlook} /> },
+  { title: 'Status', cell: row => <LagStatusLabel outlook={row.outlook} /> },
   {
     title: 'Lag, last 15 min',
-    cell: row => <Sparkline values={row.curve} tone={wordsOf(row.outlook)[0]} />,
+    cell: row => <Sparkline values={row.curve} tone={statusLabelOf(row.outlook)[0]} />,
   },
   { title: 'Consumer lag', isNumber: true, cell: lagText },
   {
     title: 'Time lag',
     hint: 'The age of the oldest unread record',
     isNumber: true,
-    cell: behindText,
+    cell: timeLagText,
   },
   { title: 'Members', isNumber: true, cell: row => count(row.members) },
   {

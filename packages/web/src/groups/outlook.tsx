@@ -1,10 +1,10 @@
-import type { Outlook } from '@trimaran/console/groups/outlook'
+import type { LagStatus } from '@trimaran/console/groups/outlook'
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
 import { count, counted, duration, roughly, unknown } from '../format.ts'
 import { State, type Tone } from '../kit/index.ts'
 
-const words = {
+const statusLabels = {
   fallsBehind: ['warn', 'Lag increasing'],
   staysBehind: ['warn', 'Lag steady'],
   keepsUp: ['good', 'Keeping up'],
@@ -17,7 +17,7 @@ const words = {
   unknown: ['warn', 'Node not responding'],
 } as const
 
-export function wordsOf(outlook: Outlook): readonly [Tone, string] {
+export function statusLabelOf(outlook: LagStatus): readonly [Tone, string] {
   switch (outlook.kind) {
     case 'overtaken':
       return ['bad', `${counted(outlook.records, 'record')} deleted before consumption`]
@@ -28,12 +28,12 @@ export function wordsOf(outlook: Outlook): readonly [Tone, string] {
     case 'catchesUp':
       return ['good', `Catching up, about ${roughly(outlook.inMs)} left`]
     default:
-      return words[outlook.kind]
+      return statusLabels[outlook.kind]
   }
 }
 
-export function OutlookState({ outlook }: { readonly outlook: Outlook }): VNode {
-  const [tone, text] = wordsOf(outlook)
+export function LagStatusLabel({ outlook }: { readonly outlook: LagStatus }): VNode {
+  const [tone, text] = statusLabelOf(outlook)
   return <State tone={tone}>{text}</State>
 }
 
@@ -44,7 +44,7 @@ export function OutlookState({ outlook }: { readonly outlook: Outlook }): VNode 
 export const lagText = ({ lag, lagMax }: Pick<GroupRow, 'lag' | 'lagMax'>): string =>
   lag === null && lagMax !== null && lagMax > 0 ? `≤ ${count(lagMax)}` : count(lag ?? lagMax)
 
-export const behindText = (
+export const timeLagText = (
   row: Pick<GroupRow, 'behindMs'> & { readonly isAgeDenied?: boolean },
 ): string =>
   row.behindMs === null ? (row.isAgeDenied ? 'requires READ' : unknown) : duration(row.behindMs)

@@ -2,7 +2,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type PreviewOf } from '../api.ts'
 import { count, zone } from '../format.ts'
-import { ListField, numberIn, TextField } from '../inputs.tsx'
+import { ListField, parseNumberField, TextField } from '../inputs.tsx'
 import { ActionDialog, Table } from '../kit/index.ts'
 
 const targets = [
@@ -16,24 +16,26 @@ type Target = (typeof targets)[number][0]
 
 const rowsShownMax = 200
 
-interface Goal {
+interface ResetTarget {
   readonly target: Target
   readonly value: string
 }
 
-function positionOf({ target, value }: Goal) {
+function positionOf({ target, value }: ResetTarget) {
   if (target === 'earliest' || target === 'latest') return { to: target }
   if (value.trim() === '') return null
-  if (target === 'by') return { by: numberIn(value) }
-  return { to: target === 'time' ? (new Date(value).toJSON() ?? value) : String(numberIn(value)) }
+  if (target === 'by') return { by: parseNumberField(value) }
+  return {
+    to: target === 'time' ? (new Date(value).toJSON() ?? value) : String(parseNumberField(value)),
+  }
 }
 
 function PositionFields({
   chosen: { target, value },
   onChange,
 }: {
-  readonly chosen: Goal
-  readonly onChange: (goal: Goal) => void
+  readonly chosen: ResetTarget
+  readonly onChange: (resetTarget: ResetTarget) => void
 }): VNode {
   const labels = { time: `Time (${zone()})`, offset: 'Offset', by: 'Shift by (negative rewinds)' }
   return (
@@ -80,33 +82,33 @@ interface ResetProps {
   readonly onClose: () => void
 }
 
-export function ResetGroup({ group: given, topics, record, onClose }: ResetProps): VNode {
+export function ResetGroup({ group: fixedGroup, topics, record, onClose }: ResetProps): VNode {
   const [topic, setTopic] = useState(topics.length === 1 ? topics[0] : undefined)
-  const readers = useApi(
+  const groupsQuery = useApi(
     'groups',
-    given === undefined ? { topic, order: 'name', limit: 500 } : null,
-    { everyMs: null },
+    fixedGroup === undefined ? { topic, order: 'name', limit: 500 } : null,
+    { pollIntervalMs: null },
   )
-  const groups = readers.data?.rows.map(row => row.id) ?? []
-  const [chosen, setGroup] = useState(given)
+  const groups = groupsQuery.data?.rows.map(row => row.id) ?? []
+  const [chosen, setGroup] = useState(fixedGroup)
   const group = chosen ?? groups[0]
   const [partition, setPartition] = useState(String(record?.partition ?? ''))
-  const [goal, setGoal] = useState<Goal>({
+  const [resetTarget, setResetTarget] = useState<ResetTarget>({
     target: record === undefined ? 'earliest' : 'offset',
     value: String(record?.offset ?? ''),
   })
-  const position = positionOf(goal)
-  const place = topic === undefined ? {} : { topic, partition: numberIn(partition) }
+  const position = positionOf(resetTarget)
+  const scope = topic === undefined ? {} : { topic, partition: parseNumberField(partition) }
   return (
     <ActionDialog
-      title={given === undefined ? 'Reset offsets' : `Reset the offsets of ${given}`}
+      title={fixedGroup === undefined ? 'Reset offsets' : `Reset the offsets of ${fixedGroup}`}
       action="actions/reset-group"
-      input={group === undefined || position === null ? null : { group, ...place, ...position }}
+      input={group === undefined || position === null ? null : { group, ...scope, ...position }}
       submitLabel="Reset offsets"
       details={NewOffsets}
       onClose={onClose}
     >
-      {given === undefined && (
+      {fixedGroup === undefined && (
         <ListField
           label="Group"
           value={group}
@@ -114,7 +116,7 @@ export function ResetGroup({ group: given, topics, record, onClose }: ResetProps
           onChange={setGroup}
         />
       )}
-      {readers.data?.total === 0 && <p>No group has offsets in this topic.</p>}
+      {groupsQuery.data?.total === 0 && <p>No group has offsets in this topic.</p>}
       <div class="fields">
         <ListField
           label="Topic"
@@ -134,7 +136,7 @@ export function ResetGroup({ group: given, topics, record, onClose }: ResetProps
           />
         )}
       </div>
-      <PositionFields chosen={goal} onChange={setGoal} />
+      <PositionFields chosen={resetTarget} onChange={setResetTarget} />
     </ActionDialog>
   )
 }

@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { classes, safe, UserText, visible } from './text.tsx'
+import { classes, asUserText, UserText, escapeInvisible } from './text.tsx'
 
 /**
  * The Clipboard API requires a secure context (HTTPS or loopback), so plain HTTP falls back to
@@ -8,13 +8,13 @@ import { classes, safe, UserText, visible } from './text.tsx'
  */
 async function copy(text: string): Promise<void> {
   if (isSecureContext) return navigator.clipboard.writeText(text)
-  const put = (event: ClipboardEvent): void => {
+  const onCopy = (event: ClipboardEvent): void => {
     event.clipboardData?.setData('text/plain', text)
     event.preventDefault()
   }
-  document.addEventListener('copy', put, { once: true })
+  document.addEventListener('copy', onCopy, { once: true })
   const hasCopied = document.execCommand('copy')
-  document.removeEventListener('copy', put)
+  document.removeEventListener('copy', onCopy)
   if (!hasCopied) throw new Error('The browser denied clipboard access.')
 }
 
@@ -24,21 +24,25 @@ interface CopyProps {
   readonly children?: string
 }
 
-export function CopyButton({ text, children = 'Copy', class: look = 'small' }: CopyProps): VNode {
-  const [said, say] = useState<string | null>(null)
+export function CopyButton({
+  text,
+  children = 'Copy',
+  class: className = 'small',
+}: CopyProps): VNode {
+  const [feedback, setFeedback] = useState<string | null>(null)
   useEffect(() => {
-    if (said === null) return undefined
-    const timer = setTimeout(() => say(null), 1500)
+    if (feedback === null) return undefined
+    const timer = setTimeout(() => setFeedback(null), 1500)
     return () => clearTimeout(timer)
-  }, [said])
+  }, [feedback])
   const onClick = (): void =>
     void copy(text).then(
-      () => say('Copied'),
-      () => say('Copy failed'),
+      () => setFeedback('Copied'),
+      () => setFeedback('Copy failed'),
     )
   return (
-    <button type="button" class={look} aria-live="polite" onClick={onClick}>
-      {said ?? children}
+    <button type="button" class={className} aria-live="polite" onClick={onClick}>
+      {feedback ?? children}
     </button>
   )
 }
@@ -82,7 +86,7 @@ export const Choice = <T,>({ label, value, options, onChange }: OneOf<T>): VNode
   <div class="choice" role="group" aria-label={label}>
     {options.map(([each, text]) => (
       <button key={text} type="button" aria-pressed={each === value} onClick={() => onChange(each)}>
-        {safe(text)}
+        {asUserText(text)}
       </button>
     ))}
   </div>
@@ -98,10 +102,10 @@ export function Select<T>({ label, value, options, onChange }: OneOf<T>): VNode 
   return (
     <div class="select">
       <span aria-hidden="true">{label}</span>
-      <b aria-hidden="true">{safe(options[at]?.[1] ?? String(value))}</b>
+      <b aria-hidden="true">{asUserText(options[at]?.[1] ?? String(value))}</b>
       <select aria-label={label} onChange={event => choose(event.currentTarget.selectedIndex)}>
         {options.map(([, text], index) => (
-          <option selected={index === at}>{visible(text)}</option>
+          <option selected={index === at}>{escapeInvisible(text)}</option>
         ))}
       </select>
     </div>
@@ -121,10 +125,10 @@ interface FieldProps {
 export const Field = ({ label, hint, children }: FieldProps): VNode => (
   <div class="field">
     <label class="field">
-      <span>{safe(label)}</span>
+      <span>{asUserText(label)}</span>
       {children}
     </label>
-    {hint && <small>{safe(hint)}</small>}
+    {hint && <small>{asUserText(hint)}</small>}
   </div>
 )
 
@@ -141,7 +145,7 @@ export const Check = ({ checked, onChange, children }: CheckProps): VNode => (
       checked={checked}
       onChange={event => onChange(event.currentTarget.checked)}
     />
-    {safe(children)}
+    {asUserText(children)}
   </label>
 )
 
@@ -170,10 +174,10 @@ interface MenuProps {
   readonly children: ComponentChildren
 }
 
-export function Menu({ label, children, class: look }: MenuProps): VNode {
+export function Menu({ label, children, class: className }: MenuProps): VNode {
   const id = useId()
   const button = useRef<HTMLButtonElement>(null)
-  const putBesideButton = ({ style }: HTMLElement): void => {
+  const positionMenu = ({ style }: HTMLElement): void => {
     const box = button.current?.getBoundingClientRect()
     if (box === undefined) return
     const { clientWidth, clientHeight } = document.documentElement
@@ -186,14 +190,14 @@ export function Menu({ label, children, class: look }: MenuProps): VNode {
   }
   return (
     <>
-      <button ref={button} type="button" class={classes('opens', look)} popovertarget={id}>
+      <button ref={button} type="button" class={classes('opens', className)} popovertarget={id}>
         {label}
       </button>
       <div
         id={id}
         class="menu"
         popover="auto"
-        onBeforeToggle={event => putBesideButton(event.currentTarget)}
+        onBeforeToggle={event => positionMenu(event.currentTarget)}
         onClick={({ target, currentTarget }) => {
           if ((target as Element).closest('button, a') !== null) currentTarget.hidePopover()
         }}

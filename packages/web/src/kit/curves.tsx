@@ -7,10 +7,10 @@ import type { Tone } from './state.tsx'
 export type Samples = readonly (number | null)[]
 
 const highest = (values: Samples): number =>
-  values.reduce<number>((most, value) => Math.max(most, value ?? 0), 0)
+  values.reduce<number>((max, value) => Math.max(max, value ?? 0), 0)
 
 /** The `d` of a path through the samples, with zero at the bottom. A lone sample is a dot. */
-export function curveOf(
+export function linePath(
   values: Samples,
   width: number,
   height: number,
@@ -42,7 +42,7 @@ export function Sparkline({ values, tone = 'good' }: SparklineProps): VNode {
   const path =
     known.length === 0
       ? 'M0 16H96'
-      : curveOf(known.length === 1 ? [...known, ...known] : values, 96, 16, top)
+      : linePath(known.length === 1 ? [...known, ...known] : values, 96, 16, top)
   return (
     <svg width="96" height="20" viewBox="0 -2 96 20" aria-hidden="true">
       <path class={known.length === 0 ? 'hair dashed' : `curve ${tone}`} d={path} />
@@ -77,11 +77,11 @@ interface ChartProps extends SparklineProps {
 export function Chart(props: ChartProps): VNode {
   const { label, values, fromMs, toMs, format, tone = 'good', height = 120 } = props
   const [frame, width] = useWidth()
-  const [pointed, point] = useState<number | null>(null)
+  const [hoveredIndex, point] = useState<number | null>(null)
   const last = Math.max(1, values.length - 1)
   const top = highest(values)
-  const value = pointed === null ? null : (values[pointed] ?? null)
-  const x = ((pointed ?? 0) / last) * width
+  const value = hoveredIndex === null ? null : (values[hoveredIndex] ?? null)
+  const x = ((hoveredIndex ?? 0) / last) * width
   return (
     <div ref={frame}>
       <svg
@@ -98,7 +98,7 @@ export function Chart(props: ChartProps): VNode {
         <g transform="translate(0 20)">
           <path class="grid" d={`M0 0H${width}M0 ${height / 2}H${width}`} />
           <path class="hair" d={`M0 ${height}H${width}`} />
-          <path class={`curve ${tone}`} d={curveOf(values, width, height)} />
+          <path class={`curve ${tone}`} d={linePath(values, width, height)} />
           <text y={height + 17}>{clock(fromMs)}</text>
           <text y={height + 17} x={width} text-anchor="end">
             {clock(toMs)}

@@ -12,7 +12,7 @@ import {
 } from '../api.ts'
 import { Command, Field } from './controls.tsx'
 import { Notice } from './state.tsx'
-import { classes, safe, UserText } from './text.tsx'
+import { classes, asUserText, UserText } from './text.tsx'
 import { toast } from './toasts.tsx'
 
 interface DialogProps {
@@ -25,7 +25,13 @@ interface DialogProps {
 }
 
 /** A modal dialog that is open while it is mounted: `{isOpen && <Dialog … />}`. */
-export function Dialog({ title, onClose, children, hidesTitle, class: look }: DialogProps): VNode {
+export function Dialog({
+  title,
+  onClose,
+  children,
+  hidesTitle,
+  class: className,
+}: DialogProps): VNode {
   const id = useId()
   const element = useRef<HTMLDialogElement>(null)
   useLayoutEffect(() => {
@@ -37,66 +43,69 @@ export function Dialog({ title, onClose, children, hidesTitle, class: look }: Di
   return (
     <dialog
       ref={element}
-      class={look}
+      class={className}
       aria-labelledby={id}
       onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
     >
       <div class={hidesTitle ? 'unseen' : 'head'}>
-        <h2 id={id}>{safe(title)}</h2>
+        <h2 id={id}>{asUserText(title)}</h2>
       </div>
       {children}
     </dialog>
   )
 }
 
-const typingMs = 200
+const debounceMs = 200
 
 interface PreviewState<P extends ActionPath> {
   /** Identifies the input that this preview belongs to. */
   readonly key?: string
-  readonly shown?: PreviewOf<P>
+  readonly result?: PreviewOf<P>
   readonly error?: string
 }
 
 function usePreview<P extends ActionPath>(action: P, input: InputOf<P> | null) {
   const key = JSON.stringify([action, input])
-  const [asked, setAsked] = useState<PreviewState<P>>({})
+  const [previewState, setPreviewState] = useState<PreviewState<P>>({})
   useEffect(() => {
     if (input === null) return undefined
-    const stop = new AbortController()
-    const ask = (): void =>
-      void preview(action, input, stop.signal).then(
-        shown => stop.signal.aborted || setAsked({ key, shown }),
+    const abort = new AbortController()
+    const requestPreview = (): void =>
+      void preview(action, input, abort.signal).then(
+        result => abort.signal.aborted || setPreviewState({ key, result }),
         (error: unknown) =>
-          stop.signal.aborted || setAsked({ key, error: asApiError(error).message }),
+          abort.signal.aborted || setPreviewState({ key, error: asApiError(error).message }),
       )
-    const timer = setTimeout(ask, asked.key === undefined ? 0 : typingMs)
+    const timer = setTimeout(requestPreview, previewState.key === undefined ? 0 : debounceMs)
     return () => {
       clearTimeout(timer)
-      stop.abort()
+      abort.abort()
     }
   }, [key])
-  return { ...(input === null ? ({} as PreviewState<P>) : asked), isCurrent: asked.key === key }
+  return {
+    ...(input === null ? ({} as PreviewState<P>) : previewState),
+    isCurrent: previewState.key === key,
+  }
 }
 
 const PreviewText = ({
-  shown,
+  result,
   children,
 }: {
-  readonly shown: Previewed
+  readonly result: Previewed
   readonly children: ComponentChildren
 }): VNode => (
   <div class="preview stack" aria-live="polite">
-    {shown.sentences.map(sentence => (
-      <p>{safe(sentence)}</p>
+    {result.sentences.map(sentence => (
+      <p>{asUserText(sentence)}</p>
     ))}
     {children}
-    {shown.warnings?.map(warning => (
+    {result.warnings?.map(warning => (
       <Notice tone="warn">{warning}</Notice>
     ))}
-    {shown.refusal !== null && <Notice tone="bad">{shown.refusal}</Notice>}
+    {result.refusal !== null && <Notice tone="bad">{result.refusal}</Notice>}
     <small>Equivalent command</small>
-    <Command>{shown.command}</Command>
+    <Command>{result.command}</Command>
   </div>
 )
 
@@ -124,16 +133,16 @@ interface ActionDialogProps<P extends ActionPath> {
  */
 export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
   const { action, input, onClose } = props
-  const asked = usePreview(action, input)
-  const shown: Previewed | undefined = asked.shown
+  const previewState = usePreview(action, input)
+  const result: Previewed | undefined = previewState.result
   const [typed, setTyped] = useState('')
   const [isRunning, setRunning] = useState(false)
   const [failure, setFailure] = useState<{ key: string | undefined; sentence: string }>()
-  const name = shown?.confirm
-  const mayRun =
-    asked.isCurrent && shown?.refusal === null && (name ?? typed) === typed && !isRunning
+  const name = result?.confirm
+  const canSubmit =
+    previewState.isCurrent && result?.refusal === null && (name ?? typed) === typed && !isRunning
   const submit = async (): Promise<void> => {
-    if (!mayRun || input === null) return
+    if (!canSubmit || input === null) return
     setRunning(true)
     try {
       const outcome = await run(action, input, name)
@@ -142,12 +151,13 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
       onClose()
     } catch (thrown) {
       const { message, status } = asApiError(thrown)
-      const doubt = status === 0 ? ' The change may have been applied.' : ''
-      setFailure({ key: asked.key, sentence: message + doubt })
+      const unknownOutcomeText = status === 0 ? ' The change may have been applied.' : ''
+      setFailure({ key: previewState.key, sentence: message + unknownOutcomeText })
       setRunning(false)
     }
   }
-  const error = asked.error ?? (failure?.key === asked.key ? failure?.sentence : undefined)
+  const error =
+    previewState.error ?? (failure?.key === previewState.key ? failure?.sentence : undefined)
   return (
     <Dialog title={props.title} class={classes(props.isLarge && 'large')} onClose={onClose}>
       <form
@@ -158,10 +168,12 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
       >
         <div class="body stack">
           {props.children}
-          {shown && (
-            <PreviewText shown={shown}>{asked.shown && props.details?.(asked.shown)}</PreviewText>
+          {result && (
+            <PreviewText result={result}>
+              {previewState.result && props.details?.(previewState.result)}
+            </PreviewText>
           )}
-          {name !== undefined && shown?.refusal === null && (
+          {name !== undefined && result?.refusal === null && (
             <Confirmation name={name} typed={typed} onType={setTyped} />
           )}
           {error !== undefined && <Notice tone="bad">{error}</Notice>}
@@ -170,7 +182,7 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
           <button type="button" onClick={onClose}>
             Cancel
           </button>
-          <button class={classes('main', name !== undefined && 'bad')} disabled={!mayRun}>
+          <button class={classes('main', name !== undefined && 'bad')} disabled={!canSubmit}>
             {isRunning ? 'Working…' : props.submitLabel}
           </button>
         </div>
@@ -214,18 +226,23 @@ interface DialogButtonProps {
 }
 
 /** A button and the dialog that it opens. */
-export function DialogButton({ label, whyNot, children, class: look }: DialogButtonProps): VNode {
+export function DialogButton({
+  label,
+  whyNot,
+  children,
+  class: className,
+}: DialogButtonProps): VNode {
   const [isOpen, setOpen] = useState(false)
   return (
     <>
       <button
         type="button"
-        class={look}
+        class={className}
         aria-disabled={whyNot ? true : undefined}
         title={whyNot ?? undefined}
         onClick={() => (whyNot ? toast(whyNot, 'warn') : setOpen(true))}
       >
-        {safe(label)}
+        {asUserText(label)}
       </button>
       {isOpen && children(() => setOpen(false))}
     </>

@@ -1,12 +1,12 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { Command } from './controls.tsx'
-import { classes, safe, visible } from './text.tsx'
+import { classes, asUserText, escapeInvisible } from './text.tsx'
 
 /** Sets the title of the browser tab. */
 export function useTitle(title: string): void {
   useEffect(() => {
-    document.title = `${visible(title)} · Trimaran`
+    document.title = `${escapeInvisible(title)} · Trimaran`
   }, [title])
 }
 
@@ -25,9 +25,9 @@ export function Title({ name, parent, note, children }: TitleProps): VNode {
   return (
     <div class="title">
       <h1>
-        {parent && <a href={parent.href}>{parent.label} /</a>} {safe(name)}
+        {parent && <a href={parent.href}>{parent.label} /</a>} {asUserText(name)}
       </h1>
-      {note && <span class="soft">{safe(note)}</span>}
+      {note && <span class="soft">{asUserText(note)}</span>}
       {children && <div class="row end">{children}</div>}
     </div>
   )
@@ -62,14 +62,14 @@ export function Card({
     <section class={classes('card', rest.class)}>
       {(title || end) && (
         <div class="head">
-          {title && <h2>{safe(title)}</h2>}
+          {title && <h2>{asUserText(title)}</h2>}
           {tags}
-          {note && <small>{safe(note)}</small>}
+          {note && <small>{asUserText(note)}</small>}
           {end && <div class="row end">{end}</div>}
         </div>
       )}
       {padded ? <div class="body stack">{children}</div> : children}
-      {foot && <div class="foot note">{safe(foot)}</div>}
+      {foot && <div class="foot note">{asUserText(foot)}</div>}
     </section>
   )
 }
@@ -100,23 +100,26 @@ export const Tabs = ({ label, tabs, current }: TabsProps): VNode => (
 /** A label and its value. A pair whose value is null, undefined or false is left out. */
 export type Fact = readonly [label: string, value: ComponentChildren]
 
-const known = (facts: readonly Fact[]): Fact[] =>
+const withValues = (facts: readonly Fact[]): Fact[] =>
   facts.filter(([, value]) => value !== null && value !== undefined && value !== false)
 
 /** A list of labels with their values alongside. */
 export const Facts = ({ facts }: { readonly facts: readonly Fact[] }): VNode => (
   <dl class="facts">
-    {known(facts).flatMap(([label, value]) => [<dt>{safe(label)}</dt>, <dd>{safe(value)}</dd>])}
+    {withValues(facts).flatMap(([label, value]) => [
+      <dt>{asUserText(label)}</dt>,
+      <dd>{asUserText(value)}</dd>,
+    ])}
   </dl>
 )
 
 /** A row of figures, each under its label. */
 export const Numbers = ({ facts }: { readonly facts: readonly Fact[] }): VNode => (
   <dl class="numbers">
-    {known(facts).map(([label, value]) => (
+    {withValues(facts).map(([label, value]) => (
       <div key={label}>
         <dt>{label}</dt>
-        <dd>{safe(value)}</dd>
+        <dd>{asUserText(value)}</dd>
       </div>
     ))}
   </dl>
@@ -133,8 +136,8 @@ interface EmptyProps {
 
 export const Empty = ({ title, children, action, command }: EmptyProps): VNode => (
   <div class="empty">
-    <b>{safe(title)}</b>
-    {children && <p>{safe(children)}</p>}
+    <b>{asUserText(title)}</b>
+    {children && <p>{asUserText(children)}</p>}
     {action}
     {command && <Command>{command}</Command>}
   </div>

@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { safe } from './text.tsx'
+import { asUserText } from './text.tsx'
 
 /**
  * `good` is a teal circle, `plain` a grey circle, `warn` (degraded) a triangle, and `bad` (clients
@@ -7,28 +7,28 @@ import { safe } from './text.tsx'
  */
 export type Tone = 'good' | 'plain' | 'warn' | 'bad'
 
-interface Toned {
+interface ToneProps {
   readonly tone?: Tone | undefined
   readonly children: ComponentChildren
 }
 
-export const Sign = ({ tone }: { readonly tone: Tone }): VNode => <i class={`sign ${tone}`} />
+export const StatusIcon = ({ tone }: { readonly tone: Tone }): VNode => <i class={`sign ${tone}`} />
 
-export const State = ({ tone = 'good', children }: Toned): VNode => (
+export const State = ({ tone = 'good', children }: ToneProps): VNode => (
   <span class={`state ${tone}`}>
-    <Sign tone={tone} />
-    <span>{safe(children)}</span>
+    <StatusIcon tone={tone} />
+    <span>{asUserText(children)}</span>
   </span>
 )
 
-export const Tag = ({ tone = 'plain', children }: Toned): VNode => (
-  <span class={`tag ${tone}`}>{safe(children)}</span>
+export const Tag = ({ tone = 'plain', children }: ToneProps): VNode => (
+  <span class={`tag ${tone}`}>{asUserText(children)}</span>
 )
 
 /** A message on a colored background, such as a warning or an error. */
-export const Notice = ({ tone = 'plain', children }: Toned): VNode => (
+export const Notice = ({ tone = 'plain', children }: ToneProps): VNode => (
   <div class={`notice ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
-    <Sign tone={tone} />
-    <p>{safe(children)}</p>
+    <StatusIcon tone={tone} />
+    <p>{asUserText(children)}</p>
   </div>
 )

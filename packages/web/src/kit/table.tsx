@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { count } from '../format.ts'
-import { classes, safe, visible } from './text.tsx'
+import { classes, asUserText, escapeInvisible } from './text.tsx'
 
 export interface Column<Row> {
   readonly title: string
@@ -9,7 +9,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren
   /** Aligns to the right, and sorts the largest first. */
   readonly isNumber?: boolean
-  /** Allows the cell to wrap. Must not be used in a table with `isLong`. */
+  /** Allows the cell to wrap. Must not be used in a table with `isVirtualized`. */
   readonly wraps?: boolean
   /** Shows the title to screen readers only, for example above a column of buttons. */
   readonly hidesTitle?: boolean
@@ -37,26 +37,26 @@ interface TableProps<Row> {
   readonly rowKey: (row: Row) => string | number
   /** Shown instead of the table if there are no rows. */
   readonly empty?: ComponentChildren
-  /** The key of the selected row. With `onChoose`, a click or an arrow key selects another. */
+  /** The key of the selected row. With `onSelect`, a click or an arrow key selects another. */
   readonly chosen?: string | number | null | undefined
-  readonly onChoose?: (row: Row) => void
+  readonly onSelect?: (row: Row) => void
   readonly sort?: Sort | null | undefined
   readonly onSort?: (sort: Sort) => void
   /**
    * Enables virtual scrolling, which renders only the visible rows. Supports up to 100,000
    * single-line rows.
    */
-  readonly isLong?: boolean
+  readonly isVirtualized?: boolean
 }
 
 const rowPx = 34
 /** Enough rows for the tallest window, plus overscan for fast scrolling. */
-const rowsDrawn = 80
-const rowsAbove = 10
+const renderedRowsMax = 80
+const overscanRows = 10
 
 const collator = new Intl.Collator('en', { numeric: true })
 
-function sorted<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sort: Sort | null) {
+function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], sort: Sort | null) {
   const sortBy = columns.find(column => column.title === sort?.by)?.sortBy
   if (sortBy === undefined) return rows
   const sign = sort?.isDescending ? -1 : 1
@@ -74,9 +74,9 @@ function inOrderOf<Row, Key>(
   rows: readonly Row[],
   keyOf: (row: Row) => Key,
 ): Row[] {
-  const places = new Map(keys.map((key, index) => [key, index]))
-  const placeOf = (row: Row): number => places.get(keyOf(row)) ?? keys.length
-  return rows.toSorted((one, other) => placeOf(one) - placeOf(other))
+  const indexByKey = new Map(keys.map((key, index) => [key, index]))
+  const indexOfRow = (row: Row): number => indexByKey.get(keyOf(row)) ?? keys.length
+  return rows.toSorted((one, other) => indexOfRow(one) - indexOfRow(other))
 }
 
 interface HeadingProps<Row> {
@@ -89,7 +89,9 @@ function Heading<Row>({ column, sort, onSort }: HeadingProps<Row>): VNode {
   const by = column.sortKey ?? (column.sortBy && column.title)
   const isSorted = sort !== null && sort.by === by
   const isDescending = isSorted ? !sort.isDescending : column.isNumber === true
-  const title = <span class={classes(column.hidesTitle && 'unseen')}>{safe(column.title)}</span>
+  const title = (
+    <span class={classes(column.hidesTitle && 'unseen')}>{asUserText(column.title)}</span>
+  )
   return (
     <th
       scope="col"
@@ -134,30 +136,31 @@ const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
  * before a click.
  */
 export function Table<Row>(props: TableProps<Row>): VNode {
-  const { label, rowKey, chosen, onChoose, isLong = false } = props
+  const { label, rowKey, chosen, onSelect, isVirtualized = false } = props
   const columns = props.columns.filter(column => !!column)
   const [ownSort, setOwnSort] = useState<Sort | null>(null)
   const [firstVisible, setFirstVisible] = useState(0)
-  const heldOrder = useRef<readonly (string | number)[] | null>(null)
+  const frozenOrder = useRef<readonly (string | number)[] | null>(null)
   if (props.rows.length === 0 && props.empty !== undefined) {
-    heldOrder.current = null
+    frozenOrder.current = null
     return <>{props.empty}</>
   }
-  const wanted = sorted(props.rows, columns, ownSort)
-  const rows = heldOrder.current === null ? wanted : inOrderOf(heldOrder.current, wanted, rowKey)
-  const first = isLong
-    ? Math.max(0, Math.min(firstVisible - rowsAbove, rows.length - rowsDrawn))
+  const sortedRows = sortRows(props.rows, columns, ownSort)
+  const rows =
+    frozenOrder.current === null ? sortedRows : inOrderOf(frozenOrder.current, sortedRows, rowKey)
+  const first = isVirtualized
+    ? Math.max(0, Math.min(firstVisible - overscanRows, rows.length - renderedRowsMax))
     : 0
-  const drawn = isLong ? rows.slice(first, first + rowsDrawn) : rows
-  const tabStop = drawn.find(row => rowKey(row) === chosen) ?? drawn[0]
+  const rendered = isVirtualized ? rows.slice(first, first + renderedRowsMax) : rows
+  const tabStop = rendered.find(row => rowKey(row) === chosen) ?? rendered[0]
   return (
     <div
-      class={classes('wide', isLong && 'tall')}
+      class={classes('wide', isVirtualized && 'tall')}
       tabIndex={0}
       role="group"
-      aria-label={visible(label)}
+      aria-label={escapeInvisible(label)}
       onScroll={event =>
-        isLong && setFirstVisible(Math.floor(event.currentTarget.scrollTop / rowPx))
+        isVirtualized && setFirstVisible(Math.floor(event.currentTarget.scrollTop / rowPx))
       }
     >
       <table class={classes(columns.some(({ width }) => width !== undefined) && 'fixed')}>
@@ -173,25 +176,27 @@ export function Table<Row>(props: TableProps<Row>): VNode {
           </tr>
         </thead>
         <tbody
-          onPointerEnter={() => (heldOrder.current = rows.map(rowKey))}
-          onPointerLeave={() => (heldOrder.current = null)}
+          onPointerEnter={() => (frozenOrder.current = rows.map(rowKey))}
+          onPointerLeave={() => (frozenOrder.current = null)}
         >
           <Spacer rows={first} />
-          {drawn.map(row => (
+          {rendered.map(row => (
             <tr
               key={rowKey(row)}
-              class={classes(onChoose && 'choosable', rowKey(row) === chosen && 'chosen')}
+              class={classes(onSelect && 'choosable', rowKey(row) === chosen && 'chosen')}
               aria-current={rowKey(row) === chosen || undefined}
-              tabIndex={onChoose && (row === tabStop ? 0 : -1)}
-              onClick={onChoose && (() => onChoose(row))}
-              onKeyDown={onChoose && moveByKey}
+              tabIndex={onSelect && (row === tabStop ? 0 : -1)}
+              onClick={onSelect && (() => onSelect(row))}
+              onKeyDown={onSelect && moveByKey}
             >
               {columns.map(({ cell, isNumber, wraps }) => (
-                <td class={classes(isNumber && 'num', wraps && 'wraps')}>{safe(cell(row))}</td>
+                <td class={classes(isNumber && 'num', wraps && 'wraps')}>
+                  {asUserText(cell(row))}
+                </td>
               ))}
             </tr>
           ))}
-          <Spacer rows={rows.length - first - drawn.length} />
+          <Spacer rows={rows.length - first - rendered.length} />
         </tbody>
       </table>
     </div>

@@ -2,16 +2,16 @@ import type { ComponentChildren, VNode } from 'preact'
 import { clock, type Precision } from '../format.ts'
 
 /** Control characters, bidirectional overrides and invisible characters. */
-const unseen =
+const invisibleCharacters =
   /([\p{Cc}\u061c\u200b\u200e\u200f\u2028\u2029\u202a-\u202e\u2060\u2066-\u2069\ufeff])/u
 
 const codeOf = (character: string): string =>
   `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 
 /** Like `UserText`, for contexts that accept only strings: titles, options and SVG text. */
-export const visible = (text: string): string =>
+export const escapeInvisible = (text: string): string =>
   text
-    .split(unseen)
+    .split(invisibleCharacters)
     .map((part, index) => (index % 2 === 0 ? part : codeOf(part)))
     .join('')
 
@@ -27,7 +27,7 @@ interface UserTextProps {
  */
 export function UserText({ children, keepsLines = false }: UserTextProps): VNode {
   const parts = children
-    .split(unseen)
+    .split(invisibleCharacters)
     .map((part, index) =>
       index % 2 === 0 || (keepsLines && '\n\t'.includes(part)) ? (
         part
@@ -41,7 +41,7 @@ export function UserText({ children, keepsLines = false }: UserTextProps): VNode
 /**
  * Wraps a string in `UserText`. The components pass every string that they are given through this.
  */
-export const safe = (content: ComponentChildren): ComponentChildren =>
+export const asUserText = (content: ComponentChildren): ComponentChildren =>
   typeof content === 'string' ? <UserText>{content}</UserText> : content
 
 export const Time = (props: { readonly ms: number; readonly precision?: Precision }): VNode => (

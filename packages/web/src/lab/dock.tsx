@@ -5,9 +5,9 @@ import { useState } from 'preact/hooks'
 import { asApiError, run, useApi, type ActionPath, type InputOf } from '../api.ts'
 import { count } from '../format.ts'
 import { Choice, classes, Menu, Notice, Select, toast } from '../kit/index.ts'
-import { go, href } from '../location.ts'
+import { navigateTo, href } from '../location.ts'
 
-const press = <P extends ActionPath>(path: P, input: InputOf<P>): void =>
+const runLabAction = <P extends ActionPath>(path: P, input: InputOf<P>): void =>
   void run(path, input).catch((error: unknown) => toast(asApiError(error).message, 'bad'))
 
 const labels: Readonly<Record<LabAction, string>> = {
@@ -24,7 +24,7 @@ const labels: Readonly<Record<LabAction, string>> = {
 }
 
 /** A fault and its recovery action share a slot, so that buttons do not shift under the pointer. */
-const places: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
+const buttonSlots: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
   ['kill', 'start'],
   ['stop'],
   ['pause', 'resume'],
@@ -33,13 +33,13 @@ const places: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
 
 function Faults({ lab }: { readonly lab: LabState }): VNode {
   const [node, choose] = useState(1)
-  const can = lab.nodes.find(({ id }) => id === node)?.can ?? []
+  const validActions = lab.nodes.find(({ id }) => id === node)?.can ?? []
   const button = (action: LabAction, isRemedy = false): VNode => (
     <button
       type="button"
       class={classes(isRemedy && 'main')}
-      disabled={lab.busyWith !== null || !can.includes(action)}
-      onClick={() => press('actions/lab-act', { action, node })}
+      disabled={lab.busyWith !== null || !validActions.includes(action)}
+      onClick={() => runLabAction('actions/lab-act', { action, node })}
     >
       {labels[action]}
     </button>
@@ -49,10 +49,10 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
     <>
       <Choice label="Target node" value={node} options={options} onChange={choose} />
       <div class="row">
-        {places.map(([fault, remedy]) =>
-          remedy && can.includes(remedy) ? button(remedy, true) : button(fault),
+        {buttonSlots.map(([fault, remedy]) =>
+          remedy && validActions.includes(remedy) ? button(remedy, true) : button(fault),
         )}
-        {can.includes('repair-disk') ? (
+        {validActions.includes('repair-disk') ? (
           button('repair-disk', true)
         ) : (
           <Menu label="Disk">
@@ -73,7 +73,9 @@ function Load({ pace }: { readonly pace: Pace }): VNode {
         label="Load"
         value={pace.recordsPerSecond}
         options={rates.map(rate => [rate, rate === 0 ? 'none' : `${count(rate)} records/s`])}
-        onChange={recordsPerSecond => press('actions/lab-pace', { ...pace, recordsPerSecond })}
+        onChange={recordsPerSecond =>
+          runLabAction('actions/lab-pace', { ...pace, recordsPerSecond })
+        }
       />
       <Select<Pace['acks']>
         label="acks"
@@ -82,7 +84,7 @@ function Load({ pace }: { readonly pace: Pace }): VNode {
           ['all', 'all'],
           ['1', '1'],
         ]}
-        onChange={acks => press('actions/lab-pace', { ...pace, acks })}
+        onChange={acks => runLabAction('actions/lab-pace', { ...pace, acks })}
       />
     </div>
   )
@@ -111,7 +113,7 @@ function Lesson({
           type="button"
           class="main"
           disabled={busyWith !== null}
-          onClick={() => press('actions/lab-step', {})}
+          onClick={() => runLabAction('actions/lab-step', {})}
         >
           {busyWith === null ? lesson.button : `${lesson.button}…`}
         </button>
@@ -119,7 +121,7 @@ function Lesson({
       <button
         type="button"
         disabled={busyWith !== null}
-        onClick={() => press('actions/lab-mend', {})}
+        onClick={() => runLabAction('actions/lab-mend', {})}
       >
         {lesson.button === null ? 'Close' : 'Leave'}
       </button>
@@ -128,9 +130,9 @@ function Lesson({
 }
 
 function Lessons({ lab }: { readonly lab: LabState }): VNode {
-  const begin = (number: number): void => {
-    press('actions/lab-lesson', { number })
-    go(href(['topics', lab.topic, 'replicas'], { partition: 0 }))
+  const startLesson = (number: number): void => {
+    runLabAction('actions/lab-lesson', { number })
+    navigateTo(href(['topics', lab.topic, 'replicas'], { partition: 0 }))
   }
   return (
     <Menu
@@ -139,14 +141,14 @@ function Lessons({ lab }: { readonly lab: LabState }): VNode {
       }
     >
       {lab.lessons.map((title, at) => (
-        <button type="button" disabled={lab.busyWith !== null} onClick={() => begin(at + 1)}>
+        <button type="button" disabled={lab.busyWith !== null} onClick={() => startLesson(at + 1)}>
           {at + 1}. {title}
         </button>
       ))}
       <button
         type="button"
         disabled={lab.busyWith !== null}
-        onClick={() => press('actions/lab-mend', {})}
+        onClick={() => runLabAction('actions/lab-mend', {})}
       >
         Clear all faults
       </button>
@@ -155,10 +157,10 @@ function Lessons({ lab }: { readonly lab: LabState }): VNode {
 }
 
 export function Dock(): VNode | null {
-  const { data: lab } = useApi('lab', {}, { everyMs: 300 })
+  const { data: lab } = useApi('lab', {}, { pollIntervalMs: 300 })
   if (lab === undefined) return null
   const { acknowledged, lost, duplicated } = lab.tally
-  const figure = (value: number, word: string, isBad = value > 0): VNode => (
+  const counter = (value: number, word: string, isBad = value > 0): VNode => (
     <span class={isBad ? 'bad' : 'soft'}>
       <b class="num">{count(value)}</b> {word}
     </span>
@@ -178,9 +180,9 @@ export function Dock(): VNode | null {
         {lab.lesson === null && lab.busyWith !== null && `${lab.busyWith}…`}
       </small>
       <div class="row end tally">
-        {figure(acknowledged, 'acknowledged', false)}
-        {figure(lost, 'lost')}
-        {figure(duplicated, 'duplicated')}
+        {counter(acknowledged, 'acknowledged', false)}
+        {counter(lost, 'lost')}
+        {counter(duplicated, 'duplicated')}
       </div>
       <Lessons lab={lab} />
     </aside>

@@ -6,15 +6,15 @@ import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
 import { Disk, NodeState, Roles } from './nodes.tsx'
 
-type Described = ResponseOf<'node'>
+type NodeDetails = ResponseOf<'node'>
 
 const TopicList = lazy(async () => (await import('../topics/topics.tsx')).TopicList)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
-const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
+const WhyTab = lazy(async () => (await import('../why/why.tsx')).WhyTab)
 
-function About({ node }: { readonly node: Described }): VNode {
+function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
   const { facts, replicas, disk } = node
-  const lags = facts !== null && facts.quorum.highWatermark > facts.metadataOffset
+  const isMetadataBehind = facts !== null && facts.quorum.highWatermark > facts.metadataOffset
   return (
     <Card title="Details" padded>
       <Facts
@@ -54,7 +54,7 @@ function About({ node }: { readonly node: Described }): VNode {
           [
             'Metadata',
             facts &&
-              `applied up to offset ${count(facts.metadataOffset)}${lags ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
+              `applied up to offset ${count(facts.metadataOffset)}${isMetadataBehind ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
           ],
           [
             'Connections',
@@ -66,7 +66,7 @@ function About({ node }: { readonly node: Described }): VNode {
   )
 }
 
-const Summary = ({ node }: { readonly node: Described }): VNode => (
+const Summary = ({ node }: { readonly node: NodeDetails }): VNode => (
   <>
     {!node.seesCluster && (
       <Notice>
@@ -85,19 +85,20 @@ const Summary = ({ node }: { readonly node: Described }): VNode => (
       >{`Node ${nodeId} has been unreachable from this node for ${roughly(forMs)}: ${reason}`}</Notice>
     ))}
     <div class="halves">
-      <About node={node} />
+      <NodeFactsCard node={node} />
       {node.meters.length > 0 && <Meters rows={node.meters} />}
     </div>
     {node.seesCluster && node.isBroker && <Charts {...node} />}
   </>
 )
 
-const tabs: readonly (readonly [id: string, label: string, draw: (node: Described) => VNode])[] = [
-  ['summary', 'Summary', node => <Summary node={node} />],
-  ['topics', 'Topics', ({ nodeId }) => <TopicList node={nodeId} />],
-  ['settings', 'Settings', ({ nodeId }) => <Settings of="node" name={String(nodeId)} />],
-  ['why', 'Why', ({ nodeId }) => <WhyOf node={nodeId} />],
-]
+const tabs: readonly (readonly [id: string, label: string, draw: (node: NodeDetails) => VNode])[] =
+  [
+    ['summary', 'Summary', node => <Summary node={node} />],
+    ['topics', 'Topics', ({ nodeId }) => <TopicList node={nodeId} />],
+    ['settings', 'Settings', ({ nodeId }) => <Settings of="node" name={String(nodeId)} />],
+    ['why', 'Why', ({ nodeId }) => <WhyTab node={nodeId} />],
+  ]
 
 export function Node({
   id,
@@ -108,7 +109,7 @@ export function Node({
 }): VNode {
   const query = useApi('node', { node: Number(id) })
   const { data } = query
-  const draw =
+  const render =
     tabs.find(([each]) => each === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   const note = data && (
     <span class="row">
@@ -125,7 +126,7 @@ export function Node({
         tabs={tabs.map(([each, label]) => ({ id: each, label, href: href(['nodes', id, each]) }))}
       />
       <Loaded key={id} query={query}>
-        {draw}
+        {render}
       </Loaded>
     </>
   )

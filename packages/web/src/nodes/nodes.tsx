@@ -116,11 +116,11 @@ function Link({
 }: Pick<LinksProps, 'quorum'> & { readonly from: NodeRow; readonly to: number }): VNode | null {
   if (from.nodeId === to) return null
   if (from.uptimeMs === null) return <span class="soft">unknown</span>
-  const lost = from.unreachable.find(({ nodeId }) => nodeId === to)
-  if (lost !== undefined)
+  const failure = from.unreachable.find(({ nodeId }) => nodeId === to)
+  if (failure !== undefined)
     return (
-      <span title={lost.reason}>
-        <State tone="bad">{`Down for ${roughly(lost.forMs)}`}</State>
+      <span title={failure.reason}>
+        <State tone="bad">{`Down for ${roughly(failure.forMs)}`}</State>
       </span>
     )
   // A link that silently drops frames is not reported as down, but missing quorum fetches reveal

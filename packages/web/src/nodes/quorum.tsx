@@ -12,7 +12,7 @@ export interface Election {
   readonly because: string | null
 }
 
-interface Placed extends Voter {
+interface PositionedVoter extends Voter {
   readonly x: number
   readonly y: number
 }
@@ -21,8 +21,8 @@ const width = 384
 const height = 200
 
 /** Positions the voters on an ellipse, with the first two at the top. */
-function placesOf(voters: readonly Voter[]): Placed[] {
-  const turn = (2 * Math.PI) / voters.length
+function positionVoters(voters: readonly Voter[]): PositionedVoter[] {
+  const angleStep = (2 * Math.PI) / voters.length
   const [rx, ry, y] =
     voters.length === 1
       ? [0, 0, 90]
@@ -32,7 +32,7 @@ function placesOf(voters: readonly Voter[]): Placed[] {
           ? [104, 76, 84]
           : [96, 76, 100]
   return voters.map((voter, at) => {
-    const angle = -Math.PI / 2 + (at - 0.5) * turn
+    const angle = -Math.PI / 2 + (at - 0.5) * angleStep
     return { ...voter, x: width / 2 + rx * Math.cos(angle), y: y + ry * Math.sin(angle) }
   })
 }
@@ -51,8 +51,8 @@ function Link({
   leaderId,
   isLabelled,
 }: {
-  readonly a: Placed
-  readonly b: Placed
+  readonly a: PositionedVoter
+  readonly b: PositionedVoter
   readonly leaderId: number | null
   readonly isLabelled: boolean
 }): VNode | null {
@@ -100,16 +100,18 @@ function Member({
   voter,
   isLeader,
 }: {
-  readonly voter: Placed
+  readonly voter: PositionedVoter
   readonly isLeader: boolean
 }): VNode {
   const { x, y, nodeId, isWithLeader, logEndOffset } = voter
   const side = x < width / 2 - 1 ? -1 : 1
-  const doing = roleLabelOf(voter, isLeader)
+  const roleLabel = roleLabelOf(voter, isLeader)
   // Only eleven characters fit next to a voter, so longer labels wrap.
-  const cut = doing.length > 11 && Math.abs(x - width / 2) > 30 ? doing.indexOf(' ', 5) : -1
-  const words = cut < 0 ? [doing] : [doing.slice(0, cut), doing.slice(cut + 1)]
-  const lines = logEndOffset === null ? words : [...words, `at ${count(logEndOffset)}`]
+  const wrapIndex =
+    roleLabel.length > 11 && Math.abs(x - width / 2) > 30 ? roleLabel.indexOf(' ', 5) : -1
+  const labelLines =
+    wrapIndex < 0 ? [roleLabel] : [roleLabel.slice(0, wrapIndex), roleLabel.slice(wrapIndex + 1)]
+  const lines = logEndOffset === null ? labelLines : [...labelLines, `at ${count(logEndOffset)}`]
   return (
     <>
       <circle
@@ -124,7 +126,7 @@ function Member({
       {lines.map((line, at) => (
         <text
           class={
-            at >= words.length ? undefined : isLeader ? 'teal' : isWithLeader ? 'ink' : 'amber'
+            at >= labelLines.length ? undefined : isLeader ? 'teal' : isWithLeader ? 'ink' : 'amber'
           }
           x={x + side * 29}
           y={y + 12 - lines.length * 8 + at * 16}
@@ -137,10 +139,13 @@ function Member({
   )
 }
 
-function sentencesOf({ voters, leaderId }: QuorumSummary): readonly [fact: string, rest: string] {
+function quorumSummaryText({
+  voters,
+  leaderId,
+}: QuorumSummary): readonly [fact: string, rest: string] {
   const majority = Math.floor(voters.length / 2) + 1
-  const away = voters.filter(each => !each.isWithLeader).map(each => each.nodeId)
-  const present = voters.length - away.length
+  const unreachableVoters = voters.filter(each => !each.isWithLeader).map(each => each.nodeId)
+  const present = voters.length - unreachableVoters.length
   if (leaderId === null || present < majority)
     return [
       'The quorum has no leader with a majority',
@@ -148,19 +153,19 @@ function sentencesOf({ voters, leaderId }: QuorumSummary): readonly [fact: strin
     ]
   if (voters.length === 1)
     return [`Node ${leaderId} is the only voter`, ', so metadata cannot change while it is down.']
-  const spare = present - majority
+  const tolerableFailures = present - majority
   const margin =
-    spare === 0
-      ? `The quorum cannot tolerate ${away.length > 0 ? 'another' : 'a'} voter failure.`
-      : `The quorum can tolerate ${spare === 1 ? 'one voter failure' : `${spare} voter failures`}.`
-  if (away.length === 0)
+    tolerableFailures === 0
+      ? `The quorum cannot tolerate ${unreachableVoters.length > 0 ? 'another' : 'a'} voter failure.`
+      : `The quorum can tolerate ${tolerableFailures === 1 ? 'one voter failure' : `${tolerableFailures} voter failures`}.`
+  if (unreachableVoters.length === 0)
     return [
       `All ${voters.length} voters agree on node ${leaderId}`,
       `, which is the controller. ${margin}`,
     ]
   return [
     `${present} of ${voters.length} voters form a majority`,
-    `, so leaders can still be elected without ${formatNodes(away)}. ${margin}`,
+    `, so leaders can still be elected without ${formatNodes(unreachableVoters)}. ${margin}`,
   ]
 }
 
@@ -172,8 +177,8 @@ export function QuorumCard({
   readonly election?: Election | null | undefined
 }): VNode {
   const { leaderId, epoch, highWatermark } = quorum
-  const voters = placesOf(quorum.voters)
-  const [fact, rest] = sentencesOf(quorum)
+  const voters = positionVoters(quorum.voters)
+  const [fact, rest] = quorumSummaryText(quorum)
   const foot = election?.leaderId === leaderId && (
     <p>
       Node {leaderId}{' '}

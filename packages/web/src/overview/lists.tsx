@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { bytes, count, rate, roughly } from '../format.ts'
-import { behindText, lagText, OutlookState, wordsOf } from '../groups/outlook.tsx'
-import { Card, Empty, Sign, Sparkline, State, Table, UserText } from '../kit/index.ts'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/outlook.tsx'
+import { Card, Empty, StatusIcon, Sparkline, State, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 
 type Overview = ResponseOf<'overview'>
@@ -97,14 +97,16 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
         empty={empty}
         columns={[
           { title: 'Name', cell: ({ id }) => <Name folder="groups" name={id} /> },
-          { title: 'Status', cell: ({ outlook }) => <OutlookState outlook={outlook} /> },
+          { title: 'Status', cell: ({ outlook }) => <LagStatusLabel outlook={outlook} /> },
           {
             title: 'Lag, last 15 min',
             hint: sinceFirstVisit,
-            cell: ({ curve, outlook }) => <Sparkline values={curve} tone={wordsOf(outlook)[0]} />,
+            cell: ({ curve, outlook }) => (
+              <Sparkline values={curve} tone={statusLabelOf(outlook)[0]} />
+            ),
           },
           { title: 'Lag', isNumber: true, cell: lagText },
-          { title: 'Time lag', isNumber: true, cell: behindText },
+          { title: 'Time lag', isNumber: true, cell: timeLagText },
         ]}
       />
     </Card>
@@ -123,7 +125,7 @@ export const RecentIncidents = ({
     <ol class="body lately">
       {incidents.map(({ mainId, severity, title, startMs }) => (
         <li key={mainId}>
-          <Sign tone={severity} />
+          <StatusIcon tone={severity} />
           <a href={href(['why'], { event: mainId })}>
             <UserText>{title}</UserText>
           </a>

@@ -28,11 +28,11 @@ const squaresOf = (replicas: ReplicaCounts, each: number): string[] =>
  * up, so a single unhealthy replica is still visible.
  */
 function replicasPerSquare(nodes: readonly NodeRow[]): number {
-  const need = (each: number, { replicas }: NodeRow): number =>
+  const squaresNeeded = (each: number, { replicas }: NodeRow): number =>
     kinds.reduce((sum, [kind]) => sum + Math.ceil(replicas[kind] / each), 0)
   for (let power = 1; ; power *= 10) {
     const fitting = [1, 2, 5].find(step =>
-      nodes.every(node => need(step * power, node) <= squaresMax),
+      nodes.every(node => squaresNeeded(step * power, node) <= squaresMax),
     )
     if (fitting !== undefined) return fitting * power
   }
@@ -45,7 +45,9 @@ function Squares({
   readonly replicas: ReplicaCounts
   readonly each: number
 }): VNode {
-  const label = kinds.map(([kind, , words]) => `${words}: ${count(replicas[kind])}`).join('; ')
+  const label = kinds
+    .map(([kind, , description]) => `${description}: ${count(replicas[kind])}`)
+    .join('; ')
   const squares = squaresOf(replicas, each)
   return (
     <svg
@@ -55,18 +57,25 @@ function Squares({
       aria-label={label}
     >
       {squares.length === 0 && <text y="20">No replicas</text>}
-      {squares.map((paint, index) => {
-        const inset = paint === 'absent' ? 0.5 : 0
+      {squares.map((className, index) => {
+        const inset = className === 'absent' ? 0.5 : 0
         const [x, y] = [Math.floor(index / rows) * pitch + inset, (index % rows) * pitch + inset]
         return (
-          <rect class={paint} x={x} y={y} width={10 - 2 * inset} height={10 - 2 * inset} rx="2" />
+          <rect
+            class={className}
+            x={x}
+            y={y}
+            width={10 - 2 * inset}
+            height={10 - 2 * inset}
+            rx="2"
+          />
         )
       })}
     </svg>
   )
 }
 
-const isAway = ({ state }: NodeRow): boolean => state.health === 'down' || state.health === 'silent'
+const isDown = ({ state }: NodeRow): boolean => state.health === 'down' || state.health === 'silent'
 
 function diskOf(node: NodeRow): VNode | null {
   if (node.disk === null || node.disk.totalBytes <= 0) return null
@@ -85,10 +94,10 @@ function diskOf(node: NodeRow): VNode | null {
   )
 }
 
-function figuresOf(node: NodeRow): Fact[] {
+function nodeStats(node: NodeRow): Fact[] {
   const { replicas, rates, lastHeardMs } = node
   const leads: Fact = ['Leaders', count(replicas.leads + replicas.refuses)]
-  if (isAway(node))
+  if (isDown(node))
     return [
       leads,
       ['Out of sync', count(replicas.outOfSync)],
@@ -116,16 +125,18 @@ function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNo
   const all = quorum.voters.length
   // The quorum leader still counts a voter for several seconds after its last fetch, so exclude
   // nodes known to be down.
-  const away = new Set(nodes.filter(isAway).map(({ nodeId }) => nodeId))
+  const downNodes = new Set(nodes.filter(isDown).map(({ nodeId }) => nodeId))
   const present = quorum.voters.filter(
-    voter => voter.isWithLeader && !away.has(voter.nodeId),
+    voter => voter.isWithLeader && !downNodes.has(voter.nodeId),
   ).length
-  const spare = present - (Math.floor(all / 2) + 1)
-  if (quorum.leaderId === null || spare < 0) return <State tone="bad">Quorum: no leader</State>
+  const tolerableFailures = present - (Math.floor(all / 2) + 1)
+  if (quorum.leaderId === null || tolerableFailures < 0)
+    return <State tone="bad">Quorum: no leader</State>
   if (all === 1) return <State tone="plain">Quorum: one voter</State>
   return (
-    <State tone={spare === 0 || present < all ? 'warn' : 'good'}>
-      Quorum: {present} of {all} voters, {spare === 0 ? 'none' : spare} to spare
+    <State tone={tolerableFailures === 0 || present < all ? 'warn' : 'good'}>
+      Quorum: {present} of {all} voters, {tolerableFailures === 0 ? 'none' : tolerableFailures} to
+      spare
     </State>
   )
 }
@@ -137,19 +148,19 @@ export function NodeCards({
 }: {
   readonly overview: Overview
 }): VNode {
-  const troubledFirst = nodes.toSorted(
+  const unhealthyFirst = nodes.toSorted(
     (a, b) => Number(a.state.tone === 'good') - Number(b.state.tone === 'good'),
   )
-  const shown = nodes.length > cardsMax ? troubledFirst.slice(0, cardsMax) : nodes
+  const shown = nodes.length > cardsMax ? unhealthyFirst.slice(0, cardsMax) : nodes
   const each = replicasPerSquare(shown)
-  const [refusing, ...usual] = kinds.map(([, paint, words]) => [paint, words] as const)
+  const [rejecting, ...usual] = kinds.map(([, paint, description]) => [paint, description] as const)
   return (
     <>
       <div class="nodes">
         {shown.map(node => (
           <Card
             key={node.nodeId}
-            class={classes('node', isAway(node) && 'down')}
+            class={classes('node', isDown(node) && 'down')}
             title={<a href={href(['nodes', node.nodeId])}>Node {node.nodeId}</a>}
             tags={[
               node.isVoter && <Tag>voter</Tag>,
@@ -159,7 +170,7 @@ export function NodeCards({
             padded
           >
             <Squares replicas={node.replicas} each={each} />
-            <Numbers facts={figuresOf(node)} />
+            <Numbers facts={nodeStats(node)} />
           </Card>
         ))}
       </div>
@@ -170,7 +181,7 @@ export function NodeCards({
               ? 'One square is one replica:'
               : `One square is up to ${count(each)} replicas:`
           }
-          keys={refusing ? [...usual, refusing] : usual}
+          keys={rejecting ? [...usual, rejecting] : usual}
         />
         <span class="row end">
           {shown.length < nodes.length && <a href={href(['nodes'])}>All {nodes.length} nodes →</a>}

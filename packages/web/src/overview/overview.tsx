@@ -3,14 +3,23 @@ import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { type ResponseOf, useApi } from '../api.ts'
 import { clock, counted, roughly, duration } from '../format.ts'
-import { Card, classes, Command, Loaded, Sign, State, UserText, useTitle } from '../kit/index.ts'
+import {
+  Card,
+  classes,
+  Command,
+  Loaded,
+  StatusIcon,
+  State,
+  UserText,
+  useTitle,
+} from '../kit/index.ts'
 import { href } from '../location.ts'
 import { shownVerdict } from '../verdict.ts'
-import { timesOf } from '../why/steps.ts'
+import { timeLabelsOf } from '../why/steps.ts'
 import { RecentIncidents, WorstGroups, WorstTopics } from './lists.tsx'
 import { NodeCards } from './node-cards.tsx'
 
-export type OverviewAnswer = ResponseOf<'overview'>
+export type OverviewResponse = ResponseOf<'overview'>
 
 const urgencies = {
   bad: 'Action required',
@@ -19,9 +28,9 @@ const urgencies = {
   good: 'No action required',
 }
 
-function Sentence({ verdict }: { readonly verdict: HealthVerdict }): VNode {
+function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
-  const lasted = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
+  const formatDuration = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
   return (
     <div>
       <p class="row">
@@ -31,7 +40,7 @@ function Sentence({ verdict }: { readonly verdict: HealthVerdict }): VNode {
         <small class="num">
           {sinceMs === null
             ? `at ${clock(atMs)}`
-            : `since ${clock(sinceMs)}, for ${lasted(atMs - sinceMs)}`}
+            : `since ${clock(sinceMs)}, for ${formatDuration(atMs - sinceMs)}`}
         </small>
       </p>
       <h1 aria-live="polite">
@@ -74,13 +83,13 @@ const linksMax = 5
 function Chain({
   overview: { verdict, eventCount },
 }: {
-  readonly overview: OverviewAnswer
+  readonly overview: OverviewResponse
 }): VNode {
   const { chain } = verdict
   // Writes are rejected as soon as the ISR is too small, but the event is emitted only when a
   // producer attempts one.
   const endsEarly = verdict.severity === 'bad' && chain.at(-1)?.severity !== 'bad'
-  const times = timesOf(chain)
+  const times = timeLabelsOf(chain)
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
   const all = (
     <a href={href(['why'], { event: chain.at(-1)?.event.id })}>
@@ -92,16 +101,16 @@ function Chain({
       <ol class="body chain">
         {chain.map(({ event, severity, sentence, detail, isOngoing }, index) => {
           const isLast = index === chain.length - 1
-          const leftOut = index === 1 ? chain.length - linksMax : 0
+          const omittedCount = index === 1 ? chain.length - linksMax : 0
           return (
             isShown(index) && (
               <li key={event.id} class={classes(chain[index + 1]?.isProbable && 'probable')}>
                 <span class="rail">
-                  <Sign tone={severity} />
+                  <StatusIcon tone={severity} />
                   <time>
                     {times[index]}
                     {isLast && isOngoing && ', ongoing'}
-                    {leftOut > 0 && `, then ${leftOut} more`}
+                    {omittedCount > 0 && `, then ${omittedCount} more`}
                   </time>
                 </span>
                 <a href={href(['why'], { event: event.id })}>
@@ -120,7 +129,7 @@ function Chain({
         {endsEarly && (
           <li>
             <span class="rail">
-              <Sign tone="bad" />
+              <StatusIcon tone="bad" />
               now
             </span>
             <b>
@@ -133,17 +142,17 @@ function Chain({
   )
 }
 
-function Shown({ overview }: { readonly overview: OverviewAnswer }): VNode {
+function OverviewContent({ overview }: { readonly overview: OverviewResponse }): VNode {
   const { verdict, lately } = overview
   useTitle(verdict.label)
   const hasRemedies = verdict.remedies.length > 0
-  const isCalm = verdict.chain.length === 0 && !hasRemedies && lately.length > 0
+  const showsRecentIncidents = verdict.chain.length === 0 && !hasRemedies && lately.length > 0
   return (
     <>
-      <section class={classes('verdict', (hasRemedies || isCalm) && 'split')}>
-        <Sentence verdict={verdict} />
+      <section class={classes('verdict', (hasRemedies || showsRecentIncidents) && 'split')}>
+        <VerdictSummary verdict={verdict} />
         {hasRemedies && <SuggestedFixes verdict={verdict} />}
-        {isCalm && <RecentIncidents incidents={lately} nowMs={verdict.atMs} />}
+        {showsRecentIncidents && <RecentIncidents incidents={lately} nowMs={verdict.atMs} />}
       </section>
       {verdict.chain.length > 0 && <Chain overview={overview} />}
       <NodeCards overview={overview} />
@@ -164,7 +173,7 @@ export function Overview(): VNode {
   return (
     <>
       {query.data === undefined && <h1 class="unseen">Overview</h1>}
-      <Loaded query={query}>{overview => <Shown overview={overview} />}</Loaded>
+      <Loaded query={query}>{overview => <OverviewContent overview={overview} />}</Loaded>
     </>
   )
 }

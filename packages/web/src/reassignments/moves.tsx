@@ -11,7 +11,7 @@ import {
   listed,
   unknown,
 } from '../format.ts'
-import { numberIn, TextField } from '../inputs.tsx'
+import { parseNumberField, TextField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -31,7 +31,7 @@ import { usePaged } from '../paged.tsx'
 import { AssignManually, ElectPreferred, megabyte, Replicas, SpreadTopics } from './plan.tsx'
 
 type Status = ResponseOf<'moves'>
-type Move = Status['rows'][number]
+type ReassignmentRow = Status['rows'][number]
 
 const Cancel = ({
   label,
@@ -61,7 +61,7 @@ function ChangeThrottle({
   readonly onClose: () => void
 }): VNode {
   const [text, setText] = useState(now === undefined ? '' : String(now / megabyte))
-  const throttle = numberIn(text, megabyte) ?? null
+  const throttle = parseNumberField(text, megabyte) ?? null
   return (
     <ActionDialog
       title="Reassignment throttle"
@@ -87,7 +87,7 @@ const partitionLink = ({
   </a>
 )
 
-function MoveState({ down, waitsFor }: Move): VNode {
+function ReassignmentState({ down, waitsFor }: ReassignmentRow): VNode {
   if (down.length > 0)
     return <State tone="warn">{`Waiting for node ${listed(down)}, which is down`}</State>
   return (
@@ -97,11 +97,11 @@ function MoveState({ down, waitsFor }: Move): VNode {
   )
 }
 
-const moveColumns: Column<Move>[] = [
+const reassignmentColumns: Column<ReassignmentRow>[] = [
   { title: 'Partition', cell: partitionLink },
   { title: 'From', cell: row => <Replicas ids={row.from} /> },
   { title: 'To', cell: row => <Replicas ids={row.to} absent={row.waitsFor} /> },
-  { title: 'State', cell: row => <MoveState {...row} /> },
+  { title: 'State', cell: row => <ReassignmentState {...row} /> },
   {
     title: 'Progress',
     cell: row => (
@@ -151,7 +151,7 @@ function InProgress({ status, pager }: { readonly status: Status; readonly pager
         label="Reassignments"
         rows={status.rows}
         rowKey={row => `${row.topic}-${row.partition}`}
-        columns={moveColumns}
+        columns={reassignmentColumns}
         empty={
           <Empty title="No reassignments in progress">
             A reassignment moves replicas to other nodes without interrupting clients. The plan
@@ -202,7 +202,7 @@ function scheduleText(schedule: Status['schedule']): string {
 }
 
 function LastElection(): VNode | null {
-  const election = useApi('moves/last-election', {}, { everyMs: 30_000 }).data?.election
+  const election = useApi('moves/last-election', {}, { pollIntervalMs: 30_000 }).data?.election
   if (!election) return null
   return (
     <a href={href(['why'], { event: election.event })}>

@@ -2,9 +2,9 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type PreviewOf } from '../api.ts'
 import { bytes, count } from '../format.ts'
-import { ListField, numberIn, TextField, CheckboxGroup } from '../inputs.tsx'
-import { ActionDialog, Filter, Pager, Table, visible } from '../kit/index.ts'
-import { go, href } from '../location.ts'
+import { ListField, parseNumberField, TextField, CheckboxGroup } from '../inputs.tsx'
+import { ActionDialog, Filter, Pager, Table, escapeInvisible } from '../kit/index.ts'
+import { navigateTo, href } from '../location.ts'
 
 export const megabyte = 1_000_000
 const limit = 100
@@ -62,30 +62,30 @@ interface PlanProps {
   readonly onClose: () => void
 }
 
-const showMoves = (): void => go(href(['moves']))
+const showReassignments = (): void => navigateTo(href(['moves']))
 
-const useChoices = (typed: string) =>
+const useChoices = (searchText: string) =>
   useApi(
     'moves/choices',
-    { search: useDebounced(typed), limit: 500 },
-    { everyMs: null, keepsData: true },
+    { search: useDebounced(searchText), limit: 500 },
+    { pollIntervalMs: null, keepsData: true },
   ).data
 
 /** Generates a plan that spreads topics evenly over nodes. */
 export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
-  const [typed, setTyped] = useState('')
-  const data = useChoices(typed)
+  const [searchText, setSearchText] = useState('')
+  const data = useChoices(searchText)
   const [topics, setTopics] = useState(topic === undefined ? [] : [topic])
   const [chosenNodes, setNodes] = useState<number[]>()
   const [factor, setFactor] = useState('')
   const [throttle, setThrottle] = useState('')
-  const offered = data?.topics.rows ?? []
+  const available = data?.topics.rows ?? []
   const nodes = (chosenNodes ?? data?.nodes ?? []).toSorted((a, b) => a - b)
   const input = {
     topics: topics.toSorted(),
     nodes,
-    replicationFactor: numberIn(factor),
-    throttle: numberIn(throttle, megabyte),
+    replicationFactor: parseNumberField(factor),
+    throttle: parseNumberField(throttle, megabyte),
   }
   return (
     <ActionDialog
@@ -94,24 +94,24 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
       input={topics.length > 0 && nodes.length > 0 ? input : null}
       submitLabel="Start reassignment"
       details={Changes}
-      onDone={showMoves}
+      onDone={showReassignments}
       onClose={onClose}
       isLarge
     >
       <CheckboxGroup
         label={`Topics: ${count(topics.length)} selected`}
-        offered={offered}
-        ticked={topics}
+        available={available}
+        selected={topics}
         onChange={setTopics}
       >
         <div class="row">
-          <Filter label="Filter topics" value={typed} onChange={setTyped} />
+          <Filter label="Filter topics" value={searchText} onChange={setSearchText} />
           <button
             type="button"
             class="small"
-            onClick={() => setTopics([...new Set([...topics, ...offered])])}
+            onClick={() => setTopics([...new Set([...topics, ...available])])}
           >
-            All {count(offered.length)} shown
+            All {count(available.length)} shown
           </button>
           <button type="button" class="small" onClick={() => setTopics([])}>
             None
@@ -120,8 +120,8 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
       </CheckboxGroup>
       <CheckboxGroup
         label="Target nodes"
-        offered={data?.nodes ?? []}
-        ticked={nodes}
+        available={data?.nodes ?? []}
+        selected={nodes}
         onChange={setNodes}
       />
       <div class="fields">
@@ -152,7 +152,7 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
     'moves/choices',
     { topic, offset, limit },
     {
-      everyMs: null,
+      pollIntervalMs: null,
     },
   )
   return (
@@ -168,7 +168,7 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
             title: 'New replicas (preferred leader first)',
             cell: ({ partition, replicas }) => (
               <input
-                aria-label={`New replicas of ${visible(topic)}-${partition}`}
+                aria-label={`New replicas of ${escapeInvisible(topic)}-${partition}`}
                 placeholder={replicas.join(',')}
                 value={edits[partition] ?? ''}
                 onInput={event => onChange({ ...edits, [partition]: event.currentTarget.value })}
@@ -187,15 +187,15 @@ function ReplicaInputs({ topic, edits, onChange }: InputsProps): VNode {
   )
 }
 
-export function AssignManually({ topic: given, onClose }: PlanProps): VNode {
-  const [typed, setTyped] = useState('')
-  const names = useChoices(typed)?.topics
-  const [chosen, setTopic] = useState(given)
+export function AssignManually({ topic: initialTopic, onClose }: PlanProps): VNode {
+  const [searchText, setSearchText] = useState('')
+  const names = useChoices(searchText)?.topics
+  const [chosen, setTopic] = useState(initialTopic)
   const topic = chosen ?? names?.rows.find(name => !name.startsWith('__')) ?? names?.rows[0]
   const [edits, setEdits] = useState<Edits>({})
   const [throttle, setThrottle] = useState('')
   const moves = Object.entries(edits).flatMap(([partition, text]) => {
-    const replicas = text.split(/[\s,]+/).flatMap(each => numberIn(each) ?? [])
+    const replicas = text.split(/[\s,]+/).flatMap(each => parseNumberField(each) ?? [])
     return topic === undefined || replicas.length === 0
       ? []
       : { topic, partition: Number(partition), replicas }
@@ -206,27 +206,27 @@ export function AssignManually({ topic: given, onClose }: PlanProps): VNode {
   }
   const filter = (text: string): void => {
     setTopic(topic)
-    setTyped(text)
+    setSearchText(text)
   }
-  const offered = [...new Set([topic ?? [], names?.rows ?? []].flat())].toSorted()
+  const available = [...new Set([topic ?? [], names?.rows ?? []].flat())].toSorted()
   return (
     <ActionDialog
       title="Assign replicas manually"
       action="actions/move-partitions"
-      input={moves.length === 0 ? null : { moves, throttle: numberIn(throttle, megabyte) }}
+      input={moves.length === 0 ? null : { moves, throttle: parseNumberField(throttle, megabyte) }}
       submitLabel="Start reassignment"
-      onDone={showMoves}
+      onDone={showReassignments}
       onClose={onClose}
       isLarge
     >
       <div class="fields">
-        {(typed !== '' || (names?.total ?? 0) > 500) && (
-          <TextField label="Filter topics" value={typed} onChange={filter} />
+        {(searchText !== '' || (names?.total ?? 0) > 500) && (
+          <TextField label="Filter topics" value={searchText} onChange={filter} />
         )}
         <ListField
           label="Topic"
           value={topic}
-          options={offered.map(name => [name, name])}
+          options={available.map(name => [name, name])}
           onChange={choose}
         />
         <Throttle value={throttle} onChange={setThrottle} />

@@ -9,7 +9,7 @@ export type Search = InputOf<'records/search'>
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 
-export const starts = [
+export const startOptions = [
   ['newest', 'newest'],
   ['15m', 'last 15 min'],
   ['1h', 'last hour'],
@@ -29,7 +29,7 @@ const lengthsMs = new Map([
   ['7d', 7 * 24 * hourMs],
 ])
 
-export interface Choices {
+export interface SearchOptions {
   readonly filter: string
   readonly from: string
   /** The timestamp in milliseconds or the offset, if `from` requires one. */
@@ -42,11 +42,11 @@ export interface Choices {
 export const wholeNumber = (text: string | null | undefined): number | undefined =>
   /^\d{1,15}$/.test(text ?? '') ? Number(text) : undefined
 
-export function choicesOf(query: URLSearchParams): Choices {
+export function parseSearchOptions(query: URLSearchParams): SearchOptions {
   const partitions = query.get('partitions')?.match(/\d+/g)?.map(Number)
   return {
     filter: query.get('filter') ?? '',
-    from: starts.find(([id]) => id === query.get('from'))?.[0] ?? 'newest',
+    from: startOptions.find(([id]) => id === query.get('from'))?.[0] ?? 'newest',
     start: wholeNumber(query.get('start')),
     partitions,
     committed: query.get('aborted') === 'hidden',
@@ -54,7 +54,7 @@ export function choicesOf(query: URLSearchParams): Choices {
   }
 }
 
-export function searchOf(topic: string, choices: Choices, nowMs: number): Search {
+export function searchOf(topic: string, choices: SearchOptions, nowMs: number): Search {
   const { filter, from, start, partitions, committed } = choices
   const lengthMs = lengthsMs.get(from)
   return {

@@ -3,7 +3,7 @@ import type { Readers } from '@trimaran/console/records/readers'
 import type { Column, Excerpt } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { asApiError, download, follow, useApi } from '../api.ts'
+import { asApiError, download, readStream, useApi } from '../api.ts'
 import { bytes, clock, count, counted } from '../format.ts'
 import {
   Card,
@@ -32,7 +32,7 @@ const formatNames: Readonly<Record<string, string>> = {
   binary: 'Fields?',
 }
 /** Tokens beyond this limit are rendered without syntax highlighting. */
-const colouredMax = 6000
+const highlightedMax = 6000
 
 function Json({
   text,
@@ -48,7 +48,7 @@ function Json({
         marks.map(mark => mark.steps),
       ),
     ]
-    const coloured = pieces.slice(0, colouredMax).map(piece => {
+    const highlighted = pieces.slice(0, highlightedMax).map(piece => {
       const shown = /^[ -~\n]*$/.test(piece.text) ? piece.text : <UserText>{piece.text}</UserText>
       if (piece.isMarked) return <mark>{shown}</mark>
       return piece.kind === 'plain' ? (
@@ -57,10 +57,10 @@ function Json({
         <span class={piece.kind === 'name' ? 'soft' : 'sea'}>{shown}</span>
       )
     })
-    const rest = pieces.slice(colouredMax).map(piece => piece.text)
+    const rest = pieces.slice(highlightedMax).map(piece => piece.text)
     return (
       <>
-        {coloured}
+        {highlighted}
         <UserText keepsLines>{rest.join('')}</UserText>
       </>
     )
@@ -76,7 +76,7 @@ function Content({
   readonly part: Part
   readonly marks: readonly Column[]
 }): VNode {
-  const [wanted, want] = useState<View | null>(null)
+  const [selectedView, setSelectedView] = useState<View | null>(null)
   const { format, schema } = shown
   const json = format === 'binary' ? shown.guess : format === 'text' ? null : shown.text
   const views: (readonly [View, string])[] = [
@@ -85,7 +85,7 @@ function Content({
     ['hex', 'Hex'],
   ]
   const view =
-    views.find(([id]) => id === wanted)?.[0] ??
+    views.find(([id]) => id === selectedView)?.[0] ??
     (format === 'binary' ? 'hex' : json === null ? 'text' : 'json')
   const stored = bytesOf(shown.base64)
   const isOwnText = schema === null && (format === 'text' || format === 'json')
@@ -97,7 +97,12 @@ function Content({
   return (
     <>
       <div class="row">
-        <Choice label={`Show the ${part} as`} value={view} options={views} onChange={want} />
+        <Choice
+          label={`Show the ${part} as`}
+          value={view}
+          options={views}
+          onChange={setSelectedView}
+        />
         <small class="end">
           <UserText>
             {[part === 'key' && 'the key', size, note].filter(Boolean).join(' · ')}
@@ -123,7 +128,7 @@ function Content({
   )
 }
 
-const inline = ({ text, format, isCut }: Excerpt): string =>
+const inlineText = ({ text, format, isCut }: Excerpt): string =>
   `${format === 'binary' ? '0x' : ''}${text.slice(0, 300)}${isCut || text.length > 300 ? '…' : ''}`
 
 /** Returns null if the key cannot be expressed in a filter. */
@@ -137,13 +142,13 @@ function filterForKey({ text, format, isCut }: RecordPart): string | null {
   return isCut || literal.length > 1900 ? null : `key = ${literal}`
 }
 
-const transactionWords = {
+const transactionLabels = {
   committed: 'Committed',
   aborted: 'Aborted. Consumers with read_committed skip it.',
   open: 'Pending: the transaction is open, or follows an open one. Consumers with read_committed do not receive it yet.',
 } as const
 
-function writtenText({ timeMs, timestampType, producerId, compression }: RecordDetail): string {
+function producedText({ timeMs, timestampType, producerId, compression }: RecordDetail): string {
   const time = `${clock(timeMs, 'ms')}${timestampType === 'logAppendTime' ? ' (log append time)' : ''}`
   return `${time}${producerId === null ? '' : ` by producer ${producerId}`}${compression === 'none' ? '' : `, ${compression}`}`
 }
@@ -159,14 +164,18 @@ const Headers = ({
         <span class="soft">
           <UserText>{name}</UserText>
         </span>{' '}
-        {value === null ? <i class="soft">null</i> : <UserText>{inline(value)}</UserText>}
+        {value === null ? <i class="soft">null</i> : <UserText>{inlineText(value)}</UserText>}
       </code>
     ))}
     {headerCount > headers.length && `and ${count(headerCount - headers.length)} more`}
   </>
 )
 
-function readersText({ groups, total }: Readers, one: string, many: string): ComponentChildren {
+function readersText(
+  { groups, total }: Readers,
+  singular: string,
+  plural: string,
+): ComponentChildren {
   const names = groups.map(id => (
     <a href={href(['groups', id])}>
       <UserText>{id}</UserText>
@@ -180,7 +189,7 @@ function readersText({ groups, total }: Readers, one: string, many: string): Com
   return (
     total > 0 && (
       <p>
-        {joined} {total === 1 ? one : many}.
+        {joined} {total === 1 ? singular : plural}.
       </p>
     )
   )
@@ -193,7 +202,7 @@ async function saveBytes(
 ): Promise<void> {
   const pieces: Uint8Array<ArrayBuffer>[] = []
   try {
-    await follow('record/bytes', { topic, partition, offset, part }, lines =>
+    await readStream('record/bytes', { topic, partition, offset, part }, lines =>
       pieces.push(...lines.map(line => bytesOf(line.base64))),
     )
     download(`${topic}-${partition}-${offset}.${part}`, ...pieces)
@@ -210,7 +219,11 @@ interface RecordProps {
 function Record({ topic, record, marks }: RecordProps & { readonly record: RecordDetail }): VNode {
   const [showsKey, showKey] = useState(false)
   const { key, transaction, partition, offset } = record
-  const readers = useApi('record/groups', { topic, partition, offset }, { everyMs: null }).data
+  const readers = useApi(
+    'record/groups',
+    { topic, partition, offset },
+    { pollIntervalMs: null },
+  ).data
   const hasReaders = readers !== undefined && readers.past.total + readers.before.total > 0
   const part = showsKey && key !== null ? 'key' : 'value'
   const shown = record[part]
@@ -218,7 +231,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
   const keyFact: ComponentChildren = key && (
     <>
       <code>
-        <UserText>{inline(key)}</UserText>
+        <UserText>{inlineText(key)}</UserText>
       </code>{' '}
       {filter !== null && (
         <a href={href(['topics', topic, 'records'], { filter })}>Search for this key</a>
@@ -243,8 +256,8 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
         facts={[
           ['Key', keyFact ?? 'None'],
           ['Headers', record.headerCount > 0 && <Headers record={record} />],
-          ['Produced', writtenText(record)],
-          ['Transaction', transaction && transactionWords[transaction]],
+          ['Produced', producedText(record)],
+          ['Transaction', transaction && transactionLabels[transaction]],
           [
             'Groups',
             hasReaders && (
@@ -278,7 +291,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
 /** `at` is `PARTITION-OFFSET`. */
 export function Detail({ topic, at, marks }: RecordProps & { readonly at: string }): VNode {
   const [partition = 0, offset = 0] = at.split('-').map(Number)
-  const { data, error } = useApi('record', { topic, partition, offset }, { everyMs: null })
+  const { data, error } = useApi('record', { topic, partition, offset }, { pollIntervalMs: null })
   const link = new URL(hrefWith({ at, mode: null }), location.href).href
   return (
     <Card

@@ -10,36 +10,36 @@ import { bytesOf } from './json-layout.ts'
 
 /** Incremented after each change, which reloads the record list. */
 export const recordChanges = signal(0)
-const changed = (): void => void recordChanges.value++
+const notifyChange = (): void => void recordChanges.value++
 
 interface DialogProps {
   readonly topic: string
   readonly onClose: () => void
 }
 
-interface Typed {
+interface EncodedText {
   readonly text: string
   readonly encoding: 'text' | 'hex' | 'base64'
 }
 
 interface Draft {
-  readonly key: Typed | null
-  readonly value: Typed | null
-  readonly headers: readonly { readonly name: string; readonly value: Typed | null }[]
+  readonly key: EncodedText | null
+  readonly value: EncodedText | null
+  readonly headers: readonly { readonly name: string; readonly value: EncodedText | null }[]
 }
 
-const blank: Typed = { text: '', encoding: 'text' }
+const blank: EncodedText = { text: '', encoding: 'text' }
 
-interface TypedProps {
+interface EncodedFieldProps {
   readonly label: string
-  readonly typed: Typed | null
+  readonly typed: EncodedText | null
   /** The label for a null value, such as `Tombstone`. */
   readonly none: string
   readonly rows?: number
-  readonly onChange: (typed: Typed | null) => void
+  readonly onChange: (typed: EncodedText | null) => void
 }
 
-function TypedField({ label, typed, none, rows = 1, onChange }: TypedProps): VNode {
+function EncodedField({ label, typed, none, rows = 1, onChange }: EncodedFieldProps): VNode {
   const options = [
     ['text', 'Text'],
     ['hex', 'Hex'],
@@ -57,7 +57,7 @@ function TypedField({ label, typed, none, rows = 1, onChange }: TypedProps): VNo
           onInput={event => onChange({ ...(typed ?? blank), text: event.currentTarget.value })}
         />
       </Field>
-      <Choice<Typed['encoding'] | null>
+      <Choice<EncodedText['encoding'] | null>
         label={`${label} encoding`}
         value={typed?.encoding ?? null}
         options={options}
@@ -78,13 +78,13 @@ function DraftFields({
   const setHeaders = (next: Draft['headers']): void => onChange({ ...draft, headers: next })
   return (
     <>
-      <TypedField
+      <EncodedField
         label="Key"
         none="None"
         typed={draft.key}
         onChange={key => onChange({ ...draft, key })}
       />
-      <TypedField
+      <EncodedField
         label="Value"
         none="Tombstone"
         rows={6}
@@ -166,7 +166,7 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
       action="actions/produce"
       submitLabel="Produce"
       input={input}
-      onDone={changed}
+      onDone={notifyChange}
       onClose={onClose}
     >
       <DraftFields draft={draft} onChange={setDraft} />
@@ -182,9 +182,9 @@ const hexOf = (bytes: Uint8Array): string =>
  * Converts a key or value to editable form, or returns undefined if it was truncated. Text with a
  * carriage return becomes hex, since a text area would drop that character.
  */
-function typedOf(
+function toEditable(
   part: (Excerpt & { base64?: string; schema?: string | null }) | null,
-): Typed | null | undefined {
+): EncodedText | null | undefined {
   if (part === null) return null
   const isText = (part.format === 'text' || part.format === 'json') && !part.schema
   const encoded = new TextEncoder().encode(part.text)
@@ -198,9 +198,9 @@ function typedOf(
 }
 
 function draftOf(record: RecordDetail): Draft | null {
-  const [key, value] = [typedOf(record.key), typedOf(record.value)]
+  const [key, value] = [toEditable(record.key), toEditable(record.value)]
   const headers = record.headers.flatMap(({ name, value: stored, isNameCut }) => {
-    const typed = typedOf(stored)
+    const typed = toEditable(stored)
     return typed === undefined || isNameCut ? [] : [{ name, value: typed }]
   })
   return key === undefined || value === undefined || headers.length < record.headerCount
@@ -218,15 +218,17 @@ export function ProduceAgain({
   const [draft, setDraft] = useState<Draft | null>(null)
   const editable = draftOf(record)
   const partition = numberIn(text)
-  const place = partition === null || target === '' ? null : { topic: target, partition }
+  const destination = partition === null || target === '' ? null : { topic: target, partition }
   const from = { topic, partition: record.partition, offset: record.offset }
   return (
     <ActionDialog<'actions/produce' | 'actions/produce-again'>
       title="Produce again"
       submitLabel="Produce"
       action={draft === null ? 'actions/produce-again' : 'actions/produce'}
-      input={place && (draft === null ? { ...place, from } : { ...place, ...draft })}
-      onDone={changed}
+      input={
+        destination && (draft === null ? { ...destination, from } : { ...destination, ...draft })
+      }
+      onDone={notifyChange}
       onClose={onClose}
     >
       <div class="fields">
@@ -276,7 +278,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
       action="actions/delete-records"
       submitLabel="Delete records"
       input={input}
-      onDone={changed}
+      onDone={notifyChange}
       onClose={onClose}
     >
       <Choice<typeof which>

@@ -1,11 +1,11 @@
-import type { Ending } from '@trimaran/console/records/search'
+import type { SearchEnd } from '@trimaran/console/records/search'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { asApiError, download, follow, type InputOf } from '../api.ts'
+import { asApiError, download, readStream, type InputOf } from '../api.ts'
 import { bytes, count, counted } from '../format.ts'
 import { Dialog, Menu, Notice } from '../kit/index.ts'
 import type { Search } from './choices.ts'
-import { type Found, rowsMax } from './reading.ts'
+import { type SearchResults, rowsMax } from './reading.ts'
 
 type Job = InputOf<'records/export'>
 
@@ -25,18 +25,18 @@ const fileBytesMax = 1_000_000_000
  */
 async function save(
   job: Job,
-  stop: AbortSignal,
+  abort: AbortSignal,
   onProgress: (progress: Progress) => void,
 ): Promise<void> {
   const parts: Blob[] = []
   const notices = new Set<string>()
-  const state = { rows: 0, bytes: 0, end: undefined as Ending | undefined }
+  const state = { rows: 0, bytes: 0, end: undefined as SearchEnd | undefined }
   const report = (isDone: boolean): void =>
     onProgress({ ...state, notices: [...notices].slice(0, 25), isDone })
   try {
     do {
       const input = { ...job, cursor: state.end?.cursor, limit: rowsMax - state.rows }
-      await follow(
+      await readStream(
         'records/export',
         input,
         lines => {
@@ -53,7 +53,7 @@ async function save(
           }
           report(false)
         },
-        stop,
+        abort,
       )
     } while (
       (state.end?.pause === 'bytes' || state.end?.pause === 'time') &&
@@ -65,11 +65,11 @@ async function save(
       )
   } catch (error) {
     notices.add(
-      `${stop.aborted ? 'The export was stopped.' : asApiError(error).message} The file is incomplete.`,
+      `${abort.aborted ? 'The export was stopped.' : asApiError(error).message} The file is incomplete.`,
     )
   }
   // Excel reads CSV as UTF-8 only if it starts with a byte order mark.
-  if (state.rows > 0 && stop.reason !== 'closed')
+  if (state.rows > 0 && abort.reason !== 'closed')
     download(`${job.topic}.${job.format}`, job.format === 'csv' ? '\ufeff' : '', ...parts)
   report(true)
 }
@@ -81,10 +81,10 @@ function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () =
     notices: [],
     isDone: false,
   })
-  const stop = useRef(new AbortController()).current
+  const abort = useRef(new AbortController()).current
   useEffect(() => {
-    void save(job, stop.signal, setProgress)
-    return () => stop.abort('closed')
+    void save(job, abort.signal, setProgress)
+    return () => abort.abort('closed')
   }, [])
   const amount = `${counted(progress.rows, 'record')}, ${bytes(progress.bytes)}`
   const outcome = progress.rows === 0 ? 'No records were exported.' : `Saved ${amount}.`
@@ -99,7 +99,7 @@ function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () =
           <button
             type="button"
             class="end"
-            onClick={() => (progress.isDone ? onClose() : stop.abort())}
+            onClick={() => (progress.isDone ? onClose() : abort.abort())}
           >
             {progress.isDone ? 'Close' : 'Stop and save'}
           </button>
@@ -114,18 +114,18 @@ export function Export({
   found,
 }: {
   readonly search: Search
-  readonly found: Found
+  readonly found: SearchResults
 }): VNode {
   const [job, setJob] = useState<Job | null>(null)
   const { order: _order, ...range } = search
-  const items = (what: string, cursor?: string): VNode[] =>
+  const items = (label: string, cursor?: string): VNode[] =>
     (['jsonl', 'csv'] as const).map(format => (
       <button
         type="button"
         disabled={found.whyEmpty !== null}
         onClick={() => setJob({ ...range, format, found: cursor })}
       >
-        {what} as {format === 'csv' ? 'CSV' : 'JSON Lines'}
+        {label} as {format === 'csv' ? 'CSV' : 'JSON Lines'}
       </button>
     ))
   return (

@@ -2,7 +2,7 @@ import type { VNode } from 'preact'
 import { clock } from '../format.ts'
 import { useWidth } from '../kit/index.ts'
 import type { Search } from './choices.ts'
-import type { Found } from './reading.ts'
+import type { SearchResults } from './reading.ts'
 
 const barPx = 10
 const heightPx = 34
@@ -11,10 +11,10 @@ const unsearchedShareMax = 0.4
 const labelPx = 130
 
 /**
- * Counts the rows in each bar. The first `left` bars represent the unsearched range, which extends
+ * Counts the rows in each bar. `left` is the number of bars for the unsearched range, which extends
  * back to `startMs` if that is known.
  */
-function barsOf(found: Found, search: Search, bars: number) {
+function barsOf(found: SearchResults, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
   const times = found.rows.map(row => row.timeMs)
   const known = [...times, ...(reachedMs === null ? [] : [reachedMs])]
@@ -42,7 +42,7 @@ export function Histogram({
   found,
   search,
 }: {
-  readonly found: Found
+  readonly found: SearchResults
   readonly search: Search
 }): VNode {
   const [frame, width] = useWidth()
@@ -51,9 +51,9 @@ export function Histogram({
   const top = Math.max(1, ...counts)
   const step = width / bars
   const [searchedAt, unsearchedAt] = search.order === 'newest' ? [left, 0] : [0, counts.length]
-  const bar = (at: number, look: string, height = 2): VNode => (
+  const bar = (at: number, className: string, height = 2): VNode => (
     <rect
-      class={look}
+      class={className}
       x={at * step}
       y={heightPx - height}
       width={Math.max(0, step - 2.5)}

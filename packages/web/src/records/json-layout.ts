@@ -3,7 +3,7 @@
  */
 import type { Step } from '@trimaran/console/records/filter-parser'
 
-export interface Piece {
+export interface JsonToken {
   readonly text: string
   readonly kind: 'name' | 'number' | 'plain'
   /** True if the token is at or below one of the highlighted paths. */
@@ -12,7 +12,7 @@ export interface Piece {
 
 const token = /"(?:[^"\\]|\\.)*(?:"|\\?$)|[[\]{},:]|[^\s"[\]{},:]+/gs
 /** Matches a short array or object without nested containers, which stays on one line. */
-const small = /\{[^{}[\]]{0,36}\}|\[[^{}[\]]{0,36}\]/y
+const shortContainer = /\{[^{}[\]]{0,36}\}|\[[^{}[\]]{0,36}\]/y
 const indentMax = 16
 
 function nameOf(quoted: string): string {
@@ -24,7 +24,10 @@ function nameOf(quoted: string): string {
 }
 
 /** Splits JSON into indented tokens. The input may be truncated. */
-export function* layOut(json: string, marks: readonly (readonly Step[])[] = []): Generator<Piece> {
+export function* layOut(
+  json: string,
+  marks: readonly (readonly Step[])[] = [],
+): Generator<JsonToken> {
   /**
    * The current index of each open array and the current key of each open object (null before the
    * key).
@@ -39,7 +42,7 @@ export function* layOut(json: string, marks: readonly (readonly Step[])[] = []):
         steps.length <= path.length &&
         steps.every((step, at) => step === null || String(step) === String(path[at])),
     )
-  const plain = (text: string): Piece => ({ text, kind: 'plain', isMarked: false })
+  const plain = (text: string): JsonToken => ({ text, kind: 'plain', isMarked: false })
   let previous = ''
   for (const { 0: text, index } of json.matchAll(token)) {
     const isClosing = text === '}' || text === ']'
@@ -47,9 +50,10 @@ export function* layOut(json: string, marks: readonly (readonly Step[])[] = []):
     if (isFirst && !isClosing) yield plain(gap())
     previous = text
     if (text === '{' || text === '[') {
-      small.lastIndex = index
+      shortContainer.lastIndex = index
       path.push(text === '[' ? 0 : null)
-      if (path.length > 1 && small.test(json)) inlineDepth = Math.min(inlineDepth, path.length)
+      if (path.length > 1 && shortContainer.test(json))
+        inlineDepth = Math.min(inlineDepth, path.length)
       yield plain(text)
     } else if (isClosing) {
       const wasInline = path.length >= inlineDepth
@@ -75,9 +79,11 @@ export function* layOut(json: string, marks: readonly (readonly Step[])[] = []):
 export function hexLines(bytes: Uint8Array): string {
   const lines: string[] = []
   for (let at = 0; at < bytes.length; at += 8) {
-    const own = [...bytes.subarray(at, at + 8)]
-    const digits = own.map(byte => byte.toString(16).padStart(2, '0')).join(' ')
-    const letters = own.map(byte => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '.'))
+    const lineBytes = [...bytes.subarray(at, at + 8)]
+    const digits = lineBytes.map(byte => byte.toString(16).padStart(2, '0')).join(' ')
+    const letters = lineBytes.map(byte =>
+      byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '.',
+    )
     lines.push(`${at.toString(16).padStart(4, '0')}  ${digits.padEnd(23)}  ${letters.join('')}`)
   }
   return lines.join('\n')

@@ -3,27 +3,35 @@ import type { ComponentChildren, VNode } from 'preact'
 import { bytes, clock, count } from '../format.ts'
 import { type Column, Notice, Table, Tag, Time, UserText } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import type { Listed } from './reading.ts'
+import type { RecordList } from './reading.ts'
 
-export const placeOf = ({ partition, offset }: Pick<RecordRow, 'partition' | 'offset'>): string =>
-  `${partition}-${offset}`
+export const recordKeyOf = ({
+  partition,
+  offset,
+}: Pick<RecordRow, 'partition' | 'offset'>): string => `${partition}-${offset}`
 
 /** The maximum number of characters in a cell. */
-const lettersMax = 200
-const letterPx = 7.6
+const charactersMax = 200
+const characterPx = 7.6
 /**
  * Column widths are measured on the first rows and the last one, so they rarely change as the list
  * grows.
  */
 const measuredRows = 100
 
-const shortOf = ({ text, format }: Excerpt): string =>
+const cellTextOf = ({ text, format }: Excerpt): string =>
   format === 'binary'
-    ? `0x${text.slice(0, lettersMax)}`
-    : (format === 'json' ? text.replaceAll(/\s*\n\s*/g, ' ') : text).slice(0, lettersMax)
+    ? `0x${text.slice(0, charactersMax)}`
+    : (format === 'json' ? text.replaceAll(/\s*\n\s*/g, ' ') : text).slice(0, charactersMax)
 
-const Code = ({ text, class: look }: { readonly text: string; readonly class?: string }): VNode => (
-  <code class={look}>
+const Code = ({
+  text,
+  class: className,
+}: {
+  readonly text: string
+  readonly class?: string
+}): VNode => (
+  <code class={className}>
     <UserText>{text}</UserText>
   </code>
 )
@@ -43,15 +51,17 @@ const Value = ({ row: { value, transaction, gap } }: { readonly row: RecordRow }
     {value === null && <Tag>tombstone</Tag>}
     {value?.bytes === 0 && <Tag>empty</Tag>}
     {value !== null && value.bytes >= 100_000 && <Tag>{bytes(value.bytes)}</Tag>}
-    {value !== null && <Code class="soft" text={shortOf(value)} />}
+    {value !== null && <Code class="soft" text={cellTextOf(value)} />}
   </>
 )
 
-function columnsOf({ rows, columns }: Listed): (Column<RecordRow> | false)[] {
+function columnsOf({ rows, columns }: RecordList): (Column<RecordRow> | false)[] {
   const measured = [...rows.slice(0, measuredRows), ...rows.slice(-1)]
   const widthOf = (textOf: (row: RecordRow) => string, min: number, max: number): number =>
-    Math.ceil(letterPx * Math.min(max, Math.max(min, ...measured.map(row => textOf(row).length))))
-  const keyOf = ({ key }: RecordRow): string => (key === null ? '' : shortOf(key))
+    Math.ceil(
+      characterPx * Math.min(max, Math.max(min, ...measured.map(row => textOf(row).length))),
+    )
+  const keyOf = ({ key }: RecordRow): string => (key === null ? '' : cellTextOf(key))
   const share = Math.floor(44 / (1 + columns.length))
   return [
     {
@@ -94,7 +104,7 @@ function columnsOf({ rows, columns }: Listed): (Column<RecordRow> | false)[] {
 
 /** On a phone the detail pane is below the list, so scroll it into view. */
 function choose(row: RecordRow): void {
-  setQuery({ at: placeOf(row) })
+  setQuery({ at: recordKeyOf(row) })
   if (matchMedia('(width <= 700px)').matches)
     requestAnimationFrame(() =>
       document.querySelector('.record')?.scrollIntoView({ block: 'nearest' }),
@@ -102,7 +112,7 @@ function choose(row: RecordRow): void {
 }
 
 interface ListProps {
-  readonly listed: Listed
+  readonly listed: RecordList
   readonly chosen: string | undefined
   readonly empty: ComponentChildren
 }
@@ -117,12 +127,12 @@ export const List = ({ listed, chosen, empty }: ListProps): VNode => (
     ))}
     <Table
       label="Records"
-      isLong
+      isVirtualized
       rows={listed.rows}
-      rowKey={placeOf}
+      rowKey={recordKeyOf}
       columns={columnsOf(listed)}
       chosen={chosen}
-      onChoose={choose}
+      onSelect={choose}
       empty={empty}
     />
   </>

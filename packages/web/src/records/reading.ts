@@ -1,11 +1,11 @@
 /** Hooks that load records: a search that pages by cursor, and a live tail of a topic. */
 import type { Column, RecordRow } from '@trimaran/console/records/rows'
-import type { Coverage, Ending, SearchLine } from '@trimaran/console/records/search'
+import type { Coverage, SearchEnd, SearchLine } from '@trimaran/console/records/search'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { type ApiError, asApiError, follow, type InputOf, useStream } from '../api.ts'
+import { type ApiError, asApiError, readStream, type InputOf, useStream } from '../api.ts'
 import type { Search } from './choices.ts'
 
-export interface Listed {
+export interface RecordList {
   readonly rows: readonly RecordRow[]
   readonly columns: readonly Column[]
   readonly notices: readonly string[]
@@ -14,16 +14,16 @@ export interface Listed {
   readonly error?: ApiError | undefined
 }
 
-export interface Found extends Listed {
+export interface SearchResults extends RecordList {
   readonly isRunning: boolean
   readonly whyEmpty: string | null
   /** `coverage` and `pause` describe the last request; `bytes` is the total of all requests. */
   readonly coverage?: Coverage
-  readonly pause?: Ending['pause'] | undefined
+  readonly pause?: SearchEnd['pause'] | undefined
   readonly bytes: number
 }
 
-const nothing: Found = {
+const emptyResults: SearchResults = {
   rows: [],
   columns: [],
   notices: [],
@@ -33,13 +33,13 @@ const nothing: Found = {
   whyEmpty: null,
 }
 
-const browsedRows = 100
-const searchedRows = 500
+const browsePageRows = 100
+const searchPageRows = 500
 export const rowsMax = 100_000
 const followedRowsMax = 2000
 
 /** Adds a response line to the results. `before` holds the results from before this request. */
-function withLine(found: Found, before: Found, line: SearchLine): Found {
+function withLine(found: SearchResults, before: SearchResults, line: SearchLine): SearchResults {
   if (line.kind === 'begin') return { ...found, columns: line.columns, whyEmpty: line.whyEmpty }
   // Unreadable partitions are retried, so keep only the latest request's notices about them.
   const earlier = before.notices.filter(notice => !notice.startsWith('Partition'))
@@ -56,17 +56,17 @@ function withLine(found: Found, before: Found, line: SearchLine): Found {
 
 /** Restarts the search whenever the identity of `search` changes. */
 export function useSearch(search: Search) {
-  const [found, setFound] = useState(nothing)
+  const [found, setFound] = useState(emptyResults)
   const running = useRef<AbortController | null>(null)
-  const goOn = async (before: Found): Promise<void> => {
+  const resume = async (before: SearchResults): Promise<void> => {
     running.current?.abort()
     const stop = (running.current = new AbortController())
-    let now: Found = { ...before, isRunning: true, pause: undefined, error: undefined }
+    let now: SearchResults = { ...before, isRunning: true, pause: undefined, error: undefined }
     setFound(now)
     // After a pause, a partition may return records that sort between those already shown.
     const sign =
       before.pause === 'rows' || before.rows.length === 0 ? 0 : search.order === 'newest' ? -1 : 1
-    const take = (lines: readonly SearchLine[]): void => {
+    const handleLines = (lines: readonly SearchLine[]): void => {
       now = lines.reduce((each, line) => withLine(each, before, line), now)
       if (sign !== 0)
         now = { ...now, rows: now.rows.toSorted((a, b) => sign * (a.timeMs - b.timeMs)) }
@@ -75,47 +75,52 @@ export function useSearch(search: Search) {
     const { filter, ...range } = { ...search, cursor: before.coverage?.cursor }
     const reading =
       filter === undefined
-        ? follow('records', { ...range, limit: browsedRows }, take, stop.signal)
-        : follow('records/search', { ...range, filter, limit: searchedRows }, take, stop.signal)
+        ? readStream('records', { ...range, limit: browsePageRows }, handleLines, stop.signal)
+        : readStream(
+            'records/search',
+            { ...range, filter, limit: searchPageRows },
+            handleLines,
+            stop.signal,
+          )
     const error = await reading.then(() => undefined, asApiError)
     if (running.current === stop)
       setFound({ ...now, isRunning: false, error: stop.signal.aborted ? undefined : error })
   }
   useEffect(() => {
-    void goOn(nothing)
+    void resume(emptyResults)
     return () => {
       running.current?.abort()
       running.current = null
     }
   }, [search])
-  return { found, goOn: () => void goOn(found), stop: () => running.current?.abort() }
+  return { found, resume: () => void resume(found), stop: () => running.current?.abort() }
 }
 
-export interface Followed extends Listed {
+export interface TailResults extends RecordList {
   readonly skipped: number
   readonly unread: readonly string[]
 }
 
 /** Tails a topic. The calling component must be remounted when the input changes. */
-export function useFollowed(
+export function useTail(
   input: InputOf<'records/follow'>,
   isPaused: boolean,
-): Followed & { readonly isRunning: boolean } {
-  const [followed, setFollowed] = useState<Followed>({ ...nothing, skipped: 0, unread: [] })
+): TailResults & { readonly isRunning: boolean } {
+  const [followed, setFollowed] = useState<TailResults>({ ...emptyResults, skipped: 0, unread: [] })
   const { error, isRunning } = useStream('records/follow', isPaused ? null : input, {
     restarts: true,
     onLines(lines) {
       for (const line of lines)
         setFollowed(last => {
           if (line.kind === 'begin') {
-            const again =
+            const interruptionNotices =
               last.records === 0
                 ? []
                 : ['Following was interrupted. Records produced in the meantime are not listed.']
             return {
               ...last,
               columns: line.columns,
-              notices: [...new Set([...last.notices, ...again])],
+              notices: [...new Set([...last.notices, ...interruptionNotices])],
             }
           }
           return {

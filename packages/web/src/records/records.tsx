@@ -3,13 +3,13 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { bytes } from '../format.ts'
 import { Card, Empty, Loading, DialogButton } from '../kit/index.ts'
-import { place } from '../location.ts'
-import { type Choices, choicesOf, searchOf } from './choices.ts'
+import { currentLocation } from '../location.ts'
+import { type SearchOptions, parseSearchOptions, searchOf } from './choices.ts'
 import { Detail } from './detail.tsx'
 import { Produce, recordChanges } from './dialogs.tsx'
 import { Export } from './export.tsx'
-import { List, placeOf } from './list.tsx'
-import { type Found, type Listed, useFollowed, useSearch } from './reading.ts'
+import { List, recordKeyOf } from './list.tsx'
+import { type SearchResults, type RecordList, useTail, useSearch } from './reading.ts'
 import { FollowSummary, SearchSummary } from './summary.tsx'
 import { Toolbar } from './toolbar.tsx'
 
@@ -19,11 +19,11 @@ interface RecordsProps {
   readonly whyNotProduce?: string | null
 }
 
-type ModeProps = RecordsProps & { readonly choices: Choices }
+type ModeProps = RecordsProps & { readonly choices: SearchOptions }
 
 interface PanesProps {
   readonly topic: string
-  readonly listed: Listed
+  readonly listed: RecordList
   /** The record to show if the URL does not select one. */
   readonly first?: string | undefined
   readonly empty: ComponentChildren
@@ -31,7 +31,7 @@ interface PanesProps {
 }
 
 function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
-  const at = /^\d+-\d+$/.exec(place.value.query.get('at') ?? '')?.[0] ?? first
+  const at = /^\d+-\d+$/.exec(currentLocation.value.query.get('at') ?? '')?.[0] ?? first
   return (
     <div class={at === undefined ? 'stack' : 'split'}>
       <Card class="records" foot="Browsing does not join a consumer group or commit offsets.">
@@ -47,12 +47,12 @@ function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
   )
 }
 
-function Nothing({
+function NoRecords({
   topic,
   whyNotProduce,
   found,
   choices,
-}: ModeProps & { readonly found: Found }): VNode | null {
+}: ModeProps & { readonly found: SearchResults }): VNode | null {
   if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
   if (found.whyEmpty !== null) {
     const action = (
@@ -74,41 +74,41 @@ function Nothing({
   )
 }
 
-function Searching(props: ModeProps): VNode {
+function SearchView(props: ModeProps): VNode {
   const { topic, partitionCount, choices } = props
-  const [round, setRound] = useState(0)
+  const [searchCount, setSearchCount] = useState(0)
   const search = useMemo(
     () => searchOf(topic, choices, Date.now()),
-    [topic, JSON.stringify(choices), round, recordChanges.value],
+    [topic, JSON.stringify(choices), searchCount, recordChanges.value],
   )
-  const { found, goOn, stop } = useSearch(search)
+  const { found, resume, stop } = useSearch(search)
   const [first] = found.rows
   return (
     <>
       <Toolbar
         choices={choices}
         partitionCount={partitionCount}
-        onAgain={() => setRound(round + 1)}
+        onRepeat={() => setSearchCount(searchCount + 1)}
       >
         <Export search={search} found={found} />
       </Toolbar>
       <Panes
         topic={topic}
         listed={found}
-        first={first && placeOf(first)}
-        empty={<Nothing {...props} found={found} />}
+        first={first && recordKeyOf(first)}
+        empty={<NoRecords {...props} found={found} />}
       >
         {found.coverage !== undefined && found.whyEmpty === null && (
-          <SearchSummary found={found} search={search} goOn={goOn} stop={stop} />
+          <SearchSummary found={found} search={search} resume={resume} stop={stop} />
         )}
       </Panes>
     </>
   )
 }
 
-function Following({ topic, choices: { filter, partitions, committed } }: ModeProps): VNode {
+function TailView({ topic, choices: { filter, partitions, committed } }: ModeProps): VNode {
   const [isPaused, setPaused] = useState(false)
-  const followed = useFollowed({ topic, filter, partitions, committed }, isPaused)
+  const followed = useTail({ topic, filter, partitions, committed }, isPaused)
   const empty = (
     <Empty title={filter === '' ? 'No new records yet.' : 'No matching records yet.'}>
       New records appear here, newest first.
@@ -126,17 +126,21 @@ function Following({ topic, choices: { filter, partitions, committed } }: ModePr
 }
 
 export function Records(props: RecordsProps): VNode {
-  const choices = choicesOf(place.value.query)
-  const [round, setRound] = useState(0)
-  if (!choices.isFollowing) return <Searching {...props} choices={choices} />
+  const choices = parseSearchOptions(currentLocation.value.query)
+  const [searchCount, setSearchCount] = useState(0)
+  if (!choices.isFollowing) return <SearchView {...props} choices={choices} />
   return (
     <>
       <Toolbar
         choices={choices}
         partitionCount={props.partitionCount}
-        onAgain={() => setRound(round + 1)}
+        onRepeat={() => setSearchCount(searchCount + 1)}
       />
-      <Following key={JSON.stringify([props.topic, choices, round])} {...props} choices={choices} />
+      <TailView
+        key={JSON.stringify([props.topic, choices, searchCount])}
+        {...props}
+        choices={choices}
+      />
     </>
   )
 }

@@ -3,23 +3,26 @@ import { bytes, count, counted, duration } from '../format.ts'
 import { State } from '../kit/index.ts'
 import type { Search } from './choices.ts'
 import { Histogram } from './histogram.tsx'
-import { type Followed, type Found, rowsMax } from './reading.ts'
+import { type TailResults, type SearchResults, rowsMax } from './reading.ts'
 
 /** A histogram is not useful for a few rows, or for rows within the same second. */
-const isWorthDrawing = ({ rows }: Found): boolean =>
+const isWorthDrawing = ({ rows }: SearchResults): boolean =>
   rows.length >= 5 && rows.some(row => Math.abs(row.timeMs - (rows[0]?.timeMs ?? 0)) >= 1000)
 
-const isComplete = ({ pause }: Found): boolean => pause === null
+const isComplete = ({ pause }: SearchResults): boolean => pause === null
 
-function sentenceOf(found: Found, search: Search): readonly [strong: string, rest: string] {
+function summaryText(
+  found: SearchResults,
+  search: Search,
+): readonly [strong: string, rest: string] {
   const { rows, records, pause, coverage, isRunning } = found
   const side = search.order === 'newest' ? 'newest' : 'first'
   if (search.filter === undefined) {
     if (isComplete(found)) return [counted(rows.length, 'record'), 'and no more in this range.']
-    const left = coverage?.offsetsLeft ?? 0
+    const remaining = coverage?.offsetsLeft ?? 0
     return [
       `The ${side} ${counted(rows.length, 'record')}`,
-      left === 0 ? '' : `of up to ${count(rows.length + left)}.`,
+      remaining === 0 ? '' : `of up to ${count(rows.length + remaining)}.`,
     ]
   }
   const matches = rows.length === 0 ? 'No match' : counted(rows.length, 'match', 'matches')
@@ -33,35 +36,35 @@ function sentenceOf(found: Found, search: Search): readonly [strong: string, res
   return [matches, `${where}${pause === undefined ? '. The search was stopped' : ''}.`]
 }
 
-function onwardOf({ pause }: Found, { filter, order }: Search): string {
+function continueLabel({ pause }: SearchResults, { filter, order }: Search): string {
   if (pause === 'unread') return 'Try again'
   if (filter === undefined) return order === 'newest' ? 'Show older' : 'Show newer'
   return order === 'newest' ? 'Search further back' : 'Search further'
 }
 
 interface SearchSummaryProps {
-  readonly found: Found
+  readonly found: SearchResults
   readonly search: Search
-  readonly goOn: () => void
+  readonly resume: () => void
   readonly stop: () => void
 }
 
-export function SearchSummary({ found, search, goOn, stop }: SearchSummaryProps): VNode {
-  const [strong, rest] = sentenceOf(found, search)
-  const mayGoOn = !isComplete(found) && found.rows.length < rowsMax
+export function SearchSummary({ found, search, resume, stop }: SearchSummaryProps): VNode {
+  const [strong, rest] = summaryText(found, search)
+  const canContinue = !isComplete(found) && found.rows.length < rowsMax
   return (
     <div class="scan">
       <div class="row">
         <p role="status" aria-busy={found.isRunning}>
           <b>{strong}</b> <span class="soft">{rest}</span>
         </p>
-        {(found.isRunning || mayGoOn) && (
+        {(found.isRunning || canContinue) && (
           <button
             type="button"
             class={found.isRunning ? 'end' : 'main end'}
-            onClick={found.isRunning ? stop : goOn}
+            onClick={found.isRunning ? stop : resume}
           >
-            {found.isRunning ? 'Stop' : onwardOf(found, search)}
+            {found.isRunning ? 'Stop' : continueLabel(found, search)}
           </button>
         )}
       </div>
@@ -71,7 +74,7 @@ export function SearchSummary({ found, search, goOn, stop }: SearchSummaryProps)
 }
 
 interface FollowSummaryProps {
-  readonly followed: Followed
+  readonly followed: TailResults
   readonly isPaused: boolean
   readonly setPaused: (isPaused: boolean) => void
 }

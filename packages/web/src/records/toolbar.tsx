@@ -2,12 +2,12 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Check, Choice, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import { type Choices, localTime, starts, wholeNumber } from './choices.ts'
+import { type SearchOptions, localTime, startOptions, wholeNumber } from './choices.ts'
 
 const filterToken =
   /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i
 
-const lookOf = (token: string): string =>
+const tokenClassOf = (token: string): string =>
   /^["']/.test(token) ? '' : /^-?\d/.test(token) ? 'sea' : 'soft'
 
 /** A filter input with syntax highlighting: its text is transparent, over a colored copy. */
@@ -19,7 +19,7 @@ function FilterBox({
   readonly onSubmit: (text: string) => void
 }): VNode {
   const [text, setText] = useState(filter)
-  const colours = useRef<HTMLElement>(null)
+  const highlights = useRef<HTMLElement>(null)
   useEffect(() => setText(filter), [filter])
   return (
     <form
@@ -33,10 +33,12 @@ function FilterBox({
       <svg width="14" height="14" aria-hidden="true">
         <path class="ring" d="M9.2 9.2a4.5 4.5 0 1 0-6.4-6.4a4.5 4.5 0 0 0 6.4 6.4l4.3 4.3" />
       </svg>
-      <code ref={colours} aria-hidden="true">
+      <code ref={highlights} aria-hidden="true">
         {text
           .split(filterToken)
-          .map((part, at) => (at % 2 === 0 ? part : <span class={lookOf(part)}>{part}</span>))}
+          .map((part, at) =>
+            at % 2 === 0 ? part : <span class={tokenClassOf(part)}>{part}</span>,
+          )}
       </code>
       <input
         aria-label="Filter"
@@ -47,7 +49,7 @@ function FilterBox({
         enterkeyhint="search"
         value={text}
         onInput={event => setText(event.currentTarget.value)}
-        onScroll={event => colours.current?.scrollTo(event.currentTarget.scrollLeft, 0)}
+        onScroll={event => highlights.current?.scrollTo(event.currentTarget.scrollLeft, 0)}
       />
     </form>
   )
@@ -61,7 +63,7 @@ function Partitions({
   chosen,
 }: {
   readonly count: number
-  readonly chosen: Choices['partitions']
+  readonly chosen: SearchOptions['partitions']
 }): VNode {
   if (count > checksMax)
     return (
@@ -80,7 +82,7 @@ function Partitions({
     const next = isOn ? [...others, partition].sort((a, b) => a - b) : others
     setQuery({ partitions: next.join(',') })
   }
-  const said =
+  const selectionText =
     chosen === undefined
       ? 'all'
       : chosen.length > 3
@@ -90,7 +92,7 @@ function Partitions({
     <Menu
       label={
         <>
-          <span class="soft">Partitions</span> {said}
+          <span class="soft">Partitions</span> {selectionText}
         </>
       }
     >
@@ -109,15 +111,15 @@ function Partitions({
   )
 }
 
-function Start({ from, start }: Choices): VNode {
-  const begin = (id: string): void =>
+function Start({ from, start }: SearchOptions): VNode {
+  const selectStart = (id: string): void =>
     setQuery({
       from: id === 'newest' ? null : id,
       start: id === 'time' ? Date.now() - 3_600_000 : null,
     })
   return (
     <>
-      <Select<string> label="From" value={from} options={starts} onChange={begin} />
+      <Select<string> label="From" value={from} options={startOptions} onChange={selectStart} />
       {from === 'time' && (
         <input
           type="datetime-local"
@@ -146,18 +148,18 @@ function Start({ from, start }: Choices): VNode {
 }
 
 interface ToolbarProps {
-  readonly choices: Choices
+  readonly choices: SearchOptions
   readonly partitionCount: number
   /** Repeats the search when Enter is pressed and the filter is unchanged. */
-  readonly onAgain: () => void
+  readonly onRepeat: () => void
   readonly children?: ComponentChildren
 }
 
-export const Toolbar = ({ choices, partitionCount, onAgain, children }: ToolbarProps): VNode => (
+export const Toolbar = ({ choices, partitionCount, onRepeat, children }: ToolbarProps): VNode => (
   <div class="row">
     <FilterBox
       filter={choices.filter}
-      onSubmit={filter => (filter === choices.filter ? onAgain() : setQuery({ filter, at: null }))}
+      onSubmit={filter => (filter === choices.filter ? onRepeat() : setQuery({ filter, at: null }))}
     />
     {!choices.isFollowing && <Start {...choices} />}
     {partitionCount > 1 && <Partitions count={partitionCount} chosen={choices.partitions} />}
@@ -178,7 +180,7 @@ export const Toolbar = ({ choices, partitionCount, onAgain, children }: ToolbarP
         [true, 'Follow'],
       ]}
       onChange={isOn =>
-        isOn || choices.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onAgain()
+        isOn || choices.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onRepeat()
       }
     />
     {children}

@@ -40,7 +40,7 @@ const sources: Readonly<Record<Source, string>> = {
  * Formats a millisecond or byte value for people, such as `7 days` for 604800000. Returns null if
  * the raw value is clearer.
  */
-function meaningOf(key: string, value: string | null): string | null {
+function humanReadableValue(key: string, value: string | null): string | null {
   const format = key.endsWith('.ms') ? duration : key.endsWith('.bytes') ? bytes : null
   if (format === null || value === null || !/^-?\d+$/.test(value)) return null
   if (value === '9223372036854775807' || (value === '-1' && key.includes('retention')))
@@ -59,13 +59,13 @@ function Value({
 }): VNode {
   if (value === null || value === '')
     return <span class="soft">{isSecret ? 'hidden' : value === null ? 'not set' : 'empty'}</span>
-  const meaning = meaningOf(name, value)
+  const readable = humanReadableValue(name, value)
   return (
     <>
       <code>
         <UserText>{value}</UserText>
       </code>
-      {meaning !== null && <span class="soft"> · {meaning}</span>}
+      {readable !== null && <span class="soft"> · {readable}</span>}
     </>
   )
 }
@@ -106,7 +106,7 @@ function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
           />
         </Field>
       )}
-      <Field label="Value" hint={!isRemoved && meaningOf(key, value)}>
+      <Field label="Value" hint={!isRemoved && humanReadableValue(key, value)}>
         <input
           type={row?.isSecret || /password/.test(key) ? 'password' : 'text'}
           autocomplete="off"
@@ -152,7 +152,7 @@ const shownColumns: readonly Column<SettingRow>[] = [
 ]
 
 export function Settings(owner: Owner): VNode {
-  const query = useApi('settings', { of: owner.of, name: owner.name }, { everyMs: 5000 })
+  const query = useApi('settings', { of: owner.of, name: owner.name }, { pollIntervalMs: 5000 })
   const [filter, setFilter] = useQuery('filter', '')
   const [wayBack, setWayBack] = useState<string | null>(null)
   const whyNot = query.data?.whyNotChange

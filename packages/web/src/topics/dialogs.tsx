@@ -2,9 +2,9 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { counted } from '../format.ts'
 import { ActionDialog, Field, Notice } from '../kit/index.ts'
-import { go, href } from '../location.ts'
+import { navigateTo, href } from '../location.ts'
 
-interface Closes {
+interface ClosableProps {
   readonly onClose: () => void
 }
 
@@ -28,10 +28,10 @@ const CountField = ({ label, value, placeholder, onChange }: CountProps): VNode 
 )
 
 /** Non-numeric text is sent as 0, which the API rejects with a validation message. */
-const countIn = (text: string): number | undefined =>
+const parseCount = (text: string): number | undefined =>
   text.trim() === '' ? undefined : Number(text) || 0
 
-export function CreateTopic({ onClose }: Closes): VNode {
+export function CreateTopic({ onClose }: ClosableProps): VNode {
   const [name, setName] = useState('')
   const [partitions, setPartitions] = useState('')
   const [replicas, setReplicas] = useState('')
@@ -40,7 +40,7 @@ export function CreateTopic({ onClose }: Closes): VNode {
     .split('\n')
     .map(line => line.trim())
     .filter(line => line !== '')
-  const wrong = lines.find(line => line.indexOf('=') < 1)
+  const invalidLine = lines.find(line => line.indexOf('=') < 1)
   const settings = Object.fromEntries(
     lines.map(line => [
       line.slice(0, line.indexOf('=')).trim(),
@@ -50,17 +50,17 @@ export function CreateTopic({ onClose }: Closes): VNode {
   const topic = name.trim()
   const input = {
     topic,
-    partitions: countIn(partitions),
-    replicationFactor: countIn(replicas),
+    partitions: parseCount(partitions),
+    replicationFactor: parseCount(replicas),
     settings,
   }
   return (
     <ActionDialog
       title="Create a topic"
       action="actions/create-topic"
-      input={topic === '' || wrong !== undefined ? null : input}
+      input={topic === '' || invalidLine !== undefined ? null : input}
       submitLabel="Create topic"
-      onDone={() => go(href(['topics', topic]))}
+      onDone={() => navigateTo(href(['topics', topic]))}
       onClose={onClose}
     >
       <Field label="Name">
@@ -94,21 +94,23 @@ export function CreateTopic({ onClose }: Closes): VNode {
           onInput={event => setText(event.currentTarget.value)}
         />
       </Field>
-      {wrong !== undefined && <Notice>{`"${wrong}" is not of the form key=value.`}</Notice>}
+      {invalidLine !== undefined && (
+        <Notice>{`"${invalidLine}" is not of the form key=value.`}</Notice>
+      )}
     </ActionDialog>
   )
 }
 
-interface GrowProps extends Closes {
+interface AddPartitionsProps extends ClosableProps {
   readonly topics: readonly { readonly name: string; readonly partitionCount: number }[]
   readonly onDone?: () => void
 }
 
-export function AddPartitions({ topics, onClose, onDone = () => {} }: GrowProps): VNode {
+export function AddPartitions({ topics, onClose, onDone = () => {} }: AddPartitionsProps): VNode {
   const [total, setTotal] = useState(
     String(Math.max(...topics.map(each => each.partitionCount)) + 1),
   )
-  const partitions = countIn(total)
+  const partitions = parseCount(total)
   return (
     <ActionDialog
       title={`Add partitions to ${topics.length === 1 ? topics[0]?.name : counted(topics.length, 'topic')}`}
@@ -125,13 +127,16 @@ export function AddPartitions({ topics, onClose, onDone = () => {} }: GrowProps)
   )
 }
 
-export const DeleteTopic = ({ topic, onClose }: Closes & { readonly topic: string }): VNode => (
+export const DeleteTopic = ({
+  topic,
+  onClose,
+}: ClosableProps & { readonly topic: string }): VNode => (
   <ActionDialog
     title={`Delete ${topic}`}
     action="actions/delete-topic"
     input={{ topic }}
     submitLabel="Delete topic"
-    onDone={() => go(href(['topics']))}
+    onDone={() => navigateTo(href(['topics']))}
     onClose={onClose}
   />
 )

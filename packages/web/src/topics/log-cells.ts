@@ -1,8 +1,8 @@
 /** Divides the log tails of a partition's replicas into the cells of the replica diagram. */
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 
-type Copy = PartitionSnapshot['copies'][number]
-type Replica = NonNullable<Copy['replica']>
+type ReplicaView = PartitionSnapshot['copies'][number]
+type Replica = NonNullable<ReplicaView['replica']>
 
 /** An offset range: `from` is inclusive and `to` is exclusive. */
 export interface Span {
@@ -16,7 +16,7 @@ export interface Cell extends Span {
 }
 
 /** The number of records shown before the first offset at which the replicas differ. */
-const leadIn = 4
+const contextRecords = 4
 
 const epochAt = (replica: Replica | null | undefined, offset: number): number | null =>
   replica?.epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? null
@@ -36,62 +36,61 @@ export const highWatermarkOf = ({ highWatermark, copies }: PartitionSnapshot): n
  * divergence point fall on a span boundary, so all records in a cell have the same state. Short
  * ranges get one cell per record, and long ranges share the remaining cells.
  */
-export function spansOf(picture: PartitionSnapshot, countMax: number): Span[] {
-  const leader = leaderOf(picture)
-  const replicas = picture.copies.flatMap(({ replica }) => replica ?? [])
-  const ends = picture.copies.flatMap(({ logEndOffset }) => logEndOffset ?? [])
+export function spansOf(snapshot: PartitionSnapshot, countMax: number): Span[] {
+  const leader = leaderOf(snapshot)
+  const replicas = snapshot.copies.flatMap(({ replica }) => replica ?? [])
+  const ends = snapshot.copies.flatMap(({ logEndOffset }) => logEndOffset ?? [])
   if (replicas.length === 0) return []
   const marks = [
     ...ends,
-    highWatermarkOf(picture),
-    ...picture.copies.flatMap(({ divergesAt }) => divergesAt ?? []),
+    highWatermarkOf(snapshot),
+    ...snapshot.copies.flatMap(({ divergesAt }) => divergesAt ?? []),
   ]
   const to = Math.max(...marks)
   const start = Math.min(...replicas.map(each => each.logStartOffset))
-  const from = Math.max(start, Math.min(to - countMax, Math.min(...marks) - leadIn))
+  const from = Math.max(start, Math.min(to - countMax, Math.min(...marks) - contextRecords))
   const epochStarts = replicas
     .flatMap(each => each.epochs.map(({ startOffset }) => startOffset))
     .sort((a, b) => b - a)
-  const wanted = [from, to, ...marks, leader?.lastStableOffset ?? to, ...epochStarts].filter(
+  const boundaries = [from, to, ...marks, leader?.lastStableOffset ?? to, ...epochStarts].filter(
     offset => offset >= from && offset <= to,
   )
-  const edges = [...new Set(wanted)].slice(0, countMax + 1).sort((a, b) => a - b)
-  const stretches = edges
+  const edges = [...new Set(boundaries)].slice(0, countMax + 1).sort((a, b) => a - b)
+  const ranges = edges
     .slice(1)
     .map((end, at) => ({ from: edges[at] as number, size: end - (edges[at] as number), count: 0 }))
-  let room = countMax
-  for (const [at, stretch] of stretches.toSorted((a, b) => a.size - b.size).entries()) {
-    stretch.count = Math.min(stretch.size, Math.floor(room / (stretches.length - at)))
-    room -= stretch.count
+  let remainingCells = countMax
+  for (const [at, stretch] of ranges.toSorted((a, b) => a.size - b.size).entries()) {
+    stretch.count = Math.min(stretch.size, Math.floor(remainingCells / (ranges.length - at)))
+    remainingCells -= stretch.count
   }
-  return stretches.flatMap(stretch => {
-    const edge = (at: number): number =>
-      stretch.from + Math.floor((stretch.size / stretch.count) * at)
-    return Array.from({ length: stretch.count }, (_, at) => ({
+  return ranges.flatMap(range => {
+    const edge = (at: number): number => range.from + Math.floor((range.size / range.count) * at)
+    return Array.from({ length: range.count }, (_, at) => ({
       from: edge(at),
-      to: at + 1 === stretch.count ? stretch.from + stretch.size : edge(at + 1),
+      to: at + 1 === range.count ? range.from + range.size : edge(at + 1),
     }))
   })
 }
 
 /** Returns one cell per span, or null where the replica has no records. */
 export function cellsOf(
-  picture: PartitionSnapshot,
-  { replica, logEndOffset, divergesAt }: Copy,
+  snapshot: PartitionSnapshot,
+  { replica, logEndOffset, divergesAt }: ReplicaView,
   spans: readonly Span[],
 ): (Cell | null)[] {
-  const leader = leaderOf(picture)
-  const doomedFrom = divergesAt ?? Infinity
-  const highWatermark = highWatermarkOf(picture)
+  const leader = leaderOf(snapshot)
+  const divergentFrom = divergesAt ?? Infinity
+  const highWatermark = highWatermarkOf(snapshot)
   return spans.map(span => {
     if (span.from >= (logEndOffset ?? 0) || span.to <= (replica?.logStartOffset ?? 0)) return null
     const epoch = epochAt(replica ?? leader, span.to - 1)
-    const committed = epoch === picture.leaderEpoch ? 'leads' : 'older'
+    const committed = epoch === snapshot.leaderEpoch ? 'leads' : 'older'
     return {
       ...span,
       epoch,
       paint:
-        span.from >= doomedFrom ? 'doomed' : span.from >= highWatermark ? 'pending' : committed,
+        span.from >= divergentFrom ? 'doomed' : span.from >= highWatermark ? 'pending' : committed,
     }
   })
 }

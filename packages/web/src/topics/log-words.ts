@@ -3,16 +3,17 @@ import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/fo
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import { count, counted, roughly } from '../format.ts'
 
-type Copy = PartitionSnapshot['copies'][number]
+type ReplicaView = PartitionSnapshot['copies'][number]
 
 /**
  * Returns a replica's divergent records, which the leader does not have, and how many of them are
  * below the replica's high watermark.
  */
-export function divergentRecordsOf({
-  replica,
-  divergesAt: from,
-}: Copy): { readonly from: number; readonly all: number; readonly committed: number } | null {
+export function divergentRecordsOf({ replica, divergesAt: from }: ReplicaView): {
+  readonly from: number
+  readonly all: number
+  readonly committed: number
+} | null {
   if (replica === null || from === null) return null
   return {
     from,
@@ -23,7 +24,7 @@ export function divergentRecordsOf({
 
 export function roleOf(
   { leaderId, leaderEpoch, isr }: PartitionSnapshot,
-  { nodeId, health, isSilent, ageMs, replica }: Copy,
+  { nodeId, health, isSilent, ageMs, replica }: ReplicaView,
 ): string {
   const sync = leaderId !== null && isr.includes(nodeId) ? 'in sync' : 'out of sync'
   if (isSilent)
@@ -38,29 +39,29 @@ export function roleOf(
   return leaderId === null ? 'no leader' : `follower, ${sync}`
 }
 
-function divergenceText(picture: PartitionSnapshot): string {
-  return picture.copies
-    .flatMap(copy => {
-      const doomed = divergentRecordsOf(copy)
-      if (doomed === null) return []
+function divergenceText(snapshot: PartitionSnapshot): string {
+  return snapshot.copies
+    .flatMap(replicaView => {
+      const divergent = divergentRecordsOf(replicaView)
+      if (divergent === null) return []
       // Only a leader knows the high watermark exactly.
       const uncommitted =
-        copy.replica?.role === 'leader'
+        replicaView.replica?.role === 'leader'
           ? 'None was acknowledged with acks=all.'
           : 'None is known to be committed.'
-      const fate =
-        doomed.committed > 0
-          ? `${count(doomed.committed)} of them were committed, and are lost.`
+      const outcomeText =
+        divergent.committed > 0
+          ? `${count(divergent.committed)} of them were committed, and are lost.`
           : uncommitted
-      return `Node ${copy.nodeId} has ${counted(doomed.all, 'record')} that the leader does not have. ${fate}`
+      return `Node ${replicaView.nodeId} has ${counted(divergent.all, 'record')} that the leader does not have. ${outcomeText}`
     })
     .join(' ')
 }
 
 /** Returns the partition's state and its consequence, as two sentences. */
-export function sentencesOf(picture: PartitionSnapshot): readonly [fact: string, rest: string] {
-  const { leaderId, isr, replicas, copies, state, minInSyncReplicas, lacks } = picture
-  const divergence = divergenceText(picture)
+export function sentencesOf(snapshot: PartitionSnapshot): readonly [fact: string, rest: string] {
+  const { leaderId, isr, replicas, copies, state, minInSyncReplicas, lacks } = snapshot
+  const divergence = divergenceText(snapshot)
   if (leaderId === null)
     return [
       'The partition has no leader.',
@@ -76,7 +77,7 @@ export function sentencesOf(picture: PartitionSnapshot): readonly [fact: string,
       nodeId !== leaderId &&
       !isSilent &&
       replica?.role === 'leader' &&
-      replica.leaderEpoch < picture.leaderEpoch,
+      replica.leaderEpoch < snapshot.leaderEpoch,
   )
   if (staleLeader !== undefined)
     return [

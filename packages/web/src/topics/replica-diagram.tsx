@@ -1,7 +1,7 @@
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { count, counted } from '../format.ts'
-import { classes, useWidth, visible } from '../kit/index.ts'
+import { classes, useWidth, escapeInvisible } from '../kit/index.ts'
 import { cellsOf, highWatermarkOf, leaderOf, spansOf, type Cell, type Span } from './log-cells.ts'
 import { divergentRecordsOf, roleOf } from './log-words.ts'
 
@@ -13,7 +13,10 @@ export interface Reader {
 const pitch = 33
 const cellsMax = 20
 const characterPx = 6.6
-const short = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 2 })
+const compactNumber = new Intl.NumberFormat('en', {
+  notation: 'compact',
+  maximumSignificantDigits: 2,
+})
 
 /**
  * The diagram's geometry. In a narrow diagram, node names are above their cells instead of to the
@@ -28,22 +31,22 @@ interface Frame {
   xOf(offset: number): number
 }
 
-function frameOf(picture: PartitionSnapshot, width: number): Frame {
+function frameOf(snapshot: PartitionSnapshot, width: number): Frame {
   const isNarrow = width < 560
   const left = isNarrow ? 0 : 134
-  const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(picture)).length * characterPx
+  const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(snapshot)).length * characterPx
   const spans = spansOf(
-    picture,
+    snapshot,
     Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / pitch))),
   )
   const xOf = (offset: number): number => {
     const at = spans.findIndex(({ to }) => offset < to)
     const span = spans[at]
-    const place =
+    const cellPosition =
       span === undefined
         ? spans.length
         : at + Math.max(0, offset - span.from) / (span.to - span.from)
-    return Math.max(1, left + place * pitch - 1.5)
+    return Math.max(1, left + cellPosition * pitch - 1.5)
   }
   return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, xOf }
 }
@@ -54,9 +57,13 @@ interface Mark {
   readonly isMain?: boolean
 }
 
-function marksOf(picture: PartitionSnapshot, readers: readonly Reader[], { spans }: Frame): Mark[] {
-  const leader = leaderOf(picture)
-  const highWatermark = highWatermarkOf(picture)
+function marksOf(
+  snapshot: PartitionSnapshot,
+  readers: readonly Reader[],
+  { spans }: Frame,
+): Mark[] {
+  const leader = leaderOf(snapshot)
+  const highWatermark = highWatermarkOf(snapshot)
   const marks: Mark[] = [
     { offset: highWatermark, text: `High watermark ${count(highWatermark)}`, isMain: true },
   ]
@@ -65,14 +72,17 @@ function marksOf(picture: PartitionSnapshot, readers: readonly Reader[], { spans
       offset: leader.lastStableOffset,
       text: `Open transaction from ${count(leader.lastStableOffset)}`,
     })
-  const begins =
+  const epochStart =
     leader?.epochs.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset ??
     leader?.logEndOffset ??
     0
-  if (leader !== null && begins > (spans[0]?.from ?? 0))
-    marks.push({ offset: begins, text: `Epoch ${leader.leaderEpoch} starts at ${count(begins)}` })
+  if (leader !== null && epochStart > (spans[0]?.from ?? 0))
+    marks.push({
+      offset: epochStart,
+      text: `Epoch ${leader.leaderEpoch} starts at ${count(epochStart)}`,
+    })
   for (const { group, offset } of readers) {
-    const name = visible(group)
+    const name = escapeInvisible(group)
     marks.push({
       offset,
       text: `${name.length > 24 ? `${name.slice(0, 23)}…` : name} is at ${count(offset)}`,
@@ -82,7 +92,7 @@ function marksOf(picture: PartitionSnapshot, readers: readonly Reader[], { spans
 }
 
 /** Places each label on the first line where it overlaps no other label. */
-function placed(marks: readonly Mark[], { xOf, width, spans }: Frame) {
+function placeLabels(marks: readonly Mark[], { xOf, width, spans }: Frame) {
   const lines: (readonly [from: number, to: number])[][] = []
   return marks.map(mark => {
     const isBefore = mark.offset < (spans[0]?.from ?? 0)
@@ -118,7 +128,7 @@ function CellAt({
   readonly y: number
 }): VNode {
   const size = cell.to - cell.from
-  const ink = { older: 'ink', leads: 'on-fill', pending: 'teal', doomed: 'amber' }[cell.paint]
+  const textClass = { older: 'ink', leads: 'on-fill', pending: 'teal', doomed: 'amber' }[cell.paint]
   return (
     <g transform={`translate(${x} ${y})`} text-anchor="middle">
       <title>
@@ -127,12 +137,12 @@ function CellAt({
           : `Offsets ${count(cell.from)} to ${count(cell.to - 1)}`}
       </title>
       <rect class={cell.paint} x=".5" y=".5" width="29" height="31" rx="5" />
-      <text class={ink} x="15" y={size === 1 ? 20 : 15}>
+      <text class={textClass} x="15" y={size === 1 ? 20 : 15}>
         {cell.epoch}
       </text>
       {size > 1 && (
-        <text class={`${ink} many`} x="15" y="26">
-          ×{short.format(size)}
+        <text class={`${textClass} many`} x="15" y="26">
+          ×{compactNumber.format(size)}
         </text>
       )}
     </g>
@@ -140,18 +150,18 @@ function CellAt({
 }
 
 interface RowProps {
-  readonly picture: PartitionSnapshot
+  readonly snapshot: PartitionSnapshot
   readonly copy: PartitionSnapshot['copies'][number]
   readonly frame: Frame
   readonly y: number
 }
 
-function Row({ picture, copy, frame, y }: RowProps): VNode {
-  const { nodeId, isSilent, logEndOffset } = copy
+function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
+  const { nodeId, isSilent, logEndOffset } = replicaView
   const { isNarrow, left, spans, width, xOf } = frame
-  const isOut = picture.leaderId === null || !picture.isr.includes(nodeId)
-  const tone = isSilent || isOut ? 'amber' : nodeId === picture.leaderId ? 'teal' : ''
-  const cells = cellsOf(picture, copy, spans).map(cell =>
+  const isOut = snapshot.leaderId === null || !snapshot.isr.includes(nodeId)
+  const tone = isSilent || isOut ? 'amber' : nodeId === snapshot.leaderId ? 'teal' : ''
+  const cells = cellsOf(snapshot, replicaView, spans).map(cell =>
     cell !== null && isSilent && cell.paint !== 'doomed'
       ? { ...cell, paint: 'older' as const }
       : cell,
@@ -167,7 +177,7 @@ function Row({ picture, copy, frame, y }: RowProps): VNode {
         x={isNarrow ? 48 + String(nodeId).length * 8 : 0}
         y={y + (isNarrow ? -7 : 29)}
       >
-        {roleOf(picture, copy)}
+        {roleOf(snapshot, replicaView)}
       </text>
       {cells.map((cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * pitch} y={y} />)}
       {logEndOffset === null && (
@@ -217,7 +227,7 @@ const Marks = ({
   marks,
   bottom,
 }: {
-  readonly marks: ReturnType<typeof placed>
+  readonly marks: ReturnType<typeof placeLabels>
   readonly bottom: number
 }): VNode => (
   <>
@@ -241,30 +251,30 @@ const Marks = ({
 )
 
 export function ReplicaDiagram({
-  picture,
+  snapshot,
   readers,
 }: {
-  readonly picture: PartitionSnapshot
+  readonly snapshot: PartitionSnapshot
   readonly readers: readonly Reader[]
 }): VNode {
   const [element, width] = useWidth()
-  const frame = frameOf(picture, width)
-  const marks = placed(marksOf(picture, readers, frame), frame)
+  const frame = frameOf(snapshot, width)
+  const marks = placeLabels(marksOf(snapshot, readers, frame), frame)
   // Reserve two lines, so that the rows do not shift as labels pass each other.
   const rulerY = Math.max(2, ...marks.map(({ line }) => line + 1)) * 17 + 14
   const top = rulerY + (frame.isNarrow ? 26 : 8)
-  const bottom = top + (picture.copies.length - 1) * frame.rowPx + 38
-  const [doomed] = picture.copies.flatMap(copy => {
-    const records = divergentRecordsOf(copy)
-    return records === null ? [] : [{ ...records, nodeId: copy.nodeId }]
+  const bottom = top + (snapshot.copies.length - 1) * frame.rowPx + 38
+  const [divergent] = snapshot.copies.flatMap(replicaView => {
+    const records = divergentRecordsOf(replicaView)
+    return records === null ? [] : [{ ...records, nodeId: replicaView.nodeId }]
   })
-  const ends = picture.copies.map(
-    copy =>
-      `Node ${copy.nodeId}: ${roleOf(picture, copy)}; log end offset ${count(copy.logEndOffset)}.`,
+  const ends = snapshot.copies.map(
+    replicaView =>
+      `Node ${replicaView.nodeId}: ${roleOf(snapshot, replicaView)}; log end offset ${count(replicaView.logEndOffset)}.`,
   )
   const note =
-    doomed &&
-    `Node ${doomed.nodeId} will truncate ${counted(doomed.all, 'record')} when it rejoins.`
+    divergent &&
+    `Node ${divergent.nodeId} will truncate ${counted(divergent.all, 'record')} when it rejoins.`
   return (
     <div ref={element}>
       <svg
@@ -276,21 +286,24 @@ export function ReplicaDiagram({
       >
         <Marks marks={marks} bottom={bottom} />
         <Ruler frame={frame} y={rulerY} />
-        {picture.copies
+        {snapshot.copies
           .toSorted((a, b) => a.nodeId - b.nodeId)
-          .map((copy, at) => (
+          .map((replicaView, at) => (
             <Row
-              key={copy.nodeId}
-              picture={picture}
-              copy={copy}
+              key={replicaView.nodeId}
+              snapshot={snapshot}
+              copy={replicaView}
               frame={frame}
               y={top + at * frame.rowPx}
             />
           ))}
-        {doomed && note && (
+        {divergent && note && (
           <text
             class="amber"
-            x={Math.max(0, Math.min(frame.xOf(doomed.from) + 4, width - note.length * characterPx))}
+            x={Math.max(
+              0,
+              Math.min(frame.xOf(divergent.from) + 4, width - note.length * characterPx),
+            )}
             y={bottom + 13}
           >
             {note}

@@ -29,14 +29,14 @@ const ReplicaChips = ({
 }): VNode => (
   <>
     {replicas.map(id => {
-      const [look, role] =
+      const [className, role] =
         id === leaderId
           ? ['leader', 'leader']
           : leaderId !== null && isr.includes(id)
             ? ['', 'in sync']
             : ['out', 'out of sync']
       return (
-        <span key={id} class={`replica ${look}`} title={`Node ${id}: ${role}`}>
+        <span key={id} class={`replica ${className}`} title={`Node ${id}: ${role}`}>
           {id}
           <span class="unseen"> {role}, </span>
         </span>
@@ -72,15 +72,15 @@ function columnsOf(
   const laggingNodes = [
     ...new Set(rows.flatMap(row => row.lacks.map(({ nodeId }) => nodeId))),
   ].sort((a, b) => a - b)
-  const lackOf =
+  const lagCellOf =
     (nodeId: number) =>
     (row: PartitionRow): string => {
-      const lack = row.lacks.find(each => each.nodeId === nodeId)
-      return lack === undefined
+      const lag = row.lacks.find(each => each.nodeId === nodeId)
+      return lag === undefined
         ? ''
-        : lack.records === null
+        : lag.records === null
           ? unknown
-          : counted(lack.records, 'record')
+          : counted(lag.records, 'record')
     }
   return [
     { title: 'Partition', cell: row => count(row.partition) },
@@ -108,7 +108,7 @@ function columnsOf(
         rows.some(row => row.lacks.some(each => each.nodeId === nodeId && each.records !== null)),
       )
       .slice(0, 3)
-      .map(nodeId => ({ title: `Node ${nodeId} lag`, isNumber: true, cell: lackOf(nodeId) })),
+      .map(nodeId => ({ title: `Node ${nodeId} lag`, isNumber: true, cell: lagCellOf(nodeId) })),
     (changes?.partitions.length ?? 0) > 0 && {
       title: 'Last change',
       cell: row => <LastChange changes={changes} partition={row.partition} />,
@@ -117,21 +117,21 @@ function columnsOf(
 }
 
 function Logs({
-  picture,
+  snapshot,
   readers,
 }: {
-  readonly picture: PartitionSnapshot
+  readonly snapshot: PartitionSnapshot
   readonly readers: readonly Reader[]
 }): VNode {
-  const [fact, rest] = sentencesOf(picture)
-  const isDrawn = picture.copies.some(({ replica }) => replica !== null)
+  const [fact, rest] = sentencesOf(snapshot)
+  const isDrawn = snapshot.copies.some(({ replica }) => replica !== null)
   return (
     <>
       <div class="body">
         <p class="says steady">
           <b>{fact}</b> {rest}
         </p>
-        {isDrawn && <ReplicaDiagram picture={picture} readers={readers} />}
+        {isDrawn && <ReplicaDiagram snapshot={snapshot} readers={readers} />}
       </div>
       {isDrawn ? (
         <div class="foot">
@@ -147,7 +147,7 @@ function Logs({
         </div>
       ) : (
         <Empty title="No replica state is available">
-          {picture.copies.every(({ isSilent }) => isSilent)
+          {snapshot.copies.every(({ isSilent }) => isSilent)
             ? 'None of the nodes that host a replica is responding.'
             : 'These brokers do not support the request that reports log end offsets.'}
         </Empty>
@@ -167,11 +167,11 @@ function Live({
 }): VNode {
   const [isLive, setLive] = useState(true)
   const input = isLive ? { topic, partition } : null
-  const pictures = useStream('topic/replicas', input, { restarts: true })
-  const { data: told } = useApi('topic/readers', input, { everyMs: 1000 })
+  const snapshots = useStream('topic/replicas', input, { restarts: true })
+  const { data: groupOffsets } = useApi('topic/readers', input, { pollIntervalMs: 1000 })
   const readers = useRef<readonly Reader[]>([])
-  if (isLive) readers.current = told?.rows ?? readers.current
-  const quorum = pictures.data?.quorum ?? null
+  if (isLive) readers.current = groupOffsets?.rows ?? readers.current
+  const quorum = snapshots.data?.quorum ?? null
   return (
     <div class={quorum === null ? undefined : 'split'}>
       <Card
@@ -189,8 +189,8 @@ function Live({
           />
         }
       >
-        <Loaded query={pictures}>
-          {picture => <Logs picture={picture} readers={readers.current} />}
+        <Loaded query={snapshots}>
+          {snapshot => <Logs snapshot={snapshot} readers={readers.current} />}
         </Loaded>
       </Card>
       {quorum !== null && (
@@ -212,8 +212,8 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
   const [chosen] = useQuery('partition', '0')
   const partition = /^\d{1,9}$/.test(chosen) ? Number(chosen) : 0
   const page = { topic, offset: partition - (partition % limit), limit }
-  const query = useApi('topic/partitions', page, { everyMs: 1000, keepsData: true })
-  const { data: changes } = useApi('topic/changes', page, { everyMs: 3000 })
+  const query = useApi('topic/partitions', page, { pollIntervalMs: 1000, keepsData: true })
+  const { data: changes } = useApi('topic/changes', page, { pollIntervalMs: 3000 })
   return (
     <>
       <Live key={partition} topic={topic} partition={partition} changes={changes} />
@@ -227,7 +227,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
                 rowKey={row => row.partition}
                 columns={columnsOf(rows, changes)}
                 chosen={partition}
-                onChoose={row => setQuery({ partition: row.partition })}
+                onSelect={row => setQuery({ partition: row.partition })}
               />
               <Pager
                 offset={offset}

@@ -19,7 +19,7 @@ import { href } from '../location.ts'
 import { AddPartitions, DeleteTopic } from './dialogs.tsx'
 import { Charts, Meters } from './traffic.tsx'
 
-type Described = ResponseOf<'topic'>
+type TopicDetails = ResponseOf<'topic'>
 
 const Records = lazy(async () => (await import('../records/records.tsx')).Records)
 const Replicas = lazy(async () => (await import('./replicas.tsx')).Replicas)
@@ -27,7 +27,7 @@ const GroupList = lazy(async () => (await import('../groups/groups.tsx')).GroupL
 const Producers = lazy(async () => (await import('../clients/transactions.tsx')).TopicProducers)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
 const Acls = lazy(async () => (await import('../access/acls.tsx')).Acls)
-const WhyOf = lazy(async () => (await import('../why/why.tsx')).WhyOf)
+const WhyTab = lazy(async () => (await import('../why/why.tsx')).WhyTab)
 
 /** A dialog's code is fetched when it is opened. */
 const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
@@ -36,7 +36,7 @@ const SpreadTopics = lazy(async () => (await import('../reassignments/plan.tsx')
 const AssignManually = lazy(async () => (await import('../reassignments/plan.tsx')).AssignManually)
 const ElectPreferred = lazy(async () => (await import('../reassignments/plan.tsx')).ElectPreferred)
 
-const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
+const Traffic = ({ topic }: { readonly topic: TopicDetails }): VNode => (
   <>
     <Charts {...topic} />
     <div class="halves">
@@ -61,7 +61,11 @@ const Traffic = ({ topic }: { readonly topic: Described }): VNode => (
   </>
 )
 
-const tabs: readonly (readonly [id: string, label: string, draw: (topic: Described) => VNode])[] = [
+const tabs: readonly (readonly [
+  id: string,
+  label: string,
+  draw: (topic: TopicDetails) => VNode,
+])[] = [
   [
     'records',
     'Records',
@@ -75,7 +79,7 @@ const tabs: readonly (readonly [id: string, label: string, draw: (topic: Describ
   ['producers', 'Producers', ({ name }) => <Producers topic={name} />],
   ['settings', 'Settings', ({ name }) => <Settings of="topic" name={name} />],
   ['access', 'Access', ({ name }) => <Acls topic={name} />],
-  ['why', 'Why', ({ name }) => <WhyOf topic={name} />],
+  ['why', 'Why', ({ name }) => <WhyTab topic={name} />],
 ]
 
 interface TopicAction {
@@ -86,48 +90,54 @@ interface TopicAction {
   readonly dialog: (close: () => void) => ComponentChildren
 }
 
-const actionsOf = (described: Described, topic = described.name): TopicAction[] => [
+const actionsOf = (details: TopicDetails, topic = details.name): TopicAction[] => [
   {
     label: 'Produce…',
     tab: 'records',
-    whyNot: described.whyNot.write,
+    whyNot: details.whyNot.write,
     dialog: close => <Produce topic={topic} onClose={close} />,
   },
   {
     label: 'Reassign partitions…',
     tab: 'replicas',
-    whyNot: described.whyNot.move,
+    whyNot: details.whyNot.move,
     dialog: close => <SpreadTopics topic={topic} onClose={close} />,
   },
   {
     label: 'Elect preferred leaders…',
     tab: 'replicas',
-    whyNot: described.whyNot.move,
+    whyNot: details.whyNot.move,
     dialog: close => <ElectPreferred topic={topic} onClose={close} />,
   },
   {
     label: 'Assign replicas manually…',
-    whyNot: described.whyNot.move,
+    whyNot: details.whyNot.move,
     dialog: close => <AssignManually topic={topic} onClose={close} />,
   },
   {
     label: 'Add partitions…',
-    whyNot: described.whyNot.grow,
-    dialog: close => <AddPartitions topics={[described]} onClose={close} />,
+    whyNot: details.whyNot.grow,
+    dialog: close => <AddPartitions topics={[details]} onClose={close} />,
   },
   {
     label: 'Delete records…',
-    whyNot: described.whyNot.delete,
+    whyNot: details.whyNot.delete,
     dialog: close => <DeleteRecords topic={topic} onClose={close} />,
   },
   {
     label: 'Delete topic…',
-    whyNot: described.whyNot.delete,
+    whyNot: details.whyNot.delete,
     dialog: close => <DeleteTopic topic={topic} onClose={close} />,
   },
 ]
 
-function TopicActions({ topic, tab }: { readonly topic: Described; readonly tab: string }): VNode {
+function TopicActions({
+  topic,
+  tab,
+}: {
+  readonly topic: TopicDetails
+  readonly tab: string
+}): VNode {
   // Dialogs are rendered outside the menu, since closing the menu would hide them.
   const [opened, open] = useState<string | null>(null)
   const actions = actionsOf(topic)
@@ -160,7 +170,7 @@ function TopicActions({ topic, tab }: { readonly topic: Described; readonly tab:
   )
 }
 
-function Note({ topic }: { readonly topic: Described }): VNode {
+function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
   const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, state } = topic
   const parts = [
     counted(partitionCount, 'partition'),
@@ -185,14 +195,14 @@ export function Topic({
 }): VNode {
   const query = useApi('topic', { topic: name })
   const { data } = query
-  const draw =
+  const render =
     tabs.find(([id]) => id === tab)?.[2] ?? (() => <Empty title={`Unknown tab "${tab}"`} />)
   return (
     <>
       <Title
         name={name}
         parent={{ label: 'Topics', href: href(['topics']) }}
-        note={data && <Note topic={data} />}
+        note={data && <TopicSubtitle topic={data} />}
       >
         {data && <TopicActions topic={data} tab={tab} />}
       </Title>
@@ -202,7 +212,7 @@ export function Topic({
         tabs={tabs.map(([id, label]) => ({ id, label, href: href(['topics', name, id]) }))}
       />
       <Loaded key={name} query={query}>
-        {draw}
+        {render}
       </Loaded>
     </>
   )

@@ -21,7 +21,7 @@ import {
   Table,
   Title,
   UserText,
-  visible,
+  escapeInvisible,
   type Column,
   type Sort,
 } from '../kit/index.ts'
@@ -30,7 +30,7 @@ import { AddPartitions, CreateTopic } from './dialogs.tsx'
 
 const limit = 100
 type List = ResponseOf<'topics'>
-type Marked = ReadonlyMap<string, TopicRow>
+type SelectedTopics = ReadonlyMap<string, TopicRow>
 
 const numeric = (
   title: string,
@@ -77,7 +77,7 @@ const traffic: readonly Column<TopicRow>[] = [
   { ...numeric('Size', 'size', row => bytes(row.sizeBytes)), hint: 'Total across all replicas' },
 ]
 
-const share = (
+const percentColumn = (
   title: string,
   key: keyof Balance,
   ideal: number,
@@ -97,21 +97,26 @@ const share = (
 
 const balance: readonly Column<TopicRow>[] = [
   { title: 'Nodes', isNumber: true, cell: row => count(row.brokerIds.length) },
-  share('Spread', 'spread', 1, 'Percentage of brokers that host a replica'),
-  share(
+  percentColumn('Spread', 'spread', 1, 'Percentage of brokers that host a replica'),
+  percentColumn(
     'Skew',
     'skew',
     0,
     "Percentage of the topic's brokers with more replicas than an even distribution",
   ),
-  share(
+  percentColumn(
     'Leader skew',
     'leaderSkew',
     0,
     "Percentage of the topic's brokers with more leaders than an even distribution",
   ),
-  share('Preferred', 'preferred', 1, 'Percentage of partitions led by their preferred leader'),
-  share(
+  percentColumn(
+    'Preferred',
+    'preferred',
+    1,
+    'Percentage of partitions led by their preferred leader',
+  ),
+  percentColumn(
     'Under-replicated',
     'underReplicated',
     0,
@@ -119,20 +124,23 @@ const balance: readonly Column<TopicRow>[] = [
   ),
 ]
 
-const marking = (marked: Marked, setMarked: (marked: Marked) => void): Column<TopicRow> => ({
+const selectionColumn = (
+  selected: SelectedTopics,
+  setSelected: (selected: SelectedTopics) => void,
+): Column<TopicRow> => ({
   title: 'Selected',
   hidesTitle: true,
   cell: row => (
     <input
       type="checkbox"
-      aria-label={`Select ${visible(row.name)}`}
-      checked={marked.has(row.name)}
+      aria-label={`Select ${escapeInvisible(row.name)}`}
+      checked={selected.has(row.name)}
       onChange={({ currentTarget }) =>
-        setMarked(
+        setSelected(
           new Map(
             currentTarget.checked
-              ? [...marked, [row.name, row]]
-              : [...marked].filter(([name]) => name !== row.name),
+              ? [...selected, [row.name, row]]
+              : [...selected].filter(([name]) => name !== row.name),
           ),
         )
       }
@@ -146,7 +154,7 @@ const Create = ({ whyNot }: { readonly whyNot: string | null | undefined }): VNo
   </DialogButton>
 )
 
-function Nothing({
+function NoTopics({
   list,
   filter,
   node,
@@ -195,7 +203,7 @@ function useTopics(node: number | undefined) {
     node,
   }
   return {
-    answer: useApi('topics', input, { keepsData: true }),
+    response: useApi('topics', input, { keepsData: true }),
     filter,
     internal,
     sort: { by, isDescending },
@@ -250,12 +258,12 @@ export function TopicList({
   readonly node?: number
   readonly heading?: (list: List | undefined) => VNode
 }): VNode {
-  const { answer, filter, internal, sort } = useTopics(node)
+  const { response, filter, internal, sort } = useTopics(node)
   const [view, setView] = useQuery<'traffic' | 'balance'>('columns', 'traffic')
-  const [marked, setMarked] = useState<Marked>(new Map())
+  const [selected, setSelected] = useState<SelectedTopics>(new Map())
   return (
     <>
-      {heading?.(answer.data)}
+      {heading?.(response.data)}
       <div class="row">
         <Filter
           label="Filter by name"
@@ -269,12 +277,12 @@ export function TopicList({
           Internal topics
         </Check>
         <div class="row end">
-          {marked.size > 0 && (
-            <DialogButton label={`Add partitions to ${counted(marked.size, 'topic')}…`}>
+          {selected.size > 0 && (
+            <DialogButton label={`Add partitions to ${counted(selected.size, 'topic')}…`}>
               {close => (
                 <AddPartitions
-                  topics={[...marked.values()]}
-                  onDone={() => setMarked(new Map())}
+                  topics={[...selected.values()]}
+                  onDone={() => setSelected(new Map())}
                   onClose={close}
                 />
               )}
@@ -291,14 +299,14 @@ export function TopicList({
           />
         </div>
       </div>
-      <Loaded query={answer}>
+      <Loaded query={response}>
         {list => (
           <Rows
             list={list}
             sort={sort}
             view={view}
-            marks={marking(marked, setMarked)}
-            empty={<Nothing list={list} filter={filter} node={node} />}
+            marks={selectionColumn(selected, setSelected)}
+            empty={<NoTopics list={list} filter={filter} node={node} />}
           />
         )}
       </Loaded>

@@ -12,9 +12,9 @@ export function ticksOf(
   toMs: number,
   countMax: number,
 ): { stepMs: number; times: number[] } {
-  const wantedMs = (toMs - fromMs) / Math.max(1, countMax)
+  const minStepMs = (toMs - fromMs) / Math.max(1, countMax)
   const stepMs =
-    stepsMs.find(each => each >= wantedMs) ?? Math.ceil(wantedMs / 86_400_000) * 86_400_000
+    stepsMs.find(each => each >= minStepMs) ?? Math.ceil(minStepMs / 86_400_000) * 86_400_000
   const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000
   const times: number[] = []
   for (
@@ -56,16 +56,16 @@ export function labelsOf(requests: readonly LabelRequest[], width: number): (Lab
     )
     const obstacles = [...taken, ...dots]
     const [right, left] = [x + gapPx, x - gapPx]
-    const roomRight =
+    const spaceRight =
       Math.min(endX, ...obstacles.map(([from, to]) => (to > x + 5 ? from - 4 : width))) - right
-    const roomLeft =
+    const spaceLeft =
       left - Math.max(0, ...obstacles.map(([from, to]) => (from < x - 5 ? to + 4 : 0)))
     const characters = [...label]
     const isLeft =
-      roomRight < Math.min(characters.length, 3 * charactersMin) * characterPx &&
-      roomLeft > roomRight
+      spaceRight < Math.min(characters.length, 3 * charactersMin) * characterPx &&
+      spaceLeft > spaceRight
     const suffix = isLeft && requests[index]?.endX !== undefined ? ' →' : ''
-    const fitting = Math.floor((isLeft ? roomLeft : roomRight) / characterPx) - suffix.length
+    const fitting = Math.floor((isLeft ? spaceLeft : spaceRight) / characterPx) - suffix.length
     if (fitting < Math.min(characters.length, charactersMin)) return null
     const text =
       (fitting < characters.length

@@ -4,7 +4,7 @@
  */
 import { clock, duration } from '../format.ts'
 
-interface Placed {
+interface TreeStep {
   readonly depth: number
   readonly event: { readonly time: number }
 }
@@ -13,10 +13,10 @@ interface Placed {
  * Effects within this interval of their cause show a relative time; later ones show an absolute
  * time.
  */
-const closeMs = 10_000
+const relativeTimeMaxMs = 10_000
 
 /** Returns the index of each step's cause; -1 for the first. */
-export function causesOf(steps: readonly Placed[]): number[] {
+export function causeIndexesOf(steps: readonly TreeStep[]): number[] {
   const lastAt: number[] = []
   return steps.map(({ depth }, index) => {
     lastAt[depth] = index
@@ -24,13 +24,13 @@ export function causesOf(steps: readonly Placed[]): number[] {
   })
 }
 
-export function timesOf(steps: readonly Placed[]): string[] {
-  const causes = causesOf(steps)
+export function timeLabelsOf(steps: readonly TreeStep[]): string[] {
+  const causes = causeIndexesOf(steps)
   const bases: number[] = []
   return steps.map(({ event: { time } }, index) => {
     const base = bases[causes[index] ?? -1]
     // Clock skew between nodes can make an effect appear to precede its cause.
-    const isClose = base !== undefined && Math.abs(time - base) < closeMs
+    const isClose = base !== undefined && Math.abs(time - base) < relativeTimeMaxMs
     bases.push(isClose ? base : time)
     if (!isClose) return clock(time, 'ms')
     return time <= base ? '+0 ms' : `+${duration(time - base)}`
@@ -41,11 +41,11 @@ export function timesOf(steps: readonly Placed[]): string[] {
  * Returns, for each step and each of its ancestor levels, whether that level's guide line continues
  * to a later step.
  */
-export function linesOf(steps: readonly Placed[]): boolean[][] {
-  let goesOn: boolean[] = []
+export function guideLinesOf(steps: readonly TreeStep[]): boolean[][] {
+  let continues: boolean[] = []
   const lines = steps.toReversed().map(({ depth }) => {
-    const own = Array.from({ length: depth }, (_, level) => goesOn[level] === true)
-    goesOn = own.map((each, level) => each || level === depth - 1)
+    const own = Array.from({ length: depth }, (_, level) => continues[level] === true)
+    continues = own.map((each, level) => each || level === depth - 1)
     return own
   })
   return lines.reverse()

@@ -2,7 +2,7 @@ import type { Lane, Mark, Span } from '@trimaran/diagnostics/lanes'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { clock, day, rate } from '../format.ts'
-import { classes, curveOf, useWidth, visible } from '../kit/index.ts'
+import { classes, linePath, useWidth, escapeInvisible } from '../kit/index.ts'
 import { characterPx, labelsOf, ticksOf } from './axis.ts'
 
 type Why = ResponseOf<'why'>
@@ -11,8 +11,8 @@ const lanePx = 27
 const topPx = 38
 const writesPx = 44
 
-const grounds = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
-const inks = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
+const backgroundClasses = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
+const textClasses = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
 const ranks = { good: 0, plain: 1, warn: 2, bad: 3 }
 
 /** Returns true for the lanes that show a thin line while nothing is wrong. */
@@ -23,16 +23,16 @@ interface Scale {
   readonly xOf: (timeMs: number) => number
 }
 
-interface Chosen {
+interface Selection {
   /** The event IDs of the displayed incident. `id` is the selected one. */
   readonly ids: ReadonlySet<string>
   readonly id: string | undefined
-  readonly onChoose: (eventId: string) => void
+  readonly onSelect: (eventId: string) => void
 }
 
 const isSpan = (item: Mark): item is Span => 'endMs' in item
 
-function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Chosen): Mark[] {
+function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Selection): Mark[] {
   const weightOf = (item: Mark): number =>
     Number(item.eventId === chosen.id) * 16 +
     Number(isSpan(item) && item.endMs === null) * 8 +
@@ -50,7 +50,7 @@ function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Chosen): Mark[] {
 interface LaneProps {
   readonly lane: Lane
   readonly scale: Scale
-  readonly chosen: Chosen
+  readonly chosen: Selection
 }
 
 function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
@@ -59,7 +59,7 @@ function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
   const labels = labelsOf(
     items.map(item => ({
       x: xOf(item.time),
-      label: visible(item.label),
+      label: escapeInvisible(item.label),
       ...(isSpan(item) && { endX: endOf(item) }),
     })),
     width,
@@ -69,34 +69,34 @@ function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
       {hasLine(lane.key) && <rect class="follows" y="-2" width={width} height="4" rx="2" />}
       {lane.spans.map(span => (
         <rect
-          class={classes('span', grounds[span.severity])}
+          class={classes('span', backgroundClasses[span.severity])}
           x={xOf(span.time)}
           y="-9"
           width={Math.max(2, endOf(span) - xOf(span.time))}
           height="18"
           rx="4"
-          onClick={() => chosen.onChoose(span.eventId)}
+          onClick={() => chosen.onSelect(span.eventId)}
         >
-          <title>{visible(span.label)}</title>
+          <title>{escapeInvisible(span.label)}</title>
         </rect>
       ))}
       {items.map((item, index) => {
         const label = labels[index]
         const isOfIncident = chosen.ids.has(item.eventId)
         const x = xOf(item.time)
-        const ground = lane.spans.findLast(
+        const background = lane.spans.findLast(
           span => label && xOf(span.time) <= label.x && label.x <= endOf(span),
         )
         return (
-          <g class="item" onClick={() => chosen.onChoose(item.eventId)}>
-            <title>{`${clock(item.time)} ${visible(item.label)}`}</title>
-            {label && !ground && <path class="gap" d={`M${x} 0H${label.x}`} />}
+          <g class="item" onClick={() => chosen.onSelect(item.eventId)}>
+            <title>{`${clock(item.time)} ${escapeInvisible(item.label)}`}</title>
+            {label && !background && <path class="gap" d={`M${x} 0H${label.x}`} />}
             {label && (
               <text
                 class={classes(
                   'halo',
-                  ground && `on-${grounds[ground.severity]}`,
-                  isSpan(item) ? inks[item.severity] : isOfIncident && 'ink',
+                  background && `on-${backgroundClasses[background.severity]}`,
+                  isSpan(item) ? textClasses[item.severity] : isOfIncident && 'ink',
                 )}
                 x={label.x}
                 y="4"
@@ -182,8 +182,8 @@ function Writes({
 }): VNode {
   const x = xOf(writes.fromMs)
   const values = writes.points.map(value => value ?? 0)
-  const line = curveOf(values, width - x, writesPx - 8)
-  const refusals = lanes
+  const line = linePath(values, width - x, writesPx - 8)
+  const rejections = lanes
     .flatMap(({ key, spans }) => (key === 'inSync' || key === 'leaders' ? spans : []))
     .filter(({ severity }) => severity === 'bad')
   const since = x > 320 ? `, sampled since ${clock(writes.fromMs)}` : ''
@@ -196,7 +196,7 @@ function Writes({
           <path class="curve" d={line} />
         </g>
       )}
-      {refusals.map(({ time, endMs }) => (
+      {rejections.map(({ time, endMs }) => (
         <rect
           class="refuses"
           x={xOf(time)}
@@ -214,7 +214,7 @@ function Writes({
 
 interface TimelineProps {
   readonly why: Why
-  readonly chosen: Chosen
+  readonly chosen: Selection
   /** The time of the selected event. */
   readonly markedMs: number | undefined
 }

@@ -3,9 +3,19 @@ import { partitionList } from '@trimaran/diagnostics/words'
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { count } from '../format.ts'
-import { Card, classes, Command, CopyLink, Facts, Sign, Tag, Time, UserText } from '../kit/index.ts'
+import {
+  Card,
+  classes,
+  Command,
+  CopyLink,
+  Facts,
+  StatusIcon,
+  Tag,
+  Time,
+  UserText,
+} from '../kit/index.ts'
 import { href, hrefWith } from '../location.ts'
-import { causesOf, linesOf, timesOf } from './steps.ts'
+import { causeIndexesOf, guideLinesOf, timeLabelsOf } from './steps.ts'
 
 /** The maximum indentation level, which leaves space for the text of deeper steps. */
 const depthMax = 9
@@ -24,17 +34,17 @@ interface GuidesProps {
 
 const Guides = ({ step, lines, hasEffects }: GuidesProps): VNode => (
   <span class="guides">
-    {lines.slice(-depthMax).map((goesOn, level, all) => (
+    {lines.slice(-depthMax).map((continues, level, all) => (
       <i
         class={classes(
-          goesOn && 'through',
+          continues && 'through',
           level === all.length - 1 && 'branch',
           step.isProbable && 'probable',
         )}
       />
     ))}
     <span class={classes(hasEffects && 'stem')}>
-      <Sign tone={step.severity} />
+      <StatusIcon tone={step.severity} />
     </span>
   </span>
 )
@@ -42,13 +52,13 @@ const Guides = ({ step, lines, hasEffects }: GuidesProps): VNode => (
 interface TreeProps {
   readonly incident: Incident
   readonly chosen: Step
-  readonly onChoose: (eventId: string) => void
+  readonly onSelect: (eventId: string) => void
   readonly foot: string
 }
 
-export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
+export function Tree({ incident, chosen, onSelect, foot }: TreeProps): VNode {
   const { steps } = incident
-  const [causes, times, lines] = [causesOf(steps), timesOf(steps), linesOf(steps)]
+  const [causes, times, lines] = [causeIndexesOf(steps), timeLabelsOf(steps), guideLinesOf(steps)]
   const at = steps.indexOf(chosen)
   const list = useRef<HTMLOListElement>(null)
   useEffect(() => {
@@ -67,7 +77,7 @@ export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
     if (!(event.key in targets) || event.altKey || event.metaKey) return
     event.preventDefault()
     const step = steps[targets[event.key as keyof typeof targets] ?? -1]
-    if (step !== undefined) onChoose(step.event.id)
+    if (step !== undefined) onSelect(step.event.id)
   }
   const tags = incident.isOngoing && <Tag tone={incident.severity}>ongoing</Tag>
   return (
@@ -90,7 +100,7 @@ export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
               step === chosen && 'chosen',
               step.event.id === incident.mainId && 'main',
             )}
-            onClick={() => onChoose(step.event.id)}
+            onClick={() => onSelect(step.event.id)}
           >
             <time>{times[index]}</time>
             <Guides step={step} lines={lines[index] ?? []} hasEffects={causes.includes(index)} />
@@ -115,7 +125,7 @@ export function Tree({ incident, chosen, onChoose, foot }: TreeProps): VNode {
   )
 }
 
-function Because({
+function CauseText({
   step,
   cause,
 }: {
@@ -167,7 +177,7 @@ interface DetailProps {
 export function Detail({ incident: { steps }, step, command }: DetailProps): VNode {
   const { event } = step
   const { topics = [], group, transactionalId } = event.about
-  const cause = steps[causesOf(steps)[steps.indexOf(step)] ?? -1]
+  const cause = steps[causeIndexesOf(steps)[steps.indexOf(step)] ?? -1]
   const offset = /^m(\d+)\./.exec(event.id)?.[1]
   return (
     <section class="card detail" aria-label="Selected event">
@@ -188,7 +198,7 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
         </h2>
         <Facts
           facts={[
-            ['Cause', <Because step={step} cause={cause} />],
+            ['Cause', <CauseText step={step} cause={cause} />],
             ['Rule', step.rule],
             ['Data loss', step.loss],
             ['Impact', step.cost],

@@ -16,14 +16,14 @@ import {
   Title,
   toast,
 } from '../kit/index.ts'
-import { place, setQuery, useQuery } from '../location.ts'
+import { currentLocation, setQuery, useQuery } from '../location.ts'
 import { Timeline } from './timeline.tsx'
 import { Detail, Tree } from './tree.tsx'
 
-type Answer = ResponseOf<'why'>
+type WhyResponse = ResponseOf<'why'>
 
 /** The filter of the screen. An empty filter selects the whole cluster. */
-interface About {
+interface WhyFilter {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
   readonly group?: string | undefined
@@ -41,7 +41,7 @@ const spans = new Map([
 
 const nodesText = formatNodes
 
-function sourcesOf({ incident, silent, unable, isCut }: Answer): string {
+function sourcesText({ incident, silent, unable, isCut }: WhyResponse): string {
   return [
     `Reported by ${nodesText(incident?.tellers ?? [])}.`,
     silent.length > 0 &&
@@ -53,7 +53,7 @@ function sourcesOf({ incident, silent, unable, isCut }: Answer): string {
     .join(' ')
 }
 
-const Incidents = ({ why }: { readonly why: Answer }): VNode => (
+const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
   <Card
     title="All incidents"
     note={
@@ -67,7 +67,7 @@ const Incidents = ({ why }: { readonly why: Answer }): VNode => (
       rows={why.incidents}
       rowKey={({ id }) => id}
       chosen={why.incident?.id}
-      onChoose={({ mainId }) => setQuery({ event: mainId })}
+      onSelect={({ mainId }) => setQuery({ event: mainId })}
       columns={[
         { title: 'Started', cell: ({ startMs }) => <time class="soft">{clock(startMs)}</time> },
         {
@@ -93,11 +93,11 @@ const Incidents = ({ why }: { readonly why: Answer }): VNode => (
   </Card>
 )
 
-function Story({
+function IncidentView({
   why,
   eventId,
 }: {
-  readonly why: Answer
+  readonly why: WhyResponse
   readonly eventId: string | undefined
 }): VNode {
   const { incident } = why
@@ -113,13 +113,13 @@ function Story({
   const stepWith = (id: string | null | undefined) =>
     incident?.steps.find(({ event }) => event.id === id)
   const step = stepWith(eventId) ?? stepWith(why.eventId) ?? stepWith(incident?.mainId)
-  const onChoose = (event: string): void => setQuery({ event })
+  const onSelect = (event: string): void => setQuery({ event })
   const ids = new Set(incident?.steps.map(({ event }) => event.id))
   return (
     <>
       <Timeline
         why={why}
-        chosen={{ ids, id: step?.event.id, onChoose }}
+        chosen={{ ids, id: step?.event.id, onSelect }}
         markedMs={step?.event.time}
       />
       {why.isEventMissing && (
@@ -136,7 +136,7 @@ function Story({
       ) : (
         <div class="split">
           <div class="stack incidents">
-            <Tree incident={incident} chosen={step} onChoose={onChoose} foot={sourcesOf(why)} />
+            <Tree incident={incident} chosen={step} onSelect={onSelect} foot={sourcesText(why)} />
           </div>
           <Detail incident={incident} step={step} command={why.command} />
         </div>
@@ -146,23 +146,23 @@ function Story({
   )
 }
 
-function useWhy(about: About) {
+function useWhy(about: WhyFilter) {
   const [span, setSpan] = useQuery<'2m' | '15m' | '1h' | '24h' | '30d'>('span', '15m')
-  const eventId = place.value.query.get('event') ?? undefined
+  const eventId = currentLocation.value.query.get('event') ?? undefined
   const spanMs = spans.get(span)?.[1] ?? 15 * minuteMs
   // Selecting another step of the displayed incident does not need a new request.
-  const asked = useRef<{ event: string | undefined; why: Answer | undefined }>({
+  const lastRequest = useRef<{ event: string | undefined; why: WhyResponse | undefined }>({
     event: eventId,
     why: undefined,
   })
-  if (!asked.current.why?.incident?.steps.some(({ event }) => event.id === eventId))
-    asked.current.event = eventId
-  const answer = useApi(
+  if (!lastRequest.current.why?.incident?.steps.some(({ event }) => event.id === eventId))
+    lastRequest.current.event = eventId
+  const response = useApi(
     'why',
-    { ...about, spanMs, event: asked.current.event },
-    { keepsData: true, everyMs: spanMs > 60 * minuteMs ? 10_000 : 2000 },
+    { ...about, spanMs, event: lastRequest.current.event },
+    { keepsData: true, pollIntervalMs: spanMs > 60 * minuteMs ? 10_000 : 2000 },
   )
-  asked.current.why = answer.data
+  lastRequest.current.why = response.data
   const saveReport = (): void =>
     void save('why/report', { ...about, spanMs }).catch((error: unknown) =>
       toast(asApiError(error).message, 'bad'),
@@ -179,20 +179,21 @@ function useWhy(about: About) {
     </>
   )
   return {
-    answer,
+    answer: response,
     controls,
-    story: <Loaded query={answer}>{why => <Story why={why} eventId={eventId} />}</Loaded>,
+    story: <Loaded query={response}>{why => <IncidentView why={why} eventId={eventId} />}</Loaded>,
   }
 }
 
 /** The Why tab of a topic, group or node page. */
-export function WhyOf(about: About): VNode {
-  const { controls, story, answer } = useWhy(about)
+export function WhyTab(about: WhyFilter): VNode {
+  const { controls, story, answer: response } = useWhy(about)
   return (
     <>
       <div class="row">
         <span class="soft">
-          {answer.data && `${counted(answer.data.incidentCount, 'incident')}, each with its causes`}
+          {response.data &&
+            `${counted(response.data.incidentCount, 'incident')}, each with its causes`}
         </span>
         <div class="row end">{controls}</div>
       </div>
@@ -201,7 +202,7 @@ export function WhyOf(about: About): VNode {
   )
 }
 
-function aboutOf(query: URLSearchParams): About {
+function filterFromQuery(query: URLSearchParams): WhyFilter {
   const numberAt = (key: string): number | undefined =>
     query.has(key) ? Number(query.get(key)) : undefined
   return {
@@ -212,7 +213,7 @@ function aboutOf(query: URLSearchParams): About {
   }
 }
 
-function optionOf(about: About): readonly [value: string, label: string] {
+function optionOf(about: WhyFilter): readonly [value: string, label: string] {
   const { topic, partition, group, node } = about
   const value = JSON.stringify({ topic, partition, group, node })
   if (topic !== undefined)
@@ -223,9 +224,9 @@ function optionOf(about: About): readonly [value: string, label: string] {
 }
 
 export function Why(): VNode {
-  const about = aboutOf(place.value.query)
-  const { answer, controls, story } = useWhy(about)
-  const options = [...new Map([{}, ...(answer.data?.subjects ?? []), about].map(optionOf))]
+  const about = filterFromQuery(currentLocation.value.query)
+  const { answer: response, controls, story } = useWhy(about)
+  const options = [...new Map([{}, ...(response.data?.subjects ?? []), about].map(optionOf))]
   const choose = (value: string): void =>
     setQuery({
       topic: null,
@@ -233,7 +234,7 @@ export function Why(): VNode {
       group: null,
       node: null,
       event: null,
-      ...(JSON.parse(value) as About),
+      ...(JSON.parse(value) as WhyFilter),
     })
   return (
     <>
