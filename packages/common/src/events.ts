@@ -41,6 +41,7 @@ export interface Cost {
    */
   readonly pauseMs?: number
   readonly lostRecords?: number
+  /** The number of rejected requests. */
   readonly refusedRequests?: number
 }
 

@@ -4,6 +4,7 @@ import type { NodeId, QuorumEpoch } from './ids.ts'
 export interface WonElection {
   /** The last leader known to the node, possibly the node itself. */
   readonly former: NodeId | null
+  /** `silent` means that the previous leader was unresponsive. */
   readonly reason: 'started' | 'linkBroken' | 'silent' | 'resigned' | 'noMajority' | 'challenged'
   readonly votes: readonly NodeId[]
   /**
@@ -31,5 +32,6 @@ export type QuorumChange =
       readonly voters: readonly NodeId[]
       readonly added: readonly NodeId[]
       readonly removed: readonly NodeId[]
+      /** `asked` means that an operator requested the change. */
       readonly reason: 'asked' | 'diskLost' | 'diskReplaced'
     }

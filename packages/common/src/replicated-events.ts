@@ -234,6 +234,7 @@ export interface ReplicatedFacts {
     /** The nodes that have, or may have, every committed record. */
     readonly waitsFor: readonly NodeId[]
     readonly reason: PartitionReason
+    /** `copiesInDoubt` means that every replica may have lost its latest records. */
     readonly rule: 'eligibleReplicasDown' | 'allReplicasDown' | 'copiesInDoubt'
   }
   /** Nodes left the ISR of these partitions. `inSync` is the size of the smallest resulting ISR. */

@@ -59,8 +59,8 @@ function statusOf(error: Error): number {
 }
 
 /**
- * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `permissions` are
- * the route's required permissions.
+ * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `permissions`
+ * are the route's required permissions.
  */
 export function httpErrorOf(
   error: unknown,

@@ -25,6 +25,7 @@ export interface LeaderlessPartition {
   readonly up: readonly BrokerId[]
   /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
+  /** The replicas that their nodes have reported. */
   readonly copies: readonly KnownReplica[]
 }
 
@@ -61,6 +62,7 @@ export interface LeaderlessReport {
   readonly topic: string
   readonly partition: number
   readonly state: LeaderlessState
+  /** The explanation, as complete sentences. */
   readonly why: string
   /** Null while no replica is up that could be elected. */
   readonly choice: {

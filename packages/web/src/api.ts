@@ -81,8 +81,8 @@ document.addEventListener('visibilitychange', () => {
 })
 
 /**
- * Runs `poll` repeatedly, waiting `intervalMs` after each run, until the returned function is called.
- * A null `intervalMs` runs it once.
+ * Runs `poll` repeatedly, waiting `intervalMs` after each run, until the returned function is
+ * called. A null `intervalMs` runs it once.
  */
 function repeat(
   poll: (abort: AbortSignal) => Promise<void>,

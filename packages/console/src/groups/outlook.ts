@@ -25,6 +25,7 @@ export type LagStatus =
       readonly of: number
     }
   | { readonly kind: 'catchesUp'; readonly inMs: number }
+  /** The lag is increasing, steady or negligible, or the group is rebalancing. */
   | { readonly kind: 'fallsBehind' | 'staysBehind' | 'keepsUp' | 'rebalancing' }
   /** The group is lagging, but there is not enough history for a trend. */
   | { readonly kind: 'behind' }
@@ -48,9 +49,11 @@ export interface PartitionLag extends Lag {
   readonly topic: string
   readonly partition: number
   readonly age: Age
+  /** How long the partition has had unread records without a commit. */
   readonly stillMs: number
   /** True if an open transaction blocks a read_committed consumer at this offset. */
   readonly isHeld: boolean
+  /** The number of records that were deleted before the group consumed them. */
   readonly overtaken: number
 }
 

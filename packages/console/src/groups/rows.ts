@@ -52,6 +52,7 @@ export interface GroupList extends Page<GroupRow> {
    * are missing.
    */
   readonly silent: readonly number[]
+  /** The coordinators that are still loading their groups. */
   readonly loading: readonly number[]
 }
 

@@ -31,11 +31,13 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
   readonly partition: number
   readonly offset: number
   readonly timeMs: number
+  /** Null if the record has no key. A null value is a tombstone. */
   readonly key: RecordPart | null
   readonly value: RecordPart | null
   /** The first headers; `headerCount` is the total. */
   readonly headers: readonly {
     readonly name: string
+    /** True if `name` is truncated. */
     readonly isNameCut: boolean
     readonly value: Excerpt | null
   }[]

@@ -15,6 +15,7 @@ export interface Excerpt {
   readonly text: string
   readonly format: Format
   readonly bytes: number
+  /** True if `text` is truncated. */
   readonly isCut: boolean
 }
 

@@ -39,6 +39,7 @@ export interface PartitionRow {
 
 export interface PartitionSnapshot extends PartitionRow {
   readonly minInSyncReplicas: number | null
+  /** The state of each replica. */
   readonly copies: readonly (ReplicaState & { readonly health: NodeHealth })[]
   readonly quorum: QuorumSummary | null
 }

@@ -59,8 +59,8 @@ export class ReplicaPoller {
   }
 
   /**
-   * Queries the nodes that host replicas. It does not wait for the unresponsive ones, and keeps late
-   * responses for the next call.
+   * Queries the nodes that host replicas. It does not wait for the unresponsive ones, and keeps
+   * late responses for the next call.
    */
   async poll(
     topic: TopicMetadata,

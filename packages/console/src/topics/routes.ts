@@ -37,6 +37,7 @@ function comparatorFor(order: TopicOrder): (a: TopicRow, b: TopicRow) => number 
 /** A deleted topic whose files are still on some nodes. */
 export interface Deletion {
   readonly name: string
+  /** The nodes that have yet to delete their replicas. */
   readonly awaited: readonly NodeId[]
 }
 

@@ -36,6 +36,7 @@ export interface Finding {
   readonly severity: 'warn' | 'bad'
   /** Two or three words for the console's status bar. */
   readonly label: string
+  /** A one-sentence summary of the problem. */
   readonly sentence: string
   /** The affected partitions, for the rules about availability and replication. */
   readonly topics?: readonly TopicPartitions[]

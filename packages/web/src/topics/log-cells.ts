@@ -12,6 +12,10 @@ export interface Span {
 
 export interface Cell extends Span {
   readonly epoch: number | null
+  /**
+   * The CSS class: committed in an earlier epoch (`older`) or in this one (`leads`),
+   * not yet committed (`pending`), or divergent and about to be truncated (`doomed`).
+   */
   readonly paint: 'older' | 'leads' | 'pending' | 'doomed'
 }
 
