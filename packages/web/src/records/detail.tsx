@@ -219,11 +219,8 @@ interface RecordProps {
 function Record({ topic, record, marks }: RecordProps & { readonly record: RecordDetail }): VNode {
   const [showsKey, showKey] = useState(false)
   const { key, transaction, partition, offset } = record
-  const readers = useApi(
-    'record/groups',
-    { topic, partition, offset },
-    { pollIntervalMs: null },
-  ).data
+  const input = { topic, partition, offset }
+  const readers = useApi('record/groups', input, { pollIntervalMs: null }).data
   const hasReaders = readers !== undefined && readers.past.total + readers.before.total > 0
   const part = showsKey && key !== null ? 'key' : 'value'
   const shown = record[part]
