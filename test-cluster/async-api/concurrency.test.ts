@@ -32,7 +32,7 @@ async function unexpectedErrors(calls: Promise<unknown>[]) {
 /** Reads the sources, because a function without `async` may return a promise too. */
 function exportedAsyncNames(): string[] {
   const exported = { ...main, ...chaos, ...client, ...history, ...perf }
-  const sources = '../../packages/{chaos,client,cluster,perf,server}/src/**/*.ts'
+  const sources = '../../packages/{chaos,client,perf,server,testkit}/src/**/*.ts'
   const returnsPromise = /^[^]*?\)(?:: (Promise<)?| \{$| =>$)/m
   const isAsync = (text: string) => returnsPromise.exec(text)?.[1] !== undefined
   return globSync(join(import.meta.dirname, sources))

@@ -34,7 +34,7 @@ test("a consumer group shows each member's owned, revoking and pending partition
   )
   expect(lines).toContainEqual(expect.stringMatching(/^old 127.0.0.1 \S+ 2 jobs:0,1 jobs:1 -$/))
   expect(lines).toContainEqual(expect.stringMatching(/^new 127.0.0.1 \S+ 3 - - jobs:1$/))
-  expect(lines.at(-1)).toMatch(/^Group billing rebalances, because \S+ joined, .* ago\.$/)
+  expect(lines.at(-1)).toMatch(/^Group billing is rebalancing, because \S+ joined, .* ago\.$/)
   const { members } = JSON.parse((await trimaran('groups describe billing --json')).stdout)
   expect(members).toContainEqual(
     expect.objectContaining({ memberId: 'new', waitsFor: [{ topic: 'jobs', partition: 1 }] }),

@@ -73,14 +73,14 @@ test('a remote status marks unknown end offsets, and suggests a restore', async 
 test('a loss behind a flood of events is found, or reported as not checked', async () => {
   const { journal } = cluster.node(1)
   for (let n = 0; n < 3000; n++)
-    journal.tell({ kind: 'group.moved', about: { group: `g${n}` }, facts: { members: 1 } })
+    journal.emit({ kind: 'group.moved', about: { group: `g${n}` }, facts: { members: 1 } })
   expect(await diagnose(client, { eventsMax: 10 })).toMatchObject({
     isCut: true,
     verdict: { status: 'healthy' },
   })
-  journal.tell({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
+  journal.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
   for (let n = 0; n < 3000; n++)
-    journal.tell({ kind: 'replica.readable', about: { topics: [{ name: `t${n}` }] }, facts: {} })
+    journal.emit({ kind: 'replica.readable', about: { topics: [{ name: `t${n}` }] }, facts: {} })
   expect((await diagnose(client, { eventsMax: 1000 })).verdict).toMatchObject({
     rule: 'recordsLost',
     unchecked: [],

@@ -105,7 +105,7 @@ test('a reader gets all pages or its limit, and a bad request gets an error', as
   const { journal } = cluster.node(1)
   for (let n = 0; n < 3000; n++) {
     const facts = { type: 'classic', members: n, partition: 0 }
-    journal.tell({ kind: 'group.moved', about: { group: `group-${n}` }, facts })
+    journal.emit({ kind: 'group.moved', about: { group: `group-${n}` }, facts })
   }
   const client = connect(cluster)
   const all = await describeEvents(client, { streams: ['clients'] })
@@ -126,7 +126,7 @@ test('a user gets the events of what it may describe, and one without rights get
   const cluster = await start({ nodes: 1, security: { protocol: 'SASL_PLAINTEXT', users } })
   const facts = { type: 'classic', members: 1, partition: 0 }
   for (const group of ['shop', 'payroll'])
-    cluster.node(1).journal.tell({ kind: 'group.moved', about: { group }, facts })
+    cluster.node(1).journal.emit({ kind: 'group.moved', about: { group }, facts })
   const seenBy = async user => {
     const security = await clientSecurityOf(parseProperties(cluster.credentials(user).properties))
     const { events } = await describeEvents(connect(cluster, security))
