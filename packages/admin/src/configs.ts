@@ -104,7 +104,8 @@ export async function alterEach(
 }
 
 /**
- * Kafka requires a broker's configs to be sent to that broker. If it is down, any other is used.
+ * Kafka requires a broker's configs to be sent to that broker. If that broker is down, the request
+ * goes to any other.
  */
 export async function alterBrokerConfigs(
   client: ClusterClient,

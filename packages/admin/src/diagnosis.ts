@@ -1,4 +1,7 @@
-/** The health collector for the Kafka protocol: `why`, `cluster status -b` and the console. */
+/**
+ * Collects cluster health over the Kafka protocol, for `trimaran why`, `trimaran cluster status -b`
+ * and the console.
+ */
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestOfEach } from '@trimaran/journal/file-format'
@@ -108,8 +111,8 @@ export async function diagnose(
 /** Allows for clock skew, and for events that are backdated to the last contact with a node. */
 const overlapMs = 300_000
 /**
- * Three streams on three nodes. Above this multiple of the limit, all events are fetched again,
- * which drops the oldest.
+ * Cached events are capped at this multiple of the per-stream limit (three streams on three nodes).
+ * Above the cap, all events are fetched again, which drops the oldest.
  */
 const keptLimitsMax = 9
 
@@ -154,7 +157,8 @@ async function quorumOf(
   }
   const { role, leaderId, epoch } = newest.quorum
   const voters = newest.quorum.voters.map(({ nodeId }) => nodeId)
-  // Only the leader has evidence about dedicated controllers, which clients cannot query.
+  // Clients cannot query dedicated controllers, so their state is available only from the quorum
+  // leader.
   const hasDedicated = voters.some(id => !brokers.some(({ nodeId }) => nodeId === id))
   const described = knowsQuorumLeader(role) && hasDedicated ? await quorumHealth(client) : null
   if (described?.hasLeader === true) return described

@@ -12,7 +12,10 @@ import { privateApis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
 import { queryAllNodes, type NodeAddress, nodeTimeoutMs } from './every-node.ts'
 
-/** Events to look for beyond the limit. The other events on those pages are discarded. */
+/**
+ * Selects older events to return even after the limit is reached. Other events on those additional
+ * pages are discarded.
+ */
 interface EventSearch {
   readonly sinceMs: number
   readonly streams: readonly Stream[]

@@ -51,8 +51,9 @@ export async function registeredBrokers(client: ClusterClient): Promise<Register
 const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
 
 /**
- * Calls `ask` for each node, by default for each registered broker. Before sending a private
- * request, `ask` must check `connection.versionOf`, which is null for Kafka and older nodes.
+ * Calls `request` for each node, by default for each registered broker. Before sending a private
+ * API request, the callback must check `connection.versionOf`, which is null for Kafka and older
+ * nodes.
  *
  * A connection error marks the node as unresponsive. So does a TLS or SASL error, provided that
  * another node responds. Any other error is thrown.

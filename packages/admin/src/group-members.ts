@@ -161,7 +161,10 @@ const partitionsOf = (assignment: ModernGroup['members'][number]['assignment']) 
     )
     .toSorted(byPartition)
 
-/** Returns the partitions a member must revoke or acquire to reach its target assignment. */
+/**
+ * Returns the partitions that a member must revoke (`givesUp`) and acquire (`waitsFor`) to reach
+ * its target assignment. The field names appear in `groups describe --json`.
+ */
 export function stepsOf({
   assignment,
   target,

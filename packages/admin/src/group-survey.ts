@@ -99,7 +99,10 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
   return { groups, topics, loading }
 }
 
-/** Omits topics that were deleted or that the user may not describe, since `known` lacks them. */
+/**
+ * Returns the partitions that a group has offsets for or is assigned. Omits topics that were
+ * deleted or that the user may not describe, since they are not in `known`.
+ */
 function placesOf(
   { offsets, members }: CoordinatorGroup,
   known: ReadonlyMap<string, LedPartition>,

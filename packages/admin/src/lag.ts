@@ -16,7 +16,7 @@ export interface PartitionLag extends AssignedPartition, Lag {
   /** The offset and its epoch are null if the group has committed none. */
   readonly offset: number | null
   readonly leaderEpoch: number | null
-  /** The end is null if the partition has no leader. */
+  /** The log end offset, or null if the partition has no leader. */
   readonly end: number | null
   readonly member: DescribedMember | null
 }

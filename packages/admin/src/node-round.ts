@@ -13,8 +13,8 @@ const requestTimeoutMs = 5000
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
 
 /**
- * Sends the requests for one sample of the cluster. An unresponsive node delays the round by one
- * timeout. This client sends it nothing more until it responds or its connection closes.
+ * Sends the requests for one sample of the cluster. An unresponsive node delays the sample by one
+ * timeout. The client then skips that node until it responds or its connection closes.
  */
 export class NodeRound {
   readonly client: ClusterClient

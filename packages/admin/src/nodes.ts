@@ -24,7 +24,7 @@ export interface NodeQuery {
   readonly topics?: readonly string[] | null
   /** Restricts each topic to this range of partitions. */
   readonly range?: { readonly first: number; readonly count: number } | null
-  /** Without this, only per-topic totals are returned. */
+  /** Includes the state of each replica. Otherwise only per-topic totals are returned. */
   readonly includeReplicas?: boolean
   readonly includeRates?: boolean
   readonly includeClients?: boolean

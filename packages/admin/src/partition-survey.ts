@@ -26,7 +26,7 @@ export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, LedPart
   )
 
 /**
- * Calls `ask` with each leader's partitions. Leaders are queried in parallel, and the chunks for
+ * Calls `query` with each leader's partitions. Leaders are queried in parallel, and the chunks for
  * one leader sequentially.
  */
 export async function queryLeaders<P extends LedPartition>(

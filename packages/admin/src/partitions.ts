@@ -28,7 +28,7 @@ export const byTopic = <T extends AssignedPartition, R>(
     partitions: group.map(entryOf),
   }))
 
-/** Lists the partitions of topics; those of each topic are in order. */
+/** Lists the partitions of the topics, sorted by index within each topic. */
 export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPartition[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions
@@ -36,7 +36,10 @@ export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPa
       .toSorted(byPartition),
   )
 
-/** Returns the leaders in the topics of `wanted`, by `topic-partition`; −1 where there is none. */
+/**
+ * Returns the leader of every partition in the topics of `wanted`, keyed by `topic-partition`. The
+ * id is −1 for a partition without a leader.
+ */
 export async function leadersOf(
   client: ClusterClient,
   wanted: readonly AssignedPartition[],
@@ -49,7 +52,10 @@ export async function leadersOf(
   )
 }
 
-/** Elects leaders; for all partitions that need one if `wanted` is null. */
+/**
+ * Elects leaders for the given partitions, or for all partitions that need an election if `wanted`
+ * is null.
+ */
 export async function electLeaders(
   client: ClusterClient,
   isUnclean: boolean,

@@ -21,7 +21,8 @@ export const targetReplicas = ({ replicas, removing }: Moving): number[] =>
   replicas.filter(id => !removing.includes(id))
 
 /**
- * Lists the partitions that are being reassigned, by name; those of all topics if `wanted` is null.
+ * Lists the reassignments in progress, keyed by `topic-partition`. If `wanted` is null, all topics
+ * are included.
  */
 export async function listReassignments(
   client: ClusterClient,

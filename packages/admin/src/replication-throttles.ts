@@ -158,7 +158,10 @@ export const topicsOf = (moves: readonly { readonly topic: string }[]): string[]
 const without = (ids: readonly number[], others: readonly number[]): number[] =>
   ids.filter(id => !others.includes(id))
 
-/** A topic may be deleted at any time. */
+/**
+ * False if the topic no longer exists. That is not an error, because a topic may be deleted at any
+ * time.
+ */
 const isThere = ({ errorCode }: ResponseStatus): boolean =>
   errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 

@@ -8,7 +8,7 @@ import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './clien
 import { byPartition, byTopic } from './partitions.ts'
 
 export interface ShareOffset extends AssignedPartition {
-  /** These are null until the group has stored its position. */
+  /** The start offset and its leader epoch are null until the group has stored its position. */
   readonly offset: number | null
   readonly leaderEpoch: number | null
   /** The records that are neither accepted nor archived. */

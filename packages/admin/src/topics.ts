@@ -5,7 +5,10 @@ import { adminTimeoutMs, responseTimeoutMs, type ResponseStatus } from './client
 
 interface NewTopic {
   readonly name: string
-  /** If omitted, these two come from the assignment or the cluster defaults. */
+  /**
+   * If omitted, the partition count and replication factor come from the assignment or the cluster
+   * defaults.
+   */
   readonly partitions?: number | undefined
   readonly replicationFactor?: number | undefined
   readonly assignments?: ReturnType<typeof parseAssignment>

@@ -13,7 +13,7 @@ import { byPartition } from './partitions.ts'
 
 export const stateTopic = '__transaction_state'
 
-/** In these states a transaction has begun, and some of its partitions still lack their markers. */
+/** The states in which a transaction has started and some of its markers are not written yet. */
 export const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
 
 export interface ListedTransaction {

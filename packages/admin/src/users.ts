@@ -26,7 +26,7 @@ export interface NewCredential {
   readonly iterations: number
 }
 
-/** Returns those of the users that exist, or all users if no name is given. */
+/** Returns the named users that exist, or all users if `names` is empty. */
 export async function describeUsers(
   client: ClusterClient,
   names: readonly string[] = [],

@@ -114,7 +114,10 @@ export class ScriptOptions {
     throw new UsageError(`--${name} must be one of ${choices.join(', ')}, not "${text}".`)
   }
 
-  /** Returns the items of a list such as `a, b`; those of all lists if the option is repeated. */
+  /**
+   * Returns the items of a comma-separated list. If the option is repeated, the lists are
+   * concatenated.
+   */
   list(name: string): string[] {
     return this.all(name)
       .flatMap(text => text.split(','))

@@ -30,7 +30,8 @@ export interface RunningNode {
   /** The node's zookeeper.connect, if it has a ZooKeeper-mode configuration. */
   readonly zookeeper: string | null
   /**
-   * True if the node discovered its peers through that ZooKeeper. Earlier releases omit this field.
+   * True if the node discovered its peers through that ZooKeeper. The field name is stored in the
+   * node's file, and earlier releases omit it.
    */
   readonly hasMet?: boolean
 }

@@ -15,8 +15,8 @@ export interface LoadBatch {
 
 export interface BatchSource {
   /**
-   * Returns null if there is nothing to send now. `at` is the position in the producer's list of
-   * partitions.
+   * Returns the next batch, or null if there is nothing to send now. `partitionIndex` is the
+   * position in the producer's list of partitions.
    */
   take(at: number, sequence: number, nowMs: number): LoadBatch | null
   readonly isDone: boolean

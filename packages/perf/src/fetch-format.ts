@@ -205,7 +205,7 @@ export class FetchParser {
   }
 
   /**
-   * Runs parser steps until it reaches `enough` or runs out of bytes. Returns where the next step
+   * Runs parser steps until it reaches `stopAt` or runs out of bytes. Returns where the next step
    * starts.
    */
   #read(bytes: Buffer, from: number, end: number, enough: number): number {

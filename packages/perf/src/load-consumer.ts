@@ -17,8 +17,8 @@ export interface ConsumerHost {
   readonly layout: (topic: string) => Layout
   readonly refresh: () => Promise<void>
   /**
-   * Returns the offset to resume from after OFFSET_OUT_OF_RANGE (auto.offset.reset). Without it,
-   * that error is fatal.
+   * Returns the offset to resume from after OFFSET_OUT_OF_RANGE (auto.offset.reset). If this
+   * callback is not set, that error is fatal.
    */
   readonly resetOffset?: (position: FetchPosition) => Promise<number>
   readonly onFatal: (error: Error) => void

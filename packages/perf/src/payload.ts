@@ -65,7 +65,7 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
   return values
 }
 
-/** Takes values from index `from` on until they fill a batch; at least one. */
+/** Returns as many values, starting at index `from`, as fit in one batch, and at least one. */
 export function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
   const taken: Buffer[] = []
   let bytes = BATCH_OVERHEAD

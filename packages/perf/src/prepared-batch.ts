@@ -17,7 +17,7 @@ const crcAt = 17
 const producerIdAt = 43
 const producerEpochAt = 51
 const sequenceAt = 53
-/** Sequences are not negative. */
+/** Sequence numbers are non-negative 32-bit integers. */
 const sequenceBits = 31
 
 export interface ProducerIdentity {

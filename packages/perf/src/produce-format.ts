@@ -94,8 +94,8 @@ export class ProduceFormat {
       bytes[at + 4] === 0 &&
       bytes[at + 5] === 2 &&
       count < 127 &&
-      // A partition without record errors, message or tags has 33 bytes. Topic tags, throttle time
-      // and tags follow.
+      // Without record errors, an error message or tags, a partition takes 33 bytes. The topic's
+      // tags, the throttle time and the response's tags follow.
       partitionsAt + 1 + count * plainPartitionBytes + 6 === end
     if (!isPlain) return this.#decode(bytes.subarray(at, end), onPartition)
     for (let index = 0; index < count; index++) {
@@ -119,8 +119,8 @@ export class ProduceFormat {
 }
 
 /**
- * A plain partition has an index, an error code, three int64, and empty record errors, message and
- * tags.
+ * The size of a partition response in the fixed layout: an index, an error code, three int64
+ * fields, and empty record errors, error message and tags.
  */
 const plainPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 

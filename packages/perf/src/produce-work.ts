@@ -180,7 +180,7 @@ export class ProduceWork implements Work {
   }
 
   stop(): void {
-    // The last timer may have been late, so take what was due before the end.
+    // The last timer may have fired late, so queue the records that were due before stopping.
     for (const source of this.#scheduled) source.advance(performance.now())
     for (const source of this.#sources) source.stop()
     if (this.#pump !== null) clearTimeout(this.#pump)

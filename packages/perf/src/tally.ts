@@ -1,8 +1,8 @@
 import { LatencyHistogram, type HistogramData } from './histogram.ts'
 
 /**
- * What a thread reports once a second: totals so far, and the highest latency since the last
- * report.
+ * The sample that a thread reports once a second: its running totals, and the highest latency since
+ * the previous sample.
  */
 export interface ProgressSample {
   readonly records: number
@@ -17,7 +17,7 @@ export class Tally {
   readonly latency = new LatencyHistogram()
   fromMs = 0
   untilMs = Infinity
-  /** These four cover the measurement window. */
+  /** `records`, `bytes`, `firstMs` and `lastMs` cover only the measurement window. */
   records = 0
   bytes = 0
   firstMs = Infinity

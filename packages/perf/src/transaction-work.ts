@@ -9,7 +9,8 @@ import type { Work, WorkOutcome } from './work.ts'
 type Transactions = NonNullable<CheckedProduce['transactions']>
 
 /**
- * How long a stopped test may take to abort its transaction. After that, it is left to time out.
+ * How long a stopped test may take to abort its transaction. After that, the transaction is left to
+ * time out.
  */
 const abortMsMax = 2000
 

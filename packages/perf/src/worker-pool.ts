@@ -73,7 +73,7 @@ export class WorkerPool {
       isSamplePending: false,
       isDone: false,
     }
-    // A failure rejects both, and `run` waits for only one of them at a time.
+    // A failure rejects both promises, but `run` awaits only one at a time.
     thread.ready.promise.catch(() => {})
     thread.done.promise.catch(() => {})
     const fail = (error: Error): void => {

@@ -2,8 +2,8 @@ import module from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import type { Assignment } from './serve.ts'
 
-// Enable the cache before the first TypeScript module: with a warm one the thread does not load the
-// compiler. Deno has no such function.
+// Enable the compile cache before importing any TypeScript module: with a warm cache, the thread
+// does not load the compiler. Deno does not have this function.
 module.enableCompileCache?.()
 const { serve } = await import('./serve.ts')
 if (parentPort !== null) await serve(parentPort, workerData as Assignment)

@@ -30,7 +30,9 @@ export const printNotice = (text: string): void => {
   process.stderr.write(`${screened(text)}\n`)
 }
 
-/** Resolves once the text is written, to false if stdout was closed. */
+/**
+ * Writes to stdout. Resolves to true once the text is written, or to false if stdout was closed.
+ */
 export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
   new Promise(settle => {
     process.stdout.write(text, error => settle(error === null || error === undefined))

@@ -30,8 +30,8 @@ export function stopSignal(): StopSignal {
   for (const [signal, code] of Object.entries(exitCodes)) {
     process.once(signal, () => stop(code))
   }
-  // The reader of a pipe may close it early, as `| head -1` does. For Kafka's tools that is a
-  // normal end.
+  // The reader of a pipe may close it early, as `| head -1` does. Kafka's tools treat that as a
+  // normal exit.
   process.stdout.once('error', () => stop(0))
   return {
     get exitCode() {

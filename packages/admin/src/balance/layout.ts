@@ -84,7 +84,8 @@ export async function logDirsOf(
 }
 
 /**
- * Reads the partitions of the given topics, or of all. One missing from `sizes` counts as empty.
+ * Reads the partitions of the given topics, or of all topics if `names` is null. A partition that
+ * is missing from `sizes` counts as empty.
  */
 export async function readPartitions(
   client: ClusterClient,
@@ -132,8 +133,8 @@ export function planInputOf({ brokers, partitions }: Layout): PlanInput {
 }
 
 /**
- * Merges a plan with the reassignments in progress, which an earlier run may have started. Those
- * come first.
+ * Merges a plan with the reassignments in progress, which an earlier run may have started. The
+ * reassignments in progress come first.
  */
 export function withMovesUnderWay(
   { partitions }: Layout,

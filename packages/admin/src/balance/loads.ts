@@ -18,7 +18,10 @@ export interface Load<T> {
 
 export interface Rules<T> {
   allows(item: T, from: number, to: number): boolean
-  /** True if the transfer only changes or undoes an earlier transfer in the same plan. */
+  /**
+   * True if the transfer copies no additional data, because it only changes or undoes an earlier
+   * transfer in the same plan.
+   */
   isFree(item: T, from: number, to: number): boolean
   transfer(item: T, from: number, to: number): void
   /**
@@ -30,7 +33,10 @@ export interface Rules<T> {
 
 /** An imbalance below this fraction of the mean bytes per broker is not worth copying data for. */
 const tolerance = 0.1
-/** Below this mean, sizes lose weight and item counts dominate. */
+/**
+ * The lower bound for the mean bytes per broker, so that a nearly empty cluster is balanced by item
+ * count instead of size.
+ */
 const meanBytesMin = 1_000_000
 /** Each transfer picks the best of this many items, so its cost is independent of cluster size. */
 const choicesMax = 48
@@ -208,8 +214,8 @@ const placeOf = ({ items }: Load<Item>, { rank }: Item): number =>
   firstWhere(items, each => each.rank >= rank)
 
 /**
- * Binary search for the first index at which the monotonic predicate `holds` is true. Returns the
- * length if there is none.
+ * Binary search for the first index at which the monotonic `predicate` is true. Returns the length
+ * if there is none.
  */
 function firstWhere<T>(items: readonly T[], holds: (item: T) => boolean): number {
   let [low, high] = [0, items.length]

@@ -103,8 +103,8 @@ export async function cancelMoves(
 }
 
 /**
- * Elects preferred leaders. One that is out of sync is left to the controller's automatic leader
- * rebalancing.
+ * Elects preferred leaders, and returns how many were elected. An out-of-sync preferred leader is
+ * left to the controller's automatic leader rebalancing.
  */
 export async function electPreferred(
   client: ClusterClient,
@@ -119,7 +119,7 @@ export async function electPreferred(
   return elected
 }
 
-/** A topic may be deleted at any time. */
+/** An unknown topic is not an error, because a topic may be deleted at any time. */
 const harmless: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION]
 
 function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): void {

@@ -9,7 +9,7 @@ import { Loads, type Item } from './loads.ts'
 export interface Target {
   readonly id: number
   readonly rack: string | null
-  /** Free space available for new replicas. If negative, the broker accepts none. */
+  /** Free space available for new replicas. If it is negative, the broker accepts no replicas. */
   readonly roomBytes: number
 }
 

@@ -129,7 +129,8 @@ export async function removeVoters(
 }
 
 /**
- * Unregisters stopped brokers. Throws if one has been assigned a partition since it was drained.
+ * Unregisters stopped brokers. Throws if a broker has been assigned a partition since it was
+ * drained.
  */
 export async function unregister(client: ClusterClient, ids: readonly number[]): Promise<void> {
   const { partitions } = await readLayout(client)

@@ -60,11 +60,15 @@ export interface Stage {
   readonly prepare?: () => Promise<void>
   /** Restores a node synchronously, for use when the process must exit immediately. */
   readonly rescue?: Rescue
-  /** Deletes the run's data, or keeps it after a failure and returns lines that say where it is. */
+  /**
+   * Deletes the run's data, or keeps it after a failure and returns lines that give its location.
+   */
   readonly leave: (outcome: RunOutcome) => Promise<readonly string[]>
 }
 
-/** A run is `unstarted` until it has created topics. */
+/**
+ * `notStarted`: the run has not created its topics yet. `failed`: the data is kept for debugging.
+ */
 export type RunOutcome = 'unstarted' | 'kept' | 'evidence'
 
 export interface StageContext {

@@ -52,7 +52,7 @@ function linesOf(id: number, texts: readonly string[]): Line[] {
   let time = ''
   return texts.map(text => {
     const event = eventOf(text)
-    // With `log.format=text` a line begins with the time of day.
+    // With `log.format=text`, a line starts with the time of day.
     time = event?.time ?? /^\d\d:\d\d:\d\d\.\d+/.exec(text)?.[0] ?? time
     return { id, text, event, time }
   })

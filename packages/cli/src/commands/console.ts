@@ -30,7 +30,7 @@ interface Options extends ClientCommandOptions {
   readonly schemaDir?: string
 }
 
-/** The same default as CMAK. */
+/** The default port of CMAK (Kafka Manager), which this console can replace. */
 const defaultPort = 9000
 /** Any other option starts a standalone console instead of printing a link. */
 const optionsOfLinks = new Set(['config', 'dir', 'url', 'json'])

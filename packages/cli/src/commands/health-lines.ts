@@ -33,12 +33,14 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
       const cause = each.rule === rule && why !== null ? [`  ${why}`] : []
       return { isPast: each.rule === 'recordsLost', lines: [color(heading), ...details, ...cause] }
     })
-  // The status shows the current state before past events.
+  // List the current state before past events.
   blocks.sort((a, b) => Number(a.isPast) - Number(b.isPast))
   return [...blocks.flatMap(({ lines }) => lines), ...warningLines(view.nodes).map(yellow), ...gaps]
 }
 
-/** Scripts match these headings. Any other condition is printed with the sentence of its rule. */
+/**
+ * Scripts match these headings. Any other condition is printed with the message of its health rule.
+ */
 function headingsOf(
   { nodes, quorum }: ViewWithHealth,
   total: string,
@@ -55,7 +57,7 @@ function headingsOf(
     offline: topics => [`OFFLINE: ${share(topics)}`],
     writesRefused: topics => [`WRITES REFUSED: ${share(topics)}`],
     quarantined: (_, sentence) => [
-      // The Kafka protocol does not describe the folders.
+      // A remote cluster reports no details of its stray folders, so use the generic message.
       ...(losses.length > 0 ? losses : [sentence]),
       ...restoreCommands.map(each => `  To restore them: ${each}`),
     ],

@@ -40,7 +40,8 @@ interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
 }
 
 /**
- * A voter that has a leader responds within milliseconds. One without a leader holds the request.
+ * A voter that knows a leader responds within milliseconds. A voter without a leader blocks the
+ * request.
  */
 const probeTimeoutMs = 2000
 

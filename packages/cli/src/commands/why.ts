@@ -41,8 +41,8 @@ interface WhyOptions extends ClientCommandOptions {
 }
 
 /**
- * How many recent events to read from each journal stream of a node, for the current state and for
- * queries about the past.
+ * How many recent events to read from each journal stream of a node: `present` for the current
+ * state, and `past` for queries about history.
  */
 const eventsMax = { present: 2000, past: 100_000 }
 /** How many recent incidents to show without `--since`. */

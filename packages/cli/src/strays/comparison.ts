@@ -238,7 +238,10 @@ class NewestValues {
     this.#verdicts[number] = verdict
   }
 
-  /** A record that is in none of the quarantined logs was written after them. */
+  /**
+   * Records a value found in the partition. If it is in none of the quarantined logs, it was
+   * written after them.
+   */
   noteStored({ key, content }: Digested, isInCopies: boolean): void {
     const number = key === null ? -1 : this.#keys.numberOf(key)
     if (number >= 0)

@@ -32,9 +32,7 @@ export interface Reading {
   readonly story: Story
   /** Null if only files were read. */
   readonly view: HealthSnapshot | null
-  /**
-   * The nodes whose journals were read. `silent` lists the nodes whose journals were unavailable.
-   */
+  /** The nodes whose journals were read. */
   readonly tellers: readonly NodeId[]
   readonly silent: readonly NodeId[]
   readonly isCut: boolean

@@ -1,6 +1,7 @@
 /**
- * A cluster stores min.insync.replicas at its first start, and then ignores server.properties. So
- * a higher value, as after scaling to three brokers, must be applied through the admin API.
+ * A cluster stores min.insync.replicas at its first start, and then ignores server.properties. A
+ * higher value, for example after scaling to three brokers, must therefore be applied through the
+ * admin API.
  */
 import { requireSuccess } from '@trimaran/admin/client'
 import {
@@ -41,7 +42,9 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
 }
 
 /**
- * The replication factor caps the value, so topics with at most `stored` replicas are unaffected.
+ * Describes the topics that would reject writes with the new value, or returns null if there are
+ * none. The replication factor caps the value, so topics with at most `stored` replicas are
+ * unaffected.
  */
 async function availabilityRisk(
   client: ClusterClient,

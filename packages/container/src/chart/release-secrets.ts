@@ -29,8 +29,8 @@ export class ReleaseSecrets {
   }
 
   /**
-   * Updates the secret with the keys that `wanted` derives from its current contents, and returns
-   * all its keys.
+   * Creates or updates a secret with the keys that `wanted` derives from its current contents, and
+   * returns all its keys.
    */
   async #keep(suffix: string, wanted: (present: Texts) => Texts): Promise<Texts> {
     const name = `${this.#plan.name}-${suffix}`

@@ -46,7 +46,7 @@ export function findBitnamiJaasFile(
     .map(each => join(root, each, 'kafka_jaas.conf'))
     .find(existsSync)
   if (path === undefined) return
-  // This position has the lowest precedence, so an explicit option wins.
+  // JAVA_TOOL_OPTIONS has the lowest precedence, so an explicit option overrides this one.
   const others = variables['JAVA_TOOL_OPTIONS'] ?? ''
   variables['JAVA_TOOL_OPTIONS'] = `-Djava.security.auth.login.config=${path} ${others}`
 }

@@ -76,7 +76,7 @@ export function dropPrivileges(directories: readonly string[]): void {
   }
 }
 
-/** Throws an error that says what to do if the node cannot write to one of the directories. */
+/** Throws an error with a suggested fix if the node cannot write to one of the directories. */
 export function requireWriteAccess(
   directories: readonly string[],
   access: (path: string, mode: number) => void = accessSync,

@@ -105,7 +105,10 @@ async function partitionDetails(client: ClusterClient, names: readonly string[])
 }
 
 interface Row {
-  /** Both are null if the brokers do not support eligible leader replicas. */
+  /**
+   * The eligible leader replicas (ELR) and the last known ELR. Null if the brokers do not support
+   * KIP-966.
+   */
   readonly eligible: readonly number[] | null
   readonly lastEligible: readonly number[] | null
   readonly move: Moving | null

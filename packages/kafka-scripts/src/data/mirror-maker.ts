@@ -117,7 +117,8 @@ async function copyAll(
     if (records === 'stopped') return
     if (records.length === 0) continue
     await target.write(records)
-    // Mark the records as read only once the target has them, or a commit could lose them.
+    // Mark the records as processed only once the target has stored them. Otherwise a commit could
+    // lose them.
     for (const record of records) subscription.done(record)
   }
 }

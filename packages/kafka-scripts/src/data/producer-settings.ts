@@ -32,7 +32,7 @@ export function isRoundRobin(settings: ReadonlyMap<string, string>): boolean {
 
 export const producerSettings = ['acks', 'batch.size', 'compression.type', 'delivery.timeout.ms']
 
-/** Translates `producerSettings` for our client. */
+/** Converts the properties in `producerSettings` to options of Trimaran's producer. */
 export function producerOptionsOf(
   settings: ReadonlyMap<string, string>,
 ): Omit<ProducerOptions, 'topic'> {

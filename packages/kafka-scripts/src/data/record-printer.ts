@@ -7,7 +7,7 @@ import type { Formatter } from './message-formatter.ts'
 
 /** The capacity of a pipe buffer. */
 const pipeBytes = 64 * 1024
-/** How long to give `head` to exit. */
+/** How long to wait for a reader such as `head` to exit. */
 const headMs = 20
 
 /** Prints records, and counts them whether or not that succeeds. */
@@ -42,7 +42,7 @@ export class RecordPrinter {
         }
       }
     } finally {
-      // If a record cannot be printed, those before it still are.
+      // If a record cannot be formatted, the records before it are still printed.
       await writeAll(texts)
     }
   }

@@ -5,8 +5,8 @@ import { classPathOf, namesOn } from './jars.ts'
 import { launch, type JavaProgram } from './java.ts'
 
 /**
- * The scripts by class name. The packages changed from release to release, the class names hardly
- * did.
+ * Maps Kafka's tool classes to scripts by simple name, since their packages differ between
+ * releases.
  */
 const scriptOfClass: Readonly<Record<string, string>> = {
   AclCommand: 'kafka-acls',
