@@ -22,10 +22,10 @@ export interface ResourceOptions {
   readonly cluster?: boolean
 }
 
-const wordOf = (codes: Readonly<Record<string, number>>, code: number): string =>
+const codeName = (codes: Readonly<Record<string, number>>, code: number): string =>
   aclCodeName(codes, code).toLowerCase().replaceAll('_', '-')
 
-export const operationWord = (code: number): string => wordOf(aclOperations, code)
+export const operationWord = (code: number): string => codeName(aclOperations, code)
 
 /** User names may contain colons (OAuth names do), and `User` is the only principal type. */
 export function principalOf(user: string): string {
@@ -33,22 +33,22 @@ export function principalOf(user: string): string {
   return user.startsWith('User:') ? user : userPrincipal(user)
 }
 
-export function operationOf(word: string): number {
-  const operation = operationNamed(word)
+export function operationOf(operationText: string): number {
+  const operation = operationNamed(operationText)
   if (operation !== undefined) return operation
   const known = Object.values(aclOperations).filter(code => code !== aclOperations.any)
   throw new UsageError(
-    `"${word}" is not a valid operation. Valid operations: ${known.map(operationWord).join(', ')}.`,
+    `"${operationText}" is not a valid operation. Valid operations: ${known.map(operationWord).join(', ')}.`,
   )
 }
 
 /** If `hasPrefixes` is set, a trailing `*` marks a prefix. `*` alone always matches every name. */
-export function resourcesOf(options: ResourceOptions, hasPrefixes: boolean): AclResource[] {
+export function parseAclResources(options: ResourceOptions, hasPrefixes: boolean): AclResource[] {
   const names = { ...options, cluster: options.cluster === true ? [clusterResourceName] : [] }
   return (['topic', 'group', 'transactionalId', 'cluster'] as const).flatMap(type =>
     names[type].map(name => {
       const resourceType = resourceTypes[type]
-      if (name === '') throw new UsageError(`--${wordOf(resourceTypes, resourceType)} is empty.`)
+      if (name === '') throw new UsageError(`--${codeName(resourceTypes, resourceType)} is empty.`)
       return hasPrefixes && name.length > 1 && name.endsWith('*')
         ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }
         : { resourceType, resourceName: name, patternType: patternTypes.literal }
@@ -57,19 +57,19 @@ export function resourcesOf(options: ResourceOptions, hasPrefixes: boolean): Acl
 }
 
 /** Pairs each operation with the resources that support it. Throws if either is left unpaired. */
-export function operationsOn(
+export function pairOperations(
   resources: readonly AclResource[],
-  words: string,
+  operationList: string,
 ): (AclResource & { readonly operation: number })[] {
   if (resources.length === 0)
     throw new UsageError('Specify a resource: --topic, --group, --transactional-id or --cluster.')
-  const operations = [...new Set(words.split(',').map(operationOf))]
+  const operations = [...new Set(operationList.split(',').map(operationOf))]
   const pairs = resources.flatMap(resource => {
-    const own = operations.filter(operation => isOperationOf(resource.resourceType, operation))
-    if (own.length > 0) return own.map(operation => ({ ...resource, operation }))
+    const supported = operations.filter(operation => isOperationOf(resource.resourceType, operation))
+    if (supported.length > 0) return supported.map(operation => ({ ...resource, operation }))
     const known = operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
     throw new UsageError(
-      `A ${wordOf(resourceTypes, resource.resourceType)} supports the operations ${known.join(', ')}, but not ${words}.`,
+      `A ${codeName(resourceTypes, resource.resourceType)} supports the operations ${known.join(', ')}, but not ${operationList}.`,
     )
   })
   const unused = operations.find(operation => !pairs.some(pair => pair.operation === operation))
@@ -79,18 +79,18 @@ export function operationsOn(
 
 export function resourceText({ resourceType, resourceName, patternType }: AclResource): string {
   if (resourceType === resourceTypes.cluster) return 'cluster'
-  const text = `${wordOf(resourceTypes, resourceType)} ${resourceName}`
+  const text = `${codeName(resourceTypes, resourceType)} ${resourceName}`
   if (patternType === patternTypes.prefixed) return `${text}*`
   return resourceName.length > 1 && resourceName.endsWith('*') ? `${text} (literal)` : text
 }
 
 export const aclJson = (acl: Acl) => ({
-  permission: wordOf(aclPermissions, acl.permissionType),
+  permission: codeName(aclPermissions, acl.permissionType),
   principal: acl.principal,
   operation: operationWord(acl.operation),
-  resourceType: wordOf(resourceTypes, acl.resourceType),
+  resourceType: codeName(resourceTypes, acl.resourceType),
   resourceName: acl.resourceName,
-  patternType: wordOf(patternTypes, acl.patternType),
+  patternType: codeName(patternTypes, acl.patternType),
   host: acl.host,
 })
 

@@ -16,11 +16,11 @@ import { brokerResource, describeConfigs as describeConfigsOf } from './configs.
 export type AclFilter = Partial<Acl>
 export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
 
-const plain = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
+const normalizeName = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
 
 /** Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS`. */
 export function operationNamed(name: string): number | undefined {
-  const found = Object.entries(aclOperations).find(([key]) => plain(key) === plain(name))
+  const found = Object.entries(aclOperations).find(([key]) => normalizeName(key) === normalizeName(name))
   return found?.[1] === aclOperations.any ? undefined : found?.[1]
 }
 
@@ -46,7 +46,7 @@ export const aclKey = (acl: Acl): string =>
     String(acl.operation).padStart(2),
   ].join('\0')
 
-const sortedOnce = (acls: readonly Acl[]): Acl[] =>
+const sortAndDeduplicate = (acls: readonly Acl[]): Acl[] =>
   [...new Map(acls.map(acl => [aclKey(acl), acl]))]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, acl]) => acl)
@@ -63,7 +63,7 @@ export async function describeAcls(
     for (const { acls, ...resource } of response.resources)
       found.push(acls.map(entry => ({ ...resource, ...entry })))
   }
-  return sortedOnce(found.flat())
+  return sortAndDeduplicate(found.flat())
 }
 
 /** An authorization error also counts, because only an authorizer can deny the request. */
@@ -88,7 +88,7 @@ export async function deleteAcls(
   const { filterResults } = await client.request(apis.deleteAcls, request)
   for (const result of filterResults) requireSuccess(result)
   const deleted = filterResults.flatMap(({ matchingAcls }) => matchingAcls)
-  return sortedOnce(
+  return sortAndDeduplicate(
     deleted.map(({ errorCode, errorMessage, ...acl }) => {
       requireSuccess({ errorCode, errorMessage })
       return acl
@@ -108,12 +108,12 @@ export async function describeAuthorizer(
   const broker = await client.broker(nodeId)
   const [result] = await describeConfigsOf(broker, [brokerResource(String(nodeId))], { keys })
   const configs = result?.configs ?? []
-  const [superUsers = '', allows = ''] = keys.map(
+  const [superUsers = '', allowEveryone = ''] = keys.map(
     key => configs.find(({ name }) => name === key)?.value ?? '',
   )
   return {
     superUsers: new Set(superUsers.split(';').map(each => each.trim())),
-    allowsIfNoAclFound: allows.trim().toLowerCase() === 'true',
+    allowsIfNoAclFound: allowEveryone.trim().toLowerCase() === 'true',
     isHidden: result?.errorCode !== errorCodes.NONE || configs.some(each => each.isSensitive),
   }
 }

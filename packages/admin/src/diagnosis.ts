@@ -74,30 +74,30 @@ export async function diagnose(
   client: ClusterClient,
   options: DiagnosisOptions = {},
 ): Promise<Diagnosis> {
-  const { via = null, paused = [], eventsMax: limit = 2000, patienceMs = nodeTimeoutMs } = options
+  const { via = null, paused = [], eventsMax: limit = 2000, patienceMs: timeoutMs = nodeTimeoutMs } = options
   const brokers = await registeredBrokers(client)
-  const asked = { nodes: brokers, patienceMs }
+  const nodeQuery = { nodes: brokers, patienceMs: timeoutMs }
   const query = { topics: null, includeReplicas: options.includeReplicas === true }
   const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
-    queryAllNodes(client, connection => describeNode(connection, query), asked),
-    eventsOf(client, { ...asked, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
+    queryAllNodes(client, connection => describeNode(connection, query), nodeQuery),
+    fetchEvents(client, { ...nodeQuery, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
   ])
   const [metadata, quorum] = await Promise.all([
-    metadataOf(client, brokers, descriptions),
-    quorumOf(client, brokers, descriptions),
+    fetchMetadata(client, brokers, descriptions),
+    fetchQuorumHealth(client, brokers, descriptions),
   ])
   const responses = { brokers, descriptions, metadata, quorum }
   const isTrimaran = [...descriptions.values()].some(each => each !== null)
-  const minimums = isTrimaran
-    ? reportedMinimums(descriptions)
-    : await queriedMinimums(client, metadata)
+  const minIsrByTopic = isTrimaran
+    ? reportedMinIsr(descriptions)
+    : await fetchMinIsr(client, metadata)
   const view = {
     nowMs: Date.now(),
     via,
-    nodes: nodesOf(responses, journals, securityErrors),
+    nodes: nodeSnapshots(responses, journals, securityErrors),
     quorum,
-    quorumRecoveredAtMs: newestOf(descriptions)?.quorumRecoveredAtMs ?? -1,
-    topics: topicsOf(metadata, minimums, descriptions),
+    quorumRecoveredAtMs: mostCurrentNode(descriptions)?.quorumRecoveredAtMs ?? -1,
+    topics: topicSnapshots(metadata, minIsrByTopic, descriptions),
   }
   const story = new Story([...journals.events, ...(options.moreEvents ?? [])], {
     paused,
@@ -114,26 +114,26 @@ const overlapMs = 300_000
  * Cached events are capped at this multiple of the per-stream limit (three streams on three nodes).
  * Above the cap, all events are fetched again, which drops the oldest.
  */
-const keptLimitsMax = 9
+const cachedLimitsMax = 9
 
-async function eventsOf(
+async function fetchEvents(
   client: ClusterClient,
   query: EventQuery & Required<Pick<EventQuery, 'limit' | 'search'>>,
-  earlier: Diagnosis | undefined,
+  previous: Diagnosis | undefined,
 ) {
-  if (earlier === undefined || earlier.events.length > keptLimitsMax * query.limit)
+  if (previous === undefined || previous.events.length > cachedLimitsMax * query.limit)
     return describeEvents(client, query)
-  const news = await describeEvents(client, {
+  const recent = await describeEvents(client, {
     ...query,
-    sinceMs: earlier.view.nowMs - overlapMs,
+    sinceMs: previous.view.nowMs - overlapMs,
   })
   // A node that has come back has older events that were never fetched.
-  if (news.tellers.some(id => !earlier.tellers.includes(id))) return describeEvents(client, query)
+  if (recent.tellers.some(id => !previous.tellers.includes(id))) return describeEvents(client, query)
   return {
-    ...news,
-    events: latestOfEach([...earlier.events, ...news.events]),
-    isCut: news.isCut || earlier.isCut,
-    searchGaps: [...earlier.searchGaps, ...news.searchGaps].filter(
+    ...recent,
+    events: latestOfEach([...previous.events, ...recent.events]),
+    isCut: recent.isCut || previous.isCut,
+    searchGaps: [...previous.searchGaps, ...recent.searchGaps].filter(
       ({ untilMs }) => untilMs >= query.search.sinceMs,
     ),
   }
@@ -142,15 +142,15 @@ async function eventsOf(
 /** The description is null for a node that responds but does not support DescribeNode. */
 type Descriptions = ReadonlyMap<NodeId, NodeDescription | null>
 
-const newestOf = (descriptions: Descriptions) =>
+const mostCurrentNode = (descriptions: Descriptions) =>
   mostCurrent([...descriptions].flatMap(([id, each]) => (each?.node ? [{ id, ...each.node }] : [])))
 
-async function quorumOf(
+async function fetchQuorumHealth(
   client: ClusterClient,
   brokers: readonly RegisteredBroker[],
   descriptions: Descriptions,
 ): Promise<QuorumHealth | null> {
-  const newest = newestOf(descriptions)
+  const newest = mostCurrentNode(descriptions)
   if (newest === undefined) {
     const isUnauthorized = [...descriptions.values()].some(each => each !== null)
     return isUnauthorized ? null : quorumHealth(client)
@@ -167,13 +167,13 @@ async function quorumOf(
   return { voters, missing, hasLeader, leaderId: hasLeader ? leaderId : -1, epoch }
 }
 
-function nodesOf(
+function nodeSnapshots(
   { brokers, descriptions, metadata, quorum }: Responses,
   journals: DescribedEvents,
   securityErrors: ReadonlyMap<NodeId, Error>,
 ): NodeSnapshot[] {
   const alive = new Set(metadata.brokers.map(({ nodeId }) => nodeId))
-  const addresses = newestOf(descriptions)?.quorum.voters ?? []
+  const addresses = mostCurrentNode(descriptions)?.quorum.voters ?? []
   const voters = quorum?.voters ?? []
   const ids = ascending([
     ...voters,
@@ -190,7 +190,7 @@ function nodesOf(
       host: addresses.find(({ nodeId }) => nodeId === id)?.host ?? null,
       rack: broker?.rack ?? null,
       answers: broker === undefined ? null : description !== undefined,
-      unchecked: description === undefined ? null : gapOf(description, id, journals),
+      unchecked: description === undefined ? null : uncheckedReason(description, id, journals),
       hasController: own == null || knowsQuorumLeader(own.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       hasFullDisk: own != null && own.disk.state !== 'hasRoom',
@@ -202,7 +202,7 @@ function nodesOf(
   })
 }
 
-function gapOf(
+function uncheckedReason(
   description: NodeDescription | null,
   id: NodeId,
   { tellers, searchGaps }: DescribedEvents,
@@ -216,12 +216,12 @@ function gapOf(
   return node.hasHiddenStalls ? 'hiddenStalls' : null
 }
 
-async function metadataOf(
+async function fetchMetadata(
   client: ClusterClient,
   brokers: readonly RegisteredBroker[],
   descriptions: Descriptions,
 ): Promise<Metadata> {
-  const newest = newestOf(descriptions)
+  const newest = mostCurrentNode(descriptions)
   const broker = brokers.find(({ nodeId }) => nodeId === newest?.id)
   if (broker === undefined) return client.metadata(null)
   try {
@@ -233,7 +233,7 @@ async function metadataOf(
   }
 }
 
-const reportedMinimums = (told: Descriptions): Map<string, number> =>
+const reportedMinIsr = (told: Descriptions): Map<string, number> =>
   new Map(
     [...told.values()]
       .flatMap(each => each?.topics ?? [])
@@ -245,7 +245,7 @@ const reportedMinimums = (told: Descriptions): Map<string, number> =>
  * For other Kafka implementations, queries only the under-replicated topics, because the cluster
  * may have thousands.
  */
-async function queriedMinimums(
+async function fetchMinIsr(
   client: ClusterClient,
   { topics }: Metadata,
 ): Promise<Map<string, number>> {
@@ -268,14 +268,14 @@ async function queriedMinimums(
   }
 }
 
-function topicsOf(
+function topicSnapshots(
   { topics }: Metadata,
-  minimums: ReadonlyMap<string, number>,
+  minIsrByTopic: ReadonlyMap<string, number>,
   told: Descriptions,
 ): TopicSnapshot[] {
   // Without permission to describe configs, only the leaders' reports show which partitions are
   // below min.insync.replicas.
-  const refused = new Set(
+  const underMinIsrKeys = new Set(
     [...told].flatMap(([id, each]) =>
       (each?.topics ?? []).flatMap(({ name, underMinIsr }) =>
         underMinIsr.map(partition => `${id} ${partition} ${name}`),
@@ -290,7 +290,7 @@ function topicsOf(
   )
   return topics.map(({ name: given, partitions }) => {
     const name = given ?? ''
-    const minInSync = minimums.get(name) ?? null
+    const minInSync = minIsrByTopic.get(name) ?? null
     return {
       name,
       minInSync,
@@ -309,7 +309,7 @@ function topicsOf(
             replicas,
             isr,
             blockers: blockers.get(`${partition} ${name}`) ?? [],
-            isBelowMinimum: refused.has(`${leader} ${partition} ${name}`),
+            isBelowMinimum: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
           }),
         ),
     }

@@ -75,7 +75,7 @@ class StreamReader {
     const { sinceMs = 0, untilMs = Infinity } = query
     this.#connection = connection
     this.#search = query.search?.streams.includes(stream) ? query.search : undefined
-    this.#request = { stream, sinceMs: wholeMs(sinceMs), untilMs: wholeMs(untilMs) }
+    this.#request = { stream, sinceMs: clampTimestamp(sinceMs), untilMs: clampTimestamp(untilMs) }
   }
 
   get isSearchIncomplete(): boolean {
@@ -107,7 +107,7 @@ class StreamReader {
   }
 }
 
-const wholeMs = (timeMs: number): number =>
+const clampTimestamp = (timeMs: number): number =>
   Math.min(Math.max(0, Math.floor(timeMs)), Number.MAX_SAFE_INTEGER)
 
 /**
@@ -118,12 +118,12 @@ export async function describeEvents(
   client: ClusterClient,
   query: EventQuery = {},
 ): Promise<DescribedEvents> {
-  const begin = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
+  const readFirstPages = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
     if (connection.versionOf(privateApis.describeEvents) === null) return null
-    const asked = query.streams ?? streams
-    return Promise.all(asked.map(stream => new StreamReader(connection, stream, query).readPage()))
+    const requestedStreams = query.streams ?? streams
+    return Promise.all(requestedStreams.map(stream => new StreamReader(connection, stream, query).readPage()))
   }
-  const { answers, silent } = await queryAllNodes(client, begin, query)
+  const { answers, silent } = await queryAllNodes(client, readFirstPages, query)
   const readers = [...answers.values()].flatMap(each => each ?? [])
   await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
   const nodeIds = [...answers.keys()]
@@ -135,8 +135,8 @@ export async function describeEvents(
     silent,
     unable: nodeIds.filter(nodeId => answers.get(nodeId) === null),
     isCut: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
-    searchGaps: [...answers].flatMap(([nodeId, own]) =>
-      (own ?? [])
+    searchGaps: [...answers].flatMap(([nodeId, nodeReaders]) =>
+      (nodeReaders ?? [])
         .filter(each => each.isSearchIncomplete)
         .map(({ oldestMs }) => ({ nodeId, untilMs: oldestMs })),
     ),

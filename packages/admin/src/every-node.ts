@@ -30,10 +30,10 @@ export const nodeTimeoutMs = 1000
 /** Lists the brokers, sorted by id. Kafka before 4.0 omits fenced brokers. */
 export async function registeredBrokers(client: ClusterClient): Promise<RegisteredBroker[]> {
   const broker = await client.quickestBroker()
-  const isServed = [apis.describeCluster, apis.metadata].every(
+  const isSupported = [apis.describeCluster, apis.metadata].every(
     api => broker.versionOf(api) !== null,
   )
-  if (!isServed) {
+  if (!isSupported) {
     const { brokers } = await client.metadata([])
     return brokers.map(each => ({ ...each, isFenced: false })).toSorted(byId)
   }
@@ -60,13 +60,13 @@ const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
  */
 export async function queryAllNodes<T>(
   client: ClusterClient,
-  ask: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
+  request: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
   options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
 ): Promise<NodeResponses<T>> {
   const nodes = options.nodes ?? (await registeredBrokers(client))
   const securityErrors = new Map<NodeId, Error>()
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
-    const response = client.nodeAt(node).then(connection => ask(connection, node.nodeId))
+    const response = client.nodeAt(node).then(connection => request(connection, node.nodeId))
     try {
       const result = await awaitNode(client, node, response, options.patienceMs ?? nodeTimeoutMs)
       return result.kind === 'response' ? [node.nodeId, result.value] : null
@@ -77,9 +77,9 @@ export async function queryAllNodes<T>(
       return null
     }
   }
-  const answers = new Map((await Promise.all(nodes.map(query))).filter(each => each !== null))
+  const responses = new Map((await Promise.all(nodes.map(query))).filter(each => each !== null))
   const [securityError] = securityErrors.values()
-  if (answers.size === 0 && securityError !== undefined) throw securityError
-  const silent = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !answers.has(nodeId))
-  return { answers, silent, securityErrors }
+  if (responses.size === 0 && securityError !== undefined) throw securityError
+  const unresponsive = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !responses.has(nodeId))
+  return { answers: responses, silent: unresponsive, securityErrors }
 }

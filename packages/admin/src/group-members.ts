@@ -48,7 +48,7 @@ export interface Membership {
 }
 
 type ResponseOf<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
-type ModernGroup = ResponseOf<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
+type ConsumerOrShareGroup = ResponseOf<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
 
 /**
  * Includes groups that only store offsets. Excludes Connect, Schema Registry and other groups that
@@ -84,7 +84,7 @@ export async function describeMemberships(
       ({ errorCode }) =>
         errorCode !== errorCodes.UNSUPPORTED_VERSION && errorCode !== errorCodes.INVALID_GROUP_ID,
     )
-    .map(group => modernMembership(type, group))
+    .map(group => consumerOrShareMembership(type, group))
 }
 
 function classicMembership(group: ResponseOf<'describeGroups'>['groups'][number]): Membership {
@@ -130,7 +130,7 @@ function decodeAssignment(encoded: Uint8Array): AssignedPartition[] {
 
 const classicMemberType = 0
 
-function modernMembership(type: GroupType, group: ModernGroup): Membership {
+function consumerOrShareMembership(type: GroupType, group: ConsumerOrShareGroup): Membership {
   return {
     groupId: group.groupId,
     errorCode: group.errorCode,
@@ -154,7 +154,7 @@ function modernMembership(type: GroupType, group: ModernGroup): Membership {
   }
 }
 
-const partitionsOf = (assignment: ModernGroup['members'][number]['assignment']) =>
+const partitionsOf = (assignment: ConsumerOrShareGroup['members'][number]['assignment']) =>
   assignment.topicPartitions
     .flatMap(({ topicName: topic, partitions }) =>
       partitions.map(partition => ({ topic, partition })),

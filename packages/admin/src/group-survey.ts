@@ -9,11 +9,11 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
 import { requestGroups, type ListedGroup } from './groups.ts'
 import { chunksOf, type NodeRound } from './node-round.ts'
-import { distinct, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
+import { distinct, ledPartitionsOf, logBounds, type PartitionWithLeader } from './partition-survey.ts'
 import { byPartition } from './partitions.ts'
 import { describeShareOffsets } from './share-offsets.ts'
 
-export interface GroupPartition extends LedPartition {
+export interface GroupPartition extends PartitionWithLeader {
   /** The offset is null if the group has committed none. */
   readonly offset: number | null
   /** In a share group, one of the members that read the partition. */
@@ -60,39 +60,39 @@ const offsetsByNameVersion = 9
 
 type Position = Pick<GroupPartition, 'offset' | 'shareLag'>
 
-interface Fetched {
+interface FetchedOffsets {
   readonly errorCode: number
   readonly offsets: ReadonlyMap<string, Position>
 }
 
 interface CoordinatorGroup extends Omit<SurveyedGroup, 'partitions'> {
-  readonly offsets: Fetched['offsets'] | null
+  readonly offsets: FetchedOffsets['offsets'] | null
 }
 
 /** Describes all groups, or only `groupId`. */
 export async function surveyGroups(round: NodeRound, groupId?: string): Promise<GroupSurvey> {
   const { brokers, topics } = await round.metadata(null)
-  const lists = await Promise.all(brokers.map(({ nodeId }) => groupsOf(round, nodeId, groupId)))
+  const lists = await Promise.all(brokers.map(({ nodeId }) => describeCoordinatorGroups(round, nodeId, groupId)))
   // During a coordinator failover, two nodes may list the same group.
   const reported = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
   const known = ledPartitionsOf(topics)
-  const placed = Array.from(reported.values(), group => ({ group, places: placesOf(group, known) }))
-  const places = placed.flatMap(each => each.places ?? [])
-  const ends = await logBounds(round, distinct(places), 'end')
-  const behind = distinct(places.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)))
-  const [starts, stables] = await Promise.all([
-    logBounds(round, behind, 'start'),
-    logBounds(round, behind, 'stable'),
+  const withPartitions = Array.from(reported.values(), group => ({ group, places: groupPartitions(group, known) }))
+  const groupOffsets = withPartitions.flatMap(each => each.places ?? [])
+  const ends = await logBounds(round, distinct(groupOffsets), 'end')
+  const lagging = distinct(groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)))
+  const [starts, stableOffsets] = await Promise.all([
+    logBounds(round, lagging, 'start'),
+    logBounds(round, lagging, 'stable'),
   ])
-  const groups = placed.map(({ group: { offsets: _, ...group }, places: own }) => ({
+  const groups = withPartitions.map(({ group: { offsets: _, ...group }, places: own }) => ({
     ...group,
     partitions:
-      own?.map(place => {
-        const name = nameOf(place)
-        const [end = null, start = null, stable = null] = [ends, starts, stables].map(bounds =>
+      own?.map(position => {
+        const name = nameOf(position)
+        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(bounds =>
           bounds.get(name),
         )
-        return { ...place, end, start, stable }
+        return { ...position, end, start, stable }
       }) ?? null,
   }))
   const loading = brokers.filter((_, at) => lists[at] === null).map(({ nodeId }) => nodeId)
@@ -103,9 +103,9 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
  * Returns the partitions that a group has offsets for or is assigned. Omits topics that were
  * deleted or that the user may not describe, since they are not in `known`.
  */
-function placesOf(
+function groupPartitions(
   { offsets, members }: CoordinatorGroup,
-  known: ReadonlyMap<string, LedPartition>,
+  known: ReadonlyMap<string, PartitionWithLeader>,
 ) {
   if (offsets === null) return null
   const owners = new Map(
@@ -113,23 +113,23 @@ function placesOf(
   )
   return [...new Set([...offsets.keys(), ...owners.keys()])]
     .flatMap(name => {
-      const place = known.get(name)
+      const position = known.get(name)
       const member = owners.get(name) ?? null
-      return place === undefined ? [] : [{ ...place, offset: null, ...offsets.get(name), member }]
+      return position === undefined ? [] : [{ ...position, offset: null, ...offsets.get(name), member }]
     })
     .toSorted(byPartition)
 }
 
 /** Resolves to null while the coordinator is loading. */
-async function groupsOf(
+async function describeCoordinatorGroups(
   round: NodeRound,
   nodeId: number,
-  only?: string,
+  onlyGroupId?: string,
 ): Promise<CoordinatorGroup[] | null> {
   const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
-  const wanted = listed.groups.filter(({ groupId }) => only === undefined || groupId === only)
+  const wanted = listed.groups.filter(({ groupId }) => onlyGroupId === undefined || groupId === onlyGroupId)
   const reported: CoordinatorGroup[] = []
   for (const chunk of chunksOf(wanted, groupsPerRequest)) {
     const byType = Map.groupBy(chunk, ({ type }) => typeOf(type))
@@ -183,7 +183,7 @@ async function fetchShareOffsets(
   round: NodeRound,
   nodeId: number,
   ids: readonly string[],
-): Promise<Map<string, Fetched>> {
+): Promise<Map<string, FetchedOffsets>> {
   const groups =
     ids.length === 0 ? null : await round.ask(nodeId, node => describeShareOffsets(node, ids))
   return new Map(
@@ -200,18 +200,18 @@ async function fetchOffsets(
   round: NodeRound,
   nodeId: number,
   ids: readonly string[],
-): Promise<Map<string, Fetched>> {
+): Promise<Map<string, FetchedOffsets>> {
   if (ids.length === 0) return new Map()
   const groups = await round.ask(nodeId, async node => {
-    const ask = (groupId: string, others: readonly string[]) =>
+    const requestOffsets = (groupId: string, others: readonly string[]) =>
       node.requestUpTo(apis.offsetFetch, offsetsByNameVersion, {
         groupId,
         topics: null,
         groups: others.map(each => ({ groupId: each, memberId: null, topics: null })),
       })
     if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstVersionWithGroups)
-      return (await ask('', ids)).groups
-    return Promise.all(ids.map(async groupId => ({ ...(await ask(groupId, [])), groupId })))
+      return (await requestOffsets('', ids)).groups
+    return Promise.all(ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })))
   })
   return new Map(
     groups?.map(({ groupId, errorCode, topics }) => {

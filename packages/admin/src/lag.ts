@@ -8,7 +8,7 @@ import {
 import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, type Lag } from '@trimaran/common'
 import type { DescribedMember } from './group-members.ts'
-import { logOffsetsOfLed } from './log-offsets.ts'
+import { logOffsetsSkippingOffline } from './log-offsets.ts'
 import { byPartition } from './partitions.ts'
 import { fetchShareOffsets } from './share-offsets.ts'
 
@@ -32,10 +32,10 @@ export async function groupLags(
   const commits = new Map(committed.map(each => [nameOf(each), each]))
   const owned = members.flatMap(member => member.assignment.map(each => ({ ...each, member })))
   const names = new Set(owned.map(nameOf))
-  const left = committed.filter(each => !names.has(nameOf(each)))
-  const places = [...owned, ...left.map(each => ({ ...each, member: null }))]
-  const rangeOf = await logRanges(client, places)
-  return places.toSorted(byPartition).map(({ topic, partition, member }) => {
+  const unassigned = committed.filter(each => !names.has(nameOf(each)))
+  const partitionsWithOwner = [...owned, ...unassigned.map(each => ({ ...each, member: null }))]
+  const rangeOf = await logRanges(client, partitionsWithOwner)
+  return partitionsWithOwner.toSorted(byPartition).map(({ topic, partition, member }) => {
     const name = nameOf({ topic, partition })
     const { offset = null, leaderEpoch = -1 } = commits.get(name) ?? {}
     const { start, end } = rangeOf(name)
@@ -67,7 +67,7 @@ async function shareGroupLags(client: ClusterClient, groupId: string): Promise<P
 
 async function logRanges(client: ClusterClient, partitions: readonly AssignedPartition[]) {
   // Fetch start offsets first: one fetched after the end offset could exceed it.
-  const starts = await logOffsetsOfLed(client, partitions, earliest)
-  const ends = await logOffsetsOfLed(client, partitions, latest)
+  const starts = await logOffsetsSkippingOffline(client, partitions, earliest)
+  const ends = await logOffsetsSkippingOffline(client, partitions, latest)
   return (name: string) => ({ start: starts.get(name) ?? null, end: ends.get(name) ?? null })
 }

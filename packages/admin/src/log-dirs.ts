@@ -21,7 +21,7 @@ export interface LogDir {
   readonly replicas: readonly StoredReplica[]
 }
 
-const known = (bytes: number): number | null => (bytes < 0 ? null : bytes)
+const nullIfNegative = (bytes: number): number | null => (bytes < 0 ? null : bytes)
 
 /** Returns a broker's log directories with the `wanted` replicas, or with all if that is null. */
 export async function describeLogDirs(
@@ -29,15 +29,15 @@ export async function describeLogDirs(
   wanted: readonly AssignedPartition[] | null,
   timeoutMs?: number,
 ): Promise<LogDir[]> {
-  const asked = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
-  const topics = asked?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
+  const requested = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const topics = requested?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const response = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
   requireSuccess(response)
   return response.results.map(directory => ({
     path: directory.logDir,
     errorCode: directory.errorCode,
-    freeBytes: known(directory.usableBytes),
-    totalBytes: known(directory.totalBytes),
+    freeBytes: nullIfNegative(directory.usableBytes),
+    totalBytes: nullIfNegative(directory.totalBytes),
     isCordoned: directory.isCordoned,
     replicas: directory.topics
       .flatMap(({ name, partitions }) =>

@@ -8,7 +8,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { byTopic, leadersOf } from './partitions.ts'
 
 /** Each topic takes two requests. A broker handles this many topics concurrently without delay. */
-const topicsAtOnce = 32
+const concurrentTopicsMax = 32
 
 /**
  * Looks up offsets by timestamp, keyed by `topic-partition`. The offset is -1 if no record is that
@@ -21,9 +21,9 @@ export async function logOffsets(
 ): Promise<ReadonlyMap<string, number>> {
   const found = new Map<string, number>()
   const topics = byTopic(wanted, ({ partition }) => partition)
-  for (let at = 0; at < topics.length; at += topicsAtOnce) {
+  for (let at = 0; at < topics.length; at += concurrentTopicsMax) {
     await Promise.all(
-      topics.slice(at, at + topicsAtOnce).map(async ({ name, partitions }) => {
+      topics.slice(at, at + concurrentTopicsMax).map(async ({ name, partitions }) => {
         const offsets = await listOffsets(client, name, [...new Set(partitions)], timestamp)
         for (const [partition, offset] of offsets) found.set(partitionName(name, partition), offset)
       }),
@@ -33,12 +33,12 @@ export async function logOffsets(
 }
 
 /** Like `logOffsets`, but skips partitions that currently have no leader. */
-export async function logOffsetsOfLed(
+export async function logOffsetsSkippingOffline(
   client: ClusterClient,
   wanted: readonly AssignedPartition[],
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
   const leaders = await leadersOf(client, wanted)
-  const led = wanted.filter(each => (leaders.get(nameOf(each)) ?? -1) >= 0)
-  return logOffsets(client, led, timestamp)
+  const online = wanted.filter(each => (leaders.get(nameOf(each)) ?? -1) >= 0)
+  return logOffsets(client, online, timestamp)
 }

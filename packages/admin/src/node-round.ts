@@ -44,7 +44,7 @@ export class NodeRound {
     const probe = this.#probes.get(nodeId) ?? this.#probe(nodeId)
     this.#probes.set(nodeId, probe)
     await probe
-    return this.#within(requestTimeoutMs, nodeId, request)
+    return this.#requestWithTimeout(requestTimeoutMs, nodeId, request)
   }
 
   /** Sends a cheap request, to distinguish a paused node from one with a large response. */
@@ -53,12 +53,12 @@ export class NodeRound {
       probeTimeoutMsMin,
       this.#startedMs + nodeTimeoutMs - performance.now(),
     )
-    return this.#within(timeoutMs, nodeId, node =>
+    return this.#requestWithTimeout(timeoutMs, nodeId, node =>
       node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
     )
   }
 
-  async #within<T>(
+  async #requestWithTimeout<T>(
     timeoutMs: number,
     nodeId: number,
     request: (node: KafkaConnection) => Promise<T>,
@@ -69,8 +69,8 @@ export class NodeRound {
     const result = await awaitNode(this.client, nodeId, response, timeoutMs)
     if (result.kind === 'response') return result.value
     if (result.kind === 'timeout') {
-      const ended = () => this.#overdue.delete(nodeId)
-      this.#overdue.set(nodeId, response.then(ended, ended))
+      const clearOverdue = () => this.#overdue.delete(nodeId)
+      this.#overdue.set(nodeId, response.then(clearOverdue, clearOverdue))
     }
     this.#unresponsive.add(nodeId)
     return null

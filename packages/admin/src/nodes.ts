@@ -57,13 +57,13 @@ export async function describeNode(
     requireSuccess(page)
     return page
   }
-  const whole = await ask(null)
-  for (let cursor = whole.nextCursor; cursor !== null;) {
+  const merged = await ask(null)
+  for (let cursor = merged.nextCursor; cursor !== null;) {
     const page = await ask(cursor)
-    for (const topic of page.topics) append(whole.topics, topic)
+    for (const topic of page.topics) append(merged.topics, topic)
     cursor = page.nextCursor
   }
-  return whole
+  return merged
 }
 
 /** Merges the parts of a topic that spans two pages. */
@@ -90,10 +90,10 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
  */
 export async function describeNodes(
   client: ClusterClient,
-  question: NodeQuery = {},
+  query: NodeQuery = {},
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
-  const ask = (connection: KafkaConnection) => describeNode(connection, question)
+  const ask = (connection: KafkaConnection) => describeNode(connection, query)
   const { answers, silent } = await queryAllNodes(client, ask, { nodes: brokers })
   const nodes = new Map<NodeId, NodeDescription>()
   for (const [nodeId, response] of answers) if (response !== null) nodes.set(nodeId, response)

@@ -66,8 +66,8 @@ export async function planReset(client: ClusterClient, reset: Reset): Promise<Ne
     const byTime = atTime?.get(name) ?? 0
     const wanted = wantedOffset(target, { name, current, byTime })
     if (wanted === null) return []
-    const within = Math.min(ends.get(name) ?? 0, Math.max(starts.get(name) ?? 0, wanted))
-    const offset = target.kind === 'current' ? (current ?? within) : within
+    const clamped = Math.min(ends.get(name) ?? 0, Math.max(starts.get(name) ?? 0, wanted))
+    const offset = target.kind === 'current' ? (current ?? clamped) : clamped
     return [{ topic, partition, current, offset, isAfterLastRecord: byTime < 0 }]
   })
 }
@@ -120,7 +120,7 @@ export async function executeReset(
  * Returns the committed offsets of a group, or the start offsets of a share group, by
  * `topic-partition`.
  */
-export async function offsetsOf(
+export async function fetchGroupOffsets(
   client: ClusterClient,
   groupId: string,
   type: GroupType,

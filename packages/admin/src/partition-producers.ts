@@ -39,7 +39,7 @@ export interface Scope {
 }
 
 /** Groups the partitions in scope by the broker to query. */
-async function byBroker(
+async function partitionsByBroker(
   client: ClusterClient,
   { topic, partition, brokerId }: Scope,
 ): Promise<Map<number, AssignedPartition[]>> {
@@ -68,16 +68,16 @@ export function describeProducers(
 ): Promise<PartitionProducer[]> {
   return client.retry(async () => {
     const found: PartitionProducer[] = []
-    for (const [brokerId, wanted] of await byBroker(client, scope)) {
+    for (const [brokerId, wanted] of await partitionsByBroker(client, scope)) {
       const broker = await client.broker(brokerId)
       requireVersion(broker, apis.describeProducers)
-      const response = await broker.request(apis.describeProducers, { topics: topicsOf(wanted) })
+      const response = await broker.request(apis.describeProducers, { topics: toRequestTopics(wanted) })
       const outcomes = response.topics.flatMap(({ name, partitions }) =>
         partitions.map(each => ({ ...each, topic: name })),
       )
       for (const { topic, partitionIndex: partition, activeProducers, ...status } of outcomes) {
         retryUnlessSuccess({ ...status, topic })
-        for (const each of activeProducers) found.push(producerOf(topic, partition, each))
+        for (const each of activeProducers) found.push(toPartitionProducer(topic, partition, each))
       }
     }
     return found.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
@@ -88,7 +88,7 @@ type ActiveProducer = IncomingResponseOf<
   typeof apis.describeProducers
 >['topics'][number]['partitions'][number]['activeProducers'][number]
 
-export function producerOf(
+export function toPartitionProducer(
   topic: string,
   partition: number,
   reported: ActiveProducer,
@@ -98,7 +98,7 @@ export function producerOf(
   return { topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset }
 }
 
-const topicsOf = (wanted: readonly AssignedPartition[]) =>
+const toRequestTopics = (wanted: readonly AssignedPartition[]) =>
   byTopic(wanted, ({ partition }) => partition).map(({ name, partitions }) => ({
     name,
     partitionIndexes: partitions,
@@ -115,37 +115,37 @@ export async function openTransactions(
 ): Promise<OpenTransaction[]> {
   const open = (await describeProducers(client, scope)).filter(each => each.startOffset !== null)
   if (open.length === 0) return []
-  const ids = await idsByPlace(client, [...new Set(open.map(each => each.producerId))])
+  const ids = await fetchTransactionalIds(client, [...new Set(open.map(each => each.producerId))])
   const starts = new Map(
-    (await describeProducers(client, scope)).map(each => [placeOf(each), each.startOffset]),
+    (await describeProducers(client, scope)).map(each => [producerPartitionKey(each), each.startOffset]),
   )
   return open
-    .filter(each => starts.get(placeOf(each)) === each.startOffset)
-    .map(each => ({ ...each, transactionalId: ids.get(placeOf(each)) ?? null }))
+    .filter(each => starts.get(producerPartitionKey(each)) === each.startOffset)
+    .map(each => ({ ...each, transactionalId: ids.get(producerPartitionKey(each)) ?? null }))
 }
 
 export const hangs = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
 
-export const placeOf = (place: AssignedPartition & { readonly producerId: number }): string =>
+export const producerPartitionKey = (place: AssignedPartition & { readonly producerId: number }): string =>
   `${place.producerId} ${nameOf(place)}`
 
 /** Returns the transactional id of each producer and partition with a pending marker. */
-async function idsByPlace(
+async function fetchTransactionalIds(
   client: ClusterClient,
   producerIdFilters: readonly number[],
 ): Promise<ReadonlyMap<string, string>> {
   const listed = await client.retry(async () => {
     const { transactions, isComplete } = await listTransactions(client, { producerIdFilters })
     if (isComplete) return transactions
-    const why =
+    const message =
       'A transaction coordinator is unavailable, so live transactions cannot be distinguished from hanging ones. Start its broker first.'
-    throw new RetriableError(why, true)
+    throw new RetriableError(message, true)
   })
   const ids = new Map<string, string>()
   for (const { transactionalId, producerId } of listed) {
     const described = await findTransaction(client, transactionalId)
     for (const partition of described?.partitions ?? [])
-      ids.set(placeOf({ ...partition, producerId }), transactionalId)
+      ids.set(producerPartitionKey({ ...partition, producerId }), transactionalId)
   }
   return ids
 }
@@ -160,10 +160,10 @@ export function writeAbortMarker(client: ClusterClient, target: MarkerTarget): P
     producerEpoch: target.producerEpoch,
     coordinatorEpoch: Math.max(0, target.coordinatorEpoch),
     transactionResult: false,
-    topics: topicsOf([target]),
+    topics: toRequestTopics([target]),
   }
   return client.retry(async () => {
-    const [leaderId = -1] = (await byBroker(client, target)).keys()
+    const [leaderId = -1] = (await partitionsByBroker(client, target)).keys()
     const leader = await client.broker(leaderId)
     requireVersion(leader, apis.writeTxnMarkers, 1)
     const { markers } = await leader.request(apis.writeTxnMarkers, { markers: [marker] })

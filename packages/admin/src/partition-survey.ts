@@ -7,7 +7,7 @@ import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
 import { chunksOf, type NodeRound } from './node-round.ts'
 
-export interface LedPartition extends AssignedPartition {
+export interface PartitionWithLeader extends AssignedPartition {
   /** The id is −1 if the partition has no leader. */
   readonly leaderId: number
 }
@@ -15,7 +15,7 @@ export interface LedPartition extends AssignedPartition {
 const partitionsPerRequest = 2000
 
 /** Returns the partitions of topics by `topic-partition`. */
-export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, LedPartition> =>
+export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, PartitionWithLeader> =>
   new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex: partition, leaderId }) => {
@@ -29,16 +29,16 @@ export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, LedPart
  * Calls `query` with each leader's partitions. Leaders are queried in parallel, and the chunks for
  * one leader sequentially.
  */
-export async function queryLeaders<P extends LedPartition>(
+export async function queryLeaders<P extends PartitionWithLeader>(
   partitions: readonly P[],
-  ask: (leaderId: number, partitions: P[]) => Promise<void>,
+  query: (leaderId: number, partitions: P[]) => Promise<void>,
 ): Promise<void> {
-  const led = partitions.filter(({ leaderId }) => leaderId >= 0)
+  const online = partitions.filter(({ leaderId }) => leaderId >= 0)
   await Promise.all(
     Array.from(
-      Map.groupBy(led, each => each.leaderId),
-      async ([leaderId, own]) => {
-        for (const chunk of chunksOf(own, partitionsPerRequest)) await ask(leaderId, chunk)
+      Map.groupBy(online, each => each.leaderId),
+      async ([leaderId, leaderPartitions]) => {
+        for (const chunk of chunksOf(leaderPartitions, partitionsPerRequest)) await query(leaderId, chunk)
       },
     ),
   )
@@ -56,14 +56,14 @@ const bounds = {
  */
 export async function logBounds(
   round: NodeRound,
-  partitions: readonly LedPartition[],
+  partitions: readonly PartitionWithLeader[],
   bound: keyof typeof bounds,
 ): Promise<Map<string, number>> {
   const { timestamp, readCommitted } = bounds[bound]
   const found = new Map<string, number>()
-  await queryLeaders(partitions, async (leaderId, own) => {
+  await queryLeaders(partitions, async (leaderId, leaderPartitions) => {
     const results = await round.ask(leaderId, node =>
-      requestOffsets(node, own, timestamp, { readCommitted, timeoutMs: 1000 }),
+      requestOffsets(node, leaderPartitions, timestamp, { readCommitted, timeoutMs: 1000 }),
     )
     for (const each of results ?? [])
       if (each.errorCode === errorCodes.NONE) found.set(nameOf(each), each.offset)
@@ -87,12 +87,12 @@ const decompressedBytesMax = 2 * 1024 * 1024
 /** Fetches the one batch that holds the first record at or after an offset. */
 export async function firstRecordTime(
   round: NodeRound,
-  place: LedPartition,
+  target: PartitionWithLeader,
   offset: number,
 ): Promise<{ readonly time: RecordTime; readonly bytes: number }> {
   let bytes = 0
   for (let fetchOffset = offset, fetches = 0; fetches <= markersMax; fetches++) {
-    const fetched = await fetchOneBatch(round, place, fetchOffset)
+    const fetched = await fetchOneBatch(round, target, fetchOffset)
     if (fetched?.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       return { time: 'denied', bytes }
     if (fetched?.errorCode !== errorCodes.NONE) break
@@ -101,7 +101,7 @@ export async function firstRecordTime(
     const batches: [BatchHeader, number][] = []
     forEachBatch(records, (header, at) => void batches.push([header, at]))
     const data = batches.find(([header]) => !header.isControl && header.lastOffset >= offset)
-    if (data !== undefined) return { time: timeIn(records, ...data, offset), bytes }
+    if (data !== undefined) return { time: recordTimestamp(records, ...data, offset), bytes }
     fetchOffset = Math.max(fetchOffset, (batches.at(-1)?.[0].lastOffset ?? -1) + 1)
     if (fetchOffset >= fetched.highWatermark) return { time: 'none', bytes }
     if (batches.length === 0) break
@@ -109,33 +109,33 @@ export async function firstRecordTime(
   return { time: 'unknown', bytes }
 }
 
-async function fetchOneBatch(round: NodeRound, place: LedPartition, fetchOffset: number) {
+async function fetchOneBatch(round: NodeRound, target: PartitionWithLeader, fetchOffset: number) {
   // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
-  const partitions = [{ partition: place.partition, fetchOffset, partitionMaxBytes: limitBytes }]
-  const response = await round.ask(place.leaderId, node =>
+  const partitions = [{ partition: target.partition, fetchOffset, partitionMaxBytes: limitBytes }]
+  const response = await round.ask(target.leaderId, node =>
     node.requestUpTo(apis.fetch, fetchByNameVersion, {
       maxWaitMs: 0,
       minBytes: 0,
       maxBytes: limitBytes,
       isolationLevel: 0,
-      topics: [{ topic: place.topic, partitions }],
+      topics: [{ topic: target.topic, partitions }],
     }),
   )
   return response?.responses[0]?.partitions[0]
 }
 
-function timeIn(records: Uint8Array, header: BatchHeader, at: number, offset: number): RecordTime {
-  const known = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
-  if (header.timestampType === 'logAppendTime') return known(header.maxTimestampMs)
+function recordTimestamp(records: Uint8Array, header: BatchHeader, at: number, offset: number): RecordTime {
+  const orUnknown = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
+  if (header.timestampType === 'logAppendTime') return orUnknown(header.maxTimestampMs)
   const firstMs = header.hasDeleteHorizon ? header.maxTimestampMs : header.baseTimestampMs
-  if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax) return known(firstMs)
+  if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax) return orUnknown(firstMs)
   try {
     const batch = decodeBatch(records, at, { maxDecompressedBytes: decompressedBytesMax })
-    return known(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)
+    return orUnknown(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)
   } catch {
     // The batch is too large when decompressed, or its producer wrote invalid data.
-    return known(firstMs)
+    return orUnknown(firstMs)
   }
 }
 

@@ -13,7 +13,7 @@ export const byPartition = (a: AssignedPartition, b: AssignedPartition): number 
   (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition
 
 /** Parses `topic-partition`. */
-export function partitionOf(name: string): AssignedPartition {
+export function parsePartitionName(name: string): AssignedPartition {
   const at = name.lastIndexOf('-')
   return { topic: name.slice(0, at), partition: Number(name.slice(at + 1)) }
 }

@@ -35,7 +35,7 @@ export async function describedQuorum(client: Pick<ClusterClient, 'request'>): P
   if (quorum === undefined || errorCode !== errorCodes.NONE)
     throw new ResponseError({ errorCode, errorMessage: response.errorMessage })
   const member = (replica: (typeof quorum.currentVoters)[number]): QuorumMember => {
-    const [place] =
+    const [listener] =
       response.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? []
     return {
       id: replica.replicaId,
@@ -43,7 +43,7 @@ export async function describedQuorum(client: Pick<ClusterClient, 'request'>): P
       logEndOffset: replica.logEndOffset,
       lastFetchTimestampMs: replica.lastFetchTimestamp,
       lastCaughtUpTimestampMs: replica.lastCaughtUpTimestamp,
-      address: place === undefined ? null : { host: place.host, port: place.port },
+      address: listener === undefined ? null : { host: listener.host, port: listener.port },
     }
   }
   const { leaderId, leaderEpoch, highWatermark } = quorum

@@ -24,64 +24,64 @@ export function parseBrokers(option: string, text: string): readonly number[] {
       `${option} expects comma-separated broker ids such as 1,2,3, not "${text}".`,
     )
   }
-  const twice = brokers.find((id, at) => brokers.indexOf(id) !== at)
-  if (twice !== undefined) throw new UsageError(`${option} lists broker ${twice} twice.`)
+  const duplicate = brokers.find((id, at) => brokers.indexOf(id) !== at)
+  if (duplicate !== undefined) throw new UsageError(`${option} lists broker ${duplicate} twice.`)
   return brokers
 }
 
 /** `file` is only used in error messages. */
 export function parsePlan(text: string, file: string): readonly Move[] {
-  const bad = (why: string): CliError =>
+  const invalidFile = (reason: string): CliError =>
     new UsageError(
-      `${file} is not a reassignment file: ${why}. Expected format: ` +
+      `${file} is not a reassignment file: ${reason}. Expected format: ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
-  const moves = listIn(text, 'partitions', bad).map((item, at) => {
+  const moves = parseJsonList(text, 'partitions', invalidFile).map((item, at) => {
     const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof Move, unknown>>
     const where = `partitions[${at}]`
-    if (typeof topic !== 'string' || topic === '') throw bad(`${where} has no topic`)
-    if (partition === undefined) throw bad(`${where} has no partition number`)
+    if (typeof topic !== 'string' || topic === '') throw invalidFile(`${where} has no topic`)
+    if (partition === undefined) throw invalidFile(`${where} has no partition number`)
     if (!isId(partition))
-      throw bad(
+      throw invalidFile(
         `the partition of ${where} must be an integer without quotes, not ${JSON.stringify(partition)}`,
       )
     if (!Array.isArray(replicas) || !replicas.every(isId)) {
-      throw bad(`the replicas of ${where} are not a list of broker ids`)
+      throw invalidFile(`the replicas of ${where} are not a list of broker ids`)
     }
     return { topic, partition, replicas: replicas as number[] }
   })
   const names = moves.map(nameOf)
-  const twice = names.find((name, at) => names.indexOf(name) !== at)
-  if (twice !== undefined) throw bad(`${twice} is listed twice`)
+  const duplicate = names.find((name, at) => names.indexOf(name) !== at)
+  if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return moves
 }
 
 /** Parses a topics-to-move file. `file` is only used in error messages. */
 export function parseTopicsToMove(text: string, file: string): string[] {
-  const bad = (why: string): CliError =>
+  const invalidFile = (reason: string): CliError =>
     new UsageError(
-      `${file} is not a list of topics to move: ${why}. Expected format: {"version":1,"topics":[{"topic":"orders"}]}.`,
+      `${file} is not a list of topics to move: ${reason}. Expected format: {"version":1,"topics":[{"topic":"orders"}]}.`,
     )
-  const names = listIn(text, 'topics', bad).map((item, at) => {
+  const names = parseJsonList(text, 'topics', invalidFile).map((item, at) => {
     const topic = (item as { topic?: unknown } | null)?.topic
-    if (typeof topic !== 'string' || topic === '') throw bad(`topics[${at}] has no topic`)
+    if (typeof topic !== 'string' || topic === '') throw invalidFile(`topics[${at}] has no topic`)
     return topic
   })
-  const twice = names.find((name, at) => names.indexOf(name) !== at)
-  if (twice !== undefined) throw bad(`${twice} is listed twice`)
+  const duplicate = names.find((name, at) => names.indexOf(name) !== at)
+  if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return names
 }
 
 /** Returns the list under `key` of one of the JSON files of Kafka's tools. */
-export function listIn(text: string, key: string, bad: (why: string) => Error): unknown[] {
+export function parseJsonList(text: string, key: string, invalidFile: (reason: string) => Error): unknown[] {
   let document: Readonly<Record<string, unknown>> | null
   try {
     document = JSON.parse(text)
   } catch (error) {
-    throw bad((error as Error).message)
+    throw invalidFile((error as Error).message)
   }
   const list = document?.[key]
-  if (!Array.isArray(list)) throw bad(`it has no "${key}" array`)
+  if (!Array.isArray(list)) throw invalidFile(`it has no "${key}" array`)
   return list
 }
 

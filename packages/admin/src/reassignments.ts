@@ -32,12 +32,12 @@ export async function listReassignments(
   const groups = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
   const topics = groups?.map(({ name, partitions }) => ({ name, partitionIndexes: partitions }))
   const request = { timeoutMs: adminTimeoutMs, topics: topics ?? null }
-  const answer = await client.retry(async () => {
+  const listed = await client.retry(async () => {
     const response = await client.request(apis.listPartitionReassignments, request)
     check(response)
     return response
   })
-  const moving = answer.topics.flatMap(({ name, partitions: each }) =>
+  const reassignments = listed.topics.flatMap(({ name, partitions: each }) =>
     each.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
       topic: name,
       partition: partitionIndex,
@@ -46,7 +46,7 @@ export async function listReassignments(
       removing: removingReplicas,
     })),
   )
-  return new Map(moving.map(each => [nameOf(each), each]))
+  return new Map(reassignments.map(each => [nameOf(each), each]))
 }
 
 /** Starts reassignments, and cancels those of partitions whose `replicas` are null. */

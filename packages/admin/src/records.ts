@@ -18,12 +18,12 @@ export async function deleteRecordsBefore(
   const results = new Map<number, DeletionResult>(
     [...offsets.keys()].map(partition => [partition, noLeader]),
   )
-  const open = (): number[] =>
+  const pendingPartitions = (): number[] =>
     [...results]
       .filter(([, { errorCode }]) => errorInfo(errorCode).retriable)
       .map(([partition]) => partition)
   const attempt = async (): Promise<void> => {
-    for (const [leaderId, group] of byLeader(await client.topic(name), open())) {
+    for (const [leaderId, group] of byLeader(await client.topic(name), pendingPartitions())) {
       const partitions = group.map(each => ({
         partitionIndex: each,
         offset: offsets.get(each) ?? 0,
@@ -34,7 +34,7 @@ export async function deleteRecordsBefore(
       for (const each of response.topics[0]?.partitions ?? [])
         results.set(each.partitionIndex, each)
     }
-    if (open().length > 0)
+    if (pendingPartitions().length > 0)
       throw new RetriableError(outcomeText(errorCodes.LEADER_NOT_AVAILABLE), true)
   }
   await client.retry(attempt).catch((error: unknown) => {

@@ -20,7 +20,7 @@ const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'
 
 /** The current replicas of a partition, and those being added. */
-interface Copying {
+interface ThrottledMove {
   readonly topic: string
   readonly partition: number
   readonly from: readonly number[]
@@ -36,18 +36,18 @@ export async function setThrottles(
   plan: readonly Move[],
   bytesPerSecond: number,
 ): Promise<void> {
-  await setRates(client, bytesPerSecond, await setThrottledReplicas(client, plan))
+  await setThrottleRates(client, bytesPerSecond, await setThrottledReplicas(client, plan))
 }
 
 /** Sets the rates of these brokers, by default of all live ones. Null removes them. */
-export async function setRates(
+export async function setThrottleRates(
   client: ClusterClient,
   bytesPerSecond: number | null,
   ids?: readonly number[],
 ): Promise<void> {
   const brokers = ids ?? (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
   const rates = rateKeys.map(key => [key, bytesPerSecond?.toString() ?? null] as const)
-  check('set', await alterBrokerConfigs(client, brokers, rates))
+  requireThrottleChange('set', await alterBrokerConfigs(client, brokers, rates))
 }
 
 /**
@@ -59,19 +59,19 @@ export async function setThrottledReplicas(
   plan: readonly Move[],
 ): Promise<readonly number[]> {
   const { brokers, topics } = await client.metadata(topicsOf(plan))
-  const copyings = new Map<string, Copying>()
+  const throttledMoves = new Map<string, ThrottledMove>()
   for (const [name, move] of await listReassignments(client, null))
-    copyings.set(name, { ...move, from: originalReplicas(move), to: move.adding })
-  const now = new Map(currentMoves(topics).map(move => [nameOf(move), move.replicas]))
+    throttledMoves.set(name, { ...move, from: originalReplicas(move), to: move.adding })
+  const currentReplicas = new Map(currentMoves(topics).map(move => [nameOf(move), move.replicas]))
   for (const move of plan) {
-    const from = copyings.get(nameOf(move))?.from ?? now.get(nameOf(move))
+    const from = throttledMoves.get(nameOf(move))?.from ?? currentReplicas.get(nameOf(move))
     if (from !== undefined)
-      copyings.set(nameOf(move), { ...move, from, to: without(move.replicas, from) })
+      throttledMoves.set(nameOf(move), { ...move, from, to: without(move.replicas, from) })
   }
-  const byTopic = [...Map.groupBy(copyings.values(), each => each.topic)]
-  const lists = byTopic.map(([topic, ofTopic]) => {
+  const byTopic = [...Map.groupBy(throttledMoves.values(), each => each.topic)]
+  const lists = byTopic.map(([topic, topicMoves]) => {
     const list = (side: 'from' | 'to'): string =>
-      ofTopic
+      topicMoves
         .flatMap(each => each[side].map(id => `${each.partition}:${id}`))
         .toSorted()
         .join(',')
@@ -81,10 +81,10 @@ export async function setThrottledReplicas(
     ] as const
     return [topicResource(topic), changes] as const
   })
-  check('set', (await alterEach(client, lists)).filter(isThere))
+  requireThrottleChange('set', (await alterEach(client, lists)).filter(topicExists))
   // Skip targets that are not live brokers. The reassignment request rejects unknown ones.
   const live = brokers.map(({ nodeId }) => nodeId)
-  const ids = [...copyings.values()].flatMap(({ from, to }) => [
+  const ids = [...throttledMoves.values()].flatMap(({ from, to }) => [
     ...from,
     ...to.filter(id => live.includes(id)),
   ])
@@ -102,13 +102,13 @@ export async function clearThrottles(
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
   const keys = [...rateKeys, 'replica.alter.log.dirs.io.max.bytes.per.second']
-  const ofBrokers = await alterBrokerConfigs(client, ids, keys.map(toDefault))
-  const ofTopics = await alterConfigs(
+  const brokerResults = await alterBrokerConfigs(client, ids, keys.map(toDefault))
+  const topicResults = await alterConfigs(
     client,
     topics.map(topicResource),
     [leadersKey, followersKey].map(toDefault),
   )
-  check('removed', [...ofBrokers, ...ofTopics.filter(isThere)])
+  requireThrottleChange('removed', [...brokerResults, ...topicResults.filter(topicExists)])
   return ids
 }
 
@@ -162,10 +162,10 @@ const without = (ids: readonly number[], others: readonly number[]): number[] =>
  * False if the topic no longer exists. That is not an error, because a topic may be deleted at any
  * time.
  */
-const isThere = ({ errorCode }: ResponseStatus): boolean =>
+const topicExists = ({ errorCode }: ResponseStatus): boolean =>
   errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 
-function check(verb: string, responses: readonly ResponseStatus[]): void {
+function requireThrottleChange(verb: string, responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
   const why = outcomeText(failed.errorCode, failed.errorMessage ?? null)

@@ -20,7 +20,7 @@ export interface ShareOffsets extends ResponseStatus {
   readonly offsets: readonly ShareOffset[]
 }
 
-const known = (value: number): number | null => (value < 0 ? null : value)
+const nullIfNegative = (value: number): number | null => (value < 0 ? null : value)
 
 export async function describeShareOffsets(
   coordinator: KafkaConnection,
@@ -41,9 +41,9 @@ export async function describeShareOffsets(
         partitions.map(each => ({
           topic,
           partition: each.partitionIndex,
-          offset: known(each.startOffset),
-          leaderEpoch: known(each.leaderEpoch),
-          lag: known(each.lag),
+          offset: nullIfNegative(each.startOffset),
+          leaderEpoch: nullIfNegative(each.leaderEpoch),
+          lag: nullIfNegative(each.lag),
         })),
       )
       .toSorted(byPartition),

@@ -6,11 +6,11 @@ import type { Metadata } from '@trimaran/client'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { chunksOf, type NodeRound } from './node-round.ts'
-import { placeOf, producerOf, type PartitionProducer } from './partition-producers.ts'
-import { queryLeaders, ledPartitionsOf, logBounds, type LedPartition } from './partition-survey.ts'
+import { producerPartitionKey, toPartitionProducer, type PartitionProducer } from './partition-producers.ts'
+import { queryLeaders, ledPartitionsOf, logBounds, type PartitionWithLeader } from './partition-survey.ts'
 import { byPartition, byTopic } from './partitions.ts'
 import {
-  describedOf,
+  toDescribedTransaction,
   hasAllCoordinators,
   openStates,
   requestTransactions,
@@ -19,7 +19,7 @@ import {
   type ListedTransaction,
 } from './transactions.ts'
 
-export interface TransactionSurvey {
+export interface TransactionsSnapshot {
   readonly listed: readonly ListedTransaction[]
   readonly open: readonly DescribedTransaction[]
   /** False if a coordinator did not respond, so that its transactional ids are missing. */
@@ -28,10 +28,10 @@ export interface TransactionSurvey {
 
 const idsPerRequest = 500
 
-export async function surveyTransactions(round: NodeRound): Promise<TransactionSurvey> {
+export async function surveyTransactions(round: NodeRound): Promise<TransactionsSnapshot> {
   const metadata = await round.metadata([stateTopic])
   const parts = await Promise.all(
-    metadata.brokers.map(({ nodeId }) => transactionsOf(round, nodeId)),
+    metadata.brokers.map(({ nodeId }) => coordinatorTransactions(round, nodeId)),
   )
   return {
     listed: parts.flatMap(each => each.listed),
@@ -40,7 +40,7 @@ export async function surveyTransactions(round: NodeRound): Promise<TransactionS
   }
 }
 
-async function transactionsOf(round: NodeRound, coordinator: number): Promise<TransactionSurvey> {
+async function coordinatorTransactions(round: NodeRound, coordinator: number): Promise<TransactionsSnapshot> {
   const response = await round.ask(coordinator, async node =>
     node.versionOf(apis.listTransactions) === null ? null : requestTransactions(node, coordinator),
   )
@@ -58,13 +58,13 @@ async function transactionsOf(round: NodeRound, coordinator: number): Promise<Tr
     const found = described?.transactionStates.filter(each => each.errorCode === errorCodes.NONE)
     describedCount += found?.length ?? 0
     for (const each of found ?? [])
-      if (openStates.includes(each.transactionState)) open.push(describedOf(each, coordinator))
+      if (openStates.includes(each.transactionState)) open.push(toDescribedTransaction(each, coordinator))
   }
   return { listed, open, isComplete: describedCount === openIds.length }
 }
 
 /** Returns the producers known to the leaders, and the topics that were denied for lack of READ. */
-export async function surveyProducers(round: NodeRound, partitions: readonly LedPartition[]) {
+export async function surveyProducers(round: NodeRound, partitions: readonly PartitionWithLeader[]) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
   await queryLeaders(partitions, async (leaderId, own) => {
@@ -77,10 +77,10 @@ export async function surveyProducers(round: NodeRound, partitions: readonly Led
         ? null
         : node.request(apis.describeProducers, { topics }),
     )
-    for (const { name, partitions: told } of response?.topics ?? []) {
-      for (const { partitionIndex: partition, errorCode, activeProducers } of told) {
+    for (const { name, partitions: results } of response?.topics ?? []) {
+      for (const { partitionIndex: partition, errorCode, activeProducers } of results) {
         if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) deniedTopics.add(name)
-        for (const each of activeProducers) producers.push(producerOf(name, partition, each))
+        for (const each of activeProducers) producers.push(toPartitionProducer(name, partition, each))
       }
     }
   })
@@ -99,7 +99,7 @@ async function mayDescribeAnyId({ client }: NodeRound): Promise<boolean> {
 }
 
 /** An open transaction that blocks the read_committed consumers of a partition. */
-export interface Hold {
+export interface BlockingTransaction {
   readonly topic: string
   readonly partition: number
   readonly startOffset: number
@@ -123,42 +123,42 @@ export interface Hold {
 export async function surveyHolds(
   round: NodeRound,
   topics: Metadata['topics'],
-): Promise<TransactionSurvey & { readonly holds: readonly Hold[] }> {
+): Promise<TransactionsSnapshot & { readonly holds: readonly BlockingTransaction[] }> {
   const partitions = [...ledPartitionsOf(topics).values()]
   // Fetch the end first, so that a partition without transactions never shows a last stable offset
   // below it.
   const ends = await logBounds(round, partitions, 'end')
-  const stables = await logBounds(round, partitions, 'stable')
-  const held = partitions.filter(
-    each => (stables.get(nameOf(each)) ?? Infinity) < (ends.get(nameOf(each)) ?? 0),
+  const stableOffsets = await logBounds(round, partitions, 'stable')
+  const blocked = partitions.filter(
+    each => (stableOffsets.get(nameOf(each)) ?? Infinity) < (ends.get(nameOf(each)) ?? 0),
   )
-  const before = await surveyProducers(round, held)
-  const survey = await surveyTransactions(round)
-  const after = await surveyProducers(round, held)
-  const stillOpen = new Set(after.producers.map(each => `${placeOf(each)} ${each.startOffset}`))
+  const before = await surveyProducers(round, blocked)
+  const snapshot = await surveyTransactions(round)
+  const after = await surveyProducers(round, blocked)
+  const stillOpen = new Set(after.producers.map(each => `${producerPartitionKey(each)} ${each.startOffset}`))
   const ids = new Map(
-    survey.open.flatMap(({ producerId, transactionalId, partitions: own }) =>
-      own.map(each => [placeOf({ ...each, producerId }), transactionalId]),
+    snapshot.open.flatMap(({ producerId, transactionalId, partitions: own }) =>
+      own.map(each => [producerPartitionKey({ ...each, producerId }), transactionalId]),
     ),
   )
-  const isAnyUnclaimed = before.producers.some(
-    each => each.startOffset !== null && !ids.has(placeOf(each)),
+  const hasUnmatchedProducer = before.producers.some(
+    each => each.startOffset !== null && !ids.has(producerPartitionKey(each)),
   )
-  const knowsAllIds = isAnyUnclaimed && survey.isComplete && (await mayDescribeAnyId(round))
-  const holdAt = (topic: string, partition: number, startOffset: number) => {
+  const hasAllIds = hasUnmatchedProducer && snapshot.isComplete && (await mayDescribeAnyId(round))
+  const blockedRange = (topic: string, partition: number, startOffset: number) => {
     const heldOffsets = Math.max(0, (ends.get(partitionName(topic, partition)) ?? 0) - startOffset)
     return { topic, partition, startOffset, heldOffsets }
   }
-  const known = before.producers.flatMap((producer): Hold[] => {
+  const known = before.producers.flatMap((producer): BlockingTransaction[] => {
     const { topic, partition, startOffset } = producer
-    if (startOffset === null || !stillOpen.has(`${placeOf(producer)} ${startOffset}`)) return []
-    const transactionalId = ids.get(placeOf(producer)) ?? null
-    const hangs = transactionalId === null && knowsAllIds
-    return [{ ...holdAt(topic, partition, startOffset), producer, transactionalId, hangs }]
+    if (startOffset === null || !stillOpen.has(`${producerPartitionKey(producer)} ${startOffset}`)) return []
+    const transactionalId = ids.get(producerPartitionKey(producer)) ?? null
+    const hangs = transactionalId === null && hasAllIds
+    return [{ ...blockedRange(topic, partition, startOffset), producer, transactionalId, hangs }]
   })
-  const unknown = held
+  const unknown = blocked
     .filter(({ topic }) => before.deniedTopics.has(topic))
-    .map(each => holdAt(each.topic, each.partition, stables.get(nameOf(each)) ?? 0))
+    .map(each => blockedRange(each.topic, each.partition, stableOffsets.get(nameOf(each)) ?? 0))
     .map(each => ({ ...each, producer: null, transactionalId: null, hangs: false }))
-  return { ...survey, holds: [...known, ...unknown] }
+  return { ...snapshot, holds: [...known, ...unknown] }
 }

@@ -91,10 +91,10 @@ export function listTransactions(
     for (const { nodeId: coordinator } of metadata.brokers) {
       const broker = await client.broker(coordinator)
       requireVersion(broker, apis.listTransactions, version)
-      isComplete &&= await agrees(broker, metadata)
+      isComplete &&= await hasSameCoordinators(broker, metadata)
       const response = await requestTransactions(broker, coordinator, filters)
       retryUnlessSuccess(response)
-      isComplete &&= await agrees(broker, metadata)
+      isComplete &&= await hasSameCoordinators(broker, metadata)
       for (const each of response.transactions) transactions.push(each)
     }
     transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
@@ -103,7 +103,7 @@ export function listTransactions(
 }
 
 /** Returns true if the broker's view of the coordinators matches `metadata`. */
-async function agrees(broker: KafkaConnection, metadata: Metadata): Promise<boolean> {
+async function hasSameCoordinators(broker: KafkaConnection, metadata: Metadata): Promise<boolean> {
   const leadersIn = ({ topics }: Metadata): string | undefined =>
     topics[0]?.partitions
       .map(each => `${each.partitionIndex} ${each.leaderId} ${each.leaderEpoch}`)
@@ -128,10 +128,10 @@ export async function findTransaction(
     )
     return { errorCode: known?.errorCode ?? errorCodes.NONE, found: known, coordinator: nodeId }
   })
-  return found === undefined ? null : describedOf(found, coordinator)
+  return found === undefined ? null : toDescribedTransaction(found, coordinator)
 }
 
-export function describedOf(
+export function toDescribedTransaction(
   found: IncomingResponseOf<typeof apis.describeTransactions>['transactionStates'][number],
   coordinator: number,
 ): DescribedTransaction {

@@ -1,5 +1,5 @@
 import {
-  addedBy,
+  addedReplicas,
   planDrain,
   planRebalance,
   type PlanInput,
@@ -9,7 +9,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { Prng } from '@trimaran/common'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { progressTexts } from '../../cli/src/commands/reassignment-progress.ts'
+import { progressFormatter } from '../../cli/src/commands/reassignment-progress.ts'
 
 const upTo = (length: number) => Array.from({ length }, (_, at) => at)
 
@@ -79,7 +79,7 @@ test('a rebalance respects free space, and leaves brokers alone that are not tar
       const targets = input.targets.slice(1).map(each => ({ ...each, roomBytes }))
       const moves = planRebalance({ ...input, targets })
       for (const { id } of targets) {
-        const coming = moves.filter(move => addedBy(move).includes(id))
+        const coming = moves.filter(move => addedReplicas(move).includes(id))
         const bytes = coming.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
         expect(coming.length === 0 || bytes <= roomBytes).toBe(true)
       }
@@ -108,7 +108,7 @@ test.each([5, 10, 100])(
     const moves = planRebalance(input)
     expect(loadsOf(after(input, moves))).toEqual(Array(5).fill((length * 3) / 5))
     expect(leadersOf(after(input, moves))).toEqual(Array(5).fill(length / 5))
-    expect(moves.flatMap(addedBy)).toHaveLength((length * 6) / 5)
+    expect(moves.flatMap(addedReplicas)).toHaveLength((length * 6) / 5)
   },
 )
 
@@ -122,7 +122,7 @@ test('brokers with equal replica counts swap large replicas for small ones', () 
 
 test('a drain keeps racks apart, and rejects fewer replicas, a full disk and the loss of the last replica', () => {
   const input = layout(6, 6, Array(12).fill(100), { racks: 3 })
-  expect(new Set(planDrain(input, [0], false).flatMap(addedBy))).toEqual(new Set([3]))
+  expect(new Set(planDrain(input, [0], false).flatMap(addedReplicas))).toEqual(new Set([3]))
   expect(() => planDrain(input, [0, 1, 2, 3], false)).toThrow('--fewer-copies')
   expect(() => planDrain(input, upTo(6), true)).toThrow('No other node can host')
   const targets = input.targets.map(each => ({ ...each, roomBytes: 99 }))
@@ -139,12 +139,12 @@ test('100 brokers with 100,000 partitions are balanced with little extra copying
   const result = after(input, moves)
   for (const loads of [loadsOf(result), loadsOf(result, size => size), leadersOf(result)])
     expect(ratio(loads)).toBeLessThan(1.15)
-  const added = moves.flatMap(addedBy)
+  const added = moves.flatMap(addedReplicas)
   expect(added.filter(id => id < 90).length).toBeLessThan(added.length / 10)
 }, 60_000)
 
 test('progress shows the remaining time, the nodes it is waiting for, and when it is not catching up', () => {
-  const text = progressTexts(0)
+  const text = progressFormatter(0)
   const at = { doneCount: 1, totalCount: 4, copiedBytes: 0, totalBytes: 4e9, down: [] }
   expect(text(at, 0)).toBe('1 of 4 partitions · 0 B of 4 GB')
   expect(text({ ...at, copiedBytes: 1e9 }, 10_000)).toContain('1 GB of 4 GB · about 30 s left')

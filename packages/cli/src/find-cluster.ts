@@ -54,9 +54,9 @@ export async function searchCluster(directory: string | undefined): Promise<Sear
   const state = readState(defaultDirectory)
   const local = state === null ? null : new LocalNodes(defaultDirectory, state)
   if (local !== null && isRunning(local)) return { cluster: local, doubt: null }
-  const { cluster: containers, doubt } = await searchContainers()
-  const runs = containers !== null && isRunning(containers)
-  return { cluster: runs ? containers : (local ?? containers), doubt }
+  const { cluster: containers, doubt: warning } = await searchContainers()
+  const areContainersRunning = containers !== null && isRunning(containers)
+  return { cluster: areContainersRunning ? containers : (local ?? containers), doubt: warning }
 }
 
 export async function searchContainers(): Promise<Search & { cluster: ComposeCluster | null }> {
@@ -67,8 +67,8 @@ export async function searchContainers(): Promise<Search & { cluster: ComposeClu
     return { cluster: nodes.length === 0 ? null : new ComposeCluster(nodes), doubt: null }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
-    const doubt = `Could not list containers: ${error.message}`
-    return { cluster: null, doubt: error.reason === 'absent' ? null : doubt }
+    const warning = `Could not list containers: ${error.message}`
+    return { cluster: null, doubt: error.reason === 'absent' ? null : warning }
   }
 }
 
@@ -81,18 +81,18 @@ export async function securityFor(
   options: PropertyOptions = {},
 ): Promise<ClientSecurity> {
   const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
-  const { typedProperties } = await import('./program/typed-properties.ts')
+  const { commandLineProperties } = await import('./program/typed-properties.ts')
   const file =
     cluster instanceof LocalNodes
       ? clientPropertiesIn(cluster.directory)
       : (cluster?.nodes[0]?.clientProperties ?? null)
   const base = readFoundProperties(options.commandConfig === undefined ? file : null)
-  return securityOf(new Map([...base, ...typedProperties(options)]))
+  return securityOf(new Map([...base, ...commandLineProperties(options)]))
 }
 
 export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {
-  const { cluster, doubt } = await searchCluster(directory)
-  if (doubt !== null) process.stderr.write(`${doubt}\n`)
+  const { cluster, doubt: warning } = await searchCluster(directory)
+  if (warning !== null) process.stderr.write(`${warning}\n`)
   if (cluster !== null) return cluster
   throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
 }
@@ -111,11 +111,11 @@ export async function requireAnyCluster(
 ): Promise<FoundCluster | RemoteCluster> {
   const { bootstrapServer, context, dir, commandConfig, commandProperty } = options
   const { env } = process
-  const { typedProperties } = await import('./program/typed-properties.ts')
-  const isListed = dir === undefined && typedProperties(options).has('bootstrap.servers')
+  const { commandLineProperties } = await import('./program/typed-properties.ts')
+  const isListed = dir === undefined && commandLineProperties(options).has('bootstrap.servers')
   if ((bootstrapServer ?? context) === undefined && !isListed) {
-    const { cluster, doubt } = await searchCluster(dir)
-    if (doubt !== null) process.stderr.write(`${doubt}\n`)
+    const { cluster, doubt: warning } = await searchCluster(dir)
+    if (warning !== null) process.stderr.write(`${warning}\n`)
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {
       throw new UsageError(
@@ -141,11 +141,11 @@ export const howToStart = (): string =>
 /** For commands that do not support containers. `instead` returns the alternative to suggest. */
 export async function requireLocalNodes(
   directory: string | undefined,
-  instead: (compose: string) => string,
+  alternative: (compose: string) => string,
 ): Promise<LocalNodes> {
   const cluster = await requireCluster(directory)
   if (cluster instanceof LocalNodes) return cluster
-  throw new UsageError(`This cluster runs in containers. ${instead(composeCommand(cluster))}`)
+  throw new UsageError(`This cluster runs in containers. ${alternative(composeCommand(cluster))}`)
 }
 
 /** Returns the docker-compose invocation for this cluster, without the subcommand. */

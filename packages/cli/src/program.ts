@@ -7,7 +7,7 @@ import { consoleCommand } from './program/console.ts'
 import { contexts } from './program/contexts.ts'
 import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
-import { firstHelp } from './program/first-help.ts'
+import { topLevelHelp } from './program/first-help.ts'
 import { groups } from './program/groups.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
@@ -64,7 +64,7 @@ export function buildProgram(wanted = ''): Command {
     .version(productVersion)
     .showHelpAfterError('(add --help for usage)')
     .exitOverride()
-  program.helpInformation = () => firstHelp(program)
+  program.helpInformation = () => topLevelHelp(program)
   if (wanted === '--version') return program
   const named = commands.find(({ names }) => names.includes(wanted))
   for (const each of named === undefined ? commands : [named]) each.addTo(program)

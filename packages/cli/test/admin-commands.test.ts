@@ -1,7 +1,7 @@
 import { PassThrough, Writable } from 'node:stream'
 import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import { sizeText } from '../src/commands/topic-sizes.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { sharedCluster } from './support/fixtures.ts'
@@ -127,14 +127,14 @@ test('a user at a terminal is asked before records may be lost', async () => {
   const answer = async (text: string): Promise<boolean> => {
     const input = Object.assign(new PassThrough(), { isTTY: true })
     input.end(`${text}\n`)
-    return confirmed('Lose them?', {
+    return confirm('Lose them?', {
       input,
       output: new Writable({ write: (_, __, done) => done() }),
     })
   }
   expect(await answer('yes')).toBe(true)
   expect(await answer('y')).toBe(false)
-  expect(await confirmed('Lose them?', { input: new PassThrough(), output: process.stderr })).toBe(
+  expect(await confirm('Lose them?', { input: new PassThrough(), output: process.stderr })).toBe(
     true,
   )
 })

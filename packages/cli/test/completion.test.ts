@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
 import { candidatesFor } from '../src/completion/candidates.ts'
-import { rejoined } from '../src/completion/complete.ts'
+import { rejoinWords } from '../src/completion/complete.ts'
 import { buildProgram } from '../src/program.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
@@ -70,7 +70,7 @@ test.each([
   ['--key-separator : ', '--key-separator : '],
   [`'a' "b`, 'a b'],
 ])('what bash has split into %j is %j', (pieces, words) => {
-  expect(rejoined(pieces.split(' ')).join(' ')).toBe(words)
+  expect(rejoinWords(pieces.split(' ')).join(' ')).toBe(words)
 })
 
 test('bash completes a topic of the cluster that the line names', async () => {

@@ -4,7 +4,7 @@ import { ClusterClient } from '@trimaran/client'
 import { startCluster } from '@trimaran/testkit'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { onceServing } from '../src/commands/once-serving.ts'
+import { waitUntilServing } from '../src/commands/once-serving.ts'
 import { scratchDirectory } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
 import { leaderClient, produceSomewhere } from '../../testkit/test/support/clusters.ts'
@@ -28,7 +28,7 @@ test('an unclean election reports what the only replica keeps and loses, and ret
 
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   const elected = { topic: 'orders', partition: 0, errorCode: errorCodes.NONE, errorMessage: null }
-  expect(await onceServing(client, [elected], 0)).toMatchObject([
+  expect(await waitUntilServing(client, [elected], 0)).toMatchObject([
     { errorCode: errorCodes.LEADER_NOT_AVAILABLE },
   ])
   await client.close()

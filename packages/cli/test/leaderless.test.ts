@@ -1,7 +1,7 @@
 import { startCluster } from '@trimaran/testkit'
 import { expect, test } from 'vitest'
 import { ClusterClient, ConnectionError } from '@trimaran/client'
-import { leaderlessOf } from '../src/commands/leaderless.ts'
+import { findLeaderless } from '../src/commands/leaderless.ts'
 
 /** A Kafka that serves neither DescribeTopicPartitions nor DescribeLogDirs. */
 class OldCluster extends ClusterClient {
@@ -19,7 +19,7 @@ test('a cluster that supports only Metadata gets a shorter explanation', async (
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   const { topics } = await client.metadata(['orders'])
   await client.close()
-  expect(await leaderlessOf(client, topics, null), 'it has a leader').toEqual([])
+  expect(await findLeaderless(client, topics, null), 'it has a leader').toEqual([])
 
   const partition = { leaderId: -1, replicaNodes: [1, 2], isrNodes: [1], offlineReplicas: [1] }
   const leaderless = topics.map(topic => ({
@@ -27,7 +27,7 @@ test('a cluster that supports only Metadata gets a shorter explanation', async (
     partitions: topic.partitions.map(each => ({ ...each, ...partition })),
   }))
   const old = new OldCluster({ bootstrapServers: 'old:9092' })
-  expect(await leaderlessOf(old, leaderless, 'old:9092')).toEqual([
+  expect(await findLeaderless(old, leaderless, 'old:9092')).toEqual([
     {
       topic: 'orders',
       partition: 0,

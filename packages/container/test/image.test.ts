@@ -13,11 +13,11 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { findBitnamiStores } from '../src/image/certificates.ts'
-import { fillIn } from '../src/image/environment.ts'
+import { preprocessEnvironment } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
-import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
-import { imageOwner, requireWriteAccess, takeOver } from '../src/image/owner.ts'
-import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/mounts.ts'
+import { runCustomScript, runInitScripts } from '../src/image/init-scripts.ts'
+import { imageOwner, requireWriteAccess, takeOwnership } from '../src/image/owner.ts'
+import { dataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 
@@ -66,23 +66,23 @@ describe('the data directory', () => {
 describe('a mounted config file', () => {
   test("is found at each image's path, and the sample next to the scripts is ignored", () => {
     const root = join(scratch, 'root')
-    expect(mountedSettings(root)).toBe(null)
+    expect(mountedConfig(root)).toBe(null)
     file('root/opt/kafka/config/server.properties', sampleFiles['server.properties'] ?? '')
-    expect(mountedSettings(root)).toBe(null)
+    expect(mountedConfig(root)).toBe(null)
     const bitnami = file('root/bitnami/kafka/config/server.properties', 'node.id=4')
-    expect(mountedSettings(root)).toEqual({ file: bitnami, isAbove: true })
+    expect(mountedConfig(root)).toEqual({ file: bitnami, isAbove: true })
   })
 
   test('that is a directory is reported as a missing mount source', () => {
     const root = join(scratch, 'mistyped')
     mkdirSync(join(root, 'mnt/shared/config/server.properties'), { recursive: true })
-    expect(() => mountedSettings(root)).toThrow(/is a directory.*`volumes:`/)
+    expect(() => mountedConfig(root)).toThrow(/is a directory.*`volumes:`/)
   })
 })
 
 describe('variables', () => {
   test('may come from the output of a command', () => {
-    const filled = fillIn({
+    const filled = preprocessEnvironment({
       PATH: process.env['PATH'],
       HOSTNAME_COMMAND: 'echo outside',
       PORT_COMMAND: 'echo 9094',
@@ -96,20 +96,20 @@ describe('variables', () => {
       KAFKA_CONTROLLER_QUORUM_VOTERS: '7@a:1',
     })
     expect(filled['KAFKA_ADVERTISED_HOST_NAME']).toBeUndefined()
-    const alone = fillIn({ PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo outside' })
+    const alone = preprocessEnvironment({ PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo outside' })
     expect(alone['KAFKA_ADVERTISED_HOST_NAME']).toBe('outside')
   })
 
   test('whose command prints nothing are reported with its stderr', () => {
     const variables = { PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo no engine >&2' }
-    expect(() => fillIn(variables)).toThrow(
+    expect(() => preprocessEnvironment(variables)).toThrow(
       'HOSTNAME_COMMAND produced no output (stderr: "no engine")',
     )
   })
 
   test('may be in files, as secrets are', () => {
     const secret = file('secrets/password', 'hidden\n')
-    const filled = fillIn(
+    const filled = preprocessEnvironment(
       {
         KAFKA_KRAFT_CLUSTER_ID_FILE: file('id', 'abc\n'),
         KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks',
@@ -122,7 +122,7 @@ describe('variables', () => {
       KAFKA_SSL_KEYSTORE_LOCATION: join(dirname(secret), 'store.jks'),
       KAFKA_SSL_KEYSTORE_PASSWORD: 'hidden',
     })
-    expect(() => fillIn({ CLUSTER_ID_FILE: '/nowhere' })).toThrow(
+    expect(() => preprocessEnvironment({ CLUSTER_ID_FILE: '/nowhere' })).toThrow(
       /^The file in CLUSTER_ID_FILE.*\/nowhere/,
     )
   })
@@ -136,9 +136,9 @@ test("init scripts run before the node, Bitnami's once per volume", () => {
   file('init/a.sh', 'echo a >>$TRACE')
   file('init/notes.txt', 'echo notes >>$TRACE')
   const volume = dirname(file('volume/.keep', ''))
-  runFirstScripts(variables, volume, scripts)
+  runInitScripts(variables, volume, scripts)
   file('volume/meta.properties', '')
-  runFirstScripts(variables, volume, scripts)
+  runInitScripts(variables, volume, scripts)
   expect(readFileSync(trace, 'utf8')).toBe('custom\na\nb\n')
   expect(() => runCustomScript({ ...variables, CUSTOM_INIT_SCRIPT: 'exit 3' })).toThrow(
     'CUSTOM_INIT_SCRIPT exited with code 3',
@@ -154,19 +154,19 @@ test('a program is found in PATH or by its path', () => {
 describe.runIf(isRoot)('when started as root, the container', () => {
   test('chowns root-owned directories to the image user, and keeps other owners', () => {
     const fresh = join(scratch, 'fresh/data')
-    expect(takeOver([fresh])).toEqual(imageOwner)
+    expect(takeOwnership([fresh])).toEqual(imageOwner)
     expect(statSync(fresh).uid).toBe(imageOwner.uid)
     const owned = join(scratch, 'owned')
     mkdirSync(owned)
     chownSync(owned, 1234, 1235)
-    expect(takeOver([join(owned, 'data')])).toEqual({ uid: 1234, gid: 1235 })
+    expect(takeOwnership([join(owned, 'data')])).toEqual({ uid: 1234, gid: 1235 })
     expect(existsSync(join(owned, 'data'))).toBe(false)
   })
 
   test('recursively chowns data that a node wrote as root', () => {
     const stored = file('stored/t-0/0.log', 'records')
     file('stored/meta.properties', 'version=1')
-    takeOver([join(scratch, 'stored')])
+    takeOwnership([join(scratch, 'stored')])
     expect(statSync(stored).uid).toBe(imageOwner.uid)
   })
 })
@@ -233,7 +233,7 @@ describe('TLS keystores', () => {
 
   test('keep their configured location if the FILENAME variable names a missing secret', () => {
     const located = { KAFKA_SSL_KEYSTORE_LOCATION: '/certs/store.jks' }
-    expect(fillIn({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
+    expect(preprocessEnvironment({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
       located,
     )
   })

@@ -33,8 +33,8 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
     if (isTorn && file.hasGrown()) return
     const next = positionOfBatchAfter(file, { from: position, to: end, minOffset: 0 }) ?? end
     const problem = typeof header === 'string' ? header : mismatch(header)
-    const lost = `${next - position} bytes are not a valid batch`
-    yield { kind: 'damage', position, problem: `${problem}; ${lost}` }
+    const invalidText = `${next - position} bytes are not a valid batch`
+    yield { kind: 'damage', position, problem: `${problem}; ${invalidText}` }
     position = next
   }
 }

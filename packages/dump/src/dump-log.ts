@@ -98,11 +98,11 @@ async function continueOnError(
     await action()
   } catch (error) {
     if (!(error instanceof CliError)) throw error
-    if (!isGone(path)) run.problem(path, null, error.message)
+    if (!isDeleted(path)) run.problem(path, null, error.message)
   }
 }
 
-function isGone(path: string): boolean {
+function isDeleted(path: string): boolean {
   try {
     statSync(path)
     return false

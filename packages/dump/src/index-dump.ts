@@ -45,8 +45,8 @@ async function dumpTimes(path: string, run: DumpRun): Promise<void> {
     if (batchTimestampMs === null) {
       run.problem(path, null, `no batch of the log ends at offset ${offset}`)
     } else if (batchTimestampMs !== entry.timestampMs) {
-      const said = `the index has timestamp ${entry.timestampMs} for offset ${offset}`
-      run.problem(path, null, `${said}, but the batch has ${batchTimestampMs}`)
+      const indexed = `the index has timestamp ${entry.timestampMs} for offset ${offset}`
+      run.problem(path, null, `${indexed}, but the batch has ${batchTimestampMs}`)
     }
     if (run.isAhead) await run.catchUp()
   }

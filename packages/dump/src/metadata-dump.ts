@@ -20,7 +20,7 @@ export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
       const { endOffset, epoch } = item.id
       const snapshot = { kind: 'snapshot', endOffset }
       run.put({ kind: 'metadata', offset: null, epoch, record: snapshot })
-      run.put({ kind: 'metadata', offset: null, epoch, record: control('voters', item.voters) })
+      run.put({ kind: 'metadata', offset: null, epoch, record: controlRecord('voters', item.voters) })
       await putRecords(directory, { offset: null, epoch }, item.records, run)
     } else if (item.kind === 'entry') await putEntry(directory, item, run)
     if (run.isDone) return
@@ -37,17 +37,17 @@ async function putEntry(
   const { epoch, kind, payload } = entry
   run.countBatch()
   if (kind === 'data') return putRecords(directory, { offset, epoch }, payload, run)
-  run.put({ kind: 'metadata', offset, epoch, record: control(kind, payload) })
+  run.put({ kind: 'metadata', offset, epoch, record: controlRecord(kind, payload) })
 }
 
-interface EntryPlace {
+interface EntryPosition {
   readonly offset: number | null
   readonly epoch: number
 }
 
 async function putRecords(
   directory: string,
-  place: EntryPlace,
+  position: EntryPosition,
   payload: Uint8Array,
   run: DumpRun,
 ): Promise<void> {
@@ -56,11 +56,11 @@ async function putRecords(
     records = decodeRecords(payload)
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    const where = place.offset === null ? 'the snapshot' : `entry ${place.offset}`
+    const where = position.offset === null ? 'the snapshot' : `entry ${position.offset}`
     return run.problem(directory, null, `${where}: ${error.message}`)
   }
   for (const record of records) {
-    run.put({ kind: 'metadata', ...place, record: withoutSecrets(record) })
+    run.put({ kind: 'metadata', ...position, record: withoutSecrets(record) })
     if (run.isAhead) await run.catchUp()
   }
 }
@@ -88,7 +88,7 @@ export function withoutSecrets(record: MetadataRecord): { readonly kind: string 
 }
 
 /** Raft control entries are stored as JSON and are shown unchanged. */
-function control(kind: string, payload: Uint8Array): { readonly kind: string } {
+function controlRecord(kind: string, payload: Uint8Array): { readonly kind: string } {
   const text = Buffer.from(payload).toString('latin1')
   try {
     return { kind, ...(JSON.parse(text) as object) }

@@ -63,9 +63,9 @@ export class ReadOnlyFile {
     this.#windowLength = 0
     while (this.#windowLength < wantedBytes) {
       const from = position + this.#windowLength
-      const room = Math.min(this.#window.length - this.#windowLength, this.sizeBytes - from)
+      const freeBytes = Math.min(this.#window.length - this.#windowLength, this.sizeBytes - from)
       const count = attempt(this.path, () =>
-        readSync(this.#descriptor, this.#window, this.#windowLength, room, from),
+        readSync(this.#descriptor, this.#window, this.#windowLength, freeBytes, from),
       )
       if (count === 0) break
       this.#windowLength += count

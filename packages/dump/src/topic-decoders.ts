@@ -27,7 +27,7 @@ const coordinatorDecoder =
       const type = reader.int16()
       const found = messages.get(type)
       if (found === undefined) {
-        return only(`Unknown record type ${type} at offset ${offset}, skipping.`)
+        return keyOnly(`Unknown record type ${type} at offset ${offset}, skipping.`)
       }
       const key = `{"type":"${type}","data":${messageText(found.key, 0, reader)}}`
       if (valueLength < 0) return { key, value: '<DELETE>' }
@@ -35,11 +35,11 @@ const coordinatorDecoder =
       return { key, value: finishValue(type, value) }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      return only(`Error at offset ${offset}, skipping. ${error.message}`)
+      return keyOnly(`Error at offset ${offset}, skipping. ${error.message}`)
     }
   }
 
-const only = (key: string): RecordText => ({ key, value: null })
+const keyOnly = (key: string): RecordText => ({ key, value: null })
 
 function versionedText(definition: Message, bytes: Uint8Array): string {
   const reader = new Reader(bytes)
@@ -56,13 +56,13 @@ const memberFields: ReadonlyMap<string, Message> = new Map<string, Message>([
 /** Also decodes the subscriptions and assignments that are embedded in consumer group metadata. */
 function decodeMembers(type: number, value: string): string {
   if (type !== groupMetadataType || !value.includes('"protocolType":"consumer"')) return value
-  return value.replaceAll(/"(subscription|assignment)":"([^"]*)"/g, (packed, name, base64) => {
+  return value.replaceAll(/"(subscription|assignment)":"([^"]*)"/g, (encoded, name, base64) => {
     try {
       const reader = new Reader(Buffer.from(base64, 'base64'))
       return `"${name}":${messageText(memberFields.get(name)!, reader.int16(), reader)}`
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      return packed
+      return encoded
     }
   })
 }

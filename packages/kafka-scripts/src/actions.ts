@@ -56,15 +56,15 @@ export function atMostOneOf<const T extends string>(
 }
 
 /** Rejects invalid options, prints a notice for ignored ones, and returns the effective options. */
-export function checkedOptions(script: Script, typed: ScriptOptions): ScriptOptions {
+export function checkedOptions(script: Script, given: ScriptOptions): ScriptOptions {
   const { actions, commands } = script
-  let options = typed
+  let options = given
   if (actions !== undefined) {
-    const name = actionOf(typed, actions)
-    options = optionsOfAction(typed, actions, name, `--${name}`)
+    const name = actionOf(given, actions)
+    options = optionsOfAction(given, actions, name, `--${name}`)
   } else if (commands !== undefined) {
-    const name = commandOf(typed, commands)
-    options = optionsOfAction(typed, commands, name, name)
+    const name = commandOf(given, commands)
+    options = optionsOfAction(given, commands, name, name)
   }
   for (const name of options.names) {
     const { arity, help, hasNoEffect } = script.options[name] ?? {}
@@ -98,9 +98,9 @@ function optionsOfAction(
     each => named.includes(each) && !namedBy(action).includes(each),
   )
   if (rejected !== undefined) {
-    const taken = dashed(usedBy(action)) || 'no additional options'
+    const accepted = dashed(usedBy(action)) || 'no additional options'
     throw new UsageError(
-      `Option "[${rejected}]" can't be used with option "[${name}]". ${title} takes ${taken}.`,
+      `Option "[${rejected}]" can't be used with option "[${name}]". ${title} takes ${accepted}.`,
     )
   }
   for (const each of action.needs ?? []) options.need(each)

@@ -17,7 +17,7 @@ import {
   runningBootstrapOf,
 } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { atMostOneOf } from './actions.ts'
-import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
+import { hosts, single, type OptionTable, type ScriptOptions } from './options.ts'
 import { runningNodes } from './running-nodes.ts'
 import type { ScriptContext } from './script.ts'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -31,7 +31,7 @@ export const clusterOptions: OptionTable = {
   zookeeper: hosts(
     'For Kafka 1.x and 2.x scripts. Connects to the cluster on this machine instead of ZooKeeper.',
   ),
-  'command-config': one('A properties file for the client.'),
+  'command-config': single('A properties file for the client.'),
 }
 
 /** For tools that can connect to controllers instead of brokers. */
@@ -43,7 +43,7 @@ export const controllerOption: OptionTable = {
 }
 
 /** Normalizes `host:port,…` by removing whitespace and empty items. */
-const tidyHosts = (text: string): string =>
+const normalizeHosts = (text: string): string =>
   text
     .split(',')
     .map(each => each.trim())
@@ -95,18 +95,18 @@ export const clusterAt = async (
   servers: string,
   settings: ClientProperties,
 ): Promise<ScriptCluster> => ({
-  bootstrapServers: tidyHosts(servers),
+  bootstrapServers: normalizeHosts(servers),
   security: await securityOf(settings),
 })
 
 function namedBrokers(options: ScriptOptions): string | undefined {
   if (options.knows('bootstrap-controller'))
     atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
-  const old = options.one('broker-list')
+  const brokerList = options.one('broker-list')
   // For some scripts, --broker-list is a list of broker ids.
   return (
     options.one('bootstrap-server') ??
-    (old?.includes(':') === true ? old : undefined) ??
+    (brokerList?.includes(':') === true ? brokerList : undefined) ??
     (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
   )
 }
@@ -128,7 +128,7 @@ export function readText(path: string): string {
  * that.
  */
 const connectWaitMs = 60_000
-const pauseMs = 100
+const backoffMs = 100
 
 /**
  * Waits up to `waitMs` for a broker of the selected cluster, then runs `work` with a client. Health
@@ -187,7 +187,7 @@ export async function waitForBroker(
       if (!mayBeStarting || performance.now() >= deadlineMs) throw error
       if (!hasWarned) process.stderr.write(`WARN ${message} Retrying.\n`)
       hasWarned = true
-      await sleep(pauseMs)
+      await sleep(backoffMs)
     }
   }
 }

@@ -24,8 +24,8 @@ export type OptionTable = Readonly<Record<string, ScriptOption>>
 
 export const flag = (help: string): ScriptOption => ({ arity: 'flag', help })
 /** An option with one value. Repeating it is an error unless the script sets `lastValueWins`. */
-export const one = (help: string): ScriptOption => ({ arity: 'one', help })
-export const many = (help: string): ScriptOption => ({ arity: 'many', help })
+export const single = (help: string): ScriptOption => ({ arity: 'one', help })
+export const repeatable = (help: string): ScriptOption => ({ arity: 'many', help })
 /** An option whose value may be omitted. */
 export const optional = (help: string): ScriptOption => ({ arity: 'optional', help })
 export const hosts = (help: string): ScriptOption => ({ arity: 'one', help, isHosts: true })
@@ -71,15 +71,15 @@ export class ScriptOptions {
   }
 
   has(name: string): boolean {
-    return this.#of(name) !== undefined
+    return this.#valuesOf(name) !== undefined
   }
 
   one(name: string): string | undefined {
-    return this.#of(name)?.at(-1)
+    return this.#valuesOf(name)?.at(-1)
   }
 
   all(name: string): readonly string[] {
-    return this.#of(name) ?? []
+    return this.#valuesOf(name) ?? []
   }
 
   /** Returns the value of a required option. */
@@ -125,7 +125,7 @@ export class ScriptOptions {
       .filter(each => each !== '')
   }
 
-  #of(name: string): readonly string[] | undefined {
+  #valuesOf(name: string): readonly string[] | undefined {
     if (!this.knows(name)) throw new Error(`the script has no option --${name}`)
     return this.#values.get(name)
   }

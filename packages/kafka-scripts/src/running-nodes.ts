@@ -50,8 +50,8 @@ const fileOf = (pid: number): string => join(directory(), `${pid}.json`)
 /** Registers this process's node until it exits, so that scripts on this machine can find it. */
 export function announceNode(node: RunningNode): void {
   try {
-    makeDirectory()
-    const entry: Entry = { ...node, startedAt: startOf(node.pid) }
+    createDirectory()
+    const entry: Entry = { ...node, startedAt: processStartTime(node.pid) }
     renameSync(writeTemporary(entry), fileOf(node.pid))
   } catch {
     // On a read-only file system the node still runs, but scripts need --bootstrap-server.
@@ -68,7 +68,7 @@ function writeTemporary(content: ProcessIdentity): string {
 }
 
 /** Uses the sticky mode of /tmp: any user can register nodes, but remove only their own. */
-function makeDirectory(): void {
+function createDirectory(): void {
   mkdirSync(directory(), { recursive: true })
   if (statSync(directory()).uid === process.getuid?.()) chmodSync(directory(), 0o1777)
 }
@@ -77,12 +77,12 @@ function makeDirectory(): void {
  * Returns true if this process should bootstrap the named cluster, and false if another one is
  * doing so. A lock file ensures that exactly one of several concurrently starting nodes does.
  */
-export function isFirst(cluster: string): boolean {
+export function tryBootstrapLock(cluster: string): boolean {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
   const file = join(directory(), `${name}.first`)
-  const own: ProcessIdentity = { pid: process.pid, startedAt: startOf(process.pid) }
+  const own: ProcessIdentity = { pid: process.pid, startedAt: processStartTime(process.pid) }
   try {
-    makeDirectory()
+    createDirectory()
     const written = writeTemporary(own)
     try {
       linkSync(written, file)
@@ -128,7 +128,7 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
   }
-  return startOf(pid) === startedAt
+  return processStartTime(pid) === startedAt
 }
 
 /**
@@ -163,4 +163,4 @@ function filesIn(path: string): string[] {
 }
 
 /** Returns the start time of a process in clock ticks, or an empty string without /proc. */
-const startOf = (pid: number): string => processFields(pid)[19] ?? ''
+const processStartTime = (pid: number): string => processFields(pid)[19] ?? ''

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest'
 import {
   flag,
   hosts,
-  many,
-  one,
+  repeatable,
+  single,
   optional,
   parseOptions,
   type ScriptOptions,
@@ -12,12 +12,12 @@ import {
 
 const table = {
   list: flag('List.'),
-  topic: one('The topic.'),
-  'topic-id': one('Its id.'),
-  config: { ...many('A setting.'), letter: 'f' },
+  topic: single('The topic.'),
+  'topic-id': single('Its id.'),
+  config: { ...repeatable('A setting.'), letter: 'f' },
   'broker-list': hosts('The brokers.'),
   'compression-codec': optional('The codec.'),
-  time: one('The time.'),
+  time: single('The time.'),
 }
 
 const parse = (line: string): ScriptOptions =>

@@ -18,7 +18,7 @@ export interface BatchSource {
    * Returns the next batch, or null if there is nothing to send now. `partitionIndex` is the
    * position in the producer's list of partitions.
    */
-  take(at: number, sequence: number, nowMs: number): LoadBatch | null
+  take(partitionIndex: number, sequence: number, nowMs: number): LoadBatch | null
   readonly isDone: boolean
   stop(): void
 }
@@ -26,8 +26,8 @@ export interface BatchSource {
 /** Cycles through prepared batches at an unlimited rate until `records` records have been taken. */
 export class PreparedSource implements BatchSource {
   readonly #batches: readonly LoadBatch[]
-  readonly #rest: (recordCount: number) => PreparedBatch
-  #left: number
+  readonly #finalBatch: (recordCount: number) => PreparedBatch
+  #recordsLeft: number
   #next = 0
 
   constructor(
@@ -36,25 +36,25 @@ export class PreparedSource implements BatchSource {
     rest: (recordCount: number) => PreparedBatch,
   ) {
     this.#batches = batches.map(loadBatch)
-    this.#left = records
-    this.#rest = rest
+    this.#recordsLeft = records
+    this.#finalBatch = rest
   }
 
   get isDone(): boolean {
-    return this.#left <= 0
+    return this.#recordsLeft <= 0
   }
 
   take(): LoadBatch | null {
-    if (this.#left <= 0) return null
+    if (this.#recordsLeft <= 0) return null
     let batch = this.#batches[this.#next] as LoadBatch
-    if (batch.recordCount > this.#left) batch = loadBatch(this.#rest(this.#left))
+    if (batch.recordCount > this.#recordsLeft) batch = loadBatch(this.#finalBatch(this.#recordsLeft))
     this.#next = this.#next + 1 === this.#batches.length ? 0 : this.#next + 1
-    this.#left -= batch.recordCount
+    this.#recordsLeft -= batch.recordCount
     return batch
   }
 
   stop(): void {
-    this.#left = 0
+    this.#recordsLeft = 0
   }
 }
 
@@ -91,7 +91,7 @@ export interface ScheduleOptions {
 const waitingBytesMax = 32 * 1024 * 1024
 
 /** How long to wait before rechecking a full buffer. */
-const fullPauseMs = 5
+const bufferFullBackoffMs = 5
 
 interface Queue {
   readonly dueMs: number[]
@@ -156,7 +156,7 @@ export class ScheduledSource implements BatchSource {
       dueMs = this.#startMs + this.#scheduled * intervalMs
     }
     let nextMs = this.#scheduled < this.#records ? dueMs : Infinity
-    if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + fullPauseMs
+    if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + bufferFullBackoffMs
     if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) {
       for (const queue of this.#queues) {
         const lingerEndMs = (queue.dueMs[0] ?? Infinity) + this.#options.lingerMs
@@ -177,8 +177,8 @@ export class ScheduledSource implements BatchSource {
     return this.#partition
   }
 
-  take(at: number, sequence: number, nowMs: number): LoadBatch | null {
-    const queue = this.#queues[at] as Queue
+  take(partitionIndex: number, sequence: number, nowMs: number): LoadBatch | null {
+    const queue = this.#queues[partitionIndex] as Queue
     const { lingerMs, batchBytes, compression, identity } = this.#options
     const firstMs = queue.dueMs[0]
     if (firstMs === undefined) return null

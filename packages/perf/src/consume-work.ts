@@ -12,31 +12,31 @@ import { LoadCluster } from './load-cluster.ts'
 import { LoadConsumer, type ConsumerHost } from './load-consumer.ts'
 import type { CheckedConsume } from './options.ts'
 import { Tally, type ProgressSample } from './tally.ts'
-import { sharesOf, type Membership, type Share, type Work, type WorkOutcome } from './work.ts'
+import { sharesOf, type Membership, type WorkShare, type Work, type WorkOutcome } from './work.ts'
 
 /** One consumer with a direct assignment, or this thread's share of the group members. */
 export class ConsumeWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedConsume
-  readonly #share: Share
-  readonly #notify: (membership: Membership) => void
+  readonly #share: WorkShare
+  readonly #onJoined: (membership: Membership) => void
   readonly #tally = new Tally()
   readonly #cluster: LoadCluster
-  readonly #settle: PromiseWithResolvers<void>
+  readonly #completion: PromiseWithResolvers<void>
   readonly #members: GroupReader[] = []
   #consumer: LoadConsumer | null = null
   #settings: FetchSettings | null = null
-  #stop: NodeJS.Timeout | null = null
+  #stopTimer: NodeJS.Timeout | null = null
   /** The end offsets at the start of the run, by topic and partition. */
   #ends: Map<string, number> | null = null
 
-  constructor(options: CheckedConsume, share: Share, onJoined: (membership: Membership) => void) {
+  constructor(options: CheckedConsume, share: WorkShare, onJoined: (membership: Membership) => void) {
     this.#options = options
     this.#share = share
-    this.#notify = onJoined
+    this.#onJoined = onJoined
     this.#cluster = new LoadCluster(options)
-    this.#settle = Promise.withResolvers<void>()
-    this.done = this.#settle.promise
+    this.#completion = Promise.withResolvers<void>()
+    this.done = this.#completion.promise
     this.done.catch(() => {})
   }
 
@@ -52,14 +52,14 @@ export class ConsumeWork implements Work {
       maxBytes: this.#options.fetchMaxBytes,
       partitionMaxBytes: this.#options.partitionMaxBytes,
     }
-    if (untilEnd) this.#ends = await this.#offsets(latest)
+    if (untilEnd) this.#ends = await this.#fetchOffsets(latest)
     if (group !== undefined) {
-      const starts = await this.#offsets(fromBeginning ? earliest : latest)
+      const starts = await this.#fetchOffsets(fromBeginning ? earliest : latest)
       for (const member of sharesOf(this.#options.members, this.#share))
         this.#members.push(this.#member(group, member, starts))
       return
     }
-    const starts = await this.#offsets(fromBeginning ? earliest : latest)
+    const starts = await this.#fetchOffsets(fromBeginning ? earliest : latest)
     const positions = topics.flatMap(topic =>
       this.#cluster
         .partitions(topic)
@@ -73,7 +73,7 @@ export class ConsumeWork implements Work {
     return { topic: this.#cluster.topic(topic), partition, nextOffset, highWatermark: -1 }
   }
 
-  async #offsets(timestamp: number): Promise<Map<string, number>> {
+  async #fetchOffsets(timestamp: number): Promise<Map<string, number>> {
     const found = new Map<string, number>()
     for (const topic of this.#options.topics) {
       const partitions = this.#cluster.partitions(topic)
@@ -98,8 +98,8 @@ export class ConsumeWork implements Work {
       layout: topic => this.#cluster.layout(topic),
       refresh: () => this.#cluster.refresh(),
       resetOffset: position => this.#resetOffset(position),
-      onFatal: error => this.#settle.reject(error),
-      onRead: (records, bytes) => this.#read(records, bytes),
+      onFatal: error => this.#completion.reject(error),
+      onRead: (records, bytes) => this.#onRead(records, bytes),
       onThrottled: ms => (this.#tally.throttledMs += ms),
       onError: name => this.#tally.error(name),
       reader: (events: FetchEvents) => new FetchParser(settings.version, events),
@@ -116,20 +116,20 @@ export class ConsumeWork implements Work {
       group,
       topics,
       onJoined: (generationId, partitions) =>
-        this.#notify({
+        this.#onJoined({
           member: index,
           generationId,
           partitions,
           atMs: performance.timeOrigin + performance.now(),
         }),
-      onFatal: error => this.#settle.reject(error),
+      onFatal: error => this.#completion.reject(error),
       positionOf: (topic, partition, committed) =>
         this.#position(topic, partition, committed ?? starts.get(key(topic, partition)) ?? 0),
       consumerOf: positions => new LoadConsumer(settings, this.#host(settings), positions),
     })
   }
 
-  #read(records: number, bytes: number): void {
+  #onRead(records: number, bytes: number): void {
     this.#tally.count(records, bytes, performance.now())
     this.#tally.requests++
     const { numRecords } = this.#options
@@ -139,9 +139,9 @@ export class ConsumeWork implements Work {
         readTotal === null
           ? this.#tally.totalRecords
           : Number(Atomics.add(readTotal, 0, BigInt(records))) + records
-      if (total >= numRecords) this.#settle.resolve()
+      if (total >= numRecords) this.#completion.resolve()
     }
-    if (this.#isAtEnd()) this.#settle.resolve()
+    if (this.#isAtEnd()) this.#completion.resolve()
   }
 
   #isAtEnd(): boolean {
@@ -161,37 +161,37 @@ export class ConsumeWork implements Work {
   }
 
   start(): void {
-    if (this.#options.group === undefined) this.#begin()
+    if (this.#options.group === undefined) this.#startMeasurement()
     for (const member of this.#members) member.start()
     this.#consumer?.start()
   }
 
   formed(): void {
-    this.#begin()
+    this.#startMeasurement()
     for (const member of this.#members) member.formed()
   }
 
   /** Starts the measurement window. */
-  #begin(): void {
-    if (this.#stop !== null) return
+  #startMeasurement(): void {
+    if (this.#stopTimer !== null) return
     this.#tally.fromMs = performance.now()
     const { durationMs } = this.#options
     if (durationMs !== undefined) {
       this.#tally.untilMs = this.#tally.fromMs + durationMs
-      this.#stop = setTimeout(() => this.#settle.resolve(), durationMs)
+      this.#stopTimer = setTimeout(() => this.#completion.resolve(), durationMs)
     }
-    if (this.#consumer !== null && this.#isAtEnd()) this.#settle.resolve()
+    if (this.#consumer !== null && this.#isAtEnd()) this.#completion.resolve()
   }
 
   stop(): void {
-    this.#settle.resolve()
+    this.#completion.resolve()
   }
 
   tick(nowMs: number): void {
     this.#consumer?.checkTimeouts(nowMs)
     for (const member of this.#members) member.checkTimeouts(nowMs)
     // Idle members and empty partitions never trigger the end check in `#read`.
-    if (this.#members.length > 0 && this.#isAtEnd()) this.#settle.resolve()
+    if (this.#members.length > 0 && this.#isAtEnd()) this.#completion.resolve()
   }
 
   beat(): ProgressSample {
@@ -199,7 +199,7 @@ export class ConsumeWork implements Work {
   }
 
   async close(): Promise<void> {
-    if (this.#stop !== null) clearTimeout(this.#stop)
+    if (this.#stopTimer !== null) clearTimeout(this.#stopTimer)
     this.#consumer?.close()
     await Promise.all(this.#members.map(member => member.close()))
     await this.#cluster.client.close()

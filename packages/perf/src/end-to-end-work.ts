@@ -7,7 +7,7 @@ import { stampBytes, type CheckedEndToEnd } from './options.ts'
 import { ProduceWork } from './produce-work.ts'
 import { RecordReader } from './record-reader.ts'
 import { Tally, type ProgressSample } from './tally.ts'
-import type { Share, Work, WorkOutcome } from './work.ts'
+import type { WorkShare, Work, WorkOutcome } from './work.ts'
 
 /** An acknowledged record that is not read within this time counts as lost. */
 const readTimeoutMs = 10_000
@@ -21,25 +21,25 @@ export class EndToEndWork implements Work {
   readonly #options: CheckedEndToEnd
   readonly #produce: ProduceWork
   readonly #tally = new Tally()
-  readonly #settle: PromiseWithResolvers<void>
+  readonly #completion: PromiseWithResolvers<void>
   /** Each value starts with this random run id, followed by its scheduled send time. */
   readonly #runId = randomBytes(timeAt)
   #consumer: LoadConsumer | null = null
   #isProduced = false
-  #late: NodeJS.Timeout | null = null
+  #readTimer: NodeJS.Timeout | null = null
 
-  constructor(options: CheckedEndToEnd, share: Share) {
+  constructor(options: CheckedEndToEnd, share: WorkShare) {
     this.#options = options
     this.#produce = new ProduceWork(options, share, {
       recordOf: dueMs => this.#value(dueMs),
       isQuiet: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
     })
-    this.#settle = Promise.withResolvers<void>()
-    this.done = this.#settle.promise
+    this.#completion = Promise.withResolvers<void>()
+    this.done = this.#completion.promise
     this.done.catch(() => {})
     void this.#produce.done.then(
-      () => this.#produced(),
-      error => this.#settle.reject(error),
+      () => this.#onProduceDone(),
+      error => this.#completion.reject(error),
     )
   }
 
@@ -70,12 +70,12 @@ export class EndToEndWork implements Work {
       {
         layout: name => cluster.layout(name),
         refresh: () => cluster.refresh(),
-        onFatal: error => this.#settle.reject(error),
+        onFatal: error => this.#completion.reject(error),
         onRead: () => this.#tally.requests++,
         onThrottled: ms => (this.#tally.throttledMs += ms),
         onError: name => this.#tally.error(name),
         reader: events =>
-          new RecordReader(version, events, (bytes, at, length) => this.#read(bytes, at, length)),
+          new RecordReader(version, events, (bytes, at, length) => this.#onValue(bytes, at, length)),
       },
       partitions.map(partition => ({
         topic: cluster.topic(topic),
@@ -88,7 +88,7 @@ export class EndToEndWork implements Work {
   }
 
   /** Counts a record if it belongs to this run. */
-  #read(bytes: Uint8Array, at: number, length: number): void {
+  #onValue(bytes: Uint8Array, at: number, length: number): void {
     if (length < stampBytes) return
     for (let index = 0; index < timeAt; index++)
       if (bytes[at + index] !== this.#runId[index]) return
@@ -97,23 +97,23 @@ export class EndToEndWork implements Work {
     this.#tally.count(1, length, dueMs)
     this.#tally.lastMs = nowMs
     this.#tally.recordLatency(nowMs - dueMs, 1, dueMs)
-    this.#check()
+    this.#finishIfAllRead()
   }
 
-  #produced(): void {
+  #onProduceDone(): void {
     this.#isProduced = true
-    this.#late = setTimeout(() => {
+    this.#readTimer = setTimeout(() => {
       const missing = this.#produce.tally.totalRecords - this.#tally.totalRecords
-      this.#settle.reject(
+      this.#completion.reject(
         new Error(`${missing} acknowledged records were not read within ${readTimeoutMs} ms.`),
       )
     }, readTimeoutMs)
-    this.#check()
+    this.#finishIfAllRead()
   }
 
-  #check(): void {
+  #finishIfAllRead(): void {
     if (this.#isProduced && this.#tally.totalRecords >= this.#produce.tally.totalRecords)
-      this.#settle.resolve()
+      this.#completion.resolve()
   }
 
   start(): void {
@@ -139,7 +139,7 @@ export class EndToEndWork implements Work {
   }
 
   async close(): Promise<void> {
-    if (this.#late !== null) clearTimeout(this.#late)
+    if (this.#readTimer !== null) clearTimeout(this.#readTimer)
     this.#consumer?.close()
     await this.#produce.close()
   }

@@ -155,12 +155,12 @@ export class FetchParser {
   #at = 0
   #end = 0
   /** Buffers the start of fields that continue in the next chunk. */
-  readonly #rest = Buffer.allocUnsafeSlow(fieldsBytesMax)
-  #restBytes = 0
+  readonly #partial = Buffer.allocUnsafeSlow(fieldsBytesMax)
+  #partialBytes = 0
   /** Bytes to be skipped before the next step. */
   #skip = 0
   /** The batch whose header has been read. It is reported once its records have been skipped. */
-  #arriving: FetchedBatch | null = null
+  #pendingBatch: FetchedBatch | null = null
   #correlationId = 0
   #errorCode = 0
   #throttleMs = 0
@@ -176,20 +176,20 @@ export class FetchParser {
 
   push(bytes: Buffer, end: number): void {
     let at = 0
-    while (this.#restBytes > 0) {
+    while (this.#partialBytes > 0) {
       // Parse fields that span chunks from a copy, extended with the start of this chunk.
-      const kept = this.#restBytes
+      const kept = this.#partialBytes
       const added = Math.min(end - at, copyBytes, fieldsBytesMax - kept)
       if (added === 0 && at < end)
         throw new ConnectionError('malformed Fetch response: a field is too long')
-      bytes.copy(this.#rest, kept, at, at + added)
-      this.#restBytes = 0
-      const readTo = this.#read(this.#rest, 0, kept + added, kept)
+      bytes.copy(this.#partial, kept, at, at + added)
+      this.#partialBytes = 0
+      const readTo = this.#read(this.#partial, 0, kept + added, kept)
       if (readTo < kept) {
         // The copied bytes do not complete the fields yet.
-        this.#restBytes = kept + added
-        if (readTo > 0) this.#rest.copyWithin(0, readTo, kept + added)
-        this.#restBytes -= readTo
+        this.#partialBytes = kept + added
+        if (readTo > 0) this.#partial.copyWithin(0, readTo, kept + added)
+        this.#partialBytes -= readTo
         if (at + added === end) return
         at += added
         continue
@@ -200,15 +200,15 @@ export class FetchParser {
     const left = end - readTo
     if (left > fieldsBytesMax)
       throw new ConnectionError('malformed Fetch response: a field is too long')
-    bytes.copy(this.#rest, 0, readTo, end)
-    this.#restBytes = left
+    bytes.copy(this.#partial, 0, readTo, end)
+    this.#partialBytes = left
   }
 
   /**
    * Runs parser steps until it reaches `stopAt` or runs out of bytes. Returns where the next step
    * starts.
    */
-  #read(bytes: Buffer, from: number, end: number, enough: number): number {
+  #read(bytes: Buffer, from: number, end: number, stopAt: number): number {
     this.#bytes = bytes
     this.#at = from
     this.#end = end
@@ -216,23 +216,23 @@ export class FetchParser {
       const skipped = Math.min(this.#skip, this.#end - this.#at)
       this.#at += skipped
       this.#skip -= skipped
-      if (this.#skip === 0 && this.#arriving !== null) {
-        this.#events.onBatch(this.#arriving)
-        this.#arriving = null
+      if (this.#skip === 0 && this.#pendingBatch !== null) {
+        this.#events.onBatch(this.#pendingBatch)
+        this.#pendingBatch = null
       }
-      if (this.#skip > 0 || this.#at >= enough) return this.#at
-      const begunAt = this.#at
+      if (this.#skip > 0 || this.#at >= stopAt) return this.#at
+      const stepStart = this.#at
       try {
         this.#step()
       } catch (error) {
         if (error !== incompleteField) throw error
-        this.#at = begunAt
-        return begunAt
+        this.#at = stepStart
+        return stepStart
       }
     }
   }
 
-  #need(count: number): number {
+  #consume(count: number): number {
     const at = this.#at
     if (at + count > this.#end) throw incompleteField
     this.#at = at + count
@@ -240,19 +240,19 @@ export class FetchParser {
   }
 
   #int8(): number {
-    return this.#bytes[this.#need(1)] as number
+    return this.#bytes[this.#consume(1)] as number
   }
 
   #int16(): number {
-    return this.#bytes.readInt16BE(this.#need(2))
+    return this.#bytes.readInt16BE(this.#consume(2))
   }
 
   #int32(): number {
-    return int32At(this.#bytes, this.#need(4))
+    return int32At(this.#bytes, this.#consume(4))
   }
 
   #int64(): number {
-    const at = this.#need(8)
+    const at = this.#consume(8)
     return int32At(this.#bytes, at) * 4294967296 + uint32At(this.#bytes, at + 4)
   }
 
@@ -269,7 +269,7 @@ export class FetchParser {
   #tags(): void {
     for (let left = this.#uvarint(); left > 0; left--) {
       this.#uvarint()
-      this.#need(this.#uvarint())
+      this.#consume(this.#uvarint())
     }
   }
 
@@ -291,8 +291,8 @@ export class FetchParser {
   #beginTopic(): void {
     const topic =
       this.#version >= topicIdVersion
-        ? this.#bytes.toString('base64url', this.#need(16), this.#at)
-        : this.#bytes.toString('utf8', this.#need(this.#uvarint() - 1), this.#at)
+        ? this.#bytes.toString('base64url', this.#consume(16), this.#at)
+        : this.#bytes.toString('utf8', this.#consume(this.#uvarint() - 1), this.#at)
     const partitions = this.#uvarint() - 1
     this.#topic = topic
     this.#partitionsLeft = partitions
@@ -307,7 +307,7 @@ export class FetchParser {
     this.#int64()
     const aborted = this.#uvarint() - 1
     for (let left = aborted; left > 0; left--) {
-      this.#need(16)
+      this.#consume(16)
       this.#tags()
     }
     this.#int32()
@@ -324,7 +324,7 @@ export class FetchParser {
       this.#skipRecords(this.#recordsLeft)
       return
     }
-    const at = this.#need(BATCH_OVERHEAD)
+    const at = this.#consume(BATCH_OVERHEAD)
     const bytes = this.#bytes
     const sizeBytes = int32At(bytes, at + 8) + 12
     if (sizeBytes < BATCH_OVERHEAD)
@@ -332,7 +332,7 @@ export class FetchParser {
     if (sizeBytes <= this.#recordsLeft) {
       const baseOffset = int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
       const isControl = ((bytes[at + attributesAt + 1] as number) & controlBit) !== 0
-      this.#arriving = {
+      this.#pendingBatch = {
         baseOffset,
         lastOffset: baseOffset + int32At(bytes, at + 23),
         recordCount: isControl ? 0 : int32At(bytes, at + 57),

@@ -33,8 +33,8 @@ export class GroupReader {
   #owned: readonly FetchPosition[] = []
   #isFormed = false
   #isClosed = false
-  #check: NodeJS.Timeout | null = null
-  #working: Promise<void> | null = null
+  #rejoinTimer: NodeJS.Timeout | null = null
+  #pendingStep: Promise<void> | null = null
 
   constructor(options: GroupReaderOptions) {
     const { bootstrapServers, clientId, security, group, topics } = options
@@ -63,15 +63,15 @@ export class GroupReader {
 
   /** Rejoins if necessary and starts fetching once the group has formed. Calls never overlap. */
   #advance(): void {
-    if (this.#isClosed || this.#working !== null) return
-    if (this.#check !== null) clearTimeout(this.#check)
-    this.#working = this.#step()
+    if (this.#isClosed || this.#pendingStep !== null) return
+    if (this.#rejoinTimer !== null) clearTimeout(this.#rejoinTimer)
+    this.#pendingStep = this.#step()
       .catch((error: unknown) => {
         if (!this.#isClosed) this.#options.onFatal(error as Error)
       })
       .finally(() => {
-        this.#working = null
-        if (!this.#isClosed) this.#check = setTimeout(() => this.#advance(), rejoinCheckMs)
+        this.#pendingStep = null
+        if (!this.#isClosed) this.#rejoinTimer = setTimeout(() => this.#advance(), rejoinCheckMs)
       })
   }
 
@@ -108,8 +108,8 @@ export class GroupReader {
 
   async close(): Promise<void> {
     this.#isClosed = true
-    if (this.#check !== null) clearTimeout(this.#check)
-    await this.#working
+    if (this.#rejoinTimer !== null) clearTimeout(this.#rejoinTimer)
+    await this.#pendingStep
     await this.#release()
     await this.#member.leave()
     await this.#client.close()

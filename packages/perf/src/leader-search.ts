@@ -1,4 +1,4 @@
-export interface LeaderSearchOptions {
+export interface MetadataRefresherOptions {
   readonly backoffMs: number
   readonly refresh: () => Promise<void>
   /** Connects to the current leaders and resumes the load. */
@@ -10,19 +10,19 @@ export interface LeaderSearchOptions {
  * Refreshes the leader metadata after a backoff when a connection or request fails. Refreshes never
  * overlap.
  */
-export class LeaderSearch {
-  readonly #options: LeaderSearchOptions
-  #pause: NodeJS.Timeout | null = null
+export class MetadataRefresher {
+  readonly #options: MetadataRefresherOptions
+  #backoffTimer: NodeJS.Timeout | null = null
   #isRefreshing = false
   #isClosed = false
 
-  constructor(options: LeaderSearchOptions) {
+  constructor(options: MetadataRefresherOptions) {
     this.#options = options
   }
 
   /** True during the backoff before a refresh. */
   get isPausing(): boolean {
-    return this.#pause !== null
+    return this.#backoffTimer !== null
   }
 
   get isClosed(): boolean {
@@ -30,9 +30,9 @@ export class LeaderSearch {
   }
 
   request(): void {
-    if (this.#pause !== null || this.#isRefreshing || this.#isClosed) return
-    this.#pause = setTimeout(() => {
-      this.#pause = null
+    if (this.#backoffTimer !== null || this.#isRefreshing || this.#isClosed) return
+    this.#backoffTimer = setTimeout(() => {
+      this.#backoffTimer = null
       this.#isRefreshing = true
       void this.#refresh()
     }, this.#options.backoffMs)
@@ -40,7 +40,7 @@ export class LeaderSearch {
 
   close(): void {
     this.#isClosed = true
-    if (this.#pause !== null) clearTimeout(this.#pause)
+    if (this.#backoffTimer !== null) clearTimeout(this.#backoffTimer)
   }
 
   async #refresh(): Promise<void> {

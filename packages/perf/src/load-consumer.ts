@@ -9,7 +9,7 @@ import {
   type FetchSettings,
   type FetchedBatch,
 } from './fetch-format.ts'
-import { LeaderSearch } from './leader-search.ts'
+import { MetadataRefresher } from './leader-search.ts'
 import type { Layout } from './load-producer.ts'
 import { openChannel } from './raw-socket.ts'
 
@@ -30,7 +30,7 @@ export interface ConsumerHost {
   readonly reader: (events: FetchEvents) => { push(bytes: Buffer, end: number): void }
 }
 
-interface Link {
+interface BrokerConnection {
   readonly nodeId: number
   positions: FetchPosition[]
   request: FetchRequest | null
@@ -56,21 +56,21 @@ export class LoadConsumer {
   readonly #host: ConsumerHost
   readonly #positions: readonly FetchPosition[]
   readonly #byKey: ReadonlyMap<string, FetchPosition>
-  readonly #links = new Map<number, Link>()
+  readonly #connections = new Map<number, BrokerConnection>()
   readonly #outOfRange = new Set<FetchPosition>()
   #nextCorrelationId = 1
-  readonly #search: LeaderSearch
+  readonly #refresher: MetadataRefresher
 
   constructor(settings: FetchSettings, host: ConsumerHost, positions: readonly FetchPosition[]) {
     this.#settings = settings
     this.#host = host
     this.#positions = positions
-    this.#search = new LeaderSearch({
+    this.#refresher = new MetadataRefresher({
       backoffMs: retryBackoffMs,
       refresh: host.refresh,
       refreshed: async () => {
         await this.#resetOffsets()
-        this.#arrange()
+        this.#assignToLeaders()
         await this.#connectAll()
         this.start()
       },
@@ -89,47 +89,47 @@ export class LoadConsumer {
   }
 
   open(): Promise<void> {
-    this.#arrange()
+    this.#assignToLeaders()
     return this.#connectAll()
   }
 
   async #connectAll(): Promise<void> {
-    await Promise.all([...this.#links.values()].map(link => this.#connect(link)))
+    await Promise.all([...this.#connections.values()].map(connection => this.#connect(connection)))
   }
 
   /** Sends the first fetches. Each response triggers the next fetch. */
   start(): void {
-    for (const link of this.#links.values()) this.#fetch(link)
+    for (const connection of this.#connections.values()) this.#fetch(connection)
   }
 
   close(): void {
-    this.#search.close()
-    for (const link of this.#links.values()) {
-      link.socket?.close()
-      this.#notify(link)
+    this.#refresher.close()
+    for (const connection of this.#connections.values()) {
+      connection.socket?.close()
+      this.#reportRead(connection)
     }
   }
 
   checkTimeouts(nowMs: number): void {
-    for (const link of this.#links.values()) {
-      const { sentMs } = link
+    for (const connection of this.#connections.values()) {
+      const { sentMs } = connection
       if (sentMs !== null && nowMs - sentMs > responseTimeoutMs + this.#settings.maxWaitMs)
-        this.#broken(link)
+        this.#onDisconnect(connection)
     }
   }
 
-  #arrange(): void {
-    for (const link of this.#links.values()) link.positions = []
+  #assignToLeaders(): void {
+    for (const connection of this.#connections.values()) connection.positions = []
     for (const position of this.#positions) {
       const { leaders } = this.#host.layout(position.topic.topic)
       const nodeId = leaders.get(position.partition) ?? -1
       if (nodeId < 0) {
-        this.#search.request()
+        this.#refresher.request()
         continue
       }
-      let link = this.#links.get(nodeId)
-      if (link === undefined) {
-        link = {
+      let connection = this.#connections.get(nodeId)
+      if (connection === undefined) {
+        connection = {
           nodeId,
           positions: [],
           request: null,
@@ -139,54 +139,54 @@ export class LoadConsumer {
           records: 0,
           bytes: 0,
         }
-        this.#links.set(nodeId, link)
+        this.#connections.set(nodeId, connection)
       }
-      link.positions.push(position)
+      connection.positions.push(position)
     }
-    for (const link of this.#links.values()) link.request = null
+    for (const connection of this.#connections.values()) connection.request = null
   }
 
-  async #connect(link: Link): Promise<void> {
-    if (link.isOpening || link.socket !== null || link.positions.length === 0) return
-    link.isOpening = true
+  async #connect(connection: BrokerConnection): Promise<void> {
+    if (connection.isOpening || connection.socket !== null || connection.positions.length === 0) return
+    connection.isOpening = true
     try {
-      const [first] = link.positions as [FetchPosition]
-      const address = this.#host.layout(first.topic.topic).addresses.get(link.nodeId)
+      const [first] = connection.positions as [FetchPosition]
+      const address = this.#host.layout(first.topic.topic).addresses.get(connection.nodeId)
       if (address === undefined)
-        throw new ConnectionError(`broker ${link.nodeId} is not in the list of live brokers`)
-      const reader = this.#host.reader(this.#events(link))
+        throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
+      const reader = this.#host.reader(this.#events(connection))
       const socket = await openChannel(address, this.#settings, {
         onBytes: (bytes, end) => reader.push(bytes, end),
-        onWritable: () => this.#fetch(link),
-        onBroken: () => this.#broken(link),
+        onWritable: () => this.#fetch(connection),
+        onBroken: () => this.#onDisconnect(connection),
       })
-      if (this.#search.isClosed) socket.close()
-      else link.socket = socket
+      if (this.#refresher.isClosed) socket.close()
+      else connection.socket = socket
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       this.#host.onError('disconnected')
-      this.#search.request()
+      this.#refresher.request()
     } finally {
-      link.isOpening = false
+      connection.isOpening = false
     }
   }
 
-  #fetch(link: Link): void {
-    const { socket, positions } = link
-    if (this.#search.isClosed || socket === null || link.sentMs !== null || positions.length === 0)
+  #fetch(connection: BrokerConnection): void {
+    const { socket, positions } = connection
+    if (this.#refresher.isClosed || socket === null || connection.sentMs !== null || positions.length === 0)
       return
     if (!socket.mayWrite(true)) return
-    const isCrowded = positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
+    const exceedsMaxBytes = positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
     // Rotate the partitions, so that those that do not fit in one response are not starved.
-    if (isCrowded) positions.push(...positions.splice(0, Math.ceil(positions.length / 2)))
-    if (link.request === null || isCrowded)
-      link.request = new FetchRequest(this.#settings, positions)
+    if (exceedsMaxBytes) positions.push(...positions.splice(0, Math.ceil(positions.length / 2)))
+    if (connection.request === null || exceedsMaxBytes)
+      connection.request = new FetchRequest(this.#settings, positions)
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fffffff
-    link.sentMs = performance.now()
-    socket.write([link.request.renew(this.#nextCorrelationId)])
+    connection.sentMs = performance.now()
+    socket.write([connection.request.renew(this.#nextCorrelationId)])
   }
 
-  #events(link: Link): FetchEvents {
+  #events(connection: BrokerConnection): FetchEvents {
     let position: FetchPosition | null = null
     return {
       onPartition: (topic, partition, highWatermark) => {
@@ -203,18 +203,18 @@ export class LoadConsumer {
         // A fetch may begin in the middle of a batch. If that batch was compacted, this count is an
         // estimate.
         const before = batch.baseOffset >= from ? 0 : from - batch.baseOffset
-        link.records += Math.max(0, batch.recordCount - before)
-        link.bytes += batch.sizeBytes
+        connection.records += Math.max(0, batch.recordCount - before)
+        connection.bytes += batch.sizeBytes
         position.nextOffset = batch.lastOffset + 1
         return from
       },
       onEnd: (_correlationId, errorCode, throttleMs) => {
-        link.sentMs = null
+        connection.sentMs = null
         if (throttleMs > 0) this.#host.onThrottled(throttleMs)
-        link.socket?.throttle(throttleMs)
+        connection.socket?.throttle(throttleMs)
         if (errorCode !== errorCodes.NONE) this.#onError(undefined, errorCode)
-        this.#notify(link)
-        if (errorCode === errorCodes.NONE && !this.#search.isPausing) this.#fetch(link)
+        this.#reportRead(connection)
+        if (errorCode === errorCodes.NONE && !this.#refresher.isPausing) this.#fetch(connection)
       },
     }
   }
@@ -223,10 +223,10 @@ export class LoadConsumer {
    * Reports the records read so far. The positions have advanced even if the response never
    * completes.
    */
-  #notify(link: Link): void {
-    const { records, bytes } = link
-    link.records = 0
-    link.bytes = 0
+  #reportRead(connection: BrokerConnection): void {
+    const { records, bytes } = connection
+    connection.records = 0
+    connection.bytes = 0
     if (bytes > 0) this.#host.onRead(records, bytes)
   }
 
@@ -240,14 +240,14 @@ export class LoadConsumer {
   #onError(position: FetchPosition | undefined, errorCode: number): void {
     const info = errorInfo(errorCode)
     this.#host.onError(info.name)
-    const isDeleted = errorCode === errorCodes.OFFSET_OUT_OF_RANGE && position !== undefined
-    if (isDeleted && this.#host.resetOffset !== undefined) {
+    const isOutOfRange = errorCode === errorCodes.OFFSET_OUT_OF_RANGE && position !== undefined
+    if (isOutOfRange && this.#host.resetOffset !== undefined) {
       this.#outOfRange.add(position)
-      this.#search.request()
+      this.#refresher.request()
       return
     }
     if (info.retriable || errorCode === errorCodes.FENCED_LEADER_EPOCH) {
-      this.#search.request()
+      this.#refresher.request()
       return
     }
     const where =
@@ -257,12 +257,12 @@ export class LoadConsumer {
     this.#host.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`))
   }
 
-  #broken(link: Link): void {
-    link.socket?.close()
-    link.socket = null
-    link.sentMs = null
-    this.#notify(link)
+  #onDisconnect(connection: BrokerConnection): void {
+    connection.socket?.close()
+    connection.socket = null
+    connection.sentMs = null
+    this.#reportRead(connection)
     this.#host.onError('disconnected')
-    this.#search.request()
+    this.#refresher.request()
   }
 }

@@ -3,7 +3,7 @@ import { errorCodes, errorInfo, sequenceAfter, BATCH_OVERHEAD } from '@trimaran/
 import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
 import type { Channel } from '@trimaran/client/channel'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
-import { LeaderSearch } from './leader-search.ts'
+import { MetadataRefresher } from './leader-search.ts'
 import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
@@ -34,7 +34,7 @@ export interface ProducerHost {
   readonly onFatal: (error: Error) => void
 }
 
-interface Lane {
+interface PartitionState {
   readonly partition: number
   /** The partition's position in the source's list. */
   readonly at: number
@@ -53,7 +53,7 @@ interface Lane {
 }
 
 interface PendingBatch {
-  readonly lane: Lane
+  readonly lane: PartitionState
   readonly batch: LoadBatch
   readonly sequence: number
   /** When the batch was first sent. */
@@ -61,22 +61,22 @@ interface PendingBatch {
 }
 
 /** An in-flight request. Its header buffer is not reused until the response arrives. */
-interface Slot {
+interface RequestSlot {
   readonly head: Buffer
   correlationId: number
   sentMs: number
   sendings: readonly PendingBatch[]
 }
 
-interface Link {
+interface BrokerConnection {
   readonly nodeId: number
-  lanes: Lane[]
+  lanes: PartitionState[]
   /** The partition index at which the next request starts collecting batches. */
   cursor: number
   socket: Channel | null
   isOpening: boolean
-  free: Slot[]
-  readonly inFlightSlots: Slot[]
+  free: RequestSlot[]
+  readonly inFlightSlots: RequestSlot[]
 }
 
 /** This limit is Kafka's max.request.size. */
@@ -90,10 +90,10 @@ export class LoadProducer {
   readonly #options: LoadProducerOptions
   readonly #host: ProducerHost
   readonly #source: BatchSource
-  readonly #lanes: readonly Lane[]
-  readonly #links = new Map<number, Link>()
+  readonly #partitions: readonly PartitionState[]
+  readonly #connections = new Map<number, BrokerConnection>()
   #nextCorrelationId = 1
-  readonly #search: LeaderSearch
+  readonly #refresher: MetadataRefresher
   #isDone = false
 
   constructor(
@@ -105,17 +105,17 @@ export class LoadProducer {
     this.#options = options
     this.#host = host
     this.#source = source
-    this.#search = new LeaderSearch({
+    this.#refresher = new MetadataRefresher({
       backoffMs: options.retryBackoffMs,
       refresh: host.refresh,
       refreshed: async () => {
-        this.#arrange()
+        this.#assignToLeaders()
         await this.#connectAll()
-        if (!this.#search.isClosed) this.fillAll()
+        if (!this.#refresher.isClosed) this.fillAll()
       },
       onFatal: host.onFatal,
     })
-    this.#lanes = partitions.map((partition, at) => ({
+    this.#partitions = partitions.map((partition, at) => ({
       partition,
       at,
       nextSequence: 0,
@@ -126,43 +126,43 @@ export class LoadProducer {
   }
 
   get hasInFlight(): boolean {
-    for (const lane of this.#lanes) if (lane.inFlight > 0 || lane.again.length > 0) return true
+    for (const state of this.#partitions) if (state.inFlight > 0 || state.again.length > 0) return true
     return false
   }
 
   /** Connects to the leaders. Connections that fail are retried in the background. */
   open(): Promise<void> {
-    this.#arrange()
+    this.#assignToLeaders()
     return this.#connectAll()
   }
 
   async #connectAll(): Promise<void> {
-    await Promise.all([...this.#links.values()].map(link => this.#connect(link)))
+    await Promise.all([...this.#connections.values()].map(connection => this.#connect(connection)))
   }
 
   close(): void {
-    this.#search.close()
-    for (const link of this.#links.values()) link.socket?.close()
+    this.#refresher.close()
+    for (const connection of this.#connections.values()) connection.socket?.close()
   }
 
   /** Assigns each partition to the connection of its leader. */
-  #arrange(): void {
+  #assignToLeaders(): void {
     const { leaders } = this.#host.layout()
-    for (const link of this.#links.values()) link.lanes = []
-    for (const lane of this.#lanes) {
-      const leader = leaders.get(lane.partition) ?? -1
+    for (const connection of this.#connections.values()) connection.lanes = []
+    for (const state of this.#partitions) {
+      const leader = leaders.get(state.partition) ?? -1
       if (leader < 0) {
-        this.#search.request()
+        this.#refresher.request()
         continue
       }
-      this.#link(leader).lanes.push(lane)
+      this.#connectionTo(leader).lanes.push(state)
     }
   }
 
-  #link(nodeId: number): Link {
-    let link = this.#links.get(nodeId)
-    if (link === undefined) {
-      link = {
+  #connectionTo(nodeId: number): BrokerConnection {
+    let connection = this.#connections.get(nodeId)
+    if (connection === undefined) {
+      connection = {
         nodeId,
         lanes: [],
         cursor: 0,
@@ -171,112 +171,112 @@ export class LoadProducer {
         free: [],
         inFlightSlots: [],
       }
-      this.#links.set(nodeId, link)
+      this.#connections.set(nodeId, connection)
     }
-    return link
+    return connection
   }
 
-  async #connect(link: Link): Promise<void> {
-    if (link.isOpening || link.socket !== null || link.lanes.length === 0) return
-    link.isOpening = true
+  async #connect(connection: BrokerConnection): Promise<void> {
+    if (connection.isOpening || connection.socket !== null || connection.lanes.length === 0) return
+    connection.isOpening = true
     try {
-      const address = this.#host.layout().addresses.get(link.nodeId)
+      const address = this.#host.layout().addresses.get(connection.nodeId)
       if (address === undefined)
-        throw new ConnectionError(`broker ${link.nodeId} is not in the list of live brokers`)
-      const frames = new FrameAssembler((bytes, at, end) => this.#onResponse(link, bytes, at, end))
+        throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
+      const frames = new FrameAssembler((bytes, at, end) => this.#onResponse(connection, bytes, at, end))
       const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
           frames.push(bytes, end)
           this.fillAll()
         },
         onWritable: () => this.fillAll(),
-        onBroken: error => this.#broken(link, error),
+        onBroken: error => this.#onDisconnect(connection, error),
       })
-      if (this.#search.isClosed) {
+      if (this.#refresher.isClosed) {
         socket.close()
         return
       }
-      link.socket = socket
+      connection.socket = socket
       // Allocate new header buffers, since the previous socket may still reference the old ones.
-      link.free = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
+      connection.free = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       this.#host.tally.error('disconnected')
-      this.#search.request()
+      this.#refresher.request()
     } finally {
-      link.isOpening = false
+      connection.isOpening = false
     }
   }
 
-  #slot(): Slot {
-    const partitions = Math.min(this.#options.partitionsPerRequest, this.#lanes.length)
+  #slot(): RequestSlot {
+    const partitions = Math.min(this.#options.partitionsPerRequest, this.#partitions.length)
     const bytes = this.#options.format.headBytesMax(partitions, BATCH_OVERHEAD)
     return { head: Buffer.allocUnsafeSlow(bytes), correlationId: 0, sentMs: 0, sendings: [] }
   }
 
   /** Sends the available batches on every connection that has a free request slot. */
   fillAll(): void {
-    for (const link of this.#links.values()) this.#fill(link)
-    this.#settle()
+    for (const connection of this.#connections.values()) this.#sendOn(connection)
+    this.#finishIfDone()
   }
 
-  #fill(link: Link): void {
+  #sendOn(connection: BrokerConnection): void {
     while (
-      link.free.length > 0 &&
-      link.socket?.mayWrite(link.inFlightSlots.length === 0) === true
+      connection.free.length > 0 &&
+      connection.socket?.mayWrite(connection.inFlightSlots.length === 0) === true
     ) {
       const nowMs = performance.now()
-      const sendings = this.#collect(link, nowMs)
-      if (sendings.length === 0) return
-      this.#send(link, link.socket, sendings, nowMs)
+      const batches = this.#collect(connection, nowMs)
+      if (batches.length === 0) return
+      this.#send(connection, connection.socket, batches, nowMs)
     }
   }
 
   /** Collects at most one batch per partition, round-robin. */
-  #collect(link: Link, nowMs: number): PendingBatch[] {
-    const { lanes } = link
-    const sendings: PendingBatch[] = []
+  #collect(connection: BrokerConnection, nowMs: number): PendingBatch[] {
+    const { lanes } = connection
+    const batches: PendingBatch[] = []
     const countMax = Math.min(lanes.length, this.#options.partitionsPerRequest)
     let bytes = 0
-    for (let step = 0; step < lanes.length && sendings.length < countMax; step++) {
+    for (let step = 0; step < lanes.length && batches.length < countMax; step++) {
       if (bytes > 0 && bytes + this.#options.batchBytes > requestBytesMax) break
-      const lane = lanes[(link.cursor + step) % lanes.length] as Lane
-      if (lane.inFlight > 0 && lane.nodeId !== link.nodeId) continue
-      const sending = this.#next(lane, nowMs)
-      if (sending === null) continue
-      sendings.push(sending)
-      bytes += sending.batch.sizeBytes
+      const state = lanes[(connection.cursor + step) % lanes.length] as PartitionState
+      if (state.inFlight > 0 && state.nodeId !== connection.nodeId) continue
+      const pending = this.#next(state, nowMs)
+      if (pending === null) continue
+      batches.push(pending)
+      bytes += pending.batch.sizeBytes
     }
-    const last = sendings.at(-1)
-    if (last !== undefined) link.cursor = (lanes.indexOf(last.lane) + 1) % lanes.length
-    return sendings
+    const last = batches.at(-1)
+    if (last !== undefined) connection.cursor = (lanes.indexOf(last.lane) + 1) % lanes.length
+    return batches
   }
 
-  #next(lane: Lane, nowMs: number): PendingBatch | null {
-    if (lane.again.length > 0) return lane.inFlight > 0 ? null : (lane.again.shift() ?? null)
-    const batch = this.#source.take(lane.at, lane.nextSequence, nowMs)
+  #next(state: PartitionState, nowMs: number): PendingBatch | null {
+    if (state.again.length > 0) return state.inFlight > 0 ? null : (state.again.shift() ?? null)
+    const batch = this.#source.take(state.at, state.nextSequence, nowMs)
     if (batch === null) return null
-    const sequence = lane.nextSequence
-    lane.nextSequence = sequenceAfter(sequence, batch.recordCount)
-    return { lane, batch, sequence, sinceMs: nowMs }
+    const sequence = state.nextSequence
+    state.nextSequence = sequenceAfter(sequence, batch.recordCount)
+    return { lane: state, batch, sequence, sinceMs: nowMs }
   }
 
-  #send(link: Link, socket: Channel, sendings: readonly PendingBatch[], nowMs: number): void {
-    const slot = link.free.pop() as Slot
+  #send(connection: BrokerConnection, socket: Channel, batches: readonly PendingBatch[], nowMs: number): void {
+    const slot = connection.free.pop() as RequestSlot
     const { format, acks } = this.#options
     const { head } = slot
     slot.correlationId = this.#nextCorrelationId
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fffffff
-    slot.sendings = sendings
+    slot.sendings = batches
     slot.sentMs = nowMs
     const parts: Buffer[] = []
     let bodyBytes = 0
     let from = 0
-    let at = format.begin(head, slot.correlationId, sendings.length)
-    for (const { lane, batch, sequence } of sendings) {
-      lane.inFlight++
-      lane.nodeId = link.nodeId
-      at = format.beginPartition(head, at, lane.partition, batch.sizeBytes)
+    let at = format.begin(head, slot.correlationId, batches.length)
+    for (const { lane: state, batch, sequence } of batches) {
+      state.inFlight++
+      state.nodeId = connection.nodeId
+      at = format.beginPartition(head, at, state.partition, batch.sizeBytes)
       if (batch.prepared !== null) at = batch.prepared.writeHead(head, at, sequence)
       parts.push(head.subarray(from, at), batch.body)
       bodyBytes += batch.body.length
@@ -286,33 +286,33 @@ export class LoadProducer {
     at = format.end(head, at, bodyBytes)
     parts.push(head.subarray(from, at))
     this.#host.tally.requests++
-    link.inFlightSlots.push(slot)
-    if (acks === 0) socket.write(parts, error => void (error ?? this.#written(link, slot)))
+    connection.inFlightSlots.push(slot)
+    if (acks === 0) socket.write(parts, error => void (error ?? this.#onWritten(connection, slot)))
     else socket.write(parts)
   }
 
   /** With acks=0, a batch counts as sent once the kernel has accepted it. */
-  #written(link: Link, slot: Slot): void {
-    const at = link.inFlightSlots.indexOf(slot)
+  #onWritten(connection: BrokerConnection, slot: RequestSlot): void {
+    const at = connection.inFlightSlots.indexOf(slot)
     if (at < 0) return
-    link.inFlightSlots.splice(at, 1)
+    connection.inFlightSlots.splice(at, 1)
     const nowMs = performance.now()
-    for (const sending of slot.sendings) this.#outcome(sending, 0, null, nowMs)
-    this.#release(link, slot)
+    for (const pending of slot.sendings) this.#onBatchResult(pending, 0, null, nowMs)
+    this.#release(connection, slot)
     this.fillAll()
   }
 
-  #release(link: Link, slot: Slot): void {
+  #release(connection: BrokerConnection, slot: RequestSlot): void {
     slot.sendings = []
-    link.free.push(slot)
+    connection.free.push(slot)
   }
 
-  #onResponse(link: Link, bytes: Buffer, at: number, end: number): void {
-    const slot = link.inFlightSlots[0]
+  #onResponse(connection: BrokerConnection, bytes: Buffer, at: number, end: number): void {
+    const slot = connection.inFlightSlots[0]
     if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
       throw new ConnectionError('received a response with an unexpected correlation id')
-    link.inFlightSlots.shift()
-    const { sendings } = slot
+    connection.inFlightSlots.shift()
+    const { sendings: batches } = slot
     const nowMs = performance.now()
     let resultCount = 0
     const throttleMs = this.#options.format.readResponse(
@@ -320,28 +320,28 @@ export class LoadProducer {
       at,
       end,
       (partition, code, message) => {
-        const sending = sendings.find(one => one.lane.partition === partition)
-        if (sending === undefined) return
+        const pending = batches.find(each => each.lane.partition === partition)
+        if (pending === undefined) return
         resultCount++
-        this.#outcome(sending, code, message, nowMs)
+        this.#onBatchResult(pending, code, message, nowMs)
       },
     )
-    if (resultCount !== sendings.length) {
+    if (resultCount !== batches.length) {
       this.#host.onFatal(new ClientError('A Produce response is missing a requested partition.'))
     }
     this.#host.tally.throttledMs += throttleMs
-    link.socket?.throttle(throttleMs)
-    this.#release(link, slot)
+    connection.socket?.throttle(throttleMs)
+    this.#release(connection, slot)
   }
 
-  #outcome(sending: PendingBatch, code: number, message: string | null, nowMs: number): void {
-    const { lane, batch } = sending
-    lane.inFlight--
+  #onBatchResult(pending: PendingBatch, code: number, message: string | null, nowMs: number): void {
+    const { lane: state, batch } = pending
+    state.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
       const { tally } = this.#host
       if (batch.dueMs === null) {
         tally.count(batch.recordCount, batch.payloadBytes, nowMs)
-        tally.recordLatency(nowMs - sending.sinceMs, batch.recordCount, nowMs)
+        tally.recordLatency(nowMs - pending.sinceMs, batch.recordCount, nowMs)
       } else {
         const recordBytes = batch.payloadBytes / batch.recordCount
         for (const dueMs of batch.dueMs) {
@@ -354,58 +354,58 @@ export class LoadProducer {
     }
     this.#host.tally.error(errorInfo(code).name)
     // This error is expected if an earlier batch is waiting to be retried.
-    const followsAnother =
+    const followsRetriedBatch =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
-      lane.again.some(other => isBefore(other.sequence, sending.sequence))
-    if (!errorInfo(code).retriable && !followsAnother) {
+      state.again.some(other => isBefore(other.sequence, pending.sequence))
+    if (!errorInfo(code).retriable && !followsRetriedBatch) {
       const text = outcomeText(code, message, { topic: this.#options.topic })
-      this.#host.onFatal(new ClientError(`Partition ${lane.partition}: ${text}`))
+      this.#host.onFatal(new ClientError(`Partition ${state.partition}: ${text}`))
       return
     }
-    this.#retry(sending, outcomeText(code, message), nowMs)
+    this.#retry(pending, outcomeText(code, message), nowMs)
   }
 
-  #retry(sending: PendingBatch, why: string, nowMs: number): void {
-    const { again } = sending.lane
-    if (nowMs - sending.sinceMs > this.#options.deliveryTimeoutMs) {
+  #retry(pending: PendingBatch, reason: string, nowMs: number): void {
+    const { again } = pending.lane
+    if (nowMs - pending.sinceMs > this.#options.deliveryTimeoutMs) {
       this.#host.onFatal(
         new ClientError(
-          `Partition ${sending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${why}`,
+          `Partition ${pending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${reason}`,
         ),
       )
       return
     }
     this.#host.tally.retries++
     let at = again.length
-    while (at > 0 && isBefore(sending.sequence, (again[at - 1] as PendingBatch).sequence)) at--
-    again.splice(at, 0, sending)
-    this.#search.request()
+    while (at > 0 && isBefore(pending.sequence, (again[at - 1] as PendingBatch).sequence)) at--
+    again.splice(at, 0, pending)
+    this.#refresher.request()
   }
 
-  #broken(link: Link, error: Error): void {
-    link.socket?.close()
-    link.socket = null
+  #onDisconnect(connection: BrokerConnection, error: Error): void {
+    connection.socket?.close()
+    connection.socket = null
     this.#host.tally.error('disconnected')
     const nowMs = performance.now()
-    for (const slot of link.inFlightSlots.splice(0)) {
-      for (const sending of slot.sendings) {
-        sending.lane.inFlight--
-        this.#retry(sending, error.message, nowMs)
+    for (const slot of connection.inFlightSlots.splice(0)) {
+      for (const pending of slot.sendings) {
+        pending.lane.inFlight--
+        this.#retry(pending, error.message, nowMs)
       }
     }
-    this.#search.request()
+    this.#refresher.request()
   }
 
   /** Runs once a second, and treats a request timeout as a broken connection. */
   checkTimeouts(nowMs: number): void {
-    for (const link of this.#links.values()) {
-      const oldest = link.inFlightSlots[0]
+    for (const connection of this.#connections.values()) {
+      const oldest = connection.inFlightSlots[0]
       if (oldest === undefined) continue
-      const sinceMs = Math.max(oldest.sentMs, link.socket?.throttledUntilMs ?? 0)
+      const sinceMs = Math.max(oldest.sentMs, connection.socket?.throttledUntilMs ?? 0)
       if (nowMs - sinceMs < this.#options.requestTimeoutMs) continue
-      this.#broken(link, new ConnectionError('request timed out'))
+      this.#onDisconnect(connection, new ConnectionError('request timed out'))
     }
-    for (const { again } of this.#lanes) {
+    for (const { again } of this.#partitions) {
       const first = again[0]
       if (first !== undefined && nowMs - first.sinceMs > this.#options.deliveryTimeoutMs) {
         again.shift()
@@ -414,7 +414,7 @@ export class LoadProducer {
     }
   }
 
-  #settle(): void {
+  #finishIfDone(): void {
     if (this.#isDone || !this.#source.isDone || this.hasInFlight) return
     this.#isDone = true
     this.#host.onDone()

@@ -174,7 +174,7 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
   }
   checkSizes(checked)
   checkTransactions(checked)
-  checkEnd('numRecords or durationMs', checked.numRecords, checked.durationMs)
+  requireStopCondition('numRecords or durationMs', checked.numRecords, checked.durationMs)
   if (![-1, 0, 1].includes(acks)) fail(`acks must be -1, 0 or 1, not ${acks}.`)
   if (!compressions.includes(checked.compression))
     fail(`compression must be one of ${compressions.join(', ')}, not ${checked.compression}.`)
@@ -223,9 +223,9 @@ function checkTransactions({ transactions, idempotence, producers }: CheckedProd
   if (producers > 1) fail(`A transactional id requires a single producer, not ${producers}.`)
 }
 
-function checkEnd(what: string, ...ends: readonly (number | boolean | undefined)[]): void {
+function requireStopCondition(optionNames: string, ...ends: readonly (number | boolean | undefined)[]): void {
   if (ends.every(end => end === undefined || end === false))
-    fail(`The test needs a stop condition: set ${what}.`)
+    fail(`The test needs a stop condition: set ${optionNames}.`)
 }
 
 export type CheckedConsume = Required<
@@ -261,7 +261,7 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
   requireInteger('partitionMaxBytes', checked.partitionMaxBytes, 1)
   requireInteger('fetchMinBytes', checked.fetchMinBytes, 0)
   requireInteger('fetchMaxWaitMs', checked.fetchMaxWaitMs, 0)
-  checkEnd(
+  requireStopCondition(
     'numRecords, durationMs or untilEnd',
     checked.numRecords,
     checked.durationMs,

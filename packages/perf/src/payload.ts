@@ -40,11 +40,11 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
  * Converts a file with a byte-order mark to UTF-8, and normalizes line endings. Other bytes are
  * unchanged, since values may be binary.
  */
-function contentOf(file: string, isOfLines: boolean): Buffer {
+function contentOf(file: string, isLineDelimited: boolean): Buffer {
   const stored = readFileSync(file)
-  const isMarked = markedEncoding(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
-  const bytes = isMarked ? Buffer.from(textOfFile(stored)) : stored
-  if (!isOfLines) return bytes
+  const hasByteOrderMark = markedEncoding(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
+  const bytes = hasByteOrderMark ? Buffer.from(textOfFile(stored)) : stored
+  if (!isLineDelimited) return bytes
   return Buffer.from(
     bytes.toString('latin1', 0, 2 * payloadBytesMax).replaceAll('\r', '\n'),
     'latin1',
@@ -66,7 +66,7 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
 }
 
 /** Returns as many values, starting at index `from`, as fit in one batch, and at least one. */
-export function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
+export function valuesForBatch(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
   const taken: Buffer[] = []
   let bytes = BATCH_OVERHEAD
   for (let at = from; ; at++) {
@@ -86,7 +86,7 @@ export function prepareBatches(
   const timestampMs = Date.now()
   let bytesMax = batchBytes
   if (compression !== 'none') {
-    const sample = PreparedBatch.of(fill(values, 0, batchBytes), timestampMs, compression)
+    const sample = PreparedBatch.of(valuesForBatch(values, 0, batchBytes), timestampMs, compression)
     bytesMax = Math.max(
       batchBytes,
       (batchBytes * sample.payloadBytes) / sample.sizeBytes / ratioAllowance,
@@ -94,7 +94,7 @@ export function prepareBatches(
   }
   const batches: PreparedBatch[] = []
   for (let at = 0; at < values.length;) {
-    const taken = fill(values, at, bytesMax)
+    const taken = valuesForBatch(values, at, bytesMax)
     batches.push(PreparedBatch.of(taken, timestampMs, compression))
     at += taken.length
   }
@@ -102,7 +102,7 @@ export function prepareBatches(
 }
 
 /** Returns the final, partial batch of a test with a fixed number of records. */
-export const prepareRest = (
+export const prepareFinalBatch = (
   values: readonly Buffer[],
   recordCount: number,
   compression: Compression,

@@ -90,16 +90,16 @@ export class ProduceFormat {
     // Skip the correlation id, the empty tags and the one topic.
     const partitionsAt = at + 6 + this.#topicNameBytes
     const count = (bytes[partitionsAt] ?? 0) - 1
-    const isPlain =
+    const hasFixedLayout =
       bytes[at + 4] === 0 &&
       bytes[at + 5] === 2 &&
       count < 127 &&
       // Without record errors, an error message or tags, a partition takes 33 bytes. The topic's
       // tags, the throttle time and the response's tags follow.
-      partitionsAt + 1 + count * plainPartitionBytes + 6 === end
-    if (!isPlain) return this.#decode(bytes.subarray(at, end), onPartition)
+      partitionsAt + 1 + count * fixedPartitionBytes + 6 === end
+    if (!hasFixedLayout) return this.#decode(bytes.subarray(at, end), onPartition)
     for (let index = 0; index < count; index++) {
-      const partitionAt = partitionsAt + 1 + index * plainPartitionBytes
+      const partitionAt = partitionsAt + 1 + index * fixedPartitionBytes
       onPartition(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null)
     }
     return int32At(bytes, end - 5)
@@ -122,7 +122,7 @@ export class ProduceFormat {
  * The size of a partition response in the fixed layout: an index, an error code, three int64
  * fields, and empty record errors, error message and tags.
  */
-const plainPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
+const fixedPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 
 function writeUvarint(into: Buffer, start: number, value: number): number {
   let at = start

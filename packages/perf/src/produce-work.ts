@@ -3,11 +3,11 @@ import { PreparedSource, ScheduledSource, type BatchSource } from './batch-sourc
 import { LoadCluster } from './load-cluster.ts'
 import { LoadProducer } from './load-producer.ts'
 import type { CheckedProduce } from './options.ts'
-import { payloads, prepareBatches, prepareRest } from './payload.ts'
+import { payloads, prepareBatches, prepareFinalBatch } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
 import { ProduceFormat, produceVersionMin } from './produce-format.ts'
 import { Tally, type ProgressSample } from './tally.ts'
-import { sharesOf, type Share, type Work, type WorkOutcome } from './work.ts'
+import { sharesOf, type WorkShare, type Work, type WorkOutcome } from './work.ts'
 
 /** The Produce request's `timeout_ms`: how long the broker waits for replication. */
 const replicationTimeoutMs = 30_000
@@ -24,26 +24,26 @@ export class ProduceWork implements Work {
   readonly cluster: LoadCluster
   readonly done: Promise<void>
   readonly #options: CheckedProduce
-  readonly #share: Share
+  readonly #share: WorkShare
   readonly #extras: ProduceExtras
-  readonly #settle: PromiseWithResolvers<void>
+  readonly #completion: PromiseWithResolvers<void>
   readonly #producers: LoadProducer[] = []
   readonly #scheduled: ScheduledSource[] = []
   readonly #sources: BatchSource[] = []
-  #busy = 0
+  #activeProducers = 0
   #isClosed = false
-  #pump: NodeJS.Timeout | null = null
-  #stop: NodeJS.Timeout | null = null
+  #scheduleTimer: NodeJS.Timeout | null = null
+  #stopTimer: NodeJS.Timeout | null = null
   /** No other thread shares this memory, so `Atomics.wait` on it is a precise sleep. */
   readonly #sleeper = new Int32Array(new SharedArrayBuffer(4))
 
-  constructor(options: CheckedProduce, share: Share, extras: ProduceExtras = {}) {
+  constructor(options: CheckedProduce, share: WorkShare, extras: ProduceExtras = {}) {
     this.#options = options
     this.#share = share
     this.#extras = extras
     this.cluster = new LoadCluster(options)
-    this.#settle = Promise.withResolvers<void>()
-    this.done = this.#settle.promise
+    this.#completion = Promise.withResolvers<void>()
+    this.done = this.#completion.promise
     this.done.catch(() => {})
   }
 
@@ -91,7 +91,7 @@ export class ProduceWork implements Work {
     return new PreparedSource(
       batches.map(batch => batch.by(identity)),
       this.#recordsOf(producer),
-      count => prepareRest(values, count, this.#options.compression).by(identity),
+      count => prepareFinalBatch(values, count, this.#options.compression).by(identity),
     )
   }
 
@@ -125,7 +125,7 @@ export class ProduceWork implements Work {
     partitions: readonly number[],
   ): LoadProducer {
     const { topic, idempotence, ...options } = this.#options
-    this.#busy++
+    this.#activeProducers++
     return new LoadProducer(
       { ...options, topic, format, isIdempotent: idempotence },
       {
@@ -133,9 +133,9 @@ export class ProduceWork implements Work {
         layout: () => this.cluster.layout(topic),
         refresh: () => this.cluster.refresh(),
         onDone: () => {
-          if (--this.#busy === 0) this.#settle.resolve()
+          if (--this.#activeProducers === 0) this.#completion.resolve()
         },
-        onFatal: error => this.#settle.reject(error),
+        onFatal: error => this.#completion.reject(error),
       },
       source,
       partitions,
@@ -148,7 +148,7 @@ export class ProduceWork implements Work {
     this.tally.fromMs = nowMs + warmUpMs
     if (durationMs !== undefined) {
       this.tally.untilMs = this.tally.fromMs + durationMs
-      this.#stop = setTimeout(() => this.stop(), warmUpMs + durationMs)
+      this.#stopTimer = setTimeout(() => this.stop(), warmUpMs + durationMs)
     }
     for (const source of this.#scheduled) source.begin(nowMs)
     if (this.#scheduled.length > 0) this.#advance()
@@ -156,7 +156,7 @@ export class ProduceWork implements Work {
   }
 
   #advance(): void {
-    this.#pump = null
+    this.#scheduleTimer = null
     if (this.#isClosed) return
     const nowMs = performance.now()
     let nextMs = Infinity
@@ -173,17 +173,17 @@ export class ProduceWork implements Work {
     const leftMs = nextMs - performance.now()
     const isIdle =
       this.#producers.every(producer => !producer.hasInFlight) && this.#extras.isQuiet?.() !== false
-    if (leftMs > 0 && leftMs < sleptMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
+    if (leftMs > 0 && leftMs < blockingWaitMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
     const timerMs = nextMs - performance.now()
     if (timerMs <= 0) setImmediate(() => this.#advance())
-    else this.#pump = setTimeout(() => this.#advance(), Math.max(1, timerMs - (sleptMs - 0.5)))
+    else this.#scheduleTimer = setTimeout(() => this.#advance(), Math.max(1, timerMs - (blockingWaitMs - 0.5)))
   }
 
   stop(): void {
     // The last timer may have fired late, so queue the records that were due before stopping.
     for (const source of this.#scheduled) source.advance(performance.now())
     for (const source of this.#sources) source.stop()
-    if (this.#pump !== null) clearTimeout(this.#pump)
+    if (this.#scheduleTimer !== null) clearTimeout(this.#scheduleTimer)
     // Send the records that are still waiting for a request slot or for their linger time.
     if (this.#scheduled.length > 0) this.#advance()
     else for (const producer of this.#producers) producer.fillAll()
@@ -200,8 +200,8 @@ export class ProduceWork implements Work {
   }
 
   async close(): Promise<void> {
-    if (this.#pump !== null) clearTimeout(this.#pump)
-    if (this.#stop !== null) clearTimeout(this.#stop)
+    if (this.#scheduleTimer !== null) clearTimeout(this.#scheduleTimer)
+    if (this.#stopTimer !== null) clearTimeout(this.#stopTimer)
     this.#isClosed = true
     for (const producer of this.#producers) producer.close()
     await this.cluster.client.close()
@@ -213,4 +213,4 @@ export class ProduceWork implements Work {
 }
 
 /** The final part of a wait that blocks the thread, matching the worst timer delay. */
-const sleptMs = 2
+const blockingWaitMs = 2

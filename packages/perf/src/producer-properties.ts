@@ -20,16 +20,16 @@ type Properties = Partial<
   >
 >
 
-const wrong = (key: string, value: string, allowed: string): CliError =>
+const invalidValue = (key: string, value: string, allowed: string): CliError =>
   new UsageError(`${key} must be ${allowed}, not "${value}".`)
 
-function whole(key: string, value: string): number {
-  if (!/^\d+$/.test(value)) throw wrong(key, value, 'a whole number')
+function parseInteger(key: string, value: string): number {
+  if (!/^\d+$/.test(value)) throw invalidValue(key, value, 'a whole number')
   return Number(value)
 }
 
 function oneOf<T>(key: string, value: string, values: Readonly<Record<string, T>>): T {
-  if (!Object.hasOwn(values, value)) throw wrong(key, value, Object.keys(values).join(' or '))
+  if (!Object.hasOwn(values, value)) throw invalidValue(key, value, Object.keys(values).join(' or '))
   return values[value] as T
 }
 
@@ -41,18 +41,18 @@ const codecs = Object.fromEntries(compressions.map(codec => [codec, codec])) as 
 /** The Kafka producer properties that the load generator supports. */
 const properties: Readonly<Record<string, (key: string, value: string) => Properties>> = {
   acks: (key, value) => ({ acks: oneOf(key, value, { all: -1, '-1': -1, 0: 0, 1: 1 } as const) }),
-  'batch.size': (key, value) => ({ batchBytes: whole(key, value) }),
-  'linger.ms': (key, value) => ({ lingerMs: whole(key, value) }),
+  'batch.size': (key, value) => ({ batchBytes: parseInteger(key, value) }),
+  'linger.ms': (key, value) => ({ lingerMs: parseInteger(key, value) }),
   'compression.type': (key, value) => ({ compression: oneOf(key, value, codecs) }),
   'enable.idempotence': (key, value) => ({
     idempotence: oneOf(key, value, { true: true, false: false }),
   }),
-  'max.in.flight.requests.per.connection': (key, value) => ({ maxInFlight: whole(key, value) }),
+  'max.in.flight.requests.per.connection': (key, value) => ({ maxInFlight: parseInteger(key, value) }),
   'client.id': (_key, value) => ({ clientId: value }),
   'bootstrap.servers': (_key, value) => ({ bootstrapServers: value }),
-  'request.timeout.ms': (key, value) => ({ requestTimeoutMs: whole(key, value) }),
-  'delivery.timeout.ms': (key, value) => ({ deliveryTimeoutMs: whole(key, value) }),
-  'retry.backoff.ms': (key, value) => ({ retryBackoffMs: whole(key, value) }),
+  'request.timeout.ms': (key, value) => ({ requestTimeoutMs: parseInteger(key, value) }),
+  'delivery.timeout.ms': (key, value) => ({ deliveryTimeoutMs: parseInteger(key, value) }),
+  'retry.backoff.ms': (key, value) => ({ retryBackoffMs: parseInteger(key, value) }),
 }
 
 export const isProducerProperty = (key: string): boolean => Object.hasOwn(properties, key)

@@ -47,11 +47,11 @@ export class FrameAssembler {
   push(bytes: Buffer, end: number): void {
     let at = 0
     while (this.#partialBytes > 0 && at < end) {
-      const wanted = this.#wanted()
+      const wanted = this.#frameBytesNeeded()
       const taken = Math.min(wanted - this.#partialBytes, end - at)
-      this.#keep(bytes, at, at + taken, wanted)
+      this.#appendPartial(bytes, at, at + taken, wanted)
       at += taken
-      if (this.#partialBytes >= 4 && this.#partialBytes === this.#wanted()) {
+      if (this.#partialBytes >= 4 && this.#partialBytes === this.#frameBytesNeeded()) {
         const frameEnd = this.#partialBytes
         this.#partialBytes = 0
         this.#onFrame(this.#partial, 4, frameEnd)
@@ -63,14 +63,14 @@ export class FrameAssembler {
       this.#onFrame(bytes, at + 4, frameEnd)
       at = frameEnd
     }
-    if (at < end) this.#keep(bytes, at, end, end - at)
+    if (at < end) this.#appendPartial(bytes, at, end, end - at)
   }
 
-  #wanted(): number {
+  #frameBytesNeeded(): number {
     return this.#partialBytes < 4 ? 4 : 4 + sizeAt(this.#partial, 0)
   }
 
-  #keep(bytes: Buffer, from: number, to: number, capacity: number): void {
+  #appendPartial(bytes: Buffer, from: number, to: number, capacity: number): void {
     if (this.#partial.length < capacity) {
       const larger = Buffer.allocUnsafeSlow(capacity)
       larger.set(this.#partial.subarray(0, this.#partialBytes))

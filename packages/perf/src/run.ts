@@ -14,9 +14,9 @@ import {
   type EndToEndReport,
   type ProduceReport,
 } from './report.ts'
-import type { Share } from './work.ts'
+import type { WorkShare } from './work.ts'
 
-const shares = (count: number, readTotal: BigInt64Array | null = null): Share[] =>
+const shares = (count: number, readTotal: BigInt64Array | null = null): WorkShare[] =>
   Array.from({ length: count }, (_, index) => ({ index, count, readTotal }))
 
 const retriesOf = (tallies: readonly { readonly retries: number }[]): number =>

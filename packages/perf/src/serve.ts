@@ -6,9 +6,9 @@ import { EndToEndWork } from './end-to-end-work.ts'
 import type { CheckedConsume, CheckedEndToEnd, CheckedProduce } from './options.ts'
 import { ProduceWork } from './produce-work.ts'
 import { TransactionWork } from './transaction-work.ts'
-import type { Share, Work, WorkCommand, WorkMessage } from './work.ts'
+import type { WorkShare, Work, WorkCommand, WorkMessage } from './work.ts'
 
-export type Assignment = { readonly share: Share } & (
+export type Assignment = { readonly share: WorkShare } & (
   | { readonly kind: 'produce'; readonly options: CheckedProduce }
   | { readonly kind: 'consume'; readonly options: CheckedConsume }
   | { readonly kind: 'e2e'; readonly options: CheckedEndToEnd }

@@ -29,7 +29,7 @@ export class Tally {
   retries = 0
   throttledMs = 0
   readonly errors: Record<string, number> = {}
-  #intervalMsMax = 0
+  #maxLatencyMs = 0
   #latencySumMs = 0
   #latencyCount = 0
 
@@ -47,7 +47,7 @@ export class Tally {
   recordLatency(latencyMs: number, records: number, atMs: number): void {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
-    if (latencyMs > this.#intervalMsMax) this.#intervalMsMax = latencyMs
+    if (latencyMs > this.#maxLatencyMs) this.#maxLatencyMs = latencyMs
     if (atMs >= this.fromMs && atMs < this.untilMs) this.latency.record(latencyMs, records)
   }
 
@@ -56,14 +56,14 @@ export class Tally {
   }
 
   beat(): ProgressSample {
-    const intervalMsMax = this.#intervalMsMax
-    this.#intervalMsMax = 0
+    const maxLatencyMs = this.#maxLatencyMs
+    this.#maxLatencyMs = 0
     return {
       records: this.totalRecords,
       bytes: this.totalBytes,
       latencySumMs: this.#latencySumMs,
       latencyCount: this.#latencyCount,
-      intervalMsMax,
+      intervalMsMax: maxLatencyMs,
     }
   }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { TransactionalProducer } from '@trimaran/client'
 import { LoadCluster } from './load-cluster.ts'
 import type { CheckedProduce } from './options.ts'
-import { fill, payloads } from './payload.ts'
+import { valuesForBatch, payloads } from './payload.ts'
 import { Tally, type ProgressSample } from './tally.ts'
 import type { Work, WorkOutcome } from './work.ts'
 
@@ -19,8 +19,8 @@ const abortMsMax = 2000
  * interval.
  */
 export class TransactionWork implements Work {
-  readonly #settle = Promise.withResolvers<void>()
-  readonly done = this.#settle.promise
+  readonly #completion = Promise.withResolvers<void>()
+  readonly done = this.#completion.promise
   readonly #tally = new Tally()
   readonly #options: CheckedProduce
   readonly #transactions: Transactions
@@ -57,7 +57,7 @@ export class TransactionWork implements Work {
     this.#startedMs = performance.now()
     this.#tally.fromMs = this.#startedMs + this.#options.warmUpMs
     this.#tally.untilMs = this.#tally.fromMs + (this.#options.durationMs ?? Infinity)
-    this.#settle.resolve(this.#run(this.#producer))
+    this.#completion.resolve(this.#run(this.#producer))
   }
 
   get #recordsLeft(): number {
@@ -88,7 +88,7 @@ export class TransactionWork implements Work {
         continue
       }
       const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
-      const values = fill(this.#values, this.#taken, batchBytes).slice(0, Math.min(due, left))
+      const values = valuesForBatch(this.#values, this.#taken, batchBytes).slice(0, Math.min(due, left))
       this.#taken += values.length
       this.#tally.requests++
       await producer.send(

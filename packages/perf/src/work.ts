@@ -47,12 +47,12 @@ export type WorkMessage =
 export type WorkCommand = 'start' | 'beat' | 'formed' | 'stop' | 'abort'
 
 /** Identifies a thread's share of the work: `index` out of `count`. */
-export interface Share {
+export interface WorkShare {
   readonly index: number
   readonly count: number
   /** The number of records that all threads have read, or null if this thread counts alone. */
   readonly readTotal: BigInt64Array | null
 }
 
-export const sharesOf = (total: number, { index, count }: Share): number[] =>
+export const sharesOf = (total: number, { index, count }: WorkShare): number[] =>
   Array.from({ length: total }, (_, at) => at).filter(at => at % count === index)

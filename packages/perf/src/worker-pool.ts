@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl } from '@trimaran/common'
 import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
-import { moved } from './report.ts'
+import { throughputOf } from './report.ts'
 import type { ProgressSample } from './tally.ts'
 import type { Assignment } from './serve.ts'
 import type { Membership, WorkCommand, WorkMessage, WorkOutcome } from './work.ts'
@@ -39,7 +39,7 @@ export class WorkerPool {
   readonly #outcomes: WorkOutcome[] = []
   readonly #memberships = new Map<number, Membership>()
   readonly #members: number
-  readonly #endsTogether: boolean
+  readonly #stopsTogether: boolean
   #cpuMs = 0
   #startedMs = 0
   #groupFormedMs: number | null = null
@@ -55,7 +55,7 @@ export class WorkerPool {
   ) {
     this.#options = options
     this.#members = group.members
-    this.#endsTogether = group.endsTogether
+    this.#stopsTogether = group.endsTogether
     this.#threads = assignments.map(assignment => this.#thread(assignment))
   }
 
@@ -95,7 +95,7 @@ export class WorkerPool {
         this.#onSample(thread, message.beat)
         return
       case 'joined':
-        this.#joined(message.membership)
+        this.#onJoined(message.membership)
         return
       case 'failed': {
         const { problem } = message
@@ -110,21 +110,21 @@ export class WorkerPool {
         thread.isDone = true
         this.#onSample(thread, message.beat)
         thread.done.resolve()
-        if (this.#endsTogether) this.#notifyAll('stop')
+        if (this.#stopsTogether) this.#notifyAll('stop')
     }
   }
 
   /** Reports progress once every thread has responded. */
-  #onSample(thread: Thread, beat: ProgressSample): void {
+  #onSample(thread: Thread, sample: ProgressSample): void {
     const isAwaited = thread.isSamplePending
-    thread.beat = beat
+    thread.beat = sample
     thread.isSamplePending = false
-    if (isAwaited && this.#threads.every(({ isSamplePending: owesBeat }) => !owesBeat))
+    if (isAwaited && this.#threads.every(({ isSamplePending: isPending }) => !isPending))
       this.#onAllSamples?.()
   }
 
   /** A group has formed when all of its members have joined the same generation. */
-  #joined(membership: Membership): void {
+  #onJoined(membership: Membership): void {
     this.#memberships.set(membership.member, membership)
     if (this.#groupFormedMs !== null || this.#memberships.size < this.#members) return
     const all = [...this.#memberships.values()]
@@ -168,12 +168,12 @@ export class WorkerPool {
     const startMs = performance.now()
     let last = { atMs: startMs, ...totals([]) }
     this.#onAllSamples = () => {
-      const now = { atMs: performance.now(), ...totals(this.#threads.map(({ beat }) => beat)) }
-      const waited = now.latencyCount - last.latencyCount
+      const now = { atMs: performance.now(), ...totals(this.#threads.map(({ beat: sample }) => sample)) }
+      const latencyCount = now.latencyCount - last.latencyCount
       onProgress({
-        ...moved(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
+        ...throughputOf(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
         elapsedMs: now.atMs - startMs,
-        averageMs: waited === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / waited,
+        averageMs: latencyCount === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / latencyCount,
         maxMs: now.intervalMsMax,
       })
       last = now
@@ -189,23 +189,23 @@ export class WorkerPool {
 
   async #shutDown(): Promise<void> {
     this.#notifyAll('abort')
-    const late = setTimeout(() => {
+    const terminateTimer = setTimeout(() => {
       for (const { worker } of this.#threads) void worker.terminate()
     }, shutdownTimeoutMs)
     await Promise.all(this.#threads.map(({ exited }) => exited))
-    clearTimeout(late)
+    clearTimeout(terminateTimer)
   }
 }
 
-function totals(beats: readonly (ProgressSample | null)[]): ProgressSample {
+function totals(samples: readonly (ProgressSample | null)[]): ProgressSample {
   const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, intervalMsMax: 0 }
-  for (const beat of beats) {
-    if (beat === null) continue
-    total.records += beat.records
-    total.bytes += beat.bytes
-    total.latencySumMs += beat.latencySumMs
-    total.latencyCount += beat.latencyCount
-    total.intervalMsMax = Math.max(total.intervalMsMax, beat.intervalMsMax)
+  for (const sample of samples) {
+    if (sample === null) continue
+    total.records += sample.records
+    total.bytes += sample.bytes
+    total.latencySumMs += sample.latencySumMs
+    total.latencyCount += sample.latencyCount
+    total.intervalMsMax = Math.max(total.intervalMsMax, sample.intervalMsMax)
   }
   return total
 }

@@ -9,7 +9,7 @@ interface Terminal {
  * Asks the user to confirm by typing `yes`. Returns true without prompting if stdin is not a
  * terminal, so that scripts are not blocked.
  */
-export async function confirmed(
+export async function confirm(
   question: string,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<boolean> {

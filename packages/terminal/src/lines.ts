@@ -12,14 +12,14 @@ export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator
   /** The chunks of an incomplete line. */
   let rest: Buffer[] = []
   let endedWithCr = false
-  for await (const chunk of unicode(input)) {
+  for await (const chunk of decodeUnicode(input)) {
     let at = endedWithCr && chunk[0] === LF ? 1 : 0
     if (chunk.length > 0) endedWithCr = chunk.at(-1) === CR
     let nextCr = chunk.indexOf(CR, at)
     let nextLf = chunk.indexOf(LF, at)
     while (nextCr >= 0 || nextLf >= 0) {
       const end = nextCr < 0 || (nextLf >= 0 && nextLf < nextCr) ? nextLf : nextCr
-      yield joined(rest, chunk.subarray(at, end))
+      yield joinChunks(rest, chunk.subarray(at, end))
       rest = []
       at = end + 1
       if (end === nextCr && nextLf === at) at++
@@ -28,14 +28,14 @@ export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator
     }
     if (at < chunk.length) rest.push(chunk.subarray(at))
   }
-  if (rest.length > 0) yield joined(rest, Buffer.alloc(0))
+  if (rest.length > 0) yield joinChunks(rest, Buffer.alloc(0))
 }
 
-const joined = (rest: readonly Buffer[], end: Buffer): Buffer =>
+const joinChunks = (rest: readonly Buffer[], end: Buffer): Buffer =>
   rest.length === 0 ? end : Buffer.concat([...rest, end])
 
 /** Removes a byte-order mark, and converts UTF-16 to UTF-8. */
-async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+async function* decodeUnicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let start: Buffer | null = Buffer.alloc(0)
   let decoder: InstanceType<typeof TextDecoder> | null = null
   for await (const bytes of input) {
@@ -43,7 +43,7 @@ async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     if (start !== null) {
       chunk = Buffer.concat([start, chunk])
       // A pipe may deliver the three-byte BOM one byte at a time.
-      if (chunk.length < byteOrderMark.length && couldBeMarked(chunk)) {
+      if (chunk.length < byteOrderMark.length && mayStartByteOrderMark(chunk)) {
         start = chunk
         continue
       }
@@ -59,7 +59,7 @@ async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
 }
 
 /** Returns true if these bytes could be the start of a byte-order mark. */
-const couldBeMarked = (chunk: Buffer): boolean =>
+const mayStartByteOrderMark = (chunk: Buffer): boolean =>
   chunk.length === 0 ||
   byteOrderMark.subarray(0, chunk.length).equals(chunk) ||
   (chunk.length === 1 && (chunk[0] === 0xff || chunk[0] === 0xfe))

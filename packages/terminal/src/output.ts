@@ -13,7 +13,7 @@ const ownColour = /(\u001b\[(?:[012]|3[123])m)/
  * Escapes all control characters except line breaks, tabs and our own colour codes. An untrusted
  * name could contain those too, so pass names through `printable` or `table` first.
  */
-export const screened = (text: string): string =>
+export const sanitize = (text: string): string =>
   useColour
     ? text
         .split(ownColour)
@@ -22,12 +22,12 @@ export const screened = (text: string): string =>
     : printableLines(text)
 
 export const printLine = (text = ''): void => {
-  process.stdout.write(`${screened(text)}\n`)
+  process.stdout.write(`${sanitize(text)}\n`)
 }
 
 /** Prints an error, warning or progress message to stderr. */
 export const printNotice = (text: string): void => {
-  process.stderr.write(`${screened(text)}\n`)
+  process.stderr.write(`${sanitize(text)}\n`)
 }
 
 /**

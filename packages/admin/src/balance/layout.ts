@@ -5,7 +5,7 @@ import { permittedTopics } from '../client.ts'
 import { registeredBrokers } from '../every-node.ts'
 import { describeLogDirs, type LogDir } from '../log-dirs.ts'
 import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
-import { addedBy, type PlanInput, type PlannedMove, type Target } from './planner.ts'
+import { addedReplicas, type PlanInput, type PlannedMove, type Target } from './planner.ts'
 
 export interface BrokerLayout extends Target {
   readonly isUp: boolean
@@ -30,13 +30,13 @@ export interface Layout {
  * A plan leaves an eighth of each volume free, up to this limit. A node's default disk reserve is
  * never larger.
  */
-const keptFreeBytesMax = 512 * 1024 * 1024
+const reservedBytesMax = 512 * 1024 * 1024
 
 export async function readLayout(client: ClusterClient): Promise<Layout> {
   const { registered, directories } = await client.retry(async () => {
     const brokers = await registeredBrokers(client)
     const live = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
-    return { registered: brokers, directories: await logDirsOf(client, live, null) }
+    return { registered: brokers, directories: await describeBrokerLogDirs(client, live, null) }
   })
   const stored = [...directories.values()].flat().flatMap(({ replicas }) => replicas)
   const sizes = new Map<string, number>()
@@ -45,11 +45,11 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   const partitions = await readPartitions(client, null, sizes)
   // Metadata omits topics that the user may not describe, so a node that hosts only such topics
   // would appear empty.
-  const seen = new Set(partitions.map(({ topic }) => topic))
-  const unseen = new Set(stored.map(({ topic }) => topic).filter(topic => !seen.has(topic)))
-  if (unseen.size > 0) await permittedTopics(client, [...unseen])
+  const visibleTopics = new Set(partitions.map(({ topic }) => topic))
+  const hiddenTopics = new Set(stored.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)))
+  if (hiddenTopics.size > 0) await permittedTopics(client, [...hiddenTopics])
   const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
-  const ids = new Set([...racks.keys(), ...partitions.flatMap(({ holders }) => holders)])
+  const ids = new Set([...racks.keys(), ...partitions.flatMap(({ holders: currentReplicas }) => currentReplicas)])
   const brokers = [...ids]
     .toSorted((a, b) => a - b)
     .map(id => ({
@@ -66,21 +66,21 @@ export const isCordoned = (directories: readonly LogDir[]): boolean =>
   directories.length > 0 && directories.every(each => each.isCordoned)
 
 function availableBytesOf(directories: readonly LogDir[]): number {
-  const rooms = directories.map(({ freeBytes, totalBytes }) =>
-    freeBytes === null ? Infinity : freeBytes - Math.min(keptFreeBytesMax, (totalBytes ?? 0) / 8),
+  const availableByDirectory = directories.map(({ freeBytes, totalBytes }) =>
+    freeBytes === null ? Infinity : freeBytes - Math.min(reservedBytesMax, (totalBytes ?? 0) / 8),
   )
-  return rooms.reduce((sum, room) => sum + room, 0)
+  return availableByDirectory.reduce((sum, bytes) => sum + bytes, 0)
 }
 
-export async function logDirsOf(
+export async function describeBrokerLogDirs(
   client: ClusterClient,
   ids: readonly number[],
   wanted: readonly AssignedPartition[] | null,
   timeoutMs?: number,
 ): Promise<ReadonlyMap<number, LogDir[]>> {
-  const ask = async (id: number) =>
+  const describe = async (id: number) =>
     [id, await describeLogDirs(await client.broker(id), wanted, timeoutMs)] as const
-  return new Map(await Promise.all(ids.map(ask)))
+  return new Map(await Promise.all(ids.map(describe)))
 }
 
 /**
@@ -94,19 +94,19 @@ export async function readPartitions(
 ): Promise<PartitionLayout[]> {
   // List reassignments before fetching metadata. In the other order, a reassignment that completes
   // between the two responses would appear to have kept its old replicas.
-  const moving = await listReassignments(client, null)
+  const reassignments = await listReassignments(client, null)
   return (await permittedTopics(client, names)).flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: partition, replicaNodes, leaderId }) => {
       const topic = name ?? ''
       const key = partitionName(topic, partition)
-      const move = moving.get(key)
-      const holders = move?.replicas ?? replicaNodes
+      const move = reassignments.get(key)
+      const currentReplicas = move?.replicas ?? replicaNodes
       return {
         topic,
         partition,
-        holders,
-        from: move === undefined ? holders : originalReplicas(move),
-        replicas: move === undefined ? holders : targetReplicas(move),
+        holders: currentReplicas,
+        from: move === undefined ? currentReplicas : originalReplicas(move),
+        replicas: move === undefined ? currentReplicas : targetReplicas(move),
         sizeBytes: sizes.get(key) ?? 0,
         leader: leaderId,
         isMoving: move !== undefined,
@@ -115,10 +115,10 @@ export async function readPartitions(
   )
 }
 
-export function planInputOf({ brokers, partitions }: Layout): PlanInput {
-  const coming = new Map<number, number>()
+export function toPlanInput({ brokers, partitions }: Layout): PlanInput {
+  const incomingBytes = new Map<number, number>()
   for (const each of partitions)
-    for (const id of addedBy(each)) coming.set(id, (coming.get(id) ?? 0) + each.sizeBytes)
+    for (const id of addedReplicas(each)) incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + each.sizeBytes)
   return {
     partitions,
     targets: brokers
@@ -126,7 +126,7 @@ export function planInputOf({ brokers, partitions }: Layout): PlanInput {
       .map(({ id, rack, roomBytes }) => ({
         id,
         rack,
-        roomBytes: roomBytes - (coming.get(id) ?? 0),
+        roomBytes: roomBytes - (incomingBytes.get(id) ?? 0),
       })),
     otherRacks: new Map(brokers.map(({ id, rack }) => [id, rack])),
   }
@@ -136,7 +136,7 @@ export function planInputOf({ brokers, partitions }: Layout): PlanInput {
  * Merges a plan with the reassignments in progress, which an earlier run may have started. The
  * reassignments in progress come first.
  */
-export function withMovesUnderWay(
+export function withActiveReassignments(
   { partitions }: Layout,
   planned: readonly PlannedMove[],
 ): PlannedMove[] {

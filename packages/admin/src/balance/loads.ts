@@ -16,7 +16,7 @@ export interface Load<T> {
   readonly countByTopic: Map<string, number>
 }
 
-export interface Rules<T> {
+export interface TransferRules<T> {
   allows(item: T, from: number, to: number): boolean
   /**
    * True if the transfer copies no additional data, because it only changes or undoes an earlier
@@ -71,25 +71,25 @@ export class Loads<T extends Item> {
   add(id: number, item: T): void {
     const load = this.#loads.get(id)
     if (load === undefined) return
-    load.items.splice(placeOf(load, item), 0, item)
-    tally(load, item, 1)
+    load.items.splice(indexByRank(load, item), 0, item)
+    updateTotals(load, item, 1)
   }
 
   remove(id: number, item: T): void {
     const load = this.#loads.get(id)
     if (load === undefined) return
-    load.items.splice(placeOf(load, item), 1)
-    tally(load, item, -1)
+    load.items.splice(indexByRank(load, item), 1)
+    updateTotals(load, item, -1)
   }
 
   /** Scores how much imbalance the item would add on this broker. Only useful for comparisons. */
   burden(id: number, item: T): number {
     const load = this.#loads.get(id) as Load<T>
-    const ofTopic = load.countByTopic.get(item.topic) ?? 0
-    return item.sizeBytes * load.bytes + (load.items.length + ofTopic) * this.#itemBytes ** 2
+    const topicItemCount = load.countByTopic.get(item.topic) ?? 0
+    return item.sizeBytes * load.bytes + (load.items.length + topicItemCount) * this.#itemBytes ** 2
   }
 
-  even(rules: Rules<T>): void {
+  even(rules: TransferRules<T>): void {
     while (this.#sweep(rules) || this.#relay(rules));
   }
 
@@ -97,13 +97,13 @@ export class Loads<T extends Item> {
    * Returns how much a transfer lowers the imbalance, net of its cost, given how many more bytes
    * and items the source has than the destination.
    */
-  #gain({ sizeBytes }: T, moreBytes: number, moreItems: number): number {
-    const ofBytes = sizeBytes * (moreBytes - sizeBytes - this.#slackBytes)
+  #gain({ sizeBytes }: T, excessBytes: number, excessItems: number): number {
+    const byteGain = sizeBytes * (excessBytes - sizeBytes - this.#slackBytes)
     // The epsilon keeps rounding errors from turning a neutral transfer into a gain.
-    return ofBytes + (moreItems - 1 - 1e-9) * this.#itemBytes ** 2
+    return byteGain + (excessItems - 1 - 1e-9) * this.#itemBytes ** 2
   }
 
-  #transfer(item: T, from: Load<T>, to: Load<T>, rules: Rules<T>): void {
+  #transfer(item: T, from: Load<T>, to: Load<T>, rules: TransferRules<T>): void {
     this.remove(from.id, item)
     this.add(to.id, item)
     rules.transfer(item, from.id, to.id)
@@ -113,26 +113,26 @@ export class Loads<T extends Item> {
    * With few items, a heavily loaded broker may have none that a lightly loaded one can accept. A
    * third broker then accepts one item and passes another on.
    */
-  #relay(rules: Rules<T>): boolean {
-    const waysFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
+  #relay(rules: TransferRules<T>): boolean {
+    const transfersFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
       (load.items.length > choicesMax ? [] : load.items).flatMap(item =>
         (rules.takersOf?.(item) ?? []).flatMap(id => {
-          const taker = this.#loads.get(id)
-          return taker === undefined || taker === load ? [] : [[item, taker] as const]
+          const destination = this.#loads.get(id)
+          return destination === undefined || destination === load ? [] : [[item, destination] as const]
         }),
       )
-    const ways = new Map([...this.#loads.values()].map(load => [load, waysFrom(load)]))
-    for (const [from, firstWays] of ways) {
-      for (const [first, via] of firstWays) {
+    const transfersByBroker = new Map([...this.#loads.values()].map(load => [load, transfersFrom(load)]))
+    for (const [from, firstTransfers] of transfersByBroker) {
+      for (const [first, via] of firstTransfers) {
         const gain = this.#gain(first, from.bytes - via.bytes, from.items.length - via.items.length)
-        const way = ways.get(via)?.find(([second, to]) => {
-          const moreBytes = via.bytes + first.sizeBytes - to.bytes
-          const moreItems = via.items.length + 1 - to.items.length
-          return to !== from && gain + this.#gain(second, moreBytes, moreItems) > 0
+        const secondTransfer = transfersByBroker.get(via)?.find(([second, to]) => {
+          const excessBytes = via.bytes + first.sizeBytes - to.bytes
+          const excessItems = via.items.length + 1 - to.items.length
+          return to !== from && gain + this.#gain(second, excessBytes, excessItems) > 0
         })
-        if (way === undefined) continue
+        if (secondTransfer === undefined) continue
         this.#transfer(first, from, via, rules)
-        this.#transfer(way[0], via, way[1], rules)
+        this.#transfer(secondTransfer[0], via, secondTransfer[1], rules)
         return true
       }
     }
@@ -143,7 +143,7 @@ export class Loads<T extends Item> {
    * Transfers items from the most to the least loaded broker until every pair has failed once.
    * Returns false if nothing moved.
    */
-  #sweep(rules: Rules<T>): boolean {
+  #sweep(rules: TransferRules<T>): boolean {
     const order = [...this.#loads.values()]
     const failed = new Map(order.map(load => [load, new Set([load])]))
     const weight = ({ bytes, items }: Load<T>): number => bytes + items.length * this.#itemBytes
@@ -172,31 +172,31 @@ export class Loads<T extends Item> {
    * Prefers a free transfer, then one that spreads the item's topic, then the size that best
    * balances both bytes and counts.
    */
-  #choose(from: Load<T>, to: Load<T>, rules: Rules<T>): T | null {
-    const moreBytes = from.bytes - to.bytes
-    const moreItems = from.items.length - to.items.length
+  #choose(from: Load<T>, to: Load<T>, rules: TransferRules<T>): T | null {
+    const excessBytes = from.bytes - to.bytes
+    const excessItems = from.items.length - to.items.length
     // The gain is a parabola in the item size, so the items with a positive gain form one range
     // around its vertex.
-    const topBytes = (moreBytes - this.#slackBytes) / 2
-    const gains = (item: T): boolean => this.#gain(item, moreBytes, moreItems) > 0
-    const start = firstWhere(from.items, item => item.sizeBytes >= topBytes || gains(item))
-    const end = firstWhere(from.items, item => item.sizeBytes >= topBytes && !gains(item))
+    const vertexBytes = (excessBytes - this.#slackBytes) / 2
+    const hasGain = (item: T): boolean => this.#gain(item, excessBytes, excessItems) > 0
+    const start = firstWhere(from.items, item => item.sizeBytes >= vertexBytes || hasGain(item))
+    const end = firstWhere(from.items, item => item.sizeBytes >= vertexBytes && !hasGain(item))
     if (start === end) return null
-    const idealBytes = moreBytes / Math.max(2, moreItems)
-    const looks = Math.min(candidatesMax, end - start)
+    const idealBytes = excessBytes / Math.max(2, excessItems)
+    const sampleCount = Math.min(candidatesMax, end - start)
     let best: T | null = null
     let bestScore = -Infinity
     let at = (from.items.length * stride) % (end - start)
     const hop = stride % (end - start)
-    for (let step = 0; step < looks && (step < choicesMax || best === null); step++) {
+    for (let step = 0; step < sampleCount && (step < choicesMax || best === null); step++) {
       at = (at + hop) % (end - start)
       const item = from.items[start + at] as T
       const fit = 1 / (2 + Math.abs(item.sizeBytes - idealBytes) / this.#itemBytes)
-      const known = (rules.isFree(item, from.id, to.id) ? 2 : 0) + fit
-      if (known + 1 <= bestScore || !rules.allows(item, from.id, to.id)) continue
+      const baseScore = (rules.isFree(item, from.id, to.id) ? 2 : 0) + fit
+      if (baseScore + 1 <= bestScore || !rules.allows(item, from.id, to.id)) continue
       const surplus =
         (from.countByTopic.get(item.topic) ?? 0) - (to.countByTopic.get(item.topic) ?? 0)
-      const score = known + (surplus > 1 ? 1 : 0)
+      const score = baseScore + (surplus > 1 ? 1 : 0)
       if (score <= bestScore) continue
       best = item
       bestScore = score
@@ -205,23 +205,23 @@ export class Loads<T extends Item> {
   }
 }
 
-function tally(load: Load<Item>, { topic, sizeBytes }: Item, sign: 1 | -1): void {
+function updateTotals(load: Load<Item>, { topic, sizeBytes }: Item, sign: 1 | -1): void {
   load.bytes += sign * sizeBytes
   load.countByTopic.set(topic, (load.countByTopic.get(topic) ?? 0) + sign)
 }
 
-const placeOf = ({ items }: Load<Item>, { rank }: Item): number =>
+const indexByRank = ({ items }: Load<Item>, { rank }: Item): number =>
   firstWhere(items, each => each.rank >= rank)
 
 /**
  * Binary search for the first index at which the monotonic `predicate` is true. Returns the length
  * if there is none.
  */
-function firstWhere<T>(items: readonly T[], holds: (item: T) => boolean): number {
+function firstWhere<T>(items: readonly T[], predicate: (item: T) => boolean): number {
   let [low, high] = [0, items.length]
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (holds(items[middle] as T)) high = middle
+    if (predicate(items[middle] as T)) high = middle
     else low = middle + 1
   }
   return low

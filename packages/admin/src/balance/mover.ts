@@ -15,9 +15,9 @@ import {
   startReassignments,
 } from '../reassignment-control.ts'
 import { listReassignments } from '../reassignments.ts'
-import { endThrottle, setRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
-import { logDirsOf, readPartitions, type PartitionLayout } from './layout.ts'
-import { addedBy, bytesToCopy, type PlannedMove } from './planner.ts'
+import { endThrottle, setThrottleRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
+import { describeBrokerLogDirs, readPartitions, type PartitionLayout } from './layout.ts'
+import { addedReplicas, bytesToCopy, type PlannedMove } from './planner.ts'
 
 export interface MoveProgress {
   readonly doneCount: number
@@ -42,11 +42,11 @@ export interface MoveOptions {
  * command is interrupted.
  */
 const movesMax = 1000
-const copiesPerBrokerMax = 100
+const newReplicasPerBrokerMax = 100
 /** A broker is assigned another replica only while it has less than this left to fetch. */
 const bytesPerBrokerMax = 1024 ** 3
-const pauseMsMin = 50
-const pauseMsMax = 1000
+const pollIntervalMsMin = 50
+const pollIntervalMsMax = 1000
 const sizesTimeoutMs = 3000
 /**
  * The queried broker may lag behind the controller, so a reassignment must be missing for this long
@@ -62,22 +62,22 @@ export async function executePlan(
   moves: readonly PlannedMove[],
   options: MoveOptions,
 ): Promise<void> {
-  if (options.throttle === null) await setRates(client, null)
+  if (options.throttle === null) await setThrottleRates(client, null)
   try {
-    await new Mover(client, moves, options).run()
+    await new PlanExecutor(client, moves, options).run()
   } catch (error) {
     // If the cluster is unreachable, the original error reports that, and the next run removes the
     // throttle.
-    await endAnyThrottle(client).catch(() => {})
+    await removeThrottleIfIdle(client).catch(() => {})
     throw error
   }
-  await endAnyThrottle(client)
+  await removeThrottleIfIdle(client)
 }
 
 /**
  * Removes the throttle, including one left by a killed run, unless a reassignment is in progress.
  */
-async function endAnyThrottle(client: ClusterClient): Promise<void> {
+async function removeThrottleIfIdle(client: ClusterClient): Promise<void> {
   const { topics } = await client.metadata(null)
   await endThrottle(
     client,
@@ -98,7 +98,7 @@ export async function cancelMoves(
   )
   if (moves.length > 0)
     requireAccepted(await cancelReassignments(client, moves), 'restored to its original replicas')
-  await endAnyThrottle(client)
+  await removeThrottleIfIdle(client)
   return moves.length
 }
 
@@ -120,16 +120,16 @@ export async function electPreferred(
 }
 
 /** An unknown topic is not an error, because a topic may be deleted at any time. */
-const harmless: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION]
+const ignoredErrorCodes: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION]
 
 function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): void {
-  const refused = outcomes.find(({ errorCode }) => !harmless.includes(errorCode))
-  if (refused === undefined) return
-  const why = outcomeText(refused.errorCode, refused.errorMessage)
-  throw new CliError(`${nameOf(refused)} cannot be ${verb}: ${why}`)
+  const rejected = outcomes.find(({ errorCode }) => !ignoredErrorCodes.includes(errorCode))
+  if (rejected === undefined) return
+  const reason = outcomeText(rejected.errorCode, rejected.errorMessage)
+  throw new CliError(`${nameOf(rejected)} cannot be ${verb}: ${reason}`)
 }
 
-class Mover {
+class PlanExecutor {
   readonly #client: ClusterClient
   readonly #options: MoveOptions
   readonly #totalCount: number
@@ -147,32 +147,32 @@ class Mover {
   }
 
   async run(): Promise<void> {
-    let pauseMs = pauseMsMin
+    let pollIntervalMs = pollIntervalMsMin
     while (this.#waiting.length + this.#running.size > 0) {
       await this.#start(this.#nextMoves())
-      await sleep(pauseMs)
-      pauseMs = (await this.#collect()) ? pauseMsMin : Math.min(pauseMsMax, 2 * pauseMs)
+      await sleep(pollIntervalMs)
+      pollIntervalMs = (await this.#collectCompleted()) ? pollIntervalMsMin : Math.min(pollIntervalMsMax, 2 * pollIntervalMs)
       this.#options.onProgress(await this.#progress())
     }
   }
 
   #nextMoves(): PlannedMove[] {
     const fetching = new Map<number, { count: number; bytes: number }>()
-    const note = (move: PlannedMove): void => {
-      for (const id of addedBy(move)) {
+    const addFetchLoad = (move: PlannedMove): void => {
+      for (const id of addedReplicas(move)) {
         const { count = 0, bytes = 0 } = fetching.get(id) ?? {}
         fetching.set(id, { count: count + 1, bytes: bytes + move.sizeBytes })
       }
     }
-    const isFree = (id: number): boolean => {
+    const hasCapacity = (id: number): boolean => {
       const { count = 0, bytes = 0 } = fetching.get(id) ?? {}
-      return count < copiesPerBrokerMax && bytes < bytesPerBrokerMax
+      return count < newReplicasPerBrokerMax && bytes < bytesPerBrokerMax
     }
-    for (const move of this.#running.keys()) note(move)
+    for (const move of this.#running.keys()) addFetchLoad(move)
     const next: PlannedMove[] = []
     this.#waiting = this.#waiting.filter(move => {
-      if (this.#running.size + next.length >= movesMax || !addedBy(move).every(isFree)) return true
-      note(move)
+      if (this.#running.size + next.length >= movesMax || !addedReplicas(move).every(hasCapacity)) return true
+      addFetchLoad(move)
       next.push(move)
       return false
     })
@@ -181,14 +181,14 @@ class Mover {
 
   async #start(planned: readonly PlannedMove[]): Promise<void> {
     if (planned.length === 0) return
-    const now = await this.#readPartitions(planned)
+    const current = await this.#readPartitions(planned)
     // Skip a partition that has changed since planning: its topic may have been recreated.
-    const moves = planned.filter(move => isSameSet(now.get(nameOf(move))?.from ?? [], move.from))
+    const moves = planned.filter(move => isSameSet(current.get(nameOf(move))?.from ?? [], move.from))
     const { throttle } = this.#options
     if (throttle !== null && bytesToCopy(moves) > 0) {
       await setThrottledReplicas(this.#client, moves)
       // Set the rates only once, so that `reassign --throttle` can change them during the run.
-      if (!this.#hasSetRates) await setRates(this.#client, throttle)
+      if (!this.#hasSetRates) await setThrottleRates(this.#client, throttle)
       this.#hasSetRates = true
     }
     if (moves.length > 0)
@@ -204,12 +204,12 @@ class Mover {
   }
 
   /** Returns true if a reassignment has completed. */
-  async #collect(): Promise<boolean> {
+  async #collectCompleted(): Promise<boolean> {
     const moves = [...this.#running.keys()]
-    const now = await this.#readPartitions(moves)
-    const arrived: PartitionLayout[] = []
+    const current = await this.#readPartitions(moves)
+    const completed: PartitionLayout[] = []
     for (const [move, seenMs] of this.#running) {
-      const partition = now.get(nameOf(move))
+      const partition = current.get(nameOf(move))
       // The reassignment of a deleted partition counts as complete.
       const state =
         partition === undefined
@@ -219,14 +219,14 @@ class Mover {
       else if (state === 'done') {
         this.#running.delete(move)
         this.#doneBytes += bytesToCopy([move])
-        if (partition !== undefined) arrived.push(partition)
+        if (partition !== undefined) completed.push(partition)
       } else if (performance.now() - seenMs > missingMsMax) {
         throw new CliError(
           `The reassignment of ${nameOf(move)} was cancelled or changed by another client, so no further reassignments were started. Run the command again to continue.`,
         )
       }
     }
-    await electPreferred(this.#client, arrived)
+    await electPreferred(this.#client, completed)
     return this.#running.size < moves.length
   }
 
@@ -235,7 +235,7 @@ class Mover {
     const live = new Set((await this.#client.metadata([])).brokers.map(({ nodeId }) => nodeId))
     const needed = new Set(moves.flatMap(({ replicas }) => replicas))
     const involved = new Set([...needed, ...moves.flatMap(({ from }) => from)])
-    const sizes = await this.#sizesOn(
+    const sizes = await this.#fetchReplicaSizes(
       [...involved].filter(id => live.has(id)),
       moves,
     )
@@ -244,7 +244,7 @@ class Mover {
     for (const move of moves) {
       const sizeOn = (id: number): number => sizes.get(`${id} ${nameOf(move)}`) ?? 0
       const sourceBytes = Math.max(...move.from.map(sizeOn)) || move.sizeBytes
-      const copy = copyProgress(sourceBytes, addedBy(move).map(sizeOn))
+      const copy = copyProgress(sourceBytes, addedReplicas(move).map(sizeOn))
       copiedBytes += copy.copiedBytes
       totalBytes += copy.totalBytes
     }
@@ -261,10 +261,10 @@ class Mover {
    * Returns sizes keyed by `broker topic-partition`. They are only used to show progress, so
    * connection errors are ignored.
    */
-  async #sizesOn(ids: number[], moves: PlannedMove[]): Promise<ReadonlyMap<string, number>> {
+  async #fetchReplicaSizes(ids: number[], moves: PlannedMove[]): Promise<ReadonlyMap<string, number>> {
     const sizes = new Map<string, number>()
     try {
-      for (const [id, directories] of await logDirsOf(this.#client, ids, moves, sizesTimeoutMs))
+      for (const [id, directories] of await describeBrokerLogDirs(this.#client, ids, moves, sizesTimeoutMs))
         for (const each of directories.flatMap(({ replicas }) => replicas))
           sizes.set(`${id} ${nameOf(each)}`, each.sizeBytes)
     } catch (error) {

@@ -31,7 +31,7 @@ export interface PlannedMove extends SizedPartition {
   readonly from: readonly number[]
 }
 
-interface Slot extends Item, PlannedMove {
+interface PlanEntry extends Item, PlannedMove {
   readonly replicas: number[]
 }
 
@@ -61,23 +61,23 @@ export function planDrain(
 }
 
 /** The brokers that have to copy the partition. */
-export const addedBy = ({ from, replicas }: PlannedMove): number[] =>
+export const addedReplicas = ({ from, replicas }: PlannedMove): number[] =>
   replicas.filter(id => !from.includes(id))
 
 export const bytesToCopy = (moves: readonly PlannedMove[]): number =>
-  moves.reduce((sum, move) => sum + move.sizeBytes * addedBy(move).length, 0)
+  moves.reduce((sum, move) => sum + move.sizeBytes * addedReplicas(move).length, 0)
 
 class Plan {
-  readonly #slots: readonly Slot[]
+  readonly #entries: readonly PlanEntry[]
   readonly #leaving: readonly number[]
   readonly #targets: readonly number[]
   readonly #racks: ReadonlyMap<number, string | null>
   /** Removing a replica does not add free space here, because the removal may happen last. */
   readonly #freeBytes: Map<number, number>
-  readonly #loads: Loads<Slot>
+  readonly #loads: Loads<PlanEntry>
 
   constructor({ partitions, targets, otherRacks }: PlanInput, leaving: readonly number[]) {
-    this.#slots = partitions
+    this.#entries = partitions
       .toSorted((a, b) => a.sizeBytes - b.sizeBytes || byPartition(a, b))
       .map(({ topic, partition, sizeBytes, replicas }, rank) => ({
         topic,
@@ -92,68 +92,68 @@ class Plan {
     this.#targets = staying.map(({ id }) => id).toSorted((a, b) => a - b)
     this.#racks = new Map([...otherRacks, ...targets.map(({ id, rack }) => [id, rack] as const)])
     this.#freeBytes = new Map(staying.map(({ id, roomBytes }) => [id, roomBytes]))
-    this.#loads = this.#loadsOf(({ replicas }) => replicas)
+    this.#loads = this.#buildLoads(({ replicas }) => replicas)
   }
 
-  #loadsOf(holdersOf: (slot: Slot) => readonly number[]): Loads<Slot> {
+  #buildLoads(brokersOf: (entry: PlanEntry) => readonly number[]): Loads<PlanEntry> {
     const total = { bytes: 0, count: 0 }
-    for (const slot of this.#slots) {
-      for (const id of holdersOf(slot)) {
+    for (const entry of this.#entries) {
+      for (const id of brokersOf(entry)) {
         if (!this.#freeBytes.has(id) && !this.#leaving.includes(id)) continue
-        total.bytes += slot.sizeBytes
+        total.bytes += entry.sizeBytes
         total.count++
       }
     }
-    const loads = new Loads<Slot>(this.#targets, total)
-    for (const slot of this.#slots) for (const id of holdersOf(slot)) loads.add(id, slot)
+    const loads = new Loads<PlanEntry>(this.#targets, total)
+    for (const entry of this.#entries) for (const id of brokersOf(entry)) loads.add(id, entry)
     return loads
   }
 
   /** Places the largest replicas first, so that small ones can fill the gaps. */
   drain(mayShrink: boolean): void {
-    for (const slot of this.#slots.toReversed()) {
-      for (const from of slot.from.filter(id => this.#leaving.includes(id))) {
-        const to = this.#bestTarget(slot, from)
-        if (to !== null) this.#relocate(slot, from, to)
-        else this.#dropReplica(slot, from, mayShrink)
+    for (const entry of this.#entries.toReversed()) {
+      for (const from of entry.from.filter(id => this.#leaving.includes(id))) {
+        const to = this.#bestTarget(entry, from)
+        if (to !== null) this.#relocate(entry, from, to)
+        else this.#dropReplica(entry, from, mayShrink)
       }
     }
   }
 
-  #dropReplica(slot: Slot, from: number, mayShrink: boolean): void {
-    const name = nameOf(slot)
-    const full = this.#targets.filter(id => !slot.replicas.includes(id))
+  #dropReplica(entry: PlanEntry, from: number, mayShrink: boolean): void {
+    const name = nameOf(entry)
+    const full = this.#targets.filter(id => !entry.replicas.includes(id))
     if (full.length > 0) {
       throw new CliError(
-        `There is not enough free space for ${name} (${count(slot.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, expand the volumes, or add a node.`,
+        `There is not enough free space for ${name} (${count(entry.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, expand the volumes, or add a node.`,
       )
     }
     if (this.#targets.length === 0)
       throw new CliError(`No other node can host ${name}: all of them are down or cordoned.`)
     if (!mayShrink) {
       throw new CliError(
-        `${name} has ${slot.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --fewer-copies.`,
+        `${name} has ${entry.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --fewer-copies.`,
       )
     }
-    slot.replicas.splice(slot.replicas.indexOf(from), 1)
+    entry.replicas.splice(entry.replicas.indexOf(from), 1)
   }
 
   spreadOverRacks(): void {
     const racks = [...new Set(this.#targets.map(id => this.#rackOf(id)))]
-    for (const slot of this.#slots) while (this.#leaveCrowdedRack(slot, racks));
+    for (const entry of this.#entries) while (this.#moveToOtherRack(entry, racks));
   }
 
-  #leaveCrowdedRack(slot: Slot, racks: readonly (string | null)[]): boolean {
-    const crowded = slot.replicas.filter(id => {
-      const beside = this.#othersIn(this.#rackOf(id), slot, id)
-      const isRoomier = (rack: string | null): boolean => this.#othersIn(rack, slot, id) < beside
-      return beside > 0 && this.#freeBytes.has(id) && racks.some(isRoomier)
+  #moveToOtherRack(entry: PlanEntry, racks: readonly (string | null)[]): boolean {
+    const movable = entry.replicas.filter(id => {
+      const sameRackCount = this.#countReplicasInRack(this.#rackOf(id), entry, id)
+      const hasFewerReplicas = (rack: string | null): boolean => this.#countReplicasInRack(rack, entry, id) < sameRackCount
+      return sameRackCount > 0 && this.#freeBytes.has(id) && racks.some(hasFewerReplicas)
     })
-    crowded.sort((a, b) => this.#loads.burden(b, slot) - this.#loads.burden(a, slot))
-    for (const from of crowded) {
-      const to = this.#bestTarget(slot, from)
-      if (to === null || this.#crowding(slot, from, to) >= 0) continue
-      this.#relocate(slot, from, to)
+    movable.sort((a, b) => this.#loads.burden(b, entry) - this.#loads.burden(a, entry))
+    for (const from of movable) {
+      const to = this.#bestTarget(entry, from)
+      if (to === null || this.#rackOverlapChange(entry, from, to) >= 0) continue
+      this.#relocate(entry, from, to)
       return true
     }
     return false
@@ -161,18 +161,18 @@ class Plan {
 
   evenReplicas(): void {
     this.#loads.even({
-      allows: (slot, from, to) => this.#crowding(slot, from, to) <= 0 && this.#fits(slot, to),
-      isFree: (slot, from, to) => !slot.from.includes(from) || slot.from.includes(to),
-      transfer: (slot, from, to) => this.#replace(slot, from, to),
+      allows: (entry, from, to) => this.#rackOverlapChange(entry, from, to) <= 0 && this.#fits(entry, to),
+      isFree: (entry, from, to) => !entry.from.includes(from) || entry.from.includes(to),
+      transfer: (entry, from, to) => this.#replace(entry, from, to),
     })
   }
 
   /** Only reorders replicas, which copies no data. */
-  evenLeaders(mayChange: (slot: Slot) => boolean): void {
-    this.#loadsOf(({ replicas }) => replicas.slice(0, 1)).even({
-      allows: (slot, _, to) => slot.replicas.includes(to) && mayChange(slot),
-      takersOf: slot => (mayChange(slot) ? slot.replicas : []),
-      isFree: (slot, from, to) => slot.from[0] !== from || slot.from[0] === to,
+  evenLeaders(mayChange: (entry: PlanEntry) => boolean): void {
+    this.#buildLoads(({ replicas }) => replicas.slice(0, 1)).even({
+      allows: (entry, _, to) => entry.replicas.includes(to) && mayChange(entry),
+      takersOf: entry => (mayChange(entry) ? entry.replicas : []),
+      isFree: (entry, from, to) => entry.from[0] !== from || entry.from[0] === to,
       transfer: ({ replicas }, from, to) => {
         replicas[replicas.indexOf(to)] = from
         replicas[0] = to
@@ -181,7 +181,7 @@ class Plan {
   }
 
   moves(): PlannedMove[] {
-    return this.#slots
+    return this.#entries
       .filter(({ from, replicas }) => from.join() !== replicas.join())
       .map(({ rank: _, ...move }) => move)
       .toSorted(byPartition)
@@ -190,19 +190,19 @@ class Plan {
   /**
    * Picks the rack with the fewest replicas of the partition, then the least loaded target in it.
    */
-  #bestTarget(slot: Slot, from: number): number | null {
+  #bestTarget(entry: PlanEntry, from: number): number | null {
     let best: { id: number; beside: number; burden: number } | null = null
     for (const id of this.#targets) {
-      if (!this.#fits(slot, id)) continue
-      const beside = this.#othersIn(this.#rackOf(id), slot, from)
-      const burden = this.#loads.burden(id, slot)
-      if (best === null || (beside - best.beside || burden - best.burden) < 0)
-        best = { id, beside, burden }
+      if (!this.#fits(entry, id)) continue
+      const sameRackCount = this.#countReplicasInRack(this.#rackOf(id), entry, from)
+      const cost = this.#loads.burden(id, entry)
+      if (best === null || (sameRackCount - best.beside || cost - best.burden) < 0)
+        best = { id, beside: sameRackCount, burden: cost }
     }
     return best?.id ?? null
   }
 
-  #fits({ replicas, from, sizeBytes }: Slot, id: number): boolean {
+  #fits({ replicas, from, sizeBytes }: PlanEntry, id: number): boolean {
     return (
       !replicas.includes(id) && (from.includes(id) || sizeBytes <= (this.#freeBytes.get(id) ?? -1))
     )
@@ -213,7 +213,7 @@ class Plan {
   }
 
   /** Counts the partition's replicas that stay in the rack, excluding the one on `except`. */
-  #othersIn(rack: string | null, { replicas }: Slot, except: number): number {
+  #countReplicasInRack(rack: string | null, { replicas }: PlanEntry, except: number): number {
     let others = 0
     for (const id of replicas)
       if (id !== except && this.#rackOf(id) === rack && !this.#leaving.includes(id)) others++
@@ -223,24 +223,24 @@ class Plan {
   /**
    * Returns the change in how many other replicas of the partition share the moved replica's rack.
    */
-  #crowding(slot: Slot, from: number, to: number): number {
+  #rackOverlapChange(entry: PlanEntry, from: number, to: number): number {
     const [left, entered] = [this.#rackOf(from), this.#rackOf(to)]
     if (left === entered) return 0
-    return this.#othersIn(entered, slot, from) - this.#othersIn(left, slot, from)
+    return this.#countReplicasInRack(entered, entry, from) - this.#countReplicasInRack(left, entry, from)
   }
 
-  #relocate(slot: Slot, from: number, to: number): void {
-    this.#loads.remove(from, slot)
-    this.#loads.add(to, slot)
-    this.#replace(slot, from, to)
+  #relocate(entry: PlanEntry, from: number, to: number): void {
+    this.#loads.remove(from, entry)
+    this.#loads.add(to, entry)
+    this.#replace(entry, from, to)
   }
 
-  #replace(slot: Slot, from: number, to: number): void {
-    const take = (id: number, bytes: number): void => {
-      if (!slot.from.includes(id)) this.#freeBytes.set(id, (this.#freeBytes.get(id) ?? 0) - bytes)
+  #replace(entry: PlanEntry, from: number, to: number): void {
+    const reserve = (id: number, bytes: number): void => {
+      if (!entry.from.includes(id)) this.#freeBytes.set(id, (this.#freeBytes.get(id) ?? 0) - bytes)
     }
-    take(from, -slot.sizeBytes)
-    take(to, slot.sizeBytes)
-    slot.replicas[slot.replicas.indexOf(from)] = to
+    reserve(from, -entry.sizeBytes)
+    reserve(to, entry.sizeBytes)
+    entry.replicas[entry.replicas.indexOf(from)] = to
   }
 }

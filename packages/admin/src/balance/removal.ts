@@ -8,9 +8,9 @@ import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
 import { alterBrokerConfigs } from '../configs.ts'
 import { describedQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
 import {
-  planInputOf,
+  toPlanInput,
   readLayout,
-  withMovesUnderWay,
+  withActiveReassignments,
   type PartitionLayout,
   type Layout,
 } from './layout.ts'
@@ -23,7 +23,7 @@ const remediesMax = 50
  * Returns the reassignments that drain the nodes. Throws if they would lose records or could not
  * complete. `connectionFlags` is appended to suggested commands.
  */
-export function drainOf(
+export function planDecommission(
   layout: Layout,
   ids: readonly number[],
   mayShrink: boolean,
@@ -53,8 +53,8 @@ export function drainOf(
       `Node ${id} is down, and ${nameOf(blocked)} cannot be reassigned without its replica there. Start node ${id}, or remove it too.`,
     )
   }
-  const planned = planDrain(planInputOf(layout), ids, mayShrink)
-  return withMovesUnderWay({ ...layout, partitions }, planned)
+  const planned = planDrain(toPlanInput(layout), ids, mayShrink)
+  return withActiveReassignments({ ...layout, partitions }, planned)
 }
 
 /**
@@ -80,7 +80,7 @@ function uncleanElectionCommands(
 }
 
 /** Returns the quorum voters, or none for a Kafka cluster in ZooKeeper mode. */
-export async function votersOf(client: ClusterClient): Promise<readonly QuorumMember[]> {
+export async function fetchVoters(client: ClusterClient): Promise<readonly QuorumMember[]> {
   if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
   return (await describedQuorum(client)).voters
 }
@@ -92,15 +92,15 @@ export async function votersOf(client: ClusterClient): Promise<readonly QuorumMe
 export async function setCordon(
   client: ClusterClient,
   ids: readonly number[],
-  isOn: boolean,
+  shouldCordon: boolean,
 ): Promise<string | null> {
   const responses = await alterBrokerConfigs(client, ids, [
-    ['cordoned.log.dirs', isOn ? '*' : null],
+    ['cordoned.log.dirs', shouldCordon ? '*' : null],
   ])
-  const unable: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
-  for (const each of responses) if (!unable.includes(each.errorCode)) requireSuccess(each)
-  const refused = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
-  return refused === undefined ? null : outcomeText(refused.errorCode, refused.errorMessage ?? null)
+  const unsupportedCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
+  for (const each of responses) if (!unsupportedCodes.includes(each.errorCode)) requireSuccess(each)
+  const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+  return rejected === undefined ? null : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
 }
 
 /** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
@@ -109,7 +109,7 @@ export async function removeVoters(
   ids: readonly number[],
 ): Promise<number[]> {
   // Remove the voter that has been unresponsive longest first, so that the rest keep a majority.
-  const voters = (await votersOf(client))
+  const voters = (await fetchVoters(client))
     .filter(({ id }) => ids.includes(id))
     .toSorted((a, b) => a.lastFetchTimestampMs - b.lastFetchTimestampMs)
   for (const { id, directoryId } of voters) {
@@ -120,8 +120,8 @@ export async function removeVoters(
         if (!(error instanceof ResponseError)) throw error
         const { errorCode, errorMessage } = error.status
         if (errorCode === errorCodes.VOTER_NOT_FOUND) return
-        const why = `Node ${id} is drained, but could not be removed from the quorum: ${errorMessage ?? ''}`
-        retryUnlessSuccess({ errorCode, errorMessage: why })
+        const message = `Node ${id} is drained, but could not be removed from the quorum: ${errorMessage ?? ''}`
+        retryUnlessSuccess({ errorCode, errorMessage: message })
       }
     })
   }
@@ -134,9 +134,9 @@ export async function removeVoters(
  */
 export async function unregister(client: ClusterClient, ids: readonly number[]): Promise<void> {
   const { partitions } = await readLayout(client)
-  const late = partitions.find(({ holders }) => holders.some(id => ids.includes(id)))
-  if (late !== undefined)
-    throw new CliError(`${nameOf(late)} was assigned to a drained node. Run the command again.`)
+  const newlyAssigned = partitions.find(({ holders }) => holders.some(id => ids.includes(id)))
+  if (newlyAssigned !== undefined)
+    throw new CliError(`${nameOf(newlyAssigned)} was assigned to a drained node. Run the command again.`)
   // A later broker with the same id would inherit the cordon.
   await setCordon(client, ids, false)
   if ((await client.anyBroker()).versionOf(apis.unregisterBroker) === null) return

@@ -8,11 +8,11 @@ import type { ClientCommandOptions } from '../program/options.ts'
 import {
   aclJson,
   decisionText,
-  operationsOn,
+  pairOperations,
   operationWord,
   principalOf,
   type ResourceOptions,
-  resourcesOf,
+  parseAclResources,
   resourceText,
 } from '@trimaran/admin/acl-words'
 
@@ -26,8 +26,8 @@ export async function check(
   options: ClientCommandOptions & ResourceOptions & { readonly host?: string },
 ): Promise<void> {
   const principal = principalOf(user)
-  const resources = resourcesOf(options, false)
-  const questions = operationsOn(resources, operations)
+  const resources = parseAclResources(options, false)
+  const requests = pairOperations(resources, operations)
   const filters = resources.map(each => ({ ...each, patternType: patternTypes.match }))
   const [acls, settings] = await withClient(
     options,
@@ -42,17 +42,17 @@ export async function check(
   if (host === '' && acls.some(acl => acl.host !== '*'))
     printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
   const authorizer = new Authorizer(acls, settings)
-  const responses = questions.map(question => ({
-    operation: operationWord(question.operation),
-    resource: resourceText(question),
-    decision: authorizer.decide({ ...question, principal, host }),
+  const responses = requests.map(request => ({
+    operation: operationWord(request.operation),
+    resource: resourceText(request),
+    decision: authorizer.decide({ ...request, principal, host }),
   }))
   if (responses.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
   if (options.json === true) {
     return printJson(
-      responses.map(({ decision, ...asked }) => ({
+      responses.map(({ decision, ...fields }) => ({
         principal,
-        ...asked,
+        ...fields,
         ...decision,
         acl: decision.rule === 'acl' ? aclJson(decision.acl) : null,
       })),

@@ -10,7 +10,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -18,10 +18,10 @@ import {
   aclJson,
   aclText,
   operationOf,
-  operationsOn,
+  pairOperations,
   principalOf,
   type ResourceOptions,
-  resourcesOf,
+  parseAclResources,
   resourceText,
 } from '@trimaran/admin/acl-words'
 
@@ -44,7 +44,7 @@ function filtersOf(options: FilterOptions): AclFilter[] {
     ...(host !== undefined && { host }),
     ...(permission !== 'any' && { permissionType: aclPermissions[permission] }),
   }
-  const resources = resourcesOf(options, options.literal !== true)
+  const resources = parseAclResources(options, options.literal !== true)
   return resources.length === 0 ? [entry] : resources.map(each => ({ ...each, ...entry }))
 }
 
@@ -68,7 +68,7 @@ export async function list(options: FilterOptions): Promise<void> {
   else printLine(acls.length === 0 ? 'No matching ACLs.' : tableOf(acls))
 }
 
-const adding =
+const addCommand =
   (permissionType: number) =>
   async (
     user: string,
@@ -81,15 +81,15 @@ const adding =
     if (host !== '*' && isIP(host) === 0)
       throw new UsageError(`--host must be a single IP address, not "${host}".`)
     const entry = { principal: principalOf(user), host, permissionType }
-    const resources = resourcesOf(options, options.literal !== true)
-    const acls = operationsOn(resources, operations).map(each => ({ ...each, ...entry }))
+    const resources = parseAclResources(options, options.literal !== true)
+    const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))
     await withClient(options, client => createAcls(client, acls))
     if (options.json === true) printJson(acls.map(aclJson))
     else for (const acl of acls) printLine(printable(`Added: ${aclText(acl)}`))
   }
 
-export const allow = adding(aclPermissions.allow)
-export const deny = adding(aclPermissions.deny)
+export const allow = addCommand(aclPermissions.allow)
+export const deny = addCommand(aclPermissions.deny)
 
 interface RemoveOptions extends FilterOptions {
   readonly yes?: boolean
@@ -106,13 +106,13 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
 }
 
 /** Deleting even an ALLOW can grant access: a resource without ACLs may be open to everybody. */
-async function warnOfOpenResources(client: ClusterClient, deleted: readonly Acl[]): Promise<void> {
+async function warnAboutOpenResources(client: ClusterClient, deleted: readonly Acl[]): Promise<void> {
   const settings = await describeAuthorizer(client)
   if (!settings.allowsIfNoAclFound) return
   const keyOf = (acl: Acl): string => JSON.stringify(aclJson(acl))
   const keys = new Set(deleted.map(keyOf))
-  const left = (await describeAcls(client, [{}])).filter(acl => !keys.has(keyOf(acl)))
-  const authorizer = new Authorizer(left, { ...settings, superUsers: new Set() })
+  const remaining = (await describeAcls(client, [{}])).filter(acl => !keys.has(keyOf(acl)))
+  const authorizer = new Authorizer(remaining, { ...settings, superUsers: new Set() })
   const open = deleted.filter(acl => authorizer.decide(acl).rule === 'noAclFound')
   for (const name of new Set(open.map(acl => printable(resourceText(acl)))))
     printWarning(
@@ -130,10 +130,10 @@ export async function remove(options: RemoveOptions): Promise<void> {
     const found = await describeAcls(client, filters)
     if (found.length === 0)
       throw new CliError('No ACLs match these filters. To see all ACLs: trimaran acls list')
-    await warnOfOpenResources(client, found)
+    await warnAboutOpenResources(client, found)
     if (options.dryRun === true) return found
     const question = `${tableOf(found)}\nThis deletes ${count(found.length, 'ACL')}.`
-    if (options.yes !== true && !(await confirmed(question)))
+    if (options.yes !== true && !(await confirm(question)))
       throw new CliError('Nothing was deleted.')
     // Delete only the ACLs that were shown, not matching ones added since.
     return deleteAcls(client, found)

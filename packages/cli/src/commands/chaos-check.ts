@@ -10,9 +10,9 @@ export async function check(
   options: { readonly countAcks1?: boolean; readonly json?: boolean },
 ): Promise<void> {
   const history = await readHistory(file)
-  const how = { countLeaderAcks: options.countAcks1 === true }
-  const verdict = judge(history, how)
+  const checkOptions = { countLeaderAcks: options.countAcks1 === true }
+  const verdict = judge(history, checkOptions)
   if (options.json === true) printJson({ ...verdict, history: file })
-  else for (const line of verdictLines(verdict, file, how)) printLine(line)
+  else for (const line of verdictLines(verdict, file, checkOptions)) printLine(line)
   if (!verdict.kept) process.exitCode = exitCodes.failed
 }

@@ -12,12 +12,12 @@ import type { ClusterEvent } from '@trimaran/common'
 import { reportOf, type Report, type ReportTable } from '@trimaran/diagnostics/report'
 import { capital, duration, figure, nodes } from '@trimaran/diagnostics/words'
 import { headlineOf } from './chaos-report.ts'
-import type { Stage } from './chaos-stage.ts'
+import type { ChaosCluster } from './chaos-stage.ts'
 
 export interface CompletedRun {
   readonly scenario: Scenario
   readonly seed: number
-  readonly stage: Stage
+  readonly stage: ChaosCluster
   readonly verdict: Verdict
   readonly countLeaderAcks: boolean
   readonly faults: readonly ClusterEvent[]
@@ -27,13 +27,13 @@ export interface CompletedRun {
 /** The cluster must still be running, because the journals are fetched from its nodes. */
 export async function writeReport(path: string, run: CompletedRun): Promise<void> {
   const { scenario, seed, stage, verdict, sinceMs } = run
-  const { events, notes } = await journalOf(run)
+  const { events, notes } = await fetchJournal(run)
   const report = reportOf({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
     ...headlineOf(verdict, run.countLeaderAcks),
     paragraphs: [`${capital(scenario.words)}.`, ...notes],
-    figures: figuresOf(verdict),
-    tables: tablesOf(verdict),
+    figures: summaryMetrics(verdict),
+    tables: reportTables(verdict),
     events: [...run.faults, ...events],
     nodes: stage.target.nodes,
     sinceMs,
@@ -42,7 +42,7 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
   await writeFile(path, report)
 }
 
-async function journalOf({
+async function fetchJournal({
   stage,
   sinceMs,
 }: CompletedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
@@ -63,7 +63,7 @@ async function journalOf({
   }
 }
 
-function figuresOf({
+function summaryMetrics({
   records,
   lost,
   duplicated,
@@ -83,7 +83,7 @@ function figuresOf({
   ]
 }
 
-const tablesOf = ({ evidence, progress }: Verdict): ReportTable[] => [
+const reportTables = ({ evidence, progress }: Verdict): ReportTable[] => [
   ...evidence.map(({ id, what, operations }) => ({
     title: `${id}: ${what}`,
     head: ['Elapsed', 'Client', 'Operation'],

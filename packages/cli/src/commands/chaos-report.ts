@@ -16,7 +16,7 @@ import { bold, dim, green, red, wrap, yellow } from '@trimaran/terminal/output'
 const colours = { good: green, bad: red, warn: yellow }
 
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
-const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
+const anomalyCount = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
 /** Formats the verdict for a terminal: the headline first, then the figures and evidence. */
 export function verdictLines(
@@ -32,9 +32,9 @@ export function verdictLines(
     bold(colours[severity](headline)),
     '',
     `  acknowledged  ${count(records.acknowledged, 'record')}${unknown}`,
-    `  lost          ${bad(lost)}${uncountedText(records.leaderOnly, countLeaderAcks)}`,
-    `  duplicated    ${bad(duplicated)}`,
-    `  reordered     ${bad(reordered)}`,
+    `  lost          ${anomalyCount(lost)}${uncheckedRecordsText(records.leaderOnly, countLeaderAcks)}`,
+    `  duplicated    ${anomalyCount(duplicated)}`,
+    `  reordered     ${anomalyCount(reordered)}`,
     ...transactionLines(verdict),
     ...groupLines(verdict),
     ...otherLines(verdict),
@@ -54,7 +54,7 @@ export function verdictLines(
  * Records acknowledged with acks=1 have no durability guarantee, so their loss is only checked on
  * request.
  */
-const uncountedText = (leaderOnly: number, countLeaderAcks: boolean): string =>
+const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): string =>
   leaderOnly === 0 || countLeaderAcks
     ? ''
     : yellow(
@@ -75,7 +75,7 @@ export function headlineOf(
   return { headline: `Nothing can be said: ${doubts.join('; ')}.`, severity: 'warn' }
 }
 
-const summed: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
+const summarizedAnomalies: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
 
 /**
  * These anomalies are always listed for a history with transactions, even if their count is zero.
@@ -96,7 +96,7 @@ function transactionLines(verdict: Verdict): string[] {
     `  transactions  ${count(committed, 'commit')}, ${count(aborted, 'abort')}, ${count(unknown, 'unknown outcome')}`,
     ...[...transactionLabels].map(
       ([name, label]) =>
-        `  ${label.padEnd(13)} ${bad(verdict.anomalies[name as AnomalyName] ?? 0)}`,
+        `  ${label.padEnd(13)} ${anomalyCount(verdict.anomalies[name as AnomalyName] ?? 0)}`,
     ),
   ]
 }
@@ -115,11 +115,11 @@ const groupLines = ({ groups }: Verdict): string[] =>
 function otherLines(verdict: Verdict): string[] {
   const { anomalies, evidence, doubts } = verdict
   const isShown = (name: string): boolean =>
-    summed.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
+    summarizedAnomalies.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
   const others = Object.entries(anomalies).filter(([name]) => !isShown(name))
   return [
     ...others.map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`),
-    ...(evidence.length > 0 ? doubts.map(doubt => `  ${yellow(doubt)}`) : []),
+    ...(evidence.length > 0 ? doubts.map(reason => `  ${yellow(reason)}`) : []),
   ]
 }
 
@@ -138,26 +138,26 @@ function progressLines({ progress }: Verdict): string[] {
   if (progress.faults === 0) return []
   const { faults, silenceMedianMs, silenceMaxMs, each } = progress
   const worst = each.find(({ silenceMs }) => silenceMs === silenceMaxMs)
-  const where =
+  const faultText =
     worst === undefined || worst.partition === ''
       ? ''
       : dim(` (${worst.fault.what} node ${worst.fault.node})`)
   return [
     `  faults        ${faults}`,
-    `  no progress   ${secondsText(silenceMedianMs)} median, ${secondsText(silenceMaxMs)} at most${where}`,
+    `  no progress   ${secondsText(silenceMedianMs)} median, ${secondsText(silenceMaxMs)} at most${faultText}`,
     ...faultLines(each),
   ]
 }
 
 /** Returns one line per kind of fault, if there is more than one kind. */
-function faultLines(costs: readonly FaultCost[]): string[] {
-  const kinds = Map.groupBy(costs, ({ fault }) => fault.what)
+function faultLines(faultResults: readonly FaultCost[]): string[] {
+  const kinds = Map.groupBy(faultResults, ({ fault }) => fault.what)
   if (kinds.size < 2) return []
   const width = Math.max(11, ...[...kinds.keys()].map(what => what.length))
   return [...kinds].map(([what, each]) => {
-    const silencesMs = each.map(({ silenceMs }) => silenceMs)
-    const most = Math.max(...silencesMs)
-    return `    ${what.padEnd(width)} ${secondsText(median(silencesMs))} median, ${secondsText(most)} at most, ${count(each.length, 'fault')}`
+    const gapsMs = each.map(({ silenceMs }) => silenceMs)
+    const longestMs = Math.max(...gapsMs)
+    return `    ${what.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${count(each.length, 'fault')}`
   })
 }
 

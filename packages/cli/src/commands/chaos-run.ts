@@ -23,13 +23,13 @@ import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { type CompletedRun, writeReport } from './chaos-page.ts'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
-import { stageOf, type RunOutcome, type Stage, type StageOptions } from './chaos-stage.ts'
+import { selectCluster, type RunOutcome, type ChaosCluster, type ChaosClusterOptions } from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'
 import { createTopics } from '@trimaran/admin/topics'
 
-export interface ChaosRunOptions extends StageOptions {
+export interface ChaosRunOptions extends ChaosClusterOptions {
   readonly duration?: number
   readonly rate: number
   readonly seed?: number
@@ -64,14 +64,14 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
     options.duration ?? defaultSeconds[isDemonstration(options) ? 'demonstration' : 'test']
   validateOptions(options, seconds)
   const scenario =
-    options.scenario === undefined ? defaultScenario : await scenarioOf(options.scenario)
+    options.scenario === undefined ? defaultScenario : await loadScenario(options.scenario)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
   const screen = new ChaosScreen(options.json === true ? process.stderr : process.stdout)
-  const say = (line: string): void => screen.say(line)
+  const print = (line: string): void => screen.say(line)
   const progress = new Progress(screen)
   const path = options.history ?? `chaos-${scenario.name}-${seed}.jsonl`
   const interrupt = new AbortController()
-  const release = onSignals(interrupt, say)
+  const release = onSignals(interrupt, print)
   const topic = `chaos-${scenario.name}-${seed}-${Date.now().toString(36)}`
   const topics = (scenario.compacts === true ? topicsWithCompaction : onlyTopic)(
     topic,
@@ -80,21 +80,21 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   )
   const names = topics.map(({ name }) => name)
   let outcome: RunOutcome = 'unstarted'
-  let stage: Stage | null = null
-  let result: Result | null = null
+  let stage: ChaosCluster | null = null
+  let result: RunResult | null = null
   let notes: readonly string[] = []
   try {
     try {
-      stage = await stageOf(options, { scenario, seed, topics: names, progress, say })
+      stage = await selectCluster(options, { scenario, seed, topics: names, progress, say: print })
       requireFaults(scenario, stage)
-      say(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
-      say(`          ${dim(scenario.words)}`)
-      say('')
+      print(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
+      print(`          ${dim(scenario.words)}`)
+      print('')
       await stage.prepare?.()
       const cluster = stage
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
       outcome = 'evidence'
-      result = await performWithGroups(options, say, {
+      result = await executeRunWithGroups(options, print, {
         scenario,
         seconds,
         seed,
@@ -116,7 +116,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
       const cluster = { kind: stage.kind, bootstrapServers: stage.bootstrapServers }
       printVerdict(options, result, path, { scenario: scenario.name, seed, topic, cluster })
     }
-    for (const line of notes) say(line)
+    for (const line of notes) print(line)
     release()
   }
 }
@@ -139,15 +139,15 @@ function validateOptions(
 
 function requireFaults(
   { name, needs, nodesMin = 1 }: Scenario,
-  { target, diskAdvice }: Stage,
+  { target, diskAdvice }: ChaosCluster,
 ): void {
   if (target.nodes.length < nodesMin)
     throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
-  const missing = needs.filter(need => !target.can.has(need))
+  const missing = needs.filter(capability => !target.can.has(capability))
   if (missing.length === 0) return
-  const isOfDisks = missing.every(need => isFault(need) && meansOf(need) === 'route')
+  const needsDiskFaults = missing.every(capability => isFault(capability) && meansOf(capability) === 'route')
   const advice =
-    isOfDisks && diskAdvice !== undefined
+    needsDiskFaults && diskAdvice !== undefined
       ? `If its data is disposable, enable disk faults by starting it with: ${diskAdvice}`
       : 'A temporary cluster (omit --here, --dir and -b) supports all faults.'
   throw new UsageError(
@@ -157,7 +157,7 @@ function requireFaults(
 
 function printVerdict(
   { json, acks }: ChaosRunOptions,
-  { verdict, report }: Result,
+  { verdict, report }: RunResult,
   path: string,
   run: object,
 ): void {
@@ -174,47 +174,47 @@ interface ChaosRun {
   readonly seconds: number
   readonly seed: number
   readonly topics: readonly LoadTopic[]
-  readonly stage: Stage
+  readonly stage: ChaosCluster
   readonly path: string
   readonly interrupt: AbortController
   readonly progress: Progress
 }
 
-interface Result {
+interface RunResult {
   readonly verdict: Verdict
   /** The path of the HTML file; null if it could not be written. */
   readonly report: string | null
 }
 
 /** Like the run's topics, its groups are deleted afterwards unless the run fails. */
-async function performWithGroups(
+async function executeRunWithGroups(
   options: ChaosRunOptions,
-  say: (line: string) => void,
-  performance: ChaosRun,
-): Promise<Result> {
-  if (options.groups !== true) return perform(options, [], performance)
-  const { stage, topics, progress } = performance
+  print: (line: string) => void,
+  chaosRun: ChaosRun,
+): Promise<RunResult> {
+  if (options.groups !== true) return executeRun(options, [], chaosRun)
+  const { stage, topics, progress } = chaosRun
   const cluster = { bootstrapServer: stage.bootstrapServers, security: stage.security }
   const topic = topics[0]?.name ?? ''
   const types = await progress.waitFor("the run's groups", () =>
     withClient(cluster, client => prepareGroups(client, topic)),
   )
   for (const type of groupTypes.filter(each => !types.includes(each)))
-    say(`This cluster does not support ${type} groups, so they are skipped.`)
-  const result = await perform(options, types, performance)
+    print(`This cluster does not support ${type} groups, so they are skipped.`)
+  const result = await executeRun(options, types, chaosRun)
   if (result.verdict.kept) {
     await withClient(cluster, client => removeGroups(client, topic, types)).catch((error: Error) =>
-      say(`The run's groups could not be deleted: ${error.message}`),
+      print(`The run's groups could not be deleted: ${error.message}`),
     )
   }
   return result
 }
 
-async function perform(
+async function executeRun(
   options: ChaosRunOptions,
   groups: readonly GroupType[],
   { scenario, seconds, seed, topics, stage, path, interrupt, progress }: ChaosRun,
-): Promise<Result> {
+): Promise<RunResult> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
   const { bootstrapServers, security, target } = stage
   await progress.watch(target).healed()
@@ -223,9 +223,9 @@ async function perform(
   const faults = new FaultEvents('chaos')
   const names = topics.map(({ name }) => name)
   file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions, groups })
-  let doubts: readonly string[] = []
+  let inconclusiveReasons: readonly string[] = []
   try {
-    doubts = await runChaos({
+    inconclusiveReasons = await runChaos({
       scenario,
       target,
       rescue: stage.rescue,
@@ -255,11 +255,11 @@ async function perform(
   // The check blocks the event loop, so announce it first.
   progress.event('checking the history')
   const countLeaderAcks = acks === '1'
-  const judged = judge(await readHistory(path), { countLeaderAcks })
+  const checked = judge(await readHistory(path), { countLeaderAcks })
   const verdict = {
-    ...judged,
-    kept: judged.kept && doubts.length === 0,
-    doubts: [...new Set([...doubts, ...judged.doubts])],
+    ...checked,
+    kept: checked.kept && inconclusiveReasons.length === 0,
+    doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
   }
   const run = { scenario, seed, stage, verdict, countLeaderAcks, faults: faults.all, sinceMs }
   return { verdict, report: await saveReport(options, run) }
@@ -284,14 +284,14 @@ async function saveReport(
   }
 }
 
-async function scenarioOf(name: string): Promise<Scenario> {
+async function loadScenario(name: string): Promise<Scenario> {
   const known = scenarios.find(scenario => scenario.name === name)
   if (known !== undefined) return known
   if (existsSync(name)) {
-    const own = Object.values((await import(pathToFileURL(resolve(name)).href)) as object).find(
+    const exported = Object.values((await import(pathToFileURL(resolve(name)).href)) as object).find(
       isScenario,
     )
-    if (own !== undefined) return own
+    if (exported !== undefined) return exported
     throw new UsageError(`${name} does not export a scenario.`)
   }
   throw new UsageError(
@@ -307,19 +307,19 @@ const isScenario = (value: unknown): value is Scenario =>
   Array.isArray((value as Partial<Scenario>).needs)
 
 /** Under `npx` or `npm run`, one Ctrl-C is delivered twice: by the terminal and again by npm. */
-const echoMs = 500
+const duplicateSignalMs = 500
 
 /**
  * The first signal stops the run early and still prints a verdict. The second exits immediately.
  */
-function onSignals(interrupt: AbortController, say: (line: string) => void): () => void {
+function onSignals(interrupt: AbortController, print: (line: string) => void): () => void {
   let first: { readonly name: string; readonly atMs: number } | null = null
   const stop = (name: string): void => {
-    if (first?.name === name && performance.now() - first.atMs < echoMs) return
+    if (first?.name === name && performance.now() - first.atMs < duplicateSignalMs) return
     if (first !== null) process.exit(130)
     first = { name, atMs: performance.now() }
     interrupt.abort()
-    say('Interrupted. Restoring the nodes and checking the history recorded so far.')
+    print('Interrupted. Restoring the nodes and checking the history recorded so far.')
   }
   const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
   for (const name of names) process.on(name, stop)
@@ -329,16 +329,16 @@ function onSignals(interrupt: AbortController, say: (line: string) => void): () 
 }
 
 async function createLoadTopics(
-  { bootstrapServers: bootstrapServer, security, target }: Stage,
+  { bootstrapServers: bootstrapServer, security, target }: ChaosCluster,
   topics: readonly LoadTopic[],
 ): Promise<void> {
   const nodes = target.nodes.length
-  const always = { 'min.insync.replicas': nodes >= 3 ? '2' : '1' }
+  const commonConfigs = { 'min.insync.replicas': nodes >= 3 ? '2' : '1' }
   const wanted = topics.map(({ name, partitions, configs }) => ({
     name,
     partitions,
     replicationFactor: Math.min(3, nodes),
-    configs: Object.entries({ ...always, ...configs }),
+    configs: Object.entries({ ...commonConfigs, ...configs }),
   }))
   const created = await withClient({ bootstrapServer, security }, client =>
     createTopics(client, wanted),

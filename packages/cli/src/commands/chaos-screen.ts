@@ -1,5 +1,5 @@
 import { columnsMax, type Screen } from '@trimaran/chaos/progress'
-import { dim, screened, wrap } from '@trimaran/terminal/output'
+import { dim, sanitize, wrap } from '@trimaran/terminal/output'
 
 export interface Output {
   readonly isTTY?: boolean
@@ -25,15 +25,15 @@ export class ChaosScreen implements Screen {
 
   say(line: string): void {
     this.clear()
-    this.#output.write(`${wrap(screened(line), columnsMax).join('\n')}\n`)
+    this.#output.write(`${wrap(sanitize(line), columnsMax).join('\n')}\n`)
   }
 
   show(line: string): void {
     if (!this.#isLive) return this.say(line)
     // A wrapped line cannot be erased, so truncate it. Keep the end, which says what the run is
     // waiting for.
-    const room = this.#output.columns || columnsMax
-    this.#output.write(`${eraseLine}${dim(screened(line).slice(-room))}`)
+    const width = this.#output.columns || columnsMax
+    this.#output.write(`${eraseLine}${dim(sanitize(line).slice(-width))}`)
     this.#isShowing = true
   }
 

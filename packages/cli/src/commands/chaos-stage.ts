@@ -33,7 +33,7 @@ import { bold, dim } from '@trimaran/terminal/output'
 import type { PropertyOptions } from '../program/typed-properties.ts'
 import { clusterVariable } from '../program/which-cluster.ts'
 
-export interface StageOptions extends PropertyOptions {
+export interface ChaosClusterOptions extends PropertyOptions {
   readonly scenario?: string
   readonly here?: boolean
   readonly nodes?: number
@@ -49,7 +49,7 @@ export interface StageOptions extends PropertyOptions {
 }
 
 /** The cluster that a run injects faults into, and what to do with it afterwards. */
-export interface Stage {
+export interface ChaosCluster {
   readonly kind: 'temporary' | 'local' | 'compose' | 'hooks'
   readonly bootstrapServers: string
   readonly security?: ClientSecurity
@@ -71,7 +71,7 @@ export interface Stage {
  */
 export type RunOutcome = 'unstarted' | 'kept' | 'evidence'
 
-export interface StageContext {
+export interface RunContext {
   readonly scenario: Scenario
   readonly seed: number
   /** The topics that the run will create. */
@@ -87,37 +87,37 @@ const temporaryDefaults = { nodes: 3, port: 29_092 }
  * scripts rely on it being harmless. Without options it uses the local cluster, which is what
  * someone who has just started one expects.
  */
-export async function stageOf(options: StageOptions, context: StageContext): Promise<Stage> {
+export async function selectCluster(options: ChaosClusterOptions, context: RunContext): Promise<ChaosCluster> {
   requireOneCluster(options)
-  requireOwnFiles(options, context.scenario)
+  rejectDestructiveScenario(options, context.scenario)
   const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
-  const isShaped = (nodes ?? port) !== undefined || override.length > 0
-  if (isShaped && (dir ?? bootstrapServer) !== undefined)
+  const hasTopologyOptions = (nodes ?? port) !== undefined || override.length > 0
+  if (hasTopologyOptions && (dir ?? bootstrapServer) !== undefined)
     context.say('--nodes and --port apply only to a temporary cluster and are ignored.')
-  if (bootstrapServer !== undefined) return hookStage(bootstrapServer, options, context)
-  if (dir === undefined && !here && (scenario !== undefined || isShaped)) {
-    const advice = isShaped
+  if (bootstrapServer !== undefined) return hookCluster(bootstrapServer, options, context)
+  if (dir === undefined && !here && (scenario !== undefined || hasTopologyOptions)) {
+    const advice = hasTopologyOptions
       ? null
       : 'Use --here to test the cluster running in this directory instead.'
-    return temporaryStage(options, context, advice)
+    return temporaryCluster(options, context, advice)
   }
   const { cluster, doubt } = await searchCluster(dir ?? process.env[clusterVariable])
   if (doubt !== null) context.say(doubt)
   if (cluster !== null && isRunning(cluster)) {
     const security = await securityFor(cluster, options)
     return cluster instanceof LocalNodes
-      ? localStage(cluster, security, context)
-      : composeStage(cluster, security, context)
+      ? localCluster(cluster, security, context)
+      : composeCluster(cluster, security, context)
   }
   if (dir !== undefined)
     throw new UsageError(
       `The cluster in ${dir} is not running. Start it with: trimaran cluster up --dir ${dir}`,
     )
   if (here) throw new UsageError(`No cluster is running in this directory. ${howToStart()}`)
-  return temporaryStage(options, context, 'No cluster was found running in this directory.')
+  return temporaryCluster(options, context, 'No cluster was found running in this directory.')
 }
 
-function requireOneCluster(options: StageOptions): void {
+function requireOneCluster(options: ChaosClusterOptions): void {
   const { here, dir, bootstrapServer, hooks, killCommand, healCommand, override } = options
   if (bootstrapServer === undefined && (hooks ?? killCommand ?? healCommand) !== undefined) {
     throw new UsageError('--hooks, --kill-command and --heal-command require --bootstrap-server.')
@@ -139,8 +139,8 @@ function requireOneCluster(options: StageOptions): void {
  * Runs before any cluster is contacted. A run may never destroy files that it did not create,
  * whatever the options.
  */
-function requireOwnFiles(
-  { here, dir, bootstrapServer }: StageOptions,
+function rejectDestructiveScenario(
+  { here, dir, bootstrapServer }: ChaosClusterOptions,
   { name, needs }: Scenario,
 ): void {
   if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isHarm)) {
@@ -150,16 +150,16 @@ function requireOwnFiles(
   }
 }
 
-function announce({ say }: StageContext, what: string, bootstrapServers: string): void {
-  say(`${bold('Cluster')}   ${what}`)
+function announce({ say }: RunContext, description: string, bootstrapServers: string): void {
+  say(`${bold('Cluster')}   ${description}`)
   say(`          ${dim(bootstrapServers)}`)
 }
 
-async function hookStage(
+async function hookCluster(
   bootstrapServers: string,
-  options: StageOptions,
-  context: StageContext,
-): Promise<Stage> {
+  options: ChaosClusterOptions,
+  context: RunContext,
+): Promise<ChaosCluster> {
   const { hooks, killCommand, healCommand } = options
   if ((killCommand === undefined) !== (healCommand === undefined)) {
     throw new UsageError('--kill-command and --heal-command must be used together.')
@@ -183,33 +183,33 @@ async function hookStage(
   )
   return {
     kind: 'hooks',
-    ...(await remoteStage(injector, await securityFor(null, options), context)),
+    ...(await remoteCluster(injector, await securityFor(null, options), context)),
   }
 }
 
-async function composeStage(
+async function composeCluster(
   cluster: ComposeCluster,
   security: ClientSecurity,
-  context: StageContext,
-): Promise<Stage> {
-  const what = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
-  announce(context, what, cluster.bootstrapServers)
+  context: RunContext,
+): Promise<ChaosCluster> {
+  const description = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
+  announce(context, description, cluster.bootstrapServers)
   return {
     kind: 'compose',
-    ...(await remoteStage(composeInjector(cluster), security, context)),
+    ...(await remoteCluster(composeInjector(cluster), security, context)),
     diskAdvice: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
     // This also waits for containers that are still starting.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
-    rescue: (node, isStruckDown) =>
-      isStruckDown ? cluster.restartSync(node) : cluster.wakeSync(node),
+    rescue: (node, isKilled) =>
+      isKilled ? cluster.restartSync(node) : cluster.wakeSync(node),
   }
 }
 
-async function remoteStage(
+async function remoteCluster(
   injector: Injector,
   security: ClientSecurity,
-  context: StageContext,
-): Promise<Omit<Stage, 'kind'>> {
+  context: RunContext,
+): Promise<Omit<ChaosCluster, 'kind'>> {
   const { bootstrapServers } = injector
   const target = await RemoteTarget.open(injector, context.topics, security)
   return {
@@ -223,7 +223,7 @@ async function remoteStage(
   }
 }
 
-function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageContext): Stage {
+function localCluster(nodes: LocalNodes, security: ClientSecurity, context: RunContext): ChaosCluster {
   const { directory, state, bootstrapServers } = nodes
   const cluster = new ProcessCluster(directory, state)
   const target = new LocalTarget(cluster, context.topics, null)
@@ -242,9 +242,9 @@ function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageC
       cluster.signalAll('SIGCONT')
       return startAll(nodes, context, id => target.act('start', id))
     },
-    rescue: (node, isStruckDown) => {
+    rescue: (node, isKilled) => {
       cluster.signalAll('SIGCONT')
-      if (isStruckDown) respawnSync(directory, state, node)
+      if (isKilled) respawnSync(directory, state, node)
     },
     leave: outcome => cleanUpTopics(bootstrapServers, security, outcome, context),
   }
@@ -253,7 +253,7 @@ function localStage(nodes: LocalNodes, security: ClientSecurity, context: StageC
 /** Starts all nodes concurrently, because none becomes ready without a quorum. */
 async function startAll(
   cluster: FoundCluster,
-  { progress, say }: StageContext,
+  { progress, say }: RunContext,
   start: (id: number) => Promise<void>,
 ): Promise<void> {
   await Promise.all(
@@ -266,34 +266,34 @@ async function startAll(
 }
 
 /** Starts a cluster for one run. Its files are deleted afterwards unless the run fails. */
-async function temporaryStage(
-  options: StageOptions,
-  context: StageContext,
-  note: string | null,
-): Promise<Stage> {
+async function temporaryCluster(
+  options: ChaosClusterOptions,
+  context: RunContext,
+  hint: string | null,
+): Promise<ChaosCluster> {
   const { scenario, seed, topics, progress, say } = context
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
     say('--command-config and -X have no effect on a temporary cluster, which is not secured.')
-  const means = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
+  const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
   const settings = [
-    ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
+    ...Object.entries(mechanisms.includes('route') ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(options.groups === true ? groupSettings : {}),
     ...Object.entries(scenario.settings ?? {}),
     ...parseOverrides(options.override),
   ]
-  const hasProxies = means.includes('proxy')
+  const hasProxies = mechanisms.includes('proxy')
   const cluster = await TemporaryCluster.prepare({ purpose: 'chaos', nodes, port, hasProxies })
   const { bootstrapServers, processes, network } = cluster
   const { directory } = processes
-  const files = means.includes('files') ? new NodeFiles(directory, new Prng(seed)) : null
+  const files = mechanisms.includes('files') ? new NodeFiles(directory, new Prng(seed)) : null
   const stop = (keepsFiles: boolean): Promise<void> =>
     progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
     announce(context, `temporary, ${count(nodes, 'node')} in ${directory}`, bootstrapServers)
-    if (note !== null) say(`          ${dim(note)}`)
+    if (hint !== null) say(`          ${dim(hint)}`)
     await progress.waitFor('the nodes to start', () => cluster.start(settings))
   } catch (error) {
     await stop(false)
@@ -314,7 +314,7 @@ async function cleanUpTopics(
   bootstrapServer: string,
   security: ClientSecurity,
   outcome: RunOutcome,
-  { topics, progress }: StageContext,
+  { topics, progress }: RunContext,
 ): Promise<readonly string[]> {
   if (outcome === 'evidence') {
     const where = topics.length === 1 ? 'topic' : `${topics.length} topics with the prefix`

@@ -34,7 +34,7 @@ export async function bundle(
   try {
     const { clusterId, nodes } = state
     const settings = await shownSettings(state.settings)
-    writeJson(join(directory, 'cluster.json'), { clusterId, settings, nodes: await shown(nodes) })
+    writeJson(join(directory, 'cluster.json'), { clusterId, settings, nodes: await redactNodes(nodes) })
     writeJson(join(directory, 'machine.json'), {
       node: process.version,
       system: `${platform()} ${release()} ${arch()}`,
@@ -42,11 +42,11 @@ export async function bundle(
       memoryBytes: totalmem(),
     })
     for (const node of nodes) await collect(dir, directory, node)
-    const packed = spawnSync('tar', ['-czf', resolve(file), '-C', directory, '.'], {
+    const tar = spawnSync('tar', ['-czf', resolve(file), '-C', directory, '.'], {
       encoding: 'utf8',
     })
-    if (packed.status !== 0) {
-      throw new CliError(`${file} cannot be written: ${packed.error?.message ?? packed.stderr}`)
+    if (tar.status !== 0) {
+      throw new CliError(`${file} cannot be written: ${tar.error?.message ?? tar.stderr}`)
     }
   } finally {
     rmSync(directory, { recursive: true, force: true })
@@ -58,23 +58,23 @@ export async function bundle(
     )
 }
 
-const shown = (nodes: readonly LocalNode[]): Promise<unknown[]> =>
+const redactNodes = (nodes: readonly LocalNode[]): Promise<unknown[]> =>
   Promise.all(nodes.map(async node => ({ ...node, settings: await shownSettings(node.settings) })))
 
 async function collect(cluster: string, directory: string, node: LocalNode): Promise<void> {
-  const own = join(directory, `node-${node.id}`)
-  mkdirSync(own)
-  writeFileSync(join(own, 'node.log'), endOfLog(cluster, node.id, logBytesMax))
+  const nodeOutput = join(directory, `node-${node.id}`)
+  mkdirSync(nodeOutput)
+  writeFileSync(join(nodeOutput, 'node.log'), endOfLog(cluster, node.id, logBytesMax))
   const settings = await settingsInFile(cluster, node.id)
-  writeJson(join(own, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
+  writeJson(join(nodeOutput, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
   const data = settings.get('log.dirs') ?? join(nodeDirectory(cluster, node.id), 'data')
-  copyJournal(join(data, journalFolderName), join(own, journalFolderName))
+  copyJournal(join(data, journalFolderName), join(nodeOutput, journalFolderName))
   for (const [path, name] of [
     ['/status', 'status.json'],
     ['/metrics', 'metrics.txt'],
   ] as const) {
     const text = await fetchText(node, path, responseTimeoutMs)
-    writeFileSync(join(own, name), text ?? 'The node did not respond.\n')
+    writeFileSync(join(nodeOutput, name), text ?? 'The node did not respond.\n')
   }
 }
 

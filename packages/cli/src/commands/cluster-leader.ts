@@ -22,19 +22,19 @@ interface PartitionSelector {
 const failoverTimeoutMs = 20_000
 const pollIntervalMs = 100
 /** Print a progress message if the failover takes longer than this. */
-const quietMs = 2_000
+const progressDelayMs = 2_000
 
 export async function killLeader(text: string, options: ClusterCommandOptions): Promise<void> {
-  const wanted = parseWanted(text)
+  const wanted = parsePartitionSelector(text)
   const cluster = await requireCluster(options.dir)
   const before = choosePartition(await fetchView(cluster), wanted)
   const { topic, partition, leader: id } = before
   const name = `${topic}-${partition}`
-  const records = recordsOf(before)
+  const records = recordCount(before)
   await cluster.act('kill', id)
   if (options.json !== true) {
-    const held = records === 0 ? 'no records yet' : count(records, 'record')
-    printLine(`Killed node ${id}, the leader of ${name} (${held}).`)
+    const recordsText = records === 0 ? 'no records yet' : count(records, 'record')
+    printLine(`Killed node ${id}, the leader of ${name} (${recordsText}).`)
   }
   const next = await waitForFailover(cluster, before)
   if (options.json === true) {
@@ -45,12 +45,12 @@ export async function killLeader(text: string, options: ClusterCommandOptions): 
   printLine(
     typeof next === 'string'
       ? `No new leader was elected: ${next}.`
-      : `Node ${next.leader} is the new leader and has ${count(recordsOf(next, next.logEndOffset), 'record')}.`,
+      : `Node ${next.leader} is the new leader and has ${count(recordCount(next, next.logEndOffset), 'record')}.`,
   )
   printLine(dim(`To restart the node: trimaran cluster restart ${id}${dirOption(options.dir)}`))
 }
 
-function parseWanted(text: string): PartitionSelector {
+function parsePartitionSelector(text: string): PartitionSelector {
   const [, topic, partition] = /^([^:]+)(?::(\d+))?$/.exec(text) ?? []
   if (topic === undefined)
     throw new UsageError(
@@ -60,7 +60,7 @@ function parseWanted(text: string): PartitionSelector {
 }
 
 /** Counts offsets, so the result includes compacted records and transaction markers. */
-const recordsOf = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
+const recordCount = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
   (end ?? 0) - (logStartOffset ?? 0)
 
 function choosePartition(
@@ -76,16 +76,16 @@ function choosePartition(
     throw new CliError(`There is no topic "${topic}". See: trimaran topics list`)
   const named = all.filter(each => partition === null || each.partition === partition)
   if (named.length === 0) {
-    const has = all.length === 1 ? 'only partition 0' : `partitions 0 to ${all.length - 1}`
-    throw new CliError(`There is no partition ${partition}; ${topic} has ${has}.`)
+    const available = all.length === 1 ? 'only partition 0' : `partitions 0 to ${all.length - 1}`
+    throw new CliError(`There is no partition ${partition}; ${topic} has ${available}.`)
   }
-  const [fullest] = named
+  const [largest] = named
     .filter(each => isLed(each, view.nodes))
-    .toSorted((a, b) => recordsOf(b) - recordsOf(a) || a.partition - b.partition)
-  if (fullest !== undefined) return fullest
-  const what =
+    .toSorted((a, b) => recordCount(b) - recordCount(a) || a.partition - b.partition)
+  if (largest !== undefined) return largest
+  const prefix =
     partition === null ? `No partition of ${topic} has a` : `${topic}-${partition} has no`
-  throw new CliError(`${what} running leader. For details: trimaran cluster status`)
+  throw new CliError(`${prefix} running leader. For details: trimaran cluster status`)
 }
 
 /**
@@ -110,7 +110,7 @@ async function waitForFailover(
       return `an election needs more than ${alive.length} of ${count(quorum.voters.length, 'voter')}`
     const waitedMs = performance.now() - startedMs
     if (waitedMs > failoverTimeoutMs) return `timed out after ${failoverTimeoutMs / 1000} s`
-    if (waitedMs > quietMs && !isAnnounced) {
+    if (waitedMs > progressDelayMs && !isAnnounced) {
       isAnnounced = true
       process.stderr.write(
         'Waiting for the other nodes to detect the failure and elect a leader…\n',

@@ -71,10 +71,10 @@ const jsonOf = ({ id, text, event }: Line): string =>
   `${printableJson(event === null ? JSON.stringify({ nodeId: id, msg: text }) : text)}\n`
 
 function textOf({ id, text, event }: Line): string {
-  const words = event === null ? text : logText(text, ['nodeId', 'roles']).trimEnd()
+  const message = event === null ? text : logText(text, ['nodeId', 'roles']).trimEnd()
   const level = event?.level ?? 0
   const paint = level >= levels.error ? red : level >= levels.warn ? yellow : String
-  return printableLines(words)
+  return printableLines(message)
     .split('\n')
     .map(line => `${dim(`node ${id} |`)} ${paint(line)}\n`)
     .join('')

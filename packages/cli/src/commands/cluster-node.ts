@@ -34,7 +34,7 @@ export async function actOnNode(
   const cluster: ManagedCluster = await requireCluster(options.dir)
   requireNode(cluster, id)
   if ((await cluster.stateOf(id)).state === 'down') throw new CliError(`Node ${id} is not running.`)
-  if (action === 'stop') await warnOfImpact(cluster, id)
+  if (action === 'stop') await warnAboutImpact(cluster, id)
   await cluster.act(action, id)
   await printState(cluster, id, options)
 }
@@ -46,7 +46,7 @@ export async function restartNodes(id: number | undefined, options: RestartOptio
   if (id === undefined) return rollingRestart(cluster, options)
   requireNode(cluster, id)
   await cluster.restart(id)
-  if (options.wait !== false) await caughtUp(cluster, id)
+  if (options.wait !== false) await waitUntilCaughtUp(cluster, id)
   await printState(cluster, id, options)
 }
 
@@ -69,10 +69,10 @@ async function rollingRestart(
   options: ClusterCommandOptions,
 ): Promise<void> {
   const { nodes, controller } = await fetchView(cluster)
-  const ill = nodes.find(node => node.state !== 'running')
-  if (ill !== undefined) {
+  const unhealthy = nodes.find(node => node.state !== 'running')
+  if (unhealthy !== undefined) {
     throw new CliError(
-      `Node ${ill.id} is ${ill.state}, so a rolling restart would take a second node offline. First run: trimaran cluster restart ${ill.id}`,
+      `Node ${unhealthy.id} is ${unhealthy.state}, so a rolling restart would take a second node offline. First run: trimaran cluster restart ${unhealthy.id}`,
     )
   }
   const ids = nodes
@@ -80,7 +80,7 @@ async function rollingRestart(
     .toSorted((a, b) => Number(a === controller) - Number(b === controller))
   for (const [at, id] of ids.entries()) {
     await cluster.restart(id)
-    await caughtUp(cluster, id)
+    await waitUntilCaughtUp(cluster, id)
     if (options.json !== true)
       printLine(`${at + 1}/${ids.length} · node ${id} is running and in sync`)
   }
@@ -91,59 +91,59 @@ const pollIntervalMs = 200
 const reportEveryMs = 2_000
 
 /** Waits until the node is ready, so that another node can be stopped without loss. */
-async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
+async function waitUntilCaughtUp(cluster: ManagedCluster, id: number): Promise<void> {
   let reportedMs = performance.now()
   for (;;) {
     const view = await fetchView(cluster)
-    const waits = waitsOf(view, id)
-    if (waits.length === 0) return
+    const pending = pendingConditions(view, id)
+    if (pending.length === 0) return
     if ((await cluster.stateOf(id)).state !== 'running')
       throw new CliError(`Node ${id} has stopped again.`)
     if (performance.now() - reportedMs > reportEveryMs) {
       reportedMs = performance.now()
-      process.stderr.write(`Node ${id} is running and waiting for ${waits.join('; ')}\n`)
+      process.stderr.write(`Node ${id} is running and waiting for ${pending.join('; ')}\n`)
     }
     await sleep(pollIntervalMs)
   }
 }
 
-function waitsOf(view: ClusterView, id: number): readonly string[] {
+function pendingConditions(view: ClusterView, id: number): readonly string[] {
   const node = view.nodes.find(each => each.id === id)
   if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to respond']
   if (node.waitsFor.length > 0) return node.waitsFor
   // A container may run 0.1.0, which does not report readiness.
-  const left = node.isReady === true ? 0 : behind(view, id)
-  return left === 0 ? [] : [`${count(left, 'replica')} to catch up`]
+  const remaining = node.isReady === true ? 0 : outOfSyncCount(view, id)
+  return remaining === 0 ? [] : [`${count(remaining, 'replica')} to catch up`]
 }
 
-const behind = (view: ClusterView, id: number): number =>
+const outOfSyncCount = (view: ClusterView, id: number): number =>
   view.topics
     .flatMap(topic => topic.partitions)
     .filter(partition => partition.replicas.includes(id) && !partition.isr.includes(id))
     .filter(partition => isLed(partition, view.nodes)).length
 
 /** Warns if stopping this node loses the quorum or takes partitions below min.insync.replicas. */
-async function warnOfImpact(cluster: ManagedCluster, id: number): Promise<void> {
+async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<void> {
   // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
   const { quorum, topics } = await fetchView(cluster)
-  const left = quorum.answering.filter(voter => voter !== id)
-  const losses: string[] = []
-  if (quorum.canDecide && left.length * 2 <= quorum.voters.length) {
-    losses.push(
-      `leaves ${left.length} of ${count(quorum.voters.length, 'voter')}: no topic, config or leader can change`,
+  const remaining = quorum.answering.filter(voter => voter !== id)
+  const impacts: string[] = []
+  if (quorum.canDecide && remaining.length * 2 <= quorum.voters.length) {
+    impacts.push(
+      `leaves ${remaining.length} of ${count(quorum.voters.length, 'voter')}: no topic, config or leader can change`,
     )
   }
-  const refusing = topics
+  const atMinIsr = topics
     .flatMap(topic => topic.partitions)
     .filter(({ isr, minInSyncReplicas }) => isr.includes(id) && isr.length <= minInSyncReplicas)
-  if (refusing.length > 0) {
-    losses.push(
-      `takes ${count(refusing.length, 'partition')} below min.insync.replicas: writes are rejected`,
+  if (atMinIsr.length > 0) {
+    impacts.push(
+      `takes ${count(atMinIsr.length, 'partition')} below min.insync.replicas: writes are rejected`,
     )
   }
-  if (losses.length === 0) return
+  if (impacts.length === 0) return
   process.stderr.write(
-    `Stopping node ${id} ${losses.join(', and ')}.\nTo restart the node: trimaran cluster restart ${id}\n`,
+    `Stopping node ${id} ${impacts.join(', and ')}.\nTo restart the node: trimaran cluster restart ${id}\n`,
   )
 }

@@ -4,11 +4,11 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
 import { cancelMoves } from '@trimaran/admin/balance/mover'
 import {
-  drainOf,
+  planDecommission,
   setCordon,
   removeVoters,
   unregister,
-  votersOf,
+  fetchVoters,
 } from '@trimaran/admin/balance/removal'
 import { registeredBrokers } from '@trimaran/admin/every-node'
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
@@ -29,9 +29,9 @@ import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
 import { retireNode, unrestoredFoldersOf } from '../strays/removed-nodes.ts'
 import {
-  moveShowingProgress,
+  reassignWithProgress,
   planText,
-  reportOf,
+  planReport,
   type ThrottleOptions,
 } from './reassignment-progress.ts'
 import { countedNames } from './name-lists.ts'
@@ -63,8 +63,8 @@ const pollEveryMs = 250
 const mayReduceReplicas = (options: RemoveOptions): boolean =>
   options.reduceReplicationFactor === true || options.fewerCopies === true
 
-const nodes = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
-const are = (ids: readonly number[]): string => `${nodes(ids)} ${ids.length === 1 ? 'is' : 'are'}`
+const nodesText = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
+const nodesAre = (ids: readonly number[]): string => `${nodesText(ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
 /**
  * Decommissions nodes: reassigns their partitions, removes them from the voters, then unregisters
@@ -81,7 +81,7 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
   const local = cluster instanceof LocalNodes ? cluster : null
   if (local !== null) {
     for (const id of named) requireNode(local.state, id)
-    requireOthers(local, named)
+    requireRemainingNode(local, named)
     if (options.wait !== undefined)
       printWarning(
         '--wait has no effect on a local cluster, because this command stops the nodes itself.',
@@ -95,16 +95,16 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
     const layout = await readLayout(client)
     const higher = layout.brokers.map(({ id }) => id).filter(id => id > (options.above ?? Infinity))
     const ids = [...new Set([...named, ...higher])].toSorted((a, b) => a - b)
-    const reach = reachOptions(options, local, brokers.bootstrapServer)
+    const connectionFlags = connectionFlagsFor(options, local, brokers.bootstrapServer)
     const removal = {
       client,
       ids,
       options,
-      reach,
+      reach: connectionFlags,
       say: options.json === true ? () => {} : printLine,
     }
     if (options.cancel) return cancel(removal, layout)
-    const report = await plan(removal, layout)
+    const report = await planRemoval(removal, layout)
     if (local !== null && (isDryRun || options.drainOnly)) showQuarantined(removal, local)
     const result = isDryRun ? reportDryRun(removal, report) : await remove(removal, layout, local)
     if (options.json === true) printJson({ ...result, nodes: ids, ...report })
@@ -112,7 +112,7 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
 }
 
 /** Omits `--command-property`, which may contain a password. */
-function reachOptions(options: RemoveOptions, local: LocalNodes | null, servers: string): string {
+function connectionFlagsFor(options: RemoveOptions, local: LocalNodes | null, servers: string): string {
   const { context, commandConfig } = options
   const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`
   if (local !== null) return dirOption(local.directory) + config
@@ -129,7 +129,7 @@ function showQuarantined({ ids, say }: Removal, { directory }: LocalNodes): void
   say(foldersTable(folders))
 }
 
-function requireOthers({ directory, state }: LocalNodes, ids: readonly number[]): void {
+function requireRemainingNode({ directory, state }: LocalNodes, ids: readonly number[]): void {
   if (state.nodes.some(({ id }) => !ids.includes(id) && readPid(directory, id) !== null)) return
   throw new CliError(
     `No other node is running to take over the replicas of node ${ids.join(', ')}. To delete the whole cluster: trimaran cluster down --wipe`,
@@ -145,13 +145,13 @@ async function cancel({ client, ids, options, say }: Removal, { brokers }: Layou
     .map(({ id }) => id)
   const cancelledPartitions = await cancelMoves(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
-  const open = ids.length === 0 ? '' : ` ${are(ids)} not cordoned.`
-  say(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${open}`)
+  const uncordonedText = ids.length === 0 ? '' : ` ${nodesAre(ids)} not cordoned.`
+  say(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
 }
 
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
-async function plan({ client, ids, options, reach, say }: Removal, layout: Layout) {
-  const voters = (await votersOf(client)).map(({ id }) => id)
+async function planRemoval({ client, ids, options, reach: connectionFlags, say }: Removal, layout: Layout) {
+  const voters = (await fetchVoters(client)).map(({ id }) => id)
   if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
       `Removing ${formatNodes(voters, null)} would leave the quorum without voters. First add another voter: trimaran quorum add --id ID`,
@@ -159,8 +159,8 @@ async function plan({ client, ids, options, reach, say }: Removal, layout: Layou
   }
   if (layout.brokers.every(({ id, isUp }) => !isUp || ids.includes(id)))
     throw new CliError('The removal would leave no running broker.')
-  const moves = drainOf(layout, ids, mayReduceReplicas(options), reach)
-  const report = reportOf(layout, moves)
+  const moves = planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
+  const report = planReport(layout, moves)
   if (report.partitions.length > 0) say(planText(report, options))
   const shrinking = moves.filter(({ from, replicas }) => replicas.length < from.length).map(nameOf)
   if (shrinking.length > 0)
@@ -170,10 +170,10 @@ async function plan({ client, ids, options, reach, say }: Removal, layout: Layou
 
 function reportDryRun(
   { options, say }: Removal,
-  { partitions, leavingVoters }: Awaited<ReturnType<typeof plan>>,
+  { partitions, leavingVoters }: Awaited<ReturnType<typeof planRemoval>>,
 ): { readonly isDrained: boolean } {
   const isDrained = partitions.length + leavingVoters.length === 0
-  if (leavingVoters.length > 0) say(`${nodes(leavingVoters)} would be removed from the voters.`)
+  if (leavingVoters.length > 0) say(`${nodesText(leavingVoters)} would be removed from the voters.`)
   say(isDrained ? 'The nodes have no replicas and are not voters.' : 'Nothing was changed.')
   if (options.check && !isDrained) process.exitCode = exitCodes.partly
   return { isDrained }
@@ -184,7 +184,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   const movedPartitions = await drain(removal, layout)
   say(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
   const voters = await removeVoters(client, ids)
-  if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : are(voters)} removed from the voters.`)
+  if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : nodesAre(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
     say(
       'Quarantined records are not reassigned. Before you discard a disk, run: trimaran strays list DATA_DIRECTORY',
@@ -206,7 +206,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
  * node.
  */
 async function drain(
-  { client, ids, options, reach }: Removal,
+  { client, ids, options, reach: connectionFlags }: Removal,
   { brokers }: Layout,
 ): Promise<number> {
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
@@ -216,8 +216,8 @@ async function drain(
       `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${rejection}`,
     )
   for (let moved = 0; ;) {
-    const moves = drainOf(await readLayout(client), ids, mayReduceReplicas(options), reach)
-    await moveShowingProgress(client, moves, options)
+    const moves = planDecommission(await readLayout(client), ids, mayReduceReplicas(options), connectionFlags)
+    await reassignWithProgress(client, moves, options)
     if (moves.length === 0) return moved
     moved += moves.length
   }
@@ -226,28 +226,28 @@ async function drain(
 /** Unregisters the stopped nodes. A running node would register again, so it stays cordoned. */
 async function unregisterStopped({ client, ids, options, say }: Removal): Promise<number[]> {
   const deadlineMs = performance.now() + 1000 * (options.wait ?? 0)
-  const look = async (): Promise<number[]> =>
+  const fetchRunning = async (): Promise<number[]> =>
     (await registeredBrokers(client))
       .filter(({ nodeId, isFenced }) => !isFenced && ids.includes(nodeId))
       .map(({ nodeId }) => nodeId)
-  let running = await look()
+  let running = await fetchRunning()
   while (running.length > 0 && performance.now() < deadlineMs) {
     await sleep(pollEveryMs)
-    running = await look()
+    running = await fetchRunning()
   }
-  const gone = ids.filter(id => !running.includes(id))
-  if (gone.length > 0) {
-    await unregister(client, gone)
-    say(bold(`${are(gone)} removed from the cluster.`))
+  const unregistered = ids.filter(id => !running.includes(id))
+  if (unregistered.length > 0) {
+    await unregister(client, unregistered)
+    say(bold(`${nodesAre(unregistered)} removed from the cluster.`))
   }
   if (running.length > 0) {
     const them = running.length === 1 ? 'it' : 'them'
     say(
-      `${are(running)} drained but still running. Stop ${them}, then rerun this command to unregister ${them}.`,
+      `${nodesAre(running)} drained but still running. Stop ${them}, then rerun this command to unregister ${them}.`,
     )
     if (options.wait !== undefined) process.exitCode = exitCodes.partly
   }
-  return gone
+  return unregistered
 }
 
 /** Returns the directories that were kept because they may hold the only copy of some records. */
@@ -267,7 +267,7 @@ async function deleteLocal(
   const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
   const left = others.map(({ id }) => id).join(', ')
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
-  say(`${bold(`${are(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
+  say(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
   for (const path of kept) {
     say(foldersTable(unrestoredFoldersOf(path)))
     printWarning(

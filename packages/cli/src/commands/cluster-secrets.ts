@@ -18,22 +18,22 @@ interface SecretsOptions {
 export function secrets(directory: string, options: SecretsOptions): void {
   const users = options.user.length === 0 ? defaultUserNames : [...new Set(options.user)]
   // User names are also used as file names.
-  const unfit = users.find(
+  const invalidName = users.find(
     name => !/^\w[\w.@-]*$/.test(name) || `${name}.properties` === secretFiles.users,
   )
-  if (unfit !== undefined)
+  if (invalidName !== undefined)
     throw new UsageError(
-      `--user: "${unfit}" cannot be used as a file name. Choose another user name.`,
+      `--user: "${invalidName}" cannot be used as a file name. Choose another user name.`,
     )
-  const isKept = hasSecrets(directory)
-  if (isKept) warnOfOthers(directory, users, options.host)
-  else make(directory, users, options.host)
-  if (options.json === true) printJson({ directory, made: !isKept })
-  else if (isKept) printLine(`${directory} already contains certificates and passwords.`)
+  const alreadyExists = hasSecrets(directory)
+  if (alreadyExists) warnAboutMissing(directory, users, options.host)
+  else createInEmptyDirectory(directory, users, options.host)
+  if (options.json === true) printJson({ directory, made: !alreadyExists })
+  else if (alreadyExists) printLine(`${directory} already contains certificates and passwords.`)
   else printLine(`Created certificates in ${directory}, with credentials for ${users.join(', ')}.`)
 }
 
-function make(directory: string, users: readonly string[], hosts: readonly string[]): void {
+function createInEmptyDirectory(directory: string, users: readonly string[], hosts: readonly string[]): void {
   try {
     if (existsSync(directory) && readdirSync(directory).length > 0)
       throw new Error('it is not empty; specify a new directory')
@@ -44,12 +44,12 @@ function make(directory: string, users: readonly string[], hosts: readonly strin
   }
 }
 
-function warnOfOthers(directory: string, users: readonly string[], hosts: readonly string[]): void {
+function warnAboutMissing(directory: string, users: readonly string[], hosts: readonly string[]): void {
   const node = new X509Certificate(readFileSync(join(directory, secretFiles.node)))
-  const lacking = [
+  const missing = [
     ...users.filter(name => !existsSync(join(directory, `${name}.properties`))),
     ...hosts.filter(host => (isIP(host) ? node.checkIP(host) : node.checkHost(host)) === undefined),
   ]
-  if (lacking.length > 0)
-    printWarning(`${directory} was created without ${lacking.join(', ')} and is left unchanged.`)
+  if (missing.length > 0)
+    printWarning(`${directory} was created without ${missing.join(', ')} and is left unchanged.`)
 }

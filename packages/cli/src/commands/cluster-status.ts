@@ -31,7 +31,7 @@ import {
   printLine,
   printWarning,
   red,
-  screened,
+  sanitize,
   table,
   yellow,
 } from '@trimaran/terminal/output'
@@ -51,16 +51,16 @@ const partitionRowsMax = 40
 
 export async function status(options: StatusOptions): Promise<void> {
   const cluster = await requireAnyCluster(options)
-  const isAsked = (topic: string): boolean => options.excludeInternal !== true || !isInternal(topic)
+  const includesTopic = (topic: string): boolean => options.excludeInternal !== true || !isInternal(topic)
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
-    return show(() => fetchViewWithHealth(cluster, isAsked), cluster, options)
+    return show(() => fetchViewWithHealth(cluster, includesTopic), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
   const { describeRemoteCluster } = await import('./remote-view.ts')
   await withClient(cluster, client =>
-    show(() => describeRemoteCluster(client, cluster.bootstrapServer, isAsked), cluster, options),
+    show(() => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic), cluster, options),
   )
 }
 
@@ -69,27 +69,27 @@ type AnyCluster = FoundCluster | RemoteCluster
 const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
 
 async function show(
-  see: () => Promise<ViewWithHealth>,
+  fetchStatus: () => Promise<ViewWithHealth>,
   cluster: AnyCluster,
   options: StatusOptions,
 ): Promise<void> {
   if (options.watch === undefined) {
-    const view = await see()
+    const view = await fetchStatus()
     if (options.json === true) printJson(view)
     else printLine(draw(view, cluster).join('\n'))
     if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partly
     return
   }
-  const pauseMs = watchSeconds(options.watch) * 1000
-  for (; ; await sleep(pauseMs)) {
-    const view = await see()
+  const intervalMs = watchSeconds(options.watch) * 1000
+  for (; ; await sleep(intervalMs)) {
+    const view = await fetchStatus()
     if (options.json === true) {
       printLine(printableJson(JSON.stringify(view)))
       continue
     }
     const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C to exit`)
     process.stdout.write(
-      `\u001b[H\u001b[2J${screened(fitted(draw(view, cluster)).join('\n'))}\n${last}\n`,
+      `\u001b[H\u001b[2J${sanitize(fitToWindow(draw(view, cluster)).join('\n'))}\n${last}\n`,
     )
   }
 }
@@ -104,10 +104,10 @@ function watchSeconds(watch: boolean | string): number {
 /**
  * Truncates the output to the window height, so that the health summary at the top stays visible.
  */
-function fitted(lines: readonly string[]): readonly string[] {
-  const room = (process.stdout.rows ?? Infinity) - 3
-  if (lines.length <= room) return lines
-  return [...lines.slice(0, room - 1), dim(`… ${count(lines.length - room + 1, 'line')} more`)]
+function fitToWindow(lines: readonly string[]): readonly string[] {
+  const height = (process.stdout.rows ?? Infinity) - 3
+  if (lines.length <= height) return lines
+  return [...lines.slice(0, height - 1), dim(`… ${count(lines.length - height + 1, 'line')} more`)]
 }
 
 /** Returns the commands that restore quarantined records. */
@@ -130,11 +130,11 @@ const stateText = (state: NodeView['state']): Cell =>
   )
 
 /** A node's final error message is truncated to this length. The full text is in its log. */
-const lastWordsLengthMax = 60
+const lastErrorLengthMax = 60
 
-function lastWordsText({ lastWords }: NodeView): string {
+function lastErrorText({ lastWords }: NodeView): string {
   const [line = ''] = (lastWords ?? '').split('\n')
-  return line.length > lastWordsLengthMax ? `${line.slice(0, lastWordsLengthMax - 1)}…` : line
+  return line.length > lastErrorLengthMax ? `${line.slice(0, lastErrorLengthMax - 1)}…` : line
 }
 
 export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
@@ -157,7 +157,7 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
         : [node.port, node.pid ?? '-']),
       node.leaderOf,
       node.replicaOf,
-      node.id === view.controller ? painted(bold, 'active controller') : lastWordsText(node),
+      node.id === view.controller ? painted(bold, 'active controller') : lastErrorText(node),
     ]),
   )
   // Internal topics come last: __consumer_offsets alone has fifty partitions.
@@ -165,8 +165,8 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
     (a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)),
   )
   const partitions = topics.flatMap(topic => topic.partitions)
-  const lacksQuorum = view.health.conditions.some(({ rule }) => rule === 'noQuorum')
-  const controller = view.controller >= 0 ? view.controller : lacksQuorum ? red('none') : 'unknown'
+  const hasLostQuorum = view.health.conditions.some(({ rule }) => rule === 'noQuorum')
+  const controller = view.controller >= 0 ? view.controller : hasLostQuorum ? red('none') : 'unknown'
   const body =
     partitions.length > partitionRowsMax
       ? drawTopics({ ...view, topics })
@@ -179,7 +179,7 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
     ...healthLines(view, restoreCommands(view, cluster)),
     ...unreachableLines(view.nodes).map(yellow),
     ...view.nodes.flatMap(({ id, waitsFor }) =>
-      waitsFor.map(what => yellow(`node ${id} is not ready: waiting for ${what}`)),
+      waitsFor.map(condition => yellow(`node ${id} is not ready: waiting for ${condition}`)),
     ),
     `cluster ${bold(view.clusterId)} · controller ${controller} (epoch ${view.epoch})`,
     ...(cluster instanceof ComposeCluster
@@ -231,9 +231,9 @@ function drawTopics(view: ClusterView): string {
         : topic.partitions.reduce((sum, partition) => sum + (partition.highWatermark ?? 0), 0),
     ]),
   )
-  const ill = view.topics.flatMap(topic => topic.partitions).filter(isUnhealthy)
-  if (ill.length === 0) return topics
+  const unhealthy = view.topics.flatMap(topic => topic.partitions).filter(isUnhealthy)
+  if (unhealthy.length === 0) return topics
   const more =
-    ill.length > partitionRowsMax ? dim(`\n… and ${ill.length - partitionRowsMax} more`) : ''
-  return `${topics}\n\n${drawPartitions(ill.slice(0, partitionRowsMax))}${more}`
+    unhealthy.length > partitionRowsMax ? dim(`\n… and ${unhealthy.length - partitionRowsMax} more`) : ''
+  return `${topics}\n\n${drawPartitions(unhealthy.slice(0, partitionRowsMax))}${more}`
 }

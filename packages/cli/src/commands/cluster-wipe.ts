@@ -14,7 +14,7 @@ import { countedNames } from './name-lists.ts'
 export async function wipe(directory: string, state: LocalCluster) {
   const nodes = state.nodes.map(({ id }) => nodeDirectory(directory, id))
   const all = [...nodes, ...removedNodeDirectories(directory)]
-  const deleted = await contentsOf(all).catch((error: Error) => {
+  const deleted = await summarizeData(all).catch((error: Error) => {
     // Corrupt data is a common reason to wipe, so continue.
     printWarning(`The data cannot be read, and is deleted without a summary: ${error.message}`)
     return null
@@ -37,17 +37,17 @@ export async function wipe(directory: string, state: LocalCluster) {
 }
 
 /** `topics` is null if no node has readable metadata. */
-async function contentsOf(nodeDirectories: readonly string[]) {
+async function summarizeData(nodeDirectories: readonly string[]) {
   let image = emptyImage
   for (const path of nodeDirectories) {
     const stored = survivorOf((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }
-  const notes = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ note }) => note)
+  const strays = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ note: stray }) => stray)
   return {
     topics: image === emptyImage ? null : [...image.topicsByName.keys()].toSorted(),
     users: [...image.scramCredentials.keys()].toSorted(),
     aclCount: image.acls.size,
-    quarantinedPartitions: [...new Set(notes.map(note => `${note.topic}-${note.partition}`))],
+    quarantinedPartitions: [...new Set(strays.map(stray => `${stray.topic}-${stray.partition}`))],
   }
 }

@@ -57,20 +57,20 @@ interface UpOptions extends LocalCommandOptions {
 }
 
 export async function up(options: UpOptions, command: Command): Promise<void> {
-  const known = readState(options.dir)
-  if (known !== null && options.secure === true && known.isSecured !== true) {
+  const existing = readState(options.dir)
+  if (existing !== null && options.secure === true && existing.isSecured !== true) {
     throw new UsageError(
       `The cluster in ${options.dir} was created without --secure. Use another --dir for a new cluster, or delete this one first: trimaran cluster down --wipe${dirOption(options.dir)}`,
     )
   }
-  if (known !== null) warnOfIgnoredOptions(known, options, command)
+  if (existing !== null) warnOfIgnoredOptions(existing, options, command)
   const {
     state: before,
     edits,
     warnings,
-  } = known === null
+  } = existing === null
     ? { state: await newClusterOf(options), edits: [], warnings: [] }
-    : await withEdits(options.dir, known)
+    : await withEdits(options.dir, existing)
   const state = withOverrides(before, options.override)
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
   if (toStart.length === 0) {
@@ -87,7 +87,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   await startNodes(options.dir, before, toStart, ({ id }) =>
     settingsOf(state, requireNode(state, id)),
   ).catch(async (error: unknown) => {
-    throw (await portsOfContainers(toStart)) ?? error
+    throw (await containerPortConflict(toStart)) ?? error
   })
   const tookMs = performance.now() - startedMs
   // Save the settings only after a successful start, so that invalid ones cannot block later
@@ -95,10 +95,10 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   writeState(options.dir, state)
   if (options.detach === true) releaseForeground(options.dir)
   else claimForeground(options.dir)
-  announce(options, state, {
+  printStartupSummary(options, state, {
     tookMs,
     settings: await shownSettings(state.settings),
-    topicCount: known === null ? null : await topicCountOf(state),
+    topicCount: existing === null ? null : await topicCountOf(state),
     page: await localLink(options.dir, state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
@@ -115,7 +115,7 @@ async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<Lo
  * Returns the connection option for a suggested command. A secured cluster needs `--dir`, because
  * `-b` supplies no credentials.
  */
-const reachOption = (state: LocalCluster, directory: string, port: number | undefined): string =>
+const connectionOption = (state: LocalCluster, directory: string, port: number | undefined): string =>
   state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`
 
 /** Warns that `--nodes` and `--port` apply only to a new cluster. */
@@ -123,9 +123,9 @@ function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, comma
   const port = nodes[0]?.port
   // Rerunning the original command after `cluster add` should not warn.
   const initialNodes = nodes.filter(({ joined }) => joined !== true)
-  const fitting = { nodes: [nodes.length, initialNodes.length], port: [port] }
+  const acceptedValues = { nodes: [nodes.length, initialNodes.length], port: [port] }
   for (const key of ['nodes', 'port'] as const) {
-    if (command.getOptionValueSource(key) !== 'cli' || fitting[key].includes(options[key])) continue
+    if (command.getOptionValueSource(key) !== 'cli' || acceptedValues[key].includes(options[key])) continue
     printWarning(
       `--${key} has no effect: the cluster in ${options.dir} already exists, with ${count(nodes.length, 'node')} starting at port ${port}. Use another --dir to create a new cluster.`,
     )
@@ -133,14 +133,14 @@ function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, comma
 }
 
 /** Returns a specific error if this directory's containers are using the nodes' ports. */
-async function portsOfContainers(nodes: readonly LocalNode[]): Promise<CliError | null> {
+async function containerPortConflict(nodes: readonly LocalNode[]): Promise<CliError | null> {
   const { cluster } = await searchContainers()
-  const holder = cluster?.nodes.find(
+  const container = cluster?.nodes.find(
     ({ state, port }) => state !== 'down' && nodes.some(node => node.port === port),
   )
-  if (cluster === null || holder === undefined) return null
+  if (cluster === null || container === undefined) return null
   return new CliError(
-    `Port ${holder.port} is in use by the container ${holder.name}, so a cluster is already running here. Use it, stop it with "${composeCommand(cluster)} down", or choose other ports with --port.`,
+    `Port ${container.port} is in use by the container ${container.name}, so a cluster is already running here. Use it, stop it with "${composeCommand(cluster)} down", or choose other ports with --port.`,
   )
 }
 
@@ -169,20 +169,20 @@ export async function add(
   await printIgnored()
   const settings = Object.fromEntries(parseOverrides(options.override))
   const { id, port } = await joinNode(dir, state, settings)
-  const reach = reachOption(state, dir, port)
+  const connectionFlag = connectionOption(state, dir, port)
   if (options.json === true) printJson({ id, bootstrapServer: `127.0.0.1:${port}` })
   else {
     printLine(`${bold(`Node ${id} is running`)} as a broker on 127.0.0.1:${port}.`)
-    printLine(dim(`To make it a quorum voter: trimaran quorum add --id ${id}${reach}`))
-    printLine(dim(`To move partitions to it: trimaran rebalance${reach}`))
+    printLine(dim(`To make it a quorum voter: trimaran quorum add --id ${id}${connectionFlag}`))
+    printLine(dim(`To move partitions to it: trimaran rebalance${connectionFlag}`))
     if (state.nodes.length === 2) {
       printLine('Adding nodes does not raise min.insync.replicas. Once topics have three replicas:')
-      printLine(`  trimaran configs alter broker default --set min.insync.replicas=2${reach}`)
+      printLine(`  trimaran configs alter broker default --set min.insync.replicas=2${connectionFlag}`)
     }
   }
 }
 
-function announce(
+function printStartupSummary(
   options: UpOptions,
   state: LocalCluster,
   {
@@ -214,7 +214,7 @@ function announce(
   const dir = options.dir === '.trimaran/cluster' ? '' : ` --dir ${options.dir}`
   const port = state.nodes[0]?.port
   const server =
-    port === 9092 && state.isSecured !== true ? '' : reachOption(state, options.dir, port)
+    port === 9092 && state.isSecured !== true ? '' : connectionOption(state, options.dir, port)
   printLine(
     `${bold(`${count(state.nodes.length, 'node')} up`)} after ${(tookMs / 1000).toFixed(2)} s ${dim(`(cluster ${state.clusterId}, data in ${options.dir})`)}`,
   )
@@ -270,22 +270,22 @@ const pollIntervalMs = 1_000
 function stopOnSignal(directory: string): Promise<void> {
   return new Promise((settle, reject) => {
     let stopping = false
-    const leave = (): void => {
-      clearInterval(hold)
+    const exitWithoutStopping = (): void => {
+      clearInterval(keepAliveTimer)
       printLine(
         '\nThe cluster was stopped or restarted from another terminal. Exiting without stopping any nodes.',
       )
       settle()
     }
     // The nodes are detached, so only this timer keeps the process alive.
-    const hold = setInterval(() => {
-      if (!stopping && !ownsForeground(directory)) leave()
+    const keepAliveTimer = setInterval(() => {
+      if (!stopping && !ownsForeground(directory)) exitWithoutStopping()
     }, pollIntervalMs)
     const stop = (): void => {
       if (stopping) process.exit(130)
       stopping = true
       if (!ownsForeground(directory)) {
-        leave()
+        exitWithoutStopping()
         return
       }
       printLine('\nStopping…')
@@ -293,7 +293,7 @@ function stopOnSignal(directory: string): Promise<void> {
         directory,
         requireState(directory).nodes.map(node => node.id),
       ).then(killed => {
-        clearInterval(hold)
+        clearInterval(keepAliveTimer)
         releaseForeground(directory)
         printLine(
           killed.length === 0 ? 'Stopped cleanly.' : `Stopped; had to kill ${killed.join(', ')}.`,
@@ -310,11 +310,11 @@ function stopOnSignal(directory: string): Promise<void> {
 export async function down(
   options: ClusterCommandOptions & { readonly wipe?: boolean },
 ): Promise<void> {
-  const instead = (compose: string): string =>
+  const composeHint = (compose: string): string =>
     `Stop them with: ${compose} down${options.wipe === true ? ' -v' : ''}`
   // A stopped `cluster up` cluster can be wiped even while containers are running.
   const named = options.dir ?? (readState(defaultDirectory) === null ? undefined : defaultDirectory)
-  const { directory: dir, state } = await requireLocalNodes(named, instead)
+  const { directory: dir, state } = await requireLocalNodes(named, composeHint)
   const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
   // Release the terminal that started the nodes first, so that it does not report stopping them.
   releaseForeground(dir)
@@ -331,5 +331,5 @@ export async function down(
   if (options.dir !== undefined || running.length > 0) return
   const { cluster } = await searchContainers()
   if (cluster !== null && isRunning(cluster))
-    process.stderr.write(`The containers are still running. ${instead(composeCommand(cluster))}\n`)
+    process.stderr.write(`The containers are still running. ${composeHint(composeCommand(cluster))}\n`)
 }

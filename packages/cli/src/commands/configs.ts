@@ -52,7 +52,7 @@ async function connectionFor(client: ClusterClient, resource: Resource): Promise
 type Config = IncomingResponseOf<typeof apis.describeConfigs>['results'][number]['configs'][number]
 
 /** Returns all configs if `keys` is null. */
-async function configsOf(
+async function fetchConfigs(
   connection: KafkaConnection,
   resource: Resource,
   keys: readonly string[] | null,
@@ -63,7 +63,7 @@ async function configsOf(
   return result.configs
 }
 
-function warnOfIgnored(dynamicKeys: readonly string[]): void {
+function warnAboutIgnoredKeys(dynamicKeys: readonly string[]): void {
   for (const warning of staticAccessWarnings(dynamicKeys)) printWarning(warning)
 }
 
@@ -74,8 +74,8 @@ export async function describe(
 ): Promise<void> {
   const resource = resourceOf(kind, name)
   await withClient(options, async client => {
-    const configs = await configsOf(await connectionFor(client, resource), resource, null)
-    const shown = configs
+    const configs = await fetchConfigs(await connectionFor(client, resource), resource, null)
+    const entries = configs
       .filter(config => options.all === true || dynamicSources.has(config.configSource))
       .map(config => ({
         name: config.name,
@@ -84,15 +84,15 @@ export async function describe(
       }))
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     const dynamic = configs.filter(config => dynamicSources.has(config.configSource))
-    warnOfIgnored(dynamic.map(config => config.name))
-    if (options.json === true) printJson(shown)
-    else if (shown.length === 0)
+    warnAboutIgnoredKeys(dynamic.map(config => config.name))
+    if (options.json === true) printJson(entries)
+    else if (entries.length === 0)
       printLine('No dynamic configs are set. Use --all to show defaults.')
     else
       printLine(
         table(
           ['SETTING', 'VALUE', 'FROM'],
-          shown.map(config => [config.name, config.value ?? '(hidden)', config.source]),
+          entries.map(config => [config.name, config.value ?? '(hidden)', config.source]),
         ),
       )
   })
@@ -116,7 +116,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     const keys = configs.map(([key]) => key)
     // Ignore errors here: the alter request rejects an unknown topic or key with a better message.
     const before =
-      options.json === true ? [] : await configsOf(connection, resource, keys).catch(() => [])
+      options.json === true ? [] : await fetchConfigs(connection, resource, keys).catch(() => [])
     const outcomes = await alterConfigs(connection, [resource], configs)
     reportOutcomes(
       options.json,
@@ -124,9 +124,9 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
       outcomes.map(each => ({ ...each, name })),
     )
     const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
-    if (isDone) warnOfIgnored(keys.slice(0, options.set.length))
+    if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
     if (!isDone || options.json === true) return
-    const after = await configsOf(connection, resource, keys)
+    const after = await fetchConfigs(connection, resource, keys)
     printChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)
   })
 }
@@ -142,7 +142,7 @@ function printChanges(
   after: readonly Config[],
 ): void {
   const keys = new Set([...before, ...after].map(config => config.name))
-  const back: string[] = []
+  const revertFlags: string[] = []
   for (const key of keys) {
     const old = before.find(config => config.name === key)
     const now = after.find(config => config.name === key)
@@ -150,12 +150,12 @@ function printChanges(
     const textOf = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
     printNotice(printable(`  ${key}: ${textOf(old)} → ${textOf(now)}`))
-    if (old?.configSource !== ownSource) back.push(`--delete ${printableWord(key)}`)
+    if (old?.configSource !== ownSource) revertFlags.push(`--delete ${printableWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
-    else if (!old.isSensitive) back.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
+    else if (!old.isSensitive) revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
-  if (back.length > 0)
+  if (revertFlags.length > 0)
     printNotice(
-      `To revert: trimaran configs alter ${kind} ${printableWord(name)} ${back.join(' ')}`,
+      `To revert: trimaran configs alter ${kind} ${printableWord(name)} ${revertFlags.join(' ')}`,
     )
 }

@@ -16,7 +16,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { linkOf } from '@trimaran/security/link-codes'
 import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
 import { isRunning, searchCluster } from '../find-cluster.ts'
-import { readConsolePlace } from '@trimaran/container/image/health'
+import { readConsoleLocation } from '@trimaran/container/image/health'
 
 export interface ConsoleLink {
   readonly url: string
@@ -79,8 +79,8 @@ async function composeLink(
 ): Promise<ConsoleLink | null> {
   const node = nodes.find(({ state }) => state === 'running')
   if (node === undefined) return null
-  const words = ['trimaran', 'console', '--json', ...(url === undefined ? [] : ['--url', url])]
-  return JSON.parse(await docker(['exec', node.containerId, ...words])) as ConsoleLink
+  const args = ['trimaran', 'console', '--json', ...(url === undefined ? [] : ['--url', url])]
+  return JSON.parse(await docker(['exec', node.containerId, ...args])) as ConsoleLink
 }
 
 /**
@@ -91,9 +91,9 @@ export async function findLink(
   directory: string | undefined,
   url: string | undefined,
 ): Promise<ConsoleLink | null> {
-  const place = directory === undefined ? readConsolePlace() : null
-  if (place !== null)
-    return linkTo(url ?? urlOf({ host: '', port: place.port }), place.dataDirectory)
+  const imageConsole = directory === undefined ? readConsoleLocation() : null
+  if (imageConsole !== null)
+    return linkTo(url ?? urlOf({ host: '', port: imageConsole.port }), imageConsole.dataDirectory)
   const { cluster } = await searchCluster(directory)
   if (cluster === null || !isRunning(cluster)) return null
   if (cluster instanceof ComposeCluster) return composeLink(cluster, url)

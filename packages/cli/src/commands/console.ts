@@ -8,7 +8,7 @@ import { bold, dim, printJson, printLine, printWarning } from '@trimaran/termina
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import {
   isImageConsole,
-  readConsolePlace,
+  readConsoleLocation,
   writeHealthAddress,
 } from '@trimaran/container/image/health'
 import { readContexts } from '../program/context-file.ts'
@@ -33,28 +33,28 @@ interface Options extends ClientCommandOptions {
 /** The default port of CMAK (Kafka Manager), which this console can replace. */
 const defaultPort = 9000
 /** Any other option starts a standalone console instead of printing a link. */
-const optionsOfLinks = new Set(['config', 'dir', 'url', 'json'])
+const linkOptions = new Set(['config', 'dir', 'url', 'json'])
 
 export async function openConsole(options: Options, command: Command): Promise<void> {
   const url =
-    options.url === undefined ? undefined : checkedUrl('--url', options.url).replace(/\/+$/, '')
-  const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
+    options.url === undefined ? undefined : validateUrl('--url', options.url).replace(/\/+$/, '')
+  const isOnCommandLine = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
   // --dir also sets bootstrapServer with the source `cli`, which must not count here.
-  const ofServing = command.options
+  const serverOptions = command.options
     .map(option => option.attributeName())
-    .filter(name => isTyped(name) && !optionsOfLinks.has(name))
+    .filter(name => isOnCommandLine(name) && !linkOptions.has(name))
     .filter(name => name !== 'bootstrapServer' || options.dir === undefined)
   if (options.config !== undefined) {
-    if (ofServing.length > 0 || options.dir !== undefined)
+    if (serverOptions.length > 0 || options.dir !== undefined)
       throw new UsageError(
         '--config only prints a login link and can only be combined with --url and --json.',
       )
     return printLink(await linkByConfig(options.config, url), options)
   }
-  const isForLink = ofServing.length === 0 && (options.dir !== undefined || !isElsewhere())
+  const isForLink = serverOptions.length === 0 && (options.dir !== undefined || !targetsRemoteCluster())
   const found = isForLink ? await findLink(options.dir ?? process.env[clusterVariable], url) : null
   return found === null
-    ? serve(options, url, isTyped('bootstrapServer') || isTyped('context'))
+    ? serve(options, url, isOnCommandLine('bootstrapServer') || isOnCommandLine('context'))
     : printLink(found, options)
 }
 
@@ -62,17 +62,17 @@ export async function openConsole(options: Options, command: Command): Promise<v
  * Returns true if client commands would connect to a cluster other than the local one. Inside a
  * node's container, the bootstrap variable points at the local cluster.
  */
-function isElsewhere(): boolean {
+function targetsRemoteCluster(): boolean {
   const { env } = process
   if (isImageConsole() || env['KAFKA_BROKERS']) return true
-  if (readConsolePlace() !== null) return false
+  if (readConsoleLocation() !== null) return false
   return (
     Boolean(env[bootstrapVariable] || env[contextVariable]) ||
     typeof readContexts().current === 'string'
   )
 }
 
-function checkedUrl(option: string, text: string): string {
+function validateUrl(option: string, text: string): string {
   if (/^https?:$/.test(URL.parse(text)?.protocol ?? '')) return text
   throw new UsageError(`${option} must begin with http:// or https://.`)
 }
@@ -108,11 +108,11 @@ function accountOf({ login }: Options): Account | undefined {
   return { user: user || 'admin', password }
 }
 
-function brokersOf({ bootstrapServer, security }: Options, areTyped: boolean) {
+function brokersOf({ bootstrapServer, security }: Options, areExplicit: boolean) {
   const named = process.env['KAFKA_BROKERS']?.trim() ?? ''
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const brokers =
-    areTyped || named === ''
+    areExplicit || named === ''
       ? { bootstrapServers: bootstrapServer, security }
       : { bootstrapServers: named }
   if (isImageConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
@@ -126,7 +126,7 @@ function brokersOf({ bootstrapServer, security }: Options, areTyped: boolean) {
 async function serve(
   options: Options,
   url: string | undefined,
-  areBrokersTyped: boolean,
+  areBrokersExplicit: boolean,
 ): Promise<void> {
   const {
     port = defaultPort,
@@ -138,7 +138,7 @@ async function serve(
   if (schemaDir !== undefined && !existsSync(schemaDir))
     throw new UsageError(`--schema-dir: ${schemaDir} does not exist.`)
   const account = accountOf(options)
-  const brokers = brokersOf(options, areBrokersTyped)
+  const brokers = brokersOf(options, areBrokersExplicit)
   const [{ serveConsole }, { assets }] = await Promise.all([
     import('@trimaran/console/serve'),
     import('@trimaran/console/assets'),
@@ -158,24 +158,24 @@ async function serve(
       schemaRegistryUrl:
         schemaRegistryUrl === undefined
           ? null
-          : checkedUrl('--schema-registry-url', schemaRegistryUrl),
+          : validateUrl('--schema-registry-url', schemaRegistryUrl),
       schemaDir: schemaDir ?? null,
     },
   })
   if (isImageConsole()) writeHealthAddress({ host, port: Number(new URL(served.url).port || 80) })
-  const endAsking = announce(
+  const stopPrompt = printConsoleLink(
     served,
     { ...options, bootstrapServer: brokers.bootstrapServers },
     url,
     account,
   )
   await stop.orDone(new Promise(() => {}))
-  endAsking()
+  stopPrompt()
   await served.close()
 }
 
 /** Returns a function that stops reading the terminal. */
-function announce(
+function printConsoleLink(
   served: ServedConsole,
   options: Options,
   given: string | undefined,
@@ -193,14 +193,14 @@ function announce(
     printJson(first)
     return () => {}
   }
-  const isAsking = process.stdin.isTTY && first.link.includes('#')
+  const isInteractive = process.stdin.isTTY && first.link.includes('#')
   printLine(`The console of ${options.bootstrapServer} is at\n\n  ${bold(first.link)}\n`)
   printLine(
     dim(
-      `${linkAdvice(first)}${isAsking ? ' Press Enter for a new link.' : ''} Ctrl-C stops the console.`,
+      `${linkAdvice(first)}${isInteractive ? ' Press Enter for a new link.' : ''} Ctrl-C stops the console.`,
     ),
   )
-  if (!isAsking) return () => {}
+  if (!isInteractive) return () => {}
   const lines = createInterface({ input: process.stdin }).on('line', () =>
     printLine(`  ${bold(linkOf().link)}`),
   )

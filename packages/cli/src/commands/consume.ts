@@ -39,7 +39,7 @@ const commitIntervalMs = 1000
  * If --max-messages is below this, a share consumer acquires at most --max-messages records per
  * fetch.
  */
-const fewRecordsMax = 500
+const smallFetchRecordsMax = 500
 
 export async function consume(
   named: readonly string[],
@@ -54,7 +54,7 @@ export async function consume(
     format: options.json === true ? 'json' : options.format,
     isTerminal: process.stdout.isTTY === true,
   })
-  const endsByItself =
+  const exitsAtEnd =
     options.exitAtEnd === true || (options.tail !== undefined && options.follow !== true)
   const stop = stopSignal()
   await withClient(options, async client => {
@@ -62,7 +62,7 @@ export async function consume(
       options.group === undefined
         ? await stop.orDone(assignedSource(client, topics, options, start))
         : options.groupProtocol === 'share'
-          ? await stop.orDone(queueSource(client, topics, options, options.group))
+          ? await stop.orDone(shareGroupSource(client, topics, options, options.group))
           : groupSource(client, topics, options, options.group)
     if (source === 'stopped') return
     let printed = 0
@@ -77,7 +77,7 @@ export async function consume(
           lastRecordMs = performance.now()
           if (++printed === options.maxMessages) return
         }
-        if (endsByItself && (await source.isAtEnd())) return
+        if (exitsAtEnd && (await source.isAtEnd())) return
         if (options.timeoutMs !== undefined && performance.now() - lastRecordMs > options.timeoutMs)
           return
       }
@@ -105,18 +105,18 @@ function checkOptions(topics: readonly string[], options: ConsumeOptions, comman
     )
   }
   if (group !== undefined && options.groupProtocol === 'share')
-    checkQueueOptions(options, group, command)
+    checkShareGroupOptions(options, group, command)
 }
 
-function checkQueueOptions(options: ConsumeOptions, group: string, command: Command): void {
-  const ofGroup = (option: string, setting: string): UsageError =>
+function checkShareGroupOptions(options: ConsumeOptions, group: string, command: Command): void {
+  const groupConfigError = (option: string, setting: string): UsageError =>
     new UsageError(
       `${option} does not apply to share groups. Set the group config instead: trimaran configs alter group ${group} --set ${setting}`,
     )
   if (options.fromBeginning === true)
-    throw ofGroup('--from-beginning', 'share.auto.offset.reset=earliest')
+    throw groupConfigError('--from-beginning', 'share.auto.offset.reset=earliest')
   if (command.getOptionValueSource('isolation') === 'cli')
-    throw ofGroup('--isolation', `share.isolation.level=${options.isolation}`)
+    throw groupConfigError('--isolation', `share.isolation.level=${options.isolation}`)
   if (options.exitAtEnd === true)
     throw new UsageError('--exit-at-end is not supported for share groups. Use --timeout-ms.')
 }
@@ -151,7 +151,7 @@ async function assignedSource(
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
   // An explicit offset that is out of range is an error. Otherwise reset to the nearest available
   // offset.
-  const whenGone = { to: start.kind === 'latest' ? latest : earliest, tell: printGone } as const
+  const whenGone = { to: start.kind === 'latest' ? latest : earliest, tell: printOffsetReset } as const
   const reader = new PartitionReader(client, {
     readCommitted,
     ...(start.kind !== 'offset' && { whenGone }),
@@ -165,7 +165,7 @@ async function assignedSource(
   }
 }
 
-function printGone({ topic, partition, nextOffset }: Position, to: number): void {
+function printOffsetReset({ topic, partition, nextOffset }: Position, to: number): void {
   const what =
     to > nextOffset
       ? `offsets ${nextOffset} to ${to - 1} were deleted before they were read`
@@ -189,7 +189,7 @@ function groupSource(
     startAt: options.fromBeginning === true ? earliest : latest,
     member: { protocol: options.groupProtocol === 'consumer' ? 'consumer' : 'classic' },
     autoCommitMs: commitIntervalMs,
-    onOffsetReset: printGone,
+    onOffsetReset: printOffsetReset,
   })
   return {
     poll: () => subscription.poll(),
@@ -203,16 +203,16 @@ function groupSource(
  * Consumes as a share group member. Printed records are accepted, and the rest are released on
  * exit.
  */
-async function queueSource(
+async function shareGroupSource(
   client: ClusterClient,
   topics: readonly string[],
   { bootstrapServer: bootstrapServers, security, maxMessages = Infinity }: ConsumeOptions,
   groupId: string,
 ): Promise<Source> {
   await Promise.all(topics.map(topic => client.topic(topic)))
-  const maxRecords = maxMessages < fewRecordsMax ? maxMessages : undefined
+  const maxRecords = maxMessages < smallFetchRecordsMax ? maxMessages : undefined
   const consumer = new ShareConsumer({ bootstrapServers, security, groupId, topics, maxRecords })
-  const warnOf = (failures: Awaited<ReturnType<ShareConsumer['commit']>>): void => {
+  const warnAboutFailures = (failures: Awaited<ReturnType<ShareConsumer['commit']>>): void => {
     for (const { topic, partition, reason } of failures)
       printNotice(
         `${partitionName(topic, partition)}: printed records may be redelivered. ${reason}`,
@@ -220,11 +220,11 @@ async function queueSource(
   }
   return {
     poll: async () => {
-      warnOf(await consumer.commit())
+      warnAboutFailures(await consumer.commit())
       return consumer.poll()
     },
     printed: record => consumer.acknowledge(record as AcquiredRecord),
     isAtEnd: () => false,
-    close: async () => warnOf(await consumer.close()),
+    close: async () => warnAboutFailures(await consumer.close()),
   }
 }

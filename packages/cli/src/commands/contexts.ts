@@ -12,7 +12,7 @@ import {
   type Context,
   type ContextFile,
 } from '../program/context-file.ts'
-import { typedProperties, type PropertyOptions } from '../program/typed-properties.ts'
+import { commandLineProperties, type PropertyOptions } from '../program/typed-properties.ts'
 import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
 
 interface ContextOptions extends PropertyOptions {
@@ -62,18 +62,18 @@ export async function alter(name: string, options: ContextOptions): Promise<void
  * path.
  */
 async function contextOf(options: ContextOptions, before?: Context): Promise<Context> {
-  const typed = typedProperties(options)
+  const explicit = commandLineProperties(options)
   const kept = options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
-  const properties = new Map([...Object.entries(kept), ...typed])
+  const properties = new Map([...Object.entries(kept), ...explicit])
   const bootstrapServer =
-    options.bootstrapServer ?? typed.get('bootstrap.servers') ?? before?.bootstrapServer
+    options.bootstrapServer ?? explicit.get('bootstrap.servers') ?? before?.bootstrapServer
   if (bootstrapServer === undefined)
     throw new UsageError(
       'A context needs --bootstrap-server, or properties with bootstrap.servers.',
     )
   parseBootstrap(bootstrapServer)
   properties.delete('bootstrap.servers')
-  if (typed.size > 0) await securityOf(properties)
+  if (explicit.size > 0) await securityOf(properties)
   return {
     bootstrapServer,
     ...(properties.size > 0 && { clientProperties: Object.fromEntries(properties) }),
@@ -90,16 +90,16 @@ export function use(name: string | undefined, { none }: { readonly none?: boolea
   if ((name === undefined) !== (none === true))
     throw new UsageError('Specify either a context or --none.')
   const file = readContexts()
-  const asked =
+  const target =
     name === undefined
       ? 'the cluster in the working directory'
       : `${name} (${requireContext(file, name).bootstrapServer})`
   write({ ...file, current: name ?? null })
-  printLine(printable(`Commands now connect to ${asked}.`))
-  printOverruling()
+  printLine(printable(`Commands now connect to ${target}.`))
+  warnAboutOverride()
 }
 
-function printOverruling(): void {
+function warnAboutOverride(): void {
   const variable = [bootstrapVariable, contextVariable, clusterVariable].find(
     each => process.env[each],
   )
@@ -127,7 +127,7 @@ export function list({ json }: { readonly json?: boolean }): void {
     [isCurrent ? '*' : ' ', name, bootstrapServer, security].slice(0, head.length),
   )
   printLine(table(head, rows))
-  printOverruling()
+  warnAboutOverride()
 }
 
 export function remove(name: string): void {
@@ -148,10 +148,10 @@ function write(file: ContextFile): void {
   const named = contextFilePath()
   try {
     const path = existsSync(named) ? realpathSync(named) : named
-    const draft = `${path}.${process.pid}.tmp`
+    const temporaryPath = `${path}.${process.pid}.tmp`
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-    writeFileSync(draft, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
-    renameSync(draft, path)
+    writeFileSync(temporaryPath, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
+    renameSync(temporaryPath, path)
   } catch (error) {
     throw new CliError(`${named} cannot be written: ${(error as Error).message}`)
   }

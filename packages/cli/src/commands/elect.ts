@@ -2,14 +2,14 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { nameOf } from '@trimaran/client/partition-name'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import { printLine, printJson } from '@trimaran/terminal/output'
-import { corruptLeadersOf, leaderlessOf } from './leaderless.ts'
+import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { partitionsOfTopics, electLeaders } from '@trimaran/admin/partitions'
-import { onceServing } from './once-serving.ts'
+import { waitUntilServing } from './once-serving.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ElectOptions extends ClientCommandOptions {
@@ -40,7 +40,7 @@ export async function elect(options: ElectOptions): Promise<void> {
       // A partition that already has the requested leader is not a failure.
       .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
       .map(each => ({ ...each, name: nameOf(each) }))
-    const outcomes = options.type === 'unclean' ? await onceServing(client, items) : items
+    const outcomes = options.type === 'unclean' ? await waitUntilServing(client, items) : items
     if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', outcomes)
     else if (options.json === true) printJson([])
     else printLine('No election was needed.')
@@ -54,8 +54,8 @@ export async function elect(options: ElectOptions): Promise<void> {
 async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Promise<boolean> {
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
   const found = await Promise.all([
-    leaderlessOf(client, topics, null),
-    corruptLeadersOf(client, topics, null),
+    findLeaderless(client, topics, null),
+    findCorruptLeaders(client, topics, null),
   ])
   const reports = found
     .flat()
@@ -70,7 +70,7 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
     lines.push(`The same applies to ${reports.length - explainedMax} more.`)
   process.stderr.write(`${lines.join('\n')}\n`)
   if (options.yes === true || process.stdin.isTTY !== true) return true
-  return confirmed(
+  return confirm(
     'This elects a leader for each partition. Records stored only on the other replicas will be lost.',
   )
 }

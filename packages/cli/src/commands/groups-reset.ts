@@ -6,13 +6,13 @@ import type { ClientCommandOptions } from '../program/options.ts'
 import { describeGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
-  offsetsOf,
+  fetchGroupOffsets,
   planReset,
   resetTargetOf,
   type NewOffset,
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
-import { partitionOf } from '@trimaran/admin/partitions'
+import { parsePartitionName } from '@trimaran/admin/partitions'
 import { chosenPartitions } from './chosen-partitions.ts'
 
 export interface ResetOptions extends ClientCommandOptions {
@@ -34,10 +34,10 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     const type = group?.type ?? 'classic'
-    const committed = await offsetsOf(client, groupId, type)
+    const committed = await fetchGroupOffsets(client, groupId, type)
     const topics =
       options.topic === undefined
-        ? new Set([...committed.keys()].map(name => partitionOf(name).topic))
+        ? new Set([...committed.keys()].map(name => parsePartitionName(name).topic))
         : [options.topic]
     const described = await Promise.all([...topics].map(topic => client.topic(topic)))
     const partitions = described.flatMap(each =>
@@ -57,12 +57,12 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
       await executeReset(client, groupId, offsets, type)
     }
     printResult(groupId, offsets, options)
-    if (target.kind === 'offset') warnOfOthers(target.offset, offsets)
+    if (target.kind === 'offset') warnAboutClamping(target.offset, offsets)
     if (options.execute !== true && problem !== null) process.stderr.write(`${problem}\n`)
   })
 }
 
-function warnOfOthers(wanted: number, offsets: readonly NewOffset[]): void {
+function warnAboutClamping(wanted: number, offsets: readonly NewOffset[]): void {
   for (const { topic, partition, offset } of offsets.filter(each => each.offset !== wanted)) {
     const where = offset < wanted ? 'ends' : 'starts'
     process.stderr.write(

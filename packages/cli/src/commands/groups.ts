@@ -66,10 +66,10 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
       lastRebalanceOf(client, group),
     ])
     if (options.json === true) return printJson(jsonOf(group, rows, rebalance))
-    const behind = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
+    const lagSummary = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
     const type = group.type === 'classic' ? '' : ` (${group.type} group, epoch ${group.epoch})`
     printLine(
-      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${behind}${type}`,
+      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${lagSummary}${type}`,
     )
     printOffsets(group, rows)
     if (group.type !== 'classic' && group.members.length > 0) printLine(`\n${memberTable(group)}`)
@@ -171,12 +171,12 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
 }
 
 function memberTable({ type, members }: DescribedGroup): string {
-  const hasSteps = type === 'consumer'
+  const isIncremental = type === 'consumer'
   return table(
-    ['MEMBER', 'CLIENT', 'EPOCH', ...(hasSteps ? ['OWNS', 'REVOKING', 'PENDING'] : ['READS'])],
+    ['MEMBER', 'CLIENT', 'EPOCH', ...(isIncremental ? ['OWNS', 'REVOKING', 'PENDING'] : ['READS'])],
     members.map(member => {
       const { givesUp, waitsFor } = stepsOf(member)
-      const lists = hasSteps ? [member.assignment, givesUp, waitsFor] : [member.assignment]
+      const lists = isIncremental ? [member.assignment, givesUp, waitsFor] : [member.assignment]
       return [
         memberText(member),
         `${member.instanceId ?? member.clientId}${member.isMigrating ? ' (classic)' : ''}`,

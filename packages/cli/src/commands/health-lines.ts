@@ -17,10 +17,10 @@ const namesMax = 5
 export function healthLines(view: ViewWithHealth, restoreCommands: readonly string[]): string[] {
   const { status, rule, why, conditions, unchecked } = view.health
   const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
-  const gaps = unchecked.map(what => dim(`Not checked: ${what}.`))
+  const gaps = unchecked.map(check => dim(`Not checked: ${check}.`))
   if (rule === 'well') {
-    const moving = view.underReplicatedPartitions
-    const summary = `${total}, ${moving === 0 ? 'every replica in sync' : `${moving} being reassigned`}`
+    const reassigningCount = view.underReplicatedPartitions
+    const summary = `${total}, ${reassigningCount === 0 ? 'every replica in sync' : `${reassigningCount} being reassigned`}`
     return [status === 'healthy' ? green(summary) : `${summary}; health unknown`, ...gaps]
   }
   const headings = headingsOf(view, total, restoreCommands)
@@ -49,13 +49,13 @@ function headingsOf(
   Record<Rule, (topics: readonly TopicPartitions[], sentence: string) => readonly string[]>
 > {
   const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
-  const share = (topics: readonly TopicPartitions[]): string =>
+  const affectedText = (topics: readonly TopicPartitions[]): string =>
     `${partitionCount(topics)} of ${total} (${firstNames(topics).join(', ')})`
   const losses = lossLines(nodes)
   return {
     noQuorum: () => [quorumFault(quorum, stateOf)],
-    offline: topics => [`OFFLINE: ${share(topics)}`],
-    writesRefused: topics => [`WRITES REFUSED: ${share(topics)}`],
+    offline: topics => [`OFFLINE: ${affectedText(topics)}`],
+    writesRefused: topics => [`WRITES REFUSED: ${affectedText(topics)}`],
     quarantined: (_, sentence) => [
       // A remote cluster reports no details of its stray folders, so use the generic message.
       ...(losses.length > 0 ? losses : [sentence]),

@@ -26,7 +26,7 @@ const timeoutMs = 3000
  * Explains why partitions have no leader, in less detail if the cluster supports only Metadata
  * requests.
  */
-export async function leaderlessOf(
+export async function findLeaderless(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
@@ -47,15 +47,15 @@ export async function leaderlessOf(
   if (leaderless.length === 0) return []
   const names = [...new Set(leaderless.map(({ topic }) => topic))]
   const brokerIds = [...new Set(leaderless.flatMap(({ up }) => up))]
-  const [described, ...copies] = await Promise.all([
-    orNothing(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
+  const [described, ...storedReplicas] = await Promise.all([
+    nullIfUnavailable(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
     ...brokerIds.map(id =>
-      orNothing(async () => copiesWithBlockers(await client.broker(id), id, leaderless)),
+      nullIfUnavailable(async () => fetchReplicasWithBlockers(await client.broker(id), id, leaderless)),
     ),
   ])
   return leaderless.map(each => {
     const key = partitionName(each.topic, each.partition)
-    const known = copies.flatMap(onBroker => onBroker?.get(key) ?? [])
+    const known = storedReplicas.flatMap(onBroker => onBroker?.get(key) ?? [])
     const details = described?.get(key)
     const eligible = details && {
       elr: details.eligibleLeaderReplicas ?? [],
@@ -69,22 +69,22 @@ export async function leaderlessOf(
  * Finds partitions whose leader is the only in-sync replica and has a corrupt log. Such a leader
  * reports the missing records as its own offset lag in DescribeLogDirs.
  */
-export async function corruptLeadersOf(
+export async function findCorruptLeaders(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
 ): Promise<LeaderlessReport[]> {
-  const alone = topics.flatMap(({ name, partitions }) =>
+  const singleIsr = topics.flatMap(({ name, partitions }) =>
     partitions
       .filter(({ leaderId, isrNodes }) => leaderId >= 0 && isrNodes.length === 1)
       .map(each => ({ topic: name ?? '', partition: each.partitionIndex, leader: each.leaderId })),
   )
   const reports = await Promise.all(
-    [...Map.groupBy(alone, ({ leader }) => leader)].map(async ([leader, led]) => {
-      const copies = await orNothing(async () => copiesOn(await client.broker(leader), leader, led))
-      return led
+    [...Map.groupBy(singleIsr, ({ leader }) => leader)].map(async ([leader, ledPartitions]) => {
+      const storedReplicas = await nullIfUnavailable(async () => fetchReplicas(await client.broker(leader), leader, ledPartitions))
+      return ledPartitions
         .filter(
-          each => (copies?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
+          each => (storedReplicas?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
         )
         .map(each => explainCorruptLeader(each, bootstrapServers))
     }),
@@ -93,34 +93,34 @@ export async function corruptLeadersOf(
 }
 
 /** Returns null if the broker is unreachable or does not support the request. */
-async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
+async function nullIfUnavailable<T>(request: () => Promise<T>): Promise<T | null> {
   try {
-    return await ask()
+    return await request()
   } catch (error) {
     if (error instanceof ConnectionError || error instanceof CliError) return null
     throw error
   }
 }
 
-async function copiesWithBlockers(
+async function fetchReplicasWithBlockers(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
 ): Promise<Map<string, KnownReplica>> {
-  const copies = await copiesOn(broker, nodeId, leaderless)
+  const storedReplicas = await fetchReplicas(broker, nodeId, leaderless)
   const topics = [...new Set(leaderless.map(({ topic }) => topic))]
-  const node = await orNothing(() => describeNode(broker, { topics }))
+  const node = await nullIfUnavailable(() => describeNode(broker, { topics }))
   for (const { name, electionBlockers } of node?.topics ?? []) {
     for (const { partition, ...blocker } of electionBlockers) {
       const key = partitionName(name, partition)
-      const copy = copies.get(key)
-      if (copy) copies.set(key, { ...copy, electionBlocker: blocker as ElectionBlocker })
+      const replica = storedReplicas.get(key)
+      if (replica) storedReplicas.set(key, { ...replica, electionBlocker: blocker as ElectionBlocker })
     }
   }
-  return copies
+  return storedReplicas
 }
 
-async function copiesOn(
+async function fetchReplicas(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],

@@ -4,9 +4,9 @@ import { count } from '@trimaran/common/tool'
 /** Longer lists are truncated. `--json` prints all names. */
 const namesMax = 10
 
-export const named = (names: readonly (string | number)[]): string =>
+export const nameList = (names: readonly (string | number)[]): string =>
   printable(names.slice(0, namesMax).join(', ')) + (names.length > namesMax ? ', …' : '')
 
 /** Returns a text such as `2 users (alice, bob)`. */
 export const countedNames = (names: readonly string[], noun: string): string =>
-  count(names.length, noun) + (names.length > 0 ? ` (${named(names)})` : '')
+  count(names.length, noun) + (names.length > 0 ? ` (${nameList(names)})` : '')

@@ -8,11 +8,11 @@ import {
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionOutcome } from '@trimaran/admin/partitions'
-import { corruptLeadersOf } from './leaderless.ts'
+import { findCorruptLeaders } from './leaderless.ts'
 
 /** A leader with a corrupt log first scans all of it, at a few hundred megabytes per second. */
 const waitMsMax = 60_000
-const pauseMs = 100
+const pollIntervalMs = 100
 /**
  * Probe the earliest offset, because a new leader withholds the latest while too few replicas are
  * in sync.
@@ -23,7 +23,7 @@ const earliest = -2
  * Waits until the elected leaders serve requests. An election is reported as failed if its
  * partition stays unavailable.
  */
-export async function onceServing<T extends PartitionOutcome>(
+export async function waitUntilServing<T extends PartitionOutcome>(
   client: ClusterClient,
   outcomes: readonly T[],
   waitMs = waitMsMax,
@@ -31,29 +31,29 @@ export async function onceServing<T extends PartitionOutcome>(
   let waiting = outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE)
   // Controllers do not serve topic metadata.
   if ((await client.anyBroker()).versionOf(apis.metadata) === null) return [...outcomes]
-  for (const deadlineMs = Date.now() + waitMs; waiting.length > 0; await sleep(pauseMs)) {
-    const serving = await servingOf(client, waiting)
+  for (const deadlineMs = Date.now() + waitMs; waiting.length > 0; await sleep(pollIntervalMs)) {
+    const serving = await servingPartitions(client, waiting)
     waiting = waiting.filter(
       ({ topic, partition }) => !serving.has(partitionName(topic, partition)),
     )
     if (waiting.length === 0 || Date.now() >= deadlineMs) break
   }
-  const dead = new Set(waiting)
+  const unavailable = new Set(waiting)
   const errorMessage = `A leader was elected but is not serving records after ${waitMs / 1000} s. It may still be scanning a corrupt log. Check the node's log, then run \`trimaran topics describe\`.`
   return outcomes.map(each =>
-    dead.has(each) ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage } : each,
+    unavailable.has(each) ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage } : each,
   )
 }
 
 /** Returns the partitions whose leader responds and reports no corruption. */
-async function servingOf(
+async function servingPartitions(
   client: ClusterClient,
   partitions: readonly PartitionOutcome[],
 ): Promise<Set<string>> {
   const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const damaged = await corruptLeadersOf(client, topics, null)
+  const corrupt = await findCorruptLeaders(client, topics, null)
   const serving = new Set<string>()
-  for (const [leaderId, led] of Map.groupBy(ledIn(topics), each => each.leaderId)) {
+  for (const [leaderId, led] of Map.groupBy(onlinePartitions(topics), each => each.leaderId)) {
     try {
       const results = await requestOffsets(await client.broker(leaderId), led, earliest)
       for (const { topic, partition, errorCode } of results)
@@ -62,11 +62,11 @@ async function servingOf(
       if (!(error instanceof ConnectionError)) throw error
     }
   }
-  for (const { topic, partition } of damaged) serving.delete(partitionName(topic, partition))
+  for (const { topic, partition } of corrupt) serving.delete(partitionName(topic, partition))
   return serving
 }
 
-const ledIn = (topics: readonly TopicMetadata[]) =>
+const onlinePartitions = (topics: readonly TopicMetadata[]) =>
   topics.flatMap(({ name, partitions }) =>
     partitions
       .filter(({ leaderId }) => leaderId >= 0)

@@ -16,7 +16,7 @@ const profileSecondsMax = 120
 /**
  * The profile duration for a load limited by record count, whose duration is not known in advance.
  */
-const profileSecondsOpen = 10
+const defaultProfileSeconds = 10
 
 export interface ProfileOptions {
   readonly bootstrapServer: string
@@ -34,7 +34,7 @@ export async function withProfiles<T>(options: ProfileOptions, load: () => Promi
   const nodes = profiledNodes(options)
   mkdirSync(profile, { recursive: true })
   const ended = new AbortController()
-  const seconds = Math.min(profileSecondsMax, options.duration ?? profileSecondsOpen)
+  const seconds = Math.min(profileSecondsMax, options.duration ?? defaultProfileSeconds)
   const profiles = Promise.all(
     nodes.map(node =>
       profileNode(node, seconds, (options.warmUp ?? 0) * 1000, profile, ended.signal),
@@ -64,12 +64,12 @@ function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly Local
       state?.nodes.some(node => node.port === port) === true,
   )
   if (state === null || !isLocal) {
-    const what =
+    const problem =
       state === null
         ? 'does not contain one'
         : `contains a cluster that is not at ${bootstrapServer}`
     throw new UsageError(
-      `Profiling requires a cluster started by \`trimaran cluster up\`, but ${resolve(dir)} ${what}. Specify its directory with --dir and its nodes with --bootstrap-server.`,
+      `Profiling requires a cluster started by \`trimaran cluster up\`, but ${resolve(dir)} ${problem}. Specify its directory with --dir and its nodes with --bootstrap-server.`,
     )
   }
   return state.nodes

@@ -44,11 +44,11 @@ async function untilInterrupted<T>(run: (signal: AbortSignal) => Promise<T>): Pr
   }
 }
 
-const rates = (moved: {
+const rates = (result: {
   readonly recordsPerSecond: number
   readonly megabytesPerSecond: number
 }): string =>
-  `${moved.recordsPerSecond.toFixed(1)} records/sec (${moved.megabytesPerSecond.toFixed(2)} MB/sec)`
+  `${result.recordsPerSecond.toFixed(1)} records/sec (${result.megabytesPerSecond.toFixed(2)} MB/sec)`
 
 /** Uses the format of kafka-producer-perf-test, so that existing parsers work. */
 const liveLine =
@@ -174,7 +174,7 @@ interface PerfEndToEndOptions extends Omit<CommonOptions, 'workers'> {
 
 export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions): Promise<void> {
   const { numRecords, duration, throughput } = options
-  const isOpen = numRecords === undefined && duration === undefined
+  const hasNoLimit = numRecords === undefined && duration === undefined
   const load = {
     bootstrapServers: options.bootstrapServer,
     security: options.security,
@@ -182,7 +182,7 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
     throughput,
     recordSizeBytes: options.recordSize,
     ...(numRecords === undefined ? {} : { numRecords }),
-    ...milliseconds(isOpen ? endToEndSeconds : duration),
+    ...milliseconds(hasNoLimit ? endToEndSeconds : duration),
     warmUpMs: (options.warmUp ?? 0) * 1000,
     ...producerProperties(options.producerProperty),
     ...(options.json === true ? {} : { onProgress: liveLine('read') }),

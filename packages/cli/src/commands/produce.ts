@@ -95,13 +95,13 @@ async function topicToWrite(
   return topic
 }
 
-function delayText(topic: string, { partition, error, leader, ...copies }: Delay): string {
-  const missing = copies.replicas.filter(id => !copies.inSync.includes(id))
-  const why =
+function delayText(topic: string, { partition, error, leader, ...state }: Delay): string {
+  const missing = state.replicas.filter(id => !state.inSync.includes(id))
+  const reason =
     leader < 0
       ? 'it has no leader'
-      : `${error}; in sync: ${copies.inSync.join(', ')}${missing.length === 0 ? '' : `; out of sync: ${missing.join(', ')}`}`
-  return `${topic}-${partition} is not accepting records (${why}). Retrying…`
+      : `${error}; in sync: ${state.inSync.join(', ')}${missing.length === 0 ? '' : `; out of sync: ${missing.join(', ')}`}`
+  return `${topic}-${partition} is not accepting records (${reason}). Retrying…`
 }
 
 async function send(

@@ -22,12 +22,12 @@ import {
 } from '@trimaran/server/recovery/recovery-lockdown'
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
 import type { PropertyOptions } from '../program/typed-properties.ts'
-import { countedNames, named } from './name-lists.ts'
+import { countedNames, nameList } from './name-lists.ts'
 
 interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
   readonly config?: string
@@ -59,36 +59,36 @@ export async function recover(
   }
   const local = isOneNode ? null : await localCluster(options)
   const createPlan = (): Promise<RecoveryPlan> =>
-    local === null ? planOfNode(directory, options) : bestOf(local, options)
+    local === null ? planForNode(directory, options) : planFromBestNode(local, options)
   let plan = await createPlan()
   const { nodeId } = plan.identity
-  const say = options.json === true ? () => {} : printLine
-  say(planText(plan))
+  const print = options.json === true ? () => {} : printLine
+  print(planText(plan))
   if (options.force !== true) await requireNoLeader(plan.otherVoters, options)
   if (options.dryRun === true) {
     if (options.json === true) printJson({ ...jsonOf(plan), isDone: false })
     return
   }
   const question = `This creates a new quorum with node ${nodeId} as its only voter.`
-  if (options.yes !== true && !(await confirmed(question)))
+  if (options.yes !== true && !(await confirm(question)))
     throw new CliError('Nothing was changed.')
   if (local !== null) {
     await stopNodes(local.directory, [nodeId])
     // The node may have fetched more metadata since the plan was made.
-    plan = await bestOf(local, { ...options, id: nodeId })
+    plan = await planFromBestNode(local, { ...options, id: nodeId })
   }
-  let runs = local !== null
+  let isRunning = local !== null
   const previous = await executeRecovery(plan).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'WRONG_DIRECTORY') throw error
-    runs = true
+    isRunning = true
     return recoverRunning(plan, options.from)
   })
-  if (previous !== null) say(`Its previous metadata log is kept in ${previous}.`)
+  if (previous !== null) print(`Its previous metadata log is kept in ${previous}.`)
   await local?.restart(nodeId)
-  const next = runs
+  const next = isRunning
     ? `Node ${nodeId} is the leader.`
     : `Start node ${nodeId} with the controller role.`
-  say(`${bold('The quorum is recovered.')} ${next} The other nodes rejoin automatically.`)
+  print(`${bold('The quorum is recovered.')} ${next} The other nodes rejoin automatically.`)
   if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: previous })
 }
 
@@ -117,7 +117,7 @@ const localCluster = ({ dir }: RecoverOptions): Promise<LocalNodes> =>
       `Stop the surviving node, such as trimaran-1, and run: ${compose} run --rm trimaran-1 trimaran quorum recover /var/lib/trimaran`,
   )
 
-function planOfNode(directory: string | undefined, options: RecoverOptions): Promise<RecoveryPlan> {
+function planForNode(directory: string | undefined, options: RecoverOptions): Promise<RecoveryPlan> {
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const config = loadConfig({
     ...(options.config !== undefined && { file: readConfigFile(options.config) }),
@@ -129,7 +129,7 @@ function planOfNode(directory: string | undefined, options: RecoverOptions): Pro
   return planRecovery(config, options.from)
 }
 
-async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<RecoveryPlan> {
+async function planFromBestNode(local: LocalNodes, options: RecoverOptions): Promise<RecoveryPlan> {
   const plans: RecoveryPlan[] = []
   for (const { id } of local.nodes) {
     if (options.id !== undefined && id !== options.id) continue
@@ -154,7 +154,7 @@ async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<Recov
  */
 async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
   const security = await securityFor(null, options)
-  const leaders = await Promise.all(voters.map(voter => leaderKnownTo(voter, security)))
+  const leaders = await Promise.all(voters.map(voter => queryLeaderId(voter, security)))
   const at = leaders.findIndex(leaderId => leaderId !== null)
   if (at < 0) return
   throw new CliError(
@@ -164,7 +164,7 @@ async function requireNoLeader(voters: readonly Voter[], options: PropertyOption
   )
 }
 
-async function leaderKnownTo(
+async function queryLeaderId(
   { nodeId, host, port }: Voter,
   security: ClientSecurity,
 ): Promise<number | null> {
@@ -176,21 +176,21 @@ async function leaderKnownTo(
     queryTimeoutMs: probeTimeoutMs,
     requestTimeoutMs: probeTimeoutMs,
   })
-  const unknown = (why: string): CliError =>
+  const unverifiedError = (reason: string): CliError =>
     new CliError(
-      `Nothing was changed, because node ${nodeId} is running and may be in a working quorum. ${why} Pass client properties with --command-config, or add --force.`,
+      `Nothing was changed, because node ${nodeId} is running and may be in a working quorum. ${reason} Pass client properties with --command-config, or add --force.`,
     )
   const response = await client
     .request(apis.describeQuorum, {
       topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
     })
     .catch((error: unknown) => {
-      if (isSecurityError(error)) throw unknown(error.message)
+      if (isSecurityError(error)) throw unverifiedError(error.message)
       return null
     })
     .finally(() => client.close())
   if (response !== null && isDenial(response.errorCode))
-    throw unknown(outcomeText(response.errorCode))
+    throw unverifiedError(outcomeText(response.errorCode))
   const quorum = response?.topics[0]?.partitions[0]
   return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
 }
@@ -246,7 +246,7 @@ function planText(plan: RecoveryPlan): string {
     problem !== null && `The rest of its log is corrupt: ${problem}.`,
     `Keeps:  ${countedNames(topics, 'topic')}, ${countedNames(rest.users, 'user')}, ${count(rest.aclCount, 'ACL')}, and the records on every disk.`,
     rebuiltTopics.length > 0 &&
-      `        Rebuilt from partition directories: ${named(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and add any trailing partitions that were empty.`,
+      `        Rebuilt from partition directories: ${nameList(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and add any trailing partitions that were empty.`,
     `Loses:  topics, configs, users, ACLs, quotas, delegation tokens and reassignments known only to other nodes${knownOffset > endOffset ? `, including ${count(knownOffset - endOffset, 'entry', 'entries')} that this node previously had` : ''}. The data of lost topics is quarantined: trimaran strays list`,
     lastEpoch > 0 &&
       '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
@@ -254,8 +254,8 @@ function planText(plan: RecoveryPlan): string {
       '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Check within a week: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     elsewhere.length > 0 &&
-      `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
-    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${named(otherVoters)} will rejoin after catching up` : ''}.`,
+      `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
+    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${nameList(otherVoters)} will rejoin after catching up` : ''}.`,
   ]
   return lines.filter(line => line !== false).join('\n')
 }

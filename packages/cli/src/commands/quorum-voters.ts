@@ -33,14 +33,14 @@ const fetchAgeMaxMs = 5_000
 export async function add(options: AddOptions): Promise<void> {
   await withClient(options, async client => {
     const { quorum, observer } = await observerToAdd(client, options)
-    const [place] =
+    const [address] =
       options.controller === undefined ? [observer.address] : parseBootstrap(options.controller)
-    if (place === undefined || place === null) {
+    if (address === undefined || address === null) {
       throw new CliError(
         `The address of node ${options.id} is unknown. Specify its controller listener with --controller host:port.`,
       )
     }
-    await addVoter(client, { ...observer, address: place }, options.timeout)
+    await addVoter(client, { ...observer, address: address }, options.timeout)
     const voters = [...quorum.voters.map(({ id }) => id), options.id].toSorted((a, b) => a - b)
     printResult(options, observer.directoryId, voters, `Node ${options.id} is now a voter`)
   })
@@ -54,7 +54,7 @@ async function observerToAdd(
   const deadlineMs = performance.now() + timeout
   for (;;) {
     const quorum = await describedQuorum(client)
-    const isMeant = (each: QuorumMember): boolean =>
+    const isRequested = (each: QuorumMember): boolean =>
       each.id === id && (directoryId === undefined || each.directoryId === directoryId)
     const voter = quorum.voters.find(each => each.id === id)
     if (voter !== undefined) {
@@ -62,17 +62,17 @@ async function observerToAdd(
         `Node ${id} is already a voter (directory ${voter.directoryId}). To add it with another directory, remove this voter first.`,
       )
     }
-    const observer = quorum.observers.find(isMeant)
-    const silentMs = observer === undefined ? 0 : msSinceLastFetch(observer, quorum)
-    if (silentMs > fetchAgeMaxMs) {
+    const observer = quorum.observers.find(isRequested)
+    const fetchAgeMs = observer === undefined ? 0 : msSinceLastFetch(observer, quorum)
+    if (fetchAgeMs > fetchAgeMaxMs) {
       throw new CliError(
-        `Node ${id} is down: its last fetch was ${Math.round(silentMs / 1_000)} s ago. Start it first.`,
+        `Node ${id} is down: its last fetch was ${Math.round(fetchAgeMs / 1_000)} s ago. Start it first.`,
       )
     }
     if (observer !== undefined && observer.logEndOffset >= quorum.highWatermark) {
       return { quorum, observer }
     }
-    if (performance.now() > deadlineMs) throw new CliError(whyNot(quorum, id, directoryId))
+    if (performance.now() > deadlineMs) throw new CliError(notReadyReason(quorum, id, directoryId))
     await sleep(pollEveryMs)
   }
 }
@@ -86,7 +86,7 @@ function msSinceLastFetch(member: QuorumMember, { voters }: Quorum): number {
   return member.lastFetchTimestampMs < 0 ? 0 : nowMs - member.lastFetchTimestampMs
 }
 
-function whyNot(quorum: Quorum, id: number, directoryId: string | undefined): string {
+function notReadyReason(quorum: Quorum, id: number, directoryId: string | undefined): string {
   const observer = quorum.observers.find(each => each.id === id)
   if (observer === undefined) {
     return `Node ${id} is not fetching the metadata log. Start it with the controller role and controller.quorum.bootstrap.servers. If it is already running, check its log.`
@@ -116,20 +116,20 @@ function printResult(
   { id, json }: VoterOptions,
   directoryId: string,
   voters: readonly number[],
-  what: string,
+  heading: string,
 ): void {
   if (json === true) printJson({ id, directoryId, voters })
   else {
-    printLine(`${bold(what)}; the voters are ${voters.join(', ')}.`)
+    printLine(`${bold(heading)}; the voters are ${voters.join(', ')}.`)
     printLine(dim(toleranceText(voters.length)))
   }
 }
 
 /** An even number of voters tolerates no more failures than one voter fewer. */
 function toleranceText(voterCount: number): string {
-  const losses = Math.floor((voterCount - 1) / 2)
-  const tolerance = `${count(voterCount, 'voter')} can tolerate ${losses === 0 ? 'no failures' : count(losses, 'failure')}`
+  const toleratedFailures = Math.floor((voterCount - 1) / 2)
+  const tolerance = `${count(voterCount, 'voter')} can tolerate ${toleratedFailures === 0 ? 'no failures' : count(toleratedFailures, 'failure')}`
   return voterCount % 2 === 0
-    ? `${tolerance}; ${voterCount + 1} would tolerate ${losses + 1}.`
+    ? `${tolerance}; ${voterCount + 1} would tolerate ${toleratedFailures + 1}.`
     : `${tolerance}.`
 }

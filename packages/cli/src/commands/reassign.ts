@@ -67,15 +67,15 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
       case 'generate':
         return generate(client, topics, options)
       case 'execute':
-        if (options.throttle !== undefined && !namesMoves(topics, options))
+        if (options.throttle !== undefined && !hasPlanArguments(topics, options))
           return changeThrottle(client, options.throttle, options)
-        return execute(client, moveFrom(topics, options), options)
+        return execute(client, parseMoves(topics, options), options)
       case 'unthrottle':
         if (topics.length > 0)
           throw new UsageError('--unthrottle applies to all topics and takes no topic arguments.')
         return changeThrottle(client, null, options)
       case 'verify':
-        return verify(client, moveFrom(topics, options), options)
+        return verify(client, parseMoves(topics, options), options)
       case 'cancel':
         return cancel(client, topics, options)
       case 'list':
@@ -84,10 +84,10 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
   })
 }
 
-const namesMoves = (topics: readonly string[], options: ReassignOptions): boolean =>
+const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): boolean =>
   (topics[0] ?? options.file ?? options.partition ?? options.replicas) !== undefined
 
-function moveFrom(topics: readonly string[], options: ReassignOptions): readonly Move[] {
+function parseMoves(topics: readonly string[], options: ReassignOptions): readonly Move[] {
   const { file, partition, replicas } = options
   const [topic] = topics
   if (file !== undefined) {
@@ -137,13 +137,13 @@ async function execute(
   const errors = new Map(
     rejected.map(each => [nameOf(each), outcomeText(each.errorCode, each.errorMessage)]),
   )
-  const begun = moves.filter(move => !errors.has(nameOf(move)))
-  const ended =
-    begun.length === 0
+  const started = moves.filter(move => !errors.has(nameOf(move)))
+  const results =
+    started.length === 0
       ? []
       : options.wait
-        ? await waitForCompletion(client, begun, options)
-        : await reassignmentProgress(client, begun)
+        ? await waitForCompletion(client, started, options)
+        : await reassignmentProgress(client, started)
   const failed = moves
     .filter(move => errors.has(nameOf(move)))
     .map(move => ({
@@ -154,11 +154,11 @@ async function execute(
       down: [],
       error: errors.get(nameOf(move)) ?? null,
     }))
-  printResult([...ended, ...failed], options, options.wait ? [] : ended)
-  if (options.throttle !== undefined) await leaveThrottle(client, moves, options)
+  printResult([...results, ...failed], options, options.wait ? [] : results)
+  if (options.throttle !== undefined) await finishThrottle(client, moves, options)
 }
 
-async function leaveThrottle(
+async function finishThrottle(
   client: ClusterClient,
   moves: readonly { readonly topic: string }[],
   { preserveThrottles = false }: ReassignOptions,
@@ -193,28 +193,28 @@ async function waitForCompletion(
   moves: readonly Move[],
   options: Pick<ReassignOptions, 'json'>,
 ): Promise<readonly ReassignmentProgress[]> {
-  process.once('SIGINT', leave)
+  process.once('SIGINT', exitOnInterrupt)
   try {
-    return await untilMoved(client, moves, options)
+    return await pollUntilComplete(client, moves, options)
   } finally {
-    process.off('SIGINT', leave)
+    process.off('SIGINT', exitOnInterrupt)
   }
 }
 
-function leave(): void {
+function exitOnInterrupt(): void {
   process.stderr.write(
     '\nThe reassignments continue. Use trimaran reassign --list to show them, or --cancel to cancel them.\n',
   )
   process.exit(130)
 }
 
-async function untilMoved(
+async function pollUntilComplete(
   client: ClusterClient,
   moves: readonly Move[],
   options: Pick<ReassignOptions, 'json'>,
 ): Promise<readonly ReassignmentProgress[]> {
-  let doubts = 0
-  let told = ''
+  let rechecks = 0
+  let lastPrinted = ''
   const isLive = process.stderr.isTTY === true && options.json !== true
   for (;;) {
     const progress = await reassignmentProgress(client, moves)
@@ -223,12 +223,12 @@ async function untilMoved(
     if (isLive) {
       const text = moving.length > 0 ? liveText(moving, moves) : ''
       process.stderr.write(`\r\u001b[K${text}`)
-    } else if (waiting !== told && waiting !== '') {
+    } else if (waiting !== lastPrinted && waiting !== '') {
       process.stderr.write(`${waiting}\n`)
     }
-    told = waiting
-    const isDoubtful = progress.some(({ state }) => state === 'elsewhere')
-    if (moving.length === 0 && (!isDoubtful || ++doubts > rechecksMax)) return progress
+    lastPrinted = waiting
+    const mayBeStale = progress.some(({ state }) => state === 'elsewhere')
+    if (moving.length === 0 && (!mayBeStale || ++rechecks > rechecksMax)) return progress
     await sleep(pollIntervalMs)
   }
 }
@@ -248,9 +248,9 @@ function waitingText(moving: readonly ReassignmentProgress[]): string {
 function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
   const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
   const [first] = moving
-  const who =
+  const blocker =
     first === undefined ? '' : `${nameOf(first)} is waiting for ${first.missing.join(', ')}`
-  return `${moved} · ${waitingText(moving) || who}`
+  return `${moved} · ${waitingText(moving) || blocker}`
 }
 
 function printResult(
@@ -300,9 +300,9 @@ async function verify(
     )
   }
   const done = progress.filter(({ state }) => state === 'done').length
-  const isAnyOnItsWay = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
-  if (done < progress.length) process.exitCode = isAnyOnItsWay ? exitCodes.partly : exitCodes.failed
-  await leaveThrottle(client, moves, options)
+  const hasActiveOrDone = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
+  if (done < progress.length) process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
+  await finishThrottle(client, moves, options)
 }
 
 async function list(
@@ -346,7 +346,7 @@ async function cancel(
   const items = outcomes.map(each => ({ ...each, name: nameOf(each) }))
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
-  await leaveThrottle(client, moving, options)
+  await finishThrottle(client, moving, options)
 }
 
 async function generate(

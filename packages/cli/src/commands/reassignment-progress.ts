@@ -2,7 +2,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
 import { executePlan, type MoveProgress } from '@trimaran/admin/balance/mover'
-import { addedBy, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
+import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
 import { roughly, sizeText } from '@trimaran/diagnostics/words'
@@ -13,7 +13,7 @@ export interface ThrottleOptions {
   readonly unthrottled?: boolean
 }
 
-interface Share {
+interface BrokerLoad {
   replicas: number
   leaders: number
   bytes: number
@@ -24,16 +24,16 @@ const stalledMs = 60_000
 const signals = { SIGINT: 130, SIGTERM: 143 } as const
 
 /** Summarizes a plan. The JSON form is also valid input for `reassign --file`. */
-export function reportOf({ brokers, partitions }: Layout, moves: readonly PlannedMove[]) {
-  const none = (): Share => ({ replicas: 0, leaders: 0, bytes: 0 })
-  const shares = new Map(brokers.map(({ id }) => [id, { before: none(), after: none() }]))
+export function planReport({ brokers, partitions }: Layout, moves: readonly PlannedMove[]) {
+  const emptyLoad = (): BrokerLoad => ({ replicas: 0, leaders: 0, bytes: 0 })
+  const loads = new Map(brokers.map(({ id }) => [id, { before: emptyLoad(), after: emptyLoad() }]))
   const targets = new Map(moves.map(move => [nameOf(move), move.replicas]))
   const add = (when: 'before' | 'after', replicas: readonly number[], bytes: number): void => {
     for (const id of replicas) {
-      const share = shares.get(id)?.[when] ?? none()
-      share.replicas++
-      share.leaders += Number(id === replicas[0])
-      share.bytes += bytes
+      const load = loads.get(id)?.[when] ?? emptyLoad()
+      load.replicas++
+      load.leaders += Number(id === replicas[0])
+      load.bytes += bytes
     }
   }
   for (const each of partitions) {
@@ -44,43 +44,43 @@ export function reportOf({ brokers, partitions }: Layout, moves: readonly Planne
     version: 1,
     bytesToCopy: bytesToCopy(moves),
     brokers: brokers.map(({ id, rack, isUp, isCordoned }) => {
-      const { before = none(), after = none() } = shares.get(id) ?? {}
+      const { before = emptyLoad(), after = emptyLoad() } = loads.get(id) ?? {}
       return { id, rack, isUp, isCordoned, before, after }
     }),
     partitions: moves,
   }
 }
 
-export function planText(report: ReturnType<typeof reportOf>, options: ThrottleOptions): string {
+export function planText(report: ReturnType<typeof planReport>, options: ThrottleOptions): string {
   const rows = report.brokers.map(({ id, rack, isUp, isCordoned, before, after }) => {
-    const change = (key: keyof Share, text: (amount: number) => string = String): string =>
+    const change = (key: keyof BrokerLoad, text: (amount: number) => string = String): string =>
       before[key] === after[key] ? text(before[key]) : `${text(before[key])} → ${text(after[key])}`
-    const note = isCordoned ? 'cordoned' : isUp ? '' : 'down'
-    return [id, rack ?? '-', change('replicas'), change('leaders'), change('bytes', sizeText), note]
+    const state = isCordoned ? 'cordoned' : isUp ? '' : 'down'
+    return [id, rack ?? '-', change('replicas'), change('leaders'), change('bytes', sizeText), state]
   })
-  const shares = table(['NODE', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE', ''], rows)
+  const loads = table(['NODE', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE', ''], rows)
   const moves = report.partitions
-  if (moves.length === 0) return shares
-  const copies = moves.reduce((sum, move) => sum + addedBy(move).length, 0)
+  if (moves.length === 0) return loads
+  const newReplicas = moves.reduce((sum, move) => sum + addedReplicas(move).length, 0)
   const rate = options.unthrottled ? '' : `, at up to ${sizeText(options.throttle)}/s per node`
   const copying =
-    copies === 0
+    newReplicas === 0
       ? 'nothing to copy'
-      : `${count(copies, 'replica')} with ${sizeText(report.bytesToCopy)} to copy${rate}`
-  return `${shares}\n\n${count(moves.length, 'partition')} to reassign: ${copying}.`
+      : `${count(newReplicas, 'replica')} with ${sizeText(report.bytesToCopy)} to copy${rate}`
+  return `${loads}\n\n${count(moves.length, 'partition')} to reassign: ${copying}.`
 }
 
 /**
  * Runs the reassignments. Progress is one updating line in a terminal, and otherwise a line every
  * ten seconds.
  */
-export async function moveShowingProgress(
+export async function reassignWithProgress(
   client: ClusterClient,
   moves: readonly PlannedMove[],
   { throttle, unthrottled }: ThrottleOptions,
 ): Promise<void> {
   const isLive = process.stderr.isTTY === true
-  const describe = progressTexts(performance.now())
+  const describe = progressFormatter(performance.now())
   let loggedMs = performance.now()
   const draw = (text: string): void => {
     if (isLive)
@@ -93,16 +93,16 @@ export async function moveShowingProgress(
     loggedMs = performance.now()
     printNotice(text)
   }
-  for (const signal of Object.keys(signals)) process.once(signal, leave)
+  for (const signal of Object.keys(signals)) process.once(signal, exitOnSignal)
   try {
     await executePlan(client, moves, { throttle: unthrottled ? null : throttle, onProgress })
   } finally {
-    for (const signal of Object.keys(signals)) process.off(signal, leave)
+    for (const signal of Object.keys(signals)) process.off(signal, exitOnSignal)
     draw('')
   }
 }
 
-function leave(signal: keyof typeof signals): void {
+function exitOnSignal(signal: keyof typeof signals): void {
   printNotice(
     '\nReassignments in progress continue, with their throttle. Rerun the command to finish, or add --cancel to cancel them.',
   )
@@ -110,7 +110,7 @@ function leave(signal: keyof typeof signals): void {
 }
 
 /** Returns a progress formatter that tracks earlier updates to estimate the remaining time. */
-export function progressTexts(startMs: number): (progress: MoveProgress, nowMs: number) => string {
+export function progressFormatter(startMs: number): (progress: MoveProgress, nowMs: number) => string {
   let firstLeft: number | undefined
   let best = { left: Infinity, doneCount: 0, atMs: startMs }
   return ({ doneCount, totalCount, copiedBytes, totalBytes, down }, nowMs) => {

@@ -1,9 +1,9 @@
 import type { ClusterClient } from '@trimaran/client'
 import {
-  planInputOf,
+  toPlanInput,
   readLayout,
   readPartitions,
-  withMovesUnderWay,
+  withActiveReassignments,
   type Layout,
 } from '@trimaran/admin/balance/layout'
 import { cancelMoves, electPreferred } from '@trimaran/admin/balance/mover'
@@ -13,9 +13,9 @@ import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import {
-  moveShowingProgress,
+  reassignWithProgress,
   planText,
-  reportOf,
+  planReport,
   type ThrottleOptions,
 } from './reassignment-progress.ts'
 
@@ -28,7 +28,7 @@ export async function rebalance(options: RebalanceOptions): Promise<void> {
   if (options.cancel && options.dryRun)
     throw new UsageError('Specify only one of --cancel and --dry-run.')
   await withClient(options, async client => {
-    if (!options.cancel) return spread(client, options)
+    if (!options.cancel) return runRebalance(client, options)
     const cancelledPartitions = await cancelMoves(client, null)
     if (options.json === true) printJson({ cancelledPartitions })
     else
@@ -36,29 +36,29 @@ export async function rebalance(options: RebalanceOptions): Promise<void> {
   })
 }
 
-async function spread(client: ClusterClient, options: RebalanceOptions): Promise<void> {
-  const say = options.json === true ? () => {} : printLine
+async function runRebalance(client: ClusterClient, options: RebalanceOptions): Promise<void> {
+  const print = options.json === true ? () => {} : printLine
   const layout = await readLayout(client)
   checkBrokers(layout)
-  const moves = withMovesUnderWay(layout, planRebalance(planInputOf(layout)))
-  const report = reportOf(layout, moves)
-  say(planText(report, options))
-  if (moves.length === 0) say('\nThe cluster is already balanced.')
+  const moves = withActiveReassignments(layout, planRebalance(toPlanInput(layout)))
+  const report = planReport(layout, moves)
+  print(planText(report, options))
+  if (moves.length === 0) print('\nThe cluster is already balanced.')
   if (options.dryRun) {
-    if (moves.length > 0) say('Nothing was changed.')
+    if (moves.length > 0) print('Nothing was changed.')
   } else {
-    await moveShowingProgress(client, moves, options)
+    await reassignWithProgress(client, moves, options)
     const elected = await electPreferred(client, await readPartitions(client, null))
-    if (moves.length > 0) say('The cluster is rebalanced.')
-    else if (elected > 0) say(`Elected the preferred leader for ${count(elected, 'partition')}.`)
+    if (moves.length > 0) print('The cluster is rebalanced.')
+    else if (elected > 0) print(`Elected the preferred leader for ${count(elected, 'partition')}.`)
   }
   if (options.json === true) printJson(report)
 }
 
 function checkBrokers({ brokers, partitions }: Layout): void {
-  const holders = new Set(partitions.flatMap(({ replicas }) => replicas))
+  const hostingBrokers = new Set(partitions.flatMap(({ replicas }) => replicas))
   for (const { id, isUp, isCordoned, roomBytes } of brokers) {
-    if (!isUp && holders.has(id)) {
+    if (!isUp && hostingBrokers.has(id)) {
       throw new CliError(
         `Node ${id} is down, so its partitions cannot be rebalanced. Start it, or decommission it with: trimaran cluster remove ${id}`,
       )

@@ -18,27 +18,27 @@ import {
 import type { QuorumView } from '@trimaran/local-cluster/processes/quorum-view'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
-import { leaderlessOf } from './leaderless.ts'
+import { findLeaderless } from './leaderless.ts'
 
 export async function describeRemoteCluster(
   client: ClusterClient,
   bootstrapServers: string,
-  isAsked: (topic: string) => boolean,
+  includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
   const { responses, view: snapshot, story } = await diagnose(client, { includeReplicas: true })
   const { brokers, descriptions, metadata } = responses
-  const health = healthOf(snapshot, story, isAsked)
-  const quorum = quorumOf(responses, health)
+  const health = healthOf(snapshot, story, includesTopic)
+  const quorum = quorumView(responses, health)
   const mayDescribeCluster = responses.quorum !== null
   const [cordons, topics] = await Promise.all([
     queryAllNodes(client, async node => isCordoned(await describeLogDirs(node, [])), {
       nodes: brokers.filter(({ nodeId }) => descriptions.has(nodeId) && mayDescribeCluster),
     }),
-    topicsOf(client, responses, snapshot, bootstrapServers),
+    topicViews(client, responses, snapshot, bootstrapServers),
   ])
   const partitions = topics.flatMap(topic => topic.partitions)
   const nodes = snapshot.nodes.map(({ id, warnings }) => ({
-    ...nodeOf(id, responses, quorum),
+    ...nodeView(id, responses, quorum),
     warnings,
     leaderOf: partitions.filter(({ leader }) => leader === id).length,
     replicaOf: partitions.filter(({ replicas }) => replicas.includes(id)).length,
@@ -50,12 +50,12 @@ export async function describeRemoteCluster(
     epoch: responses.quorum?.epoch ?? -1,
     quorum,
     nodes,
-    topics: topics.filter(({ name }) => isAsked(name)),
+    topics: topics.filter(({ name }) => includesTopic(name)),
   })
   return { ...view, health }
 }
 
-function quorumOf({ quorum, brokers, descriptions }: Responses, health: Health): QuorumView {
+function quorumView({ quorum, brokers, descriptions }: Responses, health: Health): QuorumView {
   if (quorum === null) return { leader: -1, voters: [], answering: [], canDecide: false }
   const { leaderId, voters, missing } = quorum
   const responds = (id: number): boolean =>
@@ -69,18 +69,18 @@ function quorumOf({ quorum, brokers, descriptions }: Responses, health: Health):
   }
 }
 
-function nodeOf(
+function nodeView(
   id: number,
   { brokers, descriptions }: Responses,
   quorum: QuorumView,
 ): Omit<NodeView, 'leaderOf' | 'replicaOf' | 'warnings'> {
   const broker = brokers.find(({ nodeId }) => nodeId === id)
-  const facts = descriptions.get(id)?.node ?? null
+  const nodeState = descriptions.get(id)?.node ?? null
   const isVoter = quorum.voters.includes(id)
   const stateOf = (): NodeView['state'] => {
     if (broker === undefined) return quorum.answering.includes(id) ? 'running' : 'down'
     if (!descriptions.has(id)) return broker.isFenced ? 'down' : 'unresponsive'
-    if (facts?.brokerState?.includes('SHUT') === true) return 'stopping'
+    if (nodeState?.brokerState?.includes('SHUT') === true) return 'stopping'
     return broker.isFenced ? 'fenced' : 'running'
   }
   return {
@@ -89,26 +89,26 @@ function nodeOf(
     state: stateOf(),
     roles: [
       ...(broker === undefined ? [] : ['broker']),
-      ...((facts?.isController ?? isVoter) ? ['controller'] : []),
+      ...((nodeState?.isController ?? isVoter) ? ['controller'] : []),
     ],
     host: broker?.host ?? null,
     port: broker?.port ?? -1,
-    diskWaitMs: facts?.disk.waitMs ?? 0,
+    diskWaitMs: nodeState?.disk.waitMs ?? 0,
     lastWords: null,
-    unreachable: (facts?.unreachable ?? []).map(peer => ({ ...peer, address: '' })),
-    isReady: facts === null ? null : facts.waitsFor.length === 0,
-    waitsFor: facts?.waitsFor ?? [],
+    unreachable: (nodeState?.unreachable ?? []).map(peer => ({ ...peer, address: '' })),
+    isReady: nodeState === null ? null : nodeState.waitsFor.length === 0,
+    waitsFor: nodeState?.waitsFor ?? [],
     strays: [],
   }
 }
 
-async function topicsOf(
+async function topicViews(
   client: ClusterClient,
   { descriptions, metadata: { topics } }: Responses,
   snapshot: HealthSnapshot,
   bootstrapServers: string,
 ): Promise<ClusterView['topics']> {
-  const copies = Map.groupBy(
+  const replicasByPartition = Map.groupBy(
     [...descriptions].flatMap(([nodeId, node]) =>
       (node?.topics ?? []).flatMap(({ name, replicas }) =>
         replicas.map(replica => ({ ...replica, nodeId, name })),
@@ -116,18 +116,18 @@ async function topicsOf(
     ),
     ({ name, partition }) => partitionName(name, partition),
   )
-  const reports = Map.groupBy(await leaderlessOf(client, topics, bootstrapServers), each =>
+  const reports = Map.groupBy(await findLeaderless(client, topics, bootstrapServers), each =>
     partitionName(each.topic, each.partition),
   )
-  const minimums = new Map(snapshot.topics.map(({ name, minInSync }) => [name, minInSync]))
+  const minIsrByTopic = new Map(snapshot.topics.map(({ name, minInSync }) => [name, minInSync]))
   const viewOf = (
     topic: string,
     each: Metadata['topics'][number]['partitions'][number],
   ): PartitionView => {
     const { partitionIndex: partition, leaderId: leader, replicaNodes, isrNodes } = each
-    const hosted = copies.get(partitionName(topic, partition)) ?? []
-    const led = hosted.find(({ nodeId }) => nodeId === leader)
-    const minInSyncReplicas = Math.min(minimums.get(topic) ?? 0, replicaNodes.length)
+    const hosted = replicasByPartition.get(partitionName(topic, partition)) ?? []
+    const leaderReplica = hosted.find(({ nodeId }) => nodeId === leader)
+    const minInSyncReplicas = Math.min(minIsrByTopic.get(topic) ?? 0, replicaNodes.length)
     return {
       topic,
       partition,
@@ -135,9 +135,9 @@ async function topicsOf(
       leaderEpoch: each.leaderEpoch,
       replicas: replicaNodes,
       isr: isrNodes,
-      highWatermark: led?.highWatermark ?? null,
-      logStartOffset: led?.logStartOffset ?? null,
-      logEndOffset: led?.logEndOffset ?? null,
+      highWatermark: leaderReplica?.highWatermark ?? null,
+      logStartOffset: leaderReplica?.logStartOffset ?? null,
+      logEndOffset: leaderReplica?.logEndOffset ?? null,
       logEndOffsets: Object.fromEntries(hosted.map(copy => [copy.nodeId, copy.logEndOffset])),
       minInSyncReplicas,
       refusesWrites: isUnderMinIsr(

@@ -52,9 +52,9 @@ async function configOf(
     const config = await loadNodeConfig({ ...sources, environment })
     return { config, settings: options.config ?? 'environment' }
   }
-  const { fillIn } = await import('@trimaran/container/image/environment')
+  const { preprocessEnvironment } = await import('@trimaran/container/image/environment')
   const { configure } = await import('@trimaran/container/image/start')
-  const { config, settings } = await configure(sources, fillIn(environment))
+  const { config, settings } = await configure(sources, preprocessEnvironment(environment))
   if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
   const phrase = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
   const notices = [...config.notices, { level: 'warn', phrase, fields: {} } as const]

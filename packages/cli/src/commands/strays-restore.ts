@@ -3,7 +3,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
 import { isLoss } from '@trimaran/log/formats'
 import { withClient } from '@trimaran/terminal/with-client'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { LogComparison } from '../strays/comparison.ts'
@@ -15,9 +15,9 @@ import {
   type Folder,
   hasUnknownOrigin,
   markRestored,
-  untilNoticed,
+  waitUntilUnreported,
 } from '../strays/folders.ts'
-import { type Plan, planFor, type PlanOptions, type Progress, tallyOf } from '../strays/plan.ts'
+import { type Plan, planFor, type PlanOptions, type Progress, totalCounts } from '../strays/plan.ts'
 import { securityFor } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/typed-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
@@ -52,44 +52,44 @@ export async function restore(
 ): Promise<void> {
   const found = await findFolders(paths, options)
   const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
-  const own = isBrokerNamed ? null : found.cluster
-  const bootstrapServer = own?.bootstrapServers ?? options.bootstrapServer
-  const say = (line: string): void => void (options.json !== true && printLine(line))
+  const ownCluster = isBrokerNamed ? null : found.cluster
+  const bootstrapServer = ownCluster?.bootstrapServers ?? options.bootstrapServer
+  const print = (line: string): void => void (options.json !== true && printLine(line))
   const chosen = quarantinedLogsOf(found.folders).filter(({ folders }) =>
-    folders.some(each => isChosen(each, options)),
+    folders.some(each => isSelected(each, options)),
   )
   const isInternal = ({ note }: QuarantinedLog): boolean =>
     coordinatorTopics.has(options.to ?? note.topic)
-  const doubtful = chosen
+  const ofUnknownOrigin = chosen
     .flatMap(({ folders }) => folders)
     .filter(({ note }) => options.to === undefined && hasUnknownOrigin(note))
-  for (const folder of doubtful) printWarning(originWarning(folder))
+  for (const folder of ofUnknownOrigin) printWarning(originWarning(folder))
   const isSkipped = ({ folders }: QuarantinedLog): boolean =>
-    folders.some(each => !each.isNamed && doubtful.includes(each))
-  const copies = chosen.filter(copy => !isInternal(copy) && !isSkipped(copy))
-  if (options.to !== undefined && new Set(copies.map(({ note }) => note.topic)).size > 1)
+    folders.some(each => !each.isNamed && ofUnknownOrigin.includes(each))
+  const logs = chosen.filter(log => !isInternal(log) && !isSkipped(log))
+  if (options.to !== undefined && new Set(logs.map(({ note }) => note.topic)).size > 1)
     throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
-  if (chosen.length === 0) say(found.folders.length === 0 ? noStraysMessage : nothingChosen)
+  if (chosen.length === 0) print(found.folders.length === 0 ? noStraysMessage : nothingSelectedMessage)
   const done: Folder[] = []
-  if (copies.length === 0 && options.json === true) printJson([])
-  if (copies.length > 0) {
-    const security = own === null ? options.security : await securityFor(own, options)
+  if (logs.length === 0 && options.json === true) printJson([])
+  if (logs.length > 0) {
+    const security = ownCluster === null ? options.security : await securityFor(ownCluster, options)
     await withClient({ bootstrapServer, security }, async client => {
-      if (!isBrokerNamed) await requireSameCluster(client, copies, bootstrapServer)
-      const plans = await plansFor(client, copies, options)
+      if (!isBrokerNamed) await requireSameCluster(client, logs, bootstrapServer)
+      const plans = await plansFor(client, logs, options)
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
-      const question = `This writes ${count(tallyOf(plans).lacking, 'record')}.`
-      if (options.yes !== true && !(await confirmed(question)))
+      const question = `This writes ${count(totalCounts(plans).lacking, 'record')}.`
+      if (options.yes !== true && !(await confirm(question)))
         throw new CliError('Nothing was restored.')
       const restoredCount = await executePlans(client, plans, options, done)
-      say(`Restored ${count(restoredCount, 'record')}.`)
+      print(`Restored ${count(restoredCount, 'record')}.`)
     })
   }
-  await untilNoticed(found, done)
+  await waitUntilUnreported(found, done)
   if (done.length > 0)
-    say(
+    print(
       `Marked ${count(done.length, 'folder')} as restored. The nodes delete restored folders within a week.`,
     )
   for (const topic of new Set(chosen.filter(isInternal).map(({ note }) => note.topic)))
@@ -106,7 +106,7 @@ export async function restore(
   process.exitCode = exitCodes.partly
 }
 
-const nothingChosen =
+const nothingSelectedMessage =
   'No folder is marked as data loss. To restore other folders (see trimaran strays list), specify their paths or use --all.'
 
 const originWarning = ({ path, note, isNamed }: Folder): string =>
@@ -117,7 +117,7 @@ const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log FOLDER --print-data. ` +
   coordinatorTopics.get(topic)
 
-function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
+function isSelected({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
   if (isNamed) return true
   // The only extra records in an outdated replica are keys that have since been deleted.
   if (note.restoredAtMs !== null || note.reason === 'outdated') return false
@@ -129,33 +129,33 @@ function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
  */
 async function requireSameCluster(
   client: ClusterClient,
-  copies: readonly QuarantinedLog[],
+  logs: readonly QuarantinedLog[],
   address: string,
 ): Promise<void> {
   const { clusterId } = await client.metadata([])
-  for (const folder of copies.flatMap(({ folders }) => folders)) {
-    const own = clusterIdOf(folder)
-    if (own === null || own === clusterId) continue
+  for (const folder of logs.flatMap(({ folders }) => folders)) {
+    const ownCluster = clusterIdOf(folder)
+    if (ownCluster === null || ownCluster === clusterId) continue
     throw new UsageError(
-      `${folder.path} belongs to cluster ${own}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
+      `${folder.path} belongs to cluster ${ownCluster}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
     )
   }
 }
 
 async function plansFor(
   client: ClusterClient,
-  copies: readonly QuarantinedLog[],
+  logs: readonly QuarantinedLog[],
   options: RestoreOptions,
 ): Promise<Plan[]> {
   const plans: Plan[] = []
   const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
-  for (const [name, ofTopic] of Map.groupBy(copies, ({ note }) => options.to ?? note.topic)) {
+  for (const [name, ofTopic] of Map.groupBy(logs, ({ note }) => options.to ?? note.topic)) {
     const reader = new TargetReader(client, await targetOf(client, name))
     const byPartition = Map.groupBy(ofTopic, ({ note }) => note.partition)
     const rangeOf = await reader.ranges([...byPartition.keys()])
-    for (const [partition, some] of [...byPartition].sort(([a], [b]) => a - b)) {
-      const place = { partition, range: rangeOf(partition), copies: some }
-      plans.push(await planFor(reader, place, options, onRecord))
+    for (const [partition, partitionLogs] of [...byPartition].sort(([a], [b]) => a - b)) {
+      const input = { partition, range: rangeOf(partition), copies: partitionLogs }
+      plans.push(await planFor(reader, input, options, onRecord))
     }
   }
   return plans
@@ -171,7 +171,7 @@ async function executePlans(
   options: RestoreOptions,
   done: Folder[],
 ): Promise<number> {
-  const total = tallyOf(plans).lacking
+  const total = totalCounts(plans).lacking
   const onRecord = progress(
     written => `Writing: ${count(written, 'record')} of ${total.toLocaleString('en-US')}`,
   )
@@ -179,13 +179,13 @@ async function executePlans(
   for (const [target, ofTopic] of Map.groupBy(plans, plan => plan.target)) {
     const writer = await TargetWriter.open(client, target, ofTopic)
     for (const planned of ofTopic) {
-      const plan = await refreshed(client, planned, options)
+      const plan = await refreshPlan(client, planned, options)
       await writer.write(plan, onRecord)
-      restoredCount += tallyOf([plan]).lacking
+      restoredCount += totalCounts([plan]).lacking
       // A record is counted only in the first log that contains it, so keep all folders if any
       // record is past retention.
-      if (tallyOf([plan]).pastRetention > 0) continue
-      for (const folder of plan.verdicts.filter(isComplete).flatMap(({ copy }) => copy.folders)) {
+      if (totalCounts([plan]).pastRetention > 0) continue
+      for (const folder of plan.verdicts.filter(isComplete).flatMap(({ copy: log }) => log.folders)) {
         markRestored(folder)
         done.push(folder)
       }
@@ -204,18 +204,18 @@ const isComplete = ({ tally }: LogComparison): boolean => tally.open === 0 && ta
  * Repeats the comparison if a compacted partition received records while the user was reading the
  * plan.
  */
-async function refreshed(
+async function refreshPlan(
   client: ClusterClient,
   plan: Plan,
   options: RestoreOptions,
 ): Promise<Plan> {
   const { target, partition, verdicts } = plan
-  if (!target.isCompacted || tallyOf([plan]).lacking === 0) return plan
+  if (!target.isCompacted || totalCounts([plan]).lacking === 0) return plan
   const reader = new TargetReader(client, target)
   const range = (await reader.ranges([partition]))(partition)
   if (range.endOffset === plan.range.endOffset) return plan
-  const copies = verdicts.map(({ copy }) => copy)
-  return planFor(reader, { partition, range, copies }, options, () => {})
+  const logs = verdicts.map(({ copy: log }) => log)
+  return planFor(reader, { partition, range, copies: logs }, options, () => {})
 }
 
 const progressIntervalMs = 2000

@@ -3,7 +3,7 @@ import { CliError, count, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
 import { expires, isLoss, type StrayNote } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
-import { confirmed } from '@trimaran/terminal/confirm'
+import { confirm } from '@trimaran/terminal/confirm'
 import {
   ago,
   painted,
@@ -18,7 +18,7 @@ import {
   findFolders,
   type Folder,
   hasUnknownOrigin,
-  untilNoticed,
+  waitUntilUnreported,
 } from '../strays/folders.ts'
 import { sizeText } from './topic-sizes.ts'
 
@@ -56,10 +56,10 @@ export async function remove(
   }
   if (options.dryRun === true || folders.length === 0) return
   const question = `This permanently deletes ${count(folders.length, 'folder')}.`
-  if (options.yes !== true && !(await confirmed(question)))
+  if (options.yes !== true && !(await confirm(question)))
     throw new CliError('Nothing was deleted.')
   for (const { path } of folders) rmSync(path, { recursive: true, force: true })
-  await untilNoticed(found, folders)
+  await waitUntilUnreported(found, folders)
   if (options.json !== true) printLine(`Deleted ${count(folders.length, 'folder')}.`)
 }
 

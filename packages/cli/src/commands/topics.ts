@@ -13,7 +13,7 @@ import {
   table,
   yellow,
 } from '@trimaran/terminal/output'
-import { corruptLeadersOf, leaderlessOf } from './leaderless.ts'
+import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
@@ -42,8 +42,8 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const created = await withClient(options, client => createTopics(client, wanted))
   const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
   reportOutcomes(options.json, 'Created topic', created, tolerated)
-  const isTaken = created.some(({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
-  if (isTaken && tolerated === null && performance.now() - startedMs > promptMsMax) {
+  const alreadyExists = created.some(({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+  if (alreadyExists && tolerated === null && performance.now() - startedMs > unretriedMsMax) {
     printWarning(
       'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',
     )
@@ -52,7 +52,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
 }
 
 /** A response within this time means that the request was not retried. */
-const promptMsMax = 3000
+const unretriedMsMax = 3000
 
 /** Warns if a new topic rejects writes with acks=all while one node is down. */
 function warnOfMinIsr({
@@ -64,12 +64,12 @@ function warnOfMinIsr({
   // A single replica needs no warning. If the minimum exceeds the replication factor, the topic
   // always rejects such writes.
   if (replicationFactor < 2 || minimum < replicationFactor) return
-  const copies = `${name} has replication factor ${replicationFactor} and ${minInSync}=${minimum}`
+  const configText = `${name} has replication factor ${replicationFactor} and ${minInSync}=${minimum}`
   const effect =
     minimum > replicationFactor
       ? 'it rejects all writes with acks=all'
       : 'with one node down it rejects writes with acks=all'
-  process.stderr.write(`${yellow('note:')} ${copies}: ${effect}.\n`)
+  process.stderr.write(`${yellow('note:')} ${configText}: ${effect}.\n`)
 }
 
 const minInSync = 'min.insync.replicas'
@@ -104,9 +104,9 @@ export async function describe(
   await withClient(options, async client => {
     const topics = await describedTopics(client, names)
     // Suggested commands include -b only if the user passed it.
-    const isTyped = command.getOptionValueSource('bootstrapServer') === 'cli'
-    const typedBootstrapServer = isTyped ? options.bootstrapServer : null
-    const reports = await leaderlessOf(client, topics, typedBootstrapServer)
+    const isExplicit = command.getOptionValueSource('bootstrapServer') === 'cli'
+    const explicitBootstrapServer = isExplicit ? options.bootstrapServer : null
+    const reports = await findLeaderless(client, topics, explicitBootstrapServer)
     const leaderless = new Map(reports.map(each => [`${each.topic}/${each.partition}`, each]))
     const rows = topics.flatMap(topic =>
       topic.partitions
@@ -159,9 +159,9 @@ export async function describe(
       ),
     )
     const shown = rows.flatMap(row => row.leaderless ?? [])
-    const damaged = await corruptLeadersOf(client, topics, typedBootstrapServer)
-    const lines = [shown, ...damaged.map(each => [each])].flatMap(each =>
-      leaderlessLines(each, typedBootstrapServer),
+    const corrupt = await findCorruptLeaders(client, topics, explicitBootstrapServer)
+    const lines = [shown, ...corrupt.map(each => [each])].flatMap(each =>
+      leaderlessLines(each, explicitBootstrapServer),
     )
     if (lines.length > 0) printLine(`\n${lines.join('\n')}`)
   })
@@ -176,8 +176,8 @@ async function describedTopics(
 ): Promise<readonly TopicMetadata[]> {
   const topics = await permittedTopics(client, names.length === 0 ? null : names)
   for (const topic of topics) {
-    const isGone = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    if (isGone) throw new CliError(`There is no topic "${topic.name}".`)
+    const isUnknown = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    if (isUnknown) throw new CliError(`There is no topic "${topic.name}".`)
     if (topic.errorCode === errorCodes.INVALID_TOPIC_EXCEPTION)
       throw new CliError(`"${topic.name}" is not a valid topic name.`)
   }

@@ -26,9 +26,9 @@ interface AbortOptions extends ClientCommandOptions {
 }
 
 export function list(options: ListOptions): Promise<void> {
-  const isOfPartitions = options.hanging === true || options.topic !== undefined
+  const listsByPartition = options.hanging === true || options.topic !== undefined
   return withClient(options, client =>
-    (isOfPartitions ? listInPartitions : listIds)(client, options),
+    (listsByPartition ? listInPartitions : listIds)(client, options),
   )
 }
 
@@ -122,11 +122,11 @@ async function abortById(client: ClusterClient, id: string, { json }: AbortOptio
 
 async function abortHanging(
   client: ClusterClient,
-  place: AssignedPartition,
+  target: AssignedPartition,
   { startOffset, json }: AbortOptions,
 ): Promise<void> {
-  const name = nameOf(place)
-  const open = (await openTransactions(client, place)).filter(
+  const name = nameOf(target)
+  const open = (await openTransactions(client, target)).filter(
     each => startOffset === undefined || each.startOffset === startOffset,
   )
   const [first] = open

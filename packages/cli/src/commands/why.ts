@@ -28,7 +28,7 @@ import {
   styleAt,
   verdictLines,
 } from '../why/lines.ts'
-import { Sources, type Reading } from '../why/sources.ts'
+import { Sources, type ClusterReport } from '../why/sources.ts'
 
 interface WhyOptions extends ClientCommandOptions {
   readonly since?: string
@@ -57,30 +57,30 @@ interface WhyQuery {
   readonly event: string | undefined
 }
 
-export async function why(words: string[], options: WhyOptions, command: Command): Promise<void> {
+export async function why(args: string[], options: WhyOptions, command: Command): Promise<void> {
   const { event, since } = options
-  if (words.length > 2 || (words.length === 2 && words[0] !== 'node' && words[0] !== 'group'))
+  if (args.length > 2 || (args.length === 2 && args[0] !== 'node' && args[0] !== 'group'))
     throw new UsageError('Specify one subject: TOPIC, TOPIC-PARTITION, node ID or group NAME.')
-  if (event !== undefined && words.length > 0)
-    throw new UsageError(`Specify only one of --event and "${named(words.join(' '))}".`)
-  const question = {
-    words,
+  if (event !== undefined && args.length > 0)
+    throw new UsageError(`Specify only one of --event and "${named(args.join(' '))}".`)
+  const query = {
+    words: args,
     event,
     sinceMs: since === undefined ? undefined : parseTime(since, Date.now()),
   }
-  const isTyped = (option: string): boolean => command.getOptionValueSource(option) === 'cli'
-  const context = isTyped('context') ? options.context : undefined
-  const isNamed = isTyped('bootstrapServer') && (options.dir ?? context) === undefined
+  const isOnCommandLine = (option: string): boolean => command.getOptionValueSource(option) === 'cli'
+  const context = isOnCommandLine('context') ? options.context : undefined
+  const isNamed = isOnCommandLine('bootstrapServer') && (options.dir ?? context) === undefined
   const sources = new Sources({ ...options, context, isNamed })
-  const limit = eventsMax[(since ?? event ?? words[0]) === undefined ? 'present' : 'past']
+  const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'present' : 'past']
   await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
-    const read = (): Promise<Reading> => sources.read(client, limit)
+    const read = (): Promise<ClusterReport> => sources.read(client, limit)
     const reading = await read()
     const isWatched = options.watch === true && event === undefined
-    if (options.json !== true) printLine(linesOf(reading, question, sources).join('\n'))
-    else if (isWatched) printJsonLine(documentOf(reading, incidentsFor(reading, question).shown))
-    else printJson(documentOf(reading, incidentsFor(reading, question).shown))
-    if (isWatched) return watch(reading, read, question, options.json === true)
+    if (options.json !== true) printLine(linesOf(reading, query, sources).join('\n'))
+    else if (isWatched) printJsonLine(jsonDocument(reading, incidentsFor(reading, query).shown))
+    else printJson(jsonDocument(reading, incidentsFor(reading, query).shown))
+    if (isWatched) return watch(reading, read, query, options.json === true)
     // If only the files could be read, the cluster is unhealthy regardless of its last recorded
     // state.
     if (options.check === true && (reading.verdict.rule !== 'well' || reading.view === null))
@@ -90,8 +90,8 @@ export async function why(words: string[], options: WhyOptions, command: Command
 
 const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.stringify(value)))
 
-const documentOf = (
-  { verdict, view, tellers, silent, isCut }: Reading,
+const jsonDocument = (
+  { verdict, view, tellers, silent, isCut }: ClusterReport,
   incidents: readonly Incident[],
 ) => ({
   source: view === null ? 'files' : 'cluster',
@@ -102,9 +102,9 @@ const documentOf = (
   isCut,
 })
 
-function subjectOf(
+function parseSubject(
   [first, second]: readonly string[],
-  { view, story }: Reading,
+  { view, story }: ClusterReport,
 ): Subject | undefined {
   if (first === undefined) return undefined
   if (second !== undefined)
@@ -126,9 +126,9 @@ function subjectOf(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(reading: Reading, { words, sinceMs, event }: WhyQuery) {
+function incidentsFor(reading: ClusterReport, { words: args, sinceMs, event }: WhyQuery) {
   const { story, verdict } = reading
-  const about = subjectOf(words, reading)
+  const about = parseSubject(args, reading)
   if (event !== undefined && story.find(event) === undefined)
     throw new CliError(
       `Event "${named(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
@@ -147,29 +147,29 @@ function incidentsFor(reading: Reading, { words, sinceMs, event }: WhyQuery) {
   return { about, shown, leftCount: all.length - shown.length }
 }
 
-function linesOf(reading: Reading, question: WhyQuery, sources: Sources): string[] {
+function linesOf(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
   const { verdict, story, view } = reading
-  const { about, shown, leftCount } = incidentsFor(reading, question)
+  const { about, shown, leftCount: omittedCount } = incidentsFor(reading, query)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
-  const event = story.find(question.event ?? null)
+  const event = story.find(query.event ?? null)
   if (event !== undefined) {
     const isOngoing = story.conditions.open.some(each => each.event.id === event.id)
     return blocks(eventLines(event, story, { isOngoing }), trees)
   }
-  const down = view === null ? downOf(reading, sources) : null
-  const none = `The journal has no event${about === undefined ? '' : ` about ${named(question.words.join(' '))}`}${question.sinceMs === undefined ? '' : ' in that period'}.`
+  const down = view === null ? stoppedClusterSummary(reading, sources) : null
+  const none = `The journal has no event${about === undefined ? '' : ` about ${named(query.words.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return blocks(
     paragraph(down?.heading ?? ''),
     verdictLines(verdict),
     stateLines(reading, about),
     shown.length === 0 && reading.tellers.length > 0 ? paragraph(none, 'faint') : trees,
     remedyLines([...verdict.remedies, ...(down?.remedies ?? [])]),
-    notesOf(reading, question, leftCount).flatMap(note => paragraph(note, 'faint')),
+    footnotes(reading, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
   )
 }
 
 /** Describes the state of the node processes when only the cluster's files could be read. */
-function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
+function stoppedClusterSummary({ verdict, story, tellers }: ClusterReport, sources: Sources) {
   const heading = `Last recorded state, from ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
   if (!sources.isLocal) return { heading, remedies: [] }
   const dir = dirOption(sources.directory ?? undefined)
@@ -187,9 +187,9 @@ function downOf({ verdict, story, tellers }: Reading, sources: Sources) {
       })),
     }
   }
-  const away = new Set(openOf(story, 'away').map(({ node }) => node))
-  const unseen = tellers.filter(id => !away.has(id))
-  const end = unseen.length === 0 ? '' : `, and ${nodes(unseen)} did not record a shutdown`
+  const stopped = new Set(openOf(story, 'away').map(({ node }) => node))
+  const withoutShutdown = tellers.filter(id => !stopped.has(id))
+  const end = withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`
   return {
     heading: `No node is running${end}. ${heading}`,
     remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],
@@ -200,31 +200,31 @@ const blocks = (...all: readonly (readonly string[])[]): string[] =>
   all.filter(lines => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
 
 /** Describes the current state of the queried partition. */
-function stateLines({ view }: Reading, about: Subject | undefined): string[] {
+function stateLines({ view }: ClusterReport, about: Subject | undefined): string[] {
   if (about === undefined || !('topic' in about)) return []
   const found = view?.topics
     .find(({ name }) => name === about.topic)
     ?.partitions.find(each => each.partition === about.partition)
   if (found === undefined) return []
   const { leader, isr, replicas, partition } = found
-  const lacking = replicas.filter(id => !isr.includes(id))
-  const led = leader < 0 ? 'has no leader' : `is led by node ${leader}`
+  const outOfSync = replicas.filter(id => !isr.includes(id))
+  const leaderText = leader < 0 ? 'has no leader' : `is led by node ${leader}`
   const inSync =
-    lacking.length === 0
+    outOfSync.length === 0
       ? 'All of its replicas are'
-      : `${capital(nodes(lacking))} ${lacking.length === 1 ? 'is' : 'are'} not`
-  return paragraph(`${about.topic}-${partition} ${led}. ${inSync} in sync.`)
+      : `${capital(nodes(outOfSync))} ${outOfSync.length === 1 ? 'is' : 'are'} not`
+  return paragraph(`${about.topic}-${partition} ${leaderText}. ${inSync} in sync.`)
 }
 
-function notesOf(
-  { tellers, silent, isCut }: Reading,
+function footnotes(
+  { tellers, silent, isCut }: ClusterReport,
   { sinceMs }: WhyQuery,
-  leftCount: number,
+  omittedCount: number,
 ): string[] {
   if (tellers.length === 0)
     return ['No responding node has an event journal, so causes cannot be determined.']
   return [
-    ...(leftCount > 0 ? [`Use --since to show ${counted(leftCount, 'earlier incident')}.`] : []),
+    ...(omittedCount > 0 ? [`Use --since to show ${counted(omittedCount, 'earlier incident')}.`] : []),
     ...(isCut && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
     ...(silent.length > 0
       ? [
@@ -236,14 +236,14 @@ function notesOf(
 
 /** Prints each new event below its cause, and the health verdict whenever it changes. */
 async function watch(
-  first: Reading,
-  read: () => Promise<Reading>,
-  question: WhyQuery,
+  first: ClusterReport,
+  read: () => Promise<ClusterReport>,
+  query: WhyQuery,
   isJson: boolean,
 ): Promise<void> {
   const stop = stopSignal()
-  const about = subjectOf(question.words, first)
-  const keyOf = ({ verdict, view }: Reading): string =>
+  const about = parseSubject(query.words, first)
+  const keyOf = ({ verdict, view }: ClusterReport): string =>
     `${verdict.rule} ${verdict.incidentId} ${view === null}`
   let last = first
   let failure = ''
@@ -271,17 +271,17 @@ async function watch(
     last = reading
     if (changed.length === 0 && !isNewVerdict) continue
     if (isJson) {
-      printJsonLine(documentOf(reading, changed))
+      printJsonLine(jsonDocument(reading, changed))
       continue
     }
     const trees = changed.map(({ steps }) => {
-      const ways = new Set(
+      const causeIds = new Set(
         steps
           .filter(isNew)
           .flatMap(({ event }) => reading.story.chainOf(event.id).map(({ id }) => id)),
       )
       return treeLines(
-        steps.filter(({ event }) => ways.has(event.id)),
+        steps.filter(({ event }) => causeIds.has(event.id)),
         styleAt(Date.now()),
       )
     })

@@ -1,6 +1,6 @@
 /** Computes shell completion candidates from the command declarations. */
 import type { Argument, Command, Option } from 'commander'
-import { suggestions, type TypedOptions } from '../program/define-command.ts'
+import { suggestions, type ExplicitOptions } from '../program/define-command.ts'
 import { leadingOptions, sortWords } from '../program/word-order.ts'
 
 export interface Candidate {
@@ -9,7 +9,7 @@ export interface Candidate {
 }
 
 export type NameKind = 'topic' | 'group' | 'context'
-export type NameLookup = (kind: NameKind, typed: TypedOptions) => Promise<readonly string[]>
+export type NameLookup = (kind: NameKind, explicit: ExplicitOptions) => Promise<readonly string[]>
 type Candidates = readonly Candidate[] | 'files'
 
 /** The last word is the one being completed, and may be empty. */
@@ -23,9 +23,9 @@ export async function candidatesFor(
   const isGroup = command.commands.length > 0
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
-  const { typed, operands, pending } = read(options, [...leading, ...rest])
+  const { typed: explicit, operands, pending } = read(options, [...leading, ...rest])
   const valuesOf = async (declared: Option | Argument | undefined, prefix = '') => {
-    const values = await valuesFor(declared, operands, kind => namesOf(kind, typed))
+    const values = await valuesFor(declared, operands, kind => namesOf(kind, explicit))
     return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
   }
   const [, flag] = /^(--[\w-]+)=/.exec(current) ?? []
@@ -50,10 +50,10 @@ const optionNamed = (options: readonly Option[], flag: string): Option | undefin
 
 /** Parses leniently, because Commander would reject an incomplete command line. */
 function read(options: readonly Option[], words: readonly string[]) {
-  const typed: Record<string, string | readonly string[]> = {}
+  const explicit: Record<string, string | readonly string[]> = {}
   const set = (option: Option, value: string): void => {
     const name = option.attributeName()
-    typed[name] = Array.isArray(option.defaultValue) ? [typed[name] ?? [], value].flat() : value
+    explicit[name] = Array.isArray(option.defaultValue) ? [explicit[name] ?? [], value].flat() : value
   }
   const operands: string[] = []
   let pending: Option | undefined
@@ -67,7 +67,7 @@ function read(options: readonly Option[], words: readonly string[]) {
     else if (option?.required === true && value === undefined) pending = option
     else if (option?.required === true) set(option, value ?? '')
   }
-  return { typed, operands, pending }
+  return { typed: explicit, operands, pending }
 }
 
 const commandCandidate = (command: Command): Candidate => ({

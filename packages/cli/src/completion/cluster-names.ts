@@ -1,13 +1,13 @@
 import { withClient } from '@trimaran/client'
 import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
-import type { TypedOptions } from '../program/define-command.ts'
+import type { ExplicitOptions } from '../program/define-command.ts'
 import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
 
 /** Fetches names from the cluster that the command being completed would connect to. */
 export async function clusterNames(
   kind: 'topic' | 'group',
-  typed: TypedOptions,
+  typed: ExplicitOptions,
 ): Promise<readonly string[]> {
   const { value, security } = await chooseBrokers(typed)
   const bootstrapServer = String(

@@ -13,7 +13,7 @@ export async function complete(
   program: Command,
   [shell, ...given]: readonly string[],
 ): Promise<number> {
-  const words = shell === 'bash' ? rejoined(given) : given
+  const words = shell === 'bash' ? rejoinWords(given) : given
   const candidates = await candidatesFor(program, words, namesOf).catch(() => [])
   if (candidates === 'files') return filesExitCode
   // Bash replaces only the text after the last `:` or `=`.
@@ -29,17 +29,17 @@ export async function complete(
  * Rejoins words such as `host:9092` and `--acks=all`, which Bash splits in three, and removes
  * quotes.
  */
-export function rejoined(pieces: readonly string[]): string[] {
+export function rejoinWords(pieces: readonly string[]): string[] {
   const words: string[] = []
   let isOpen = false
   for (const piece of pieces) {
     const last = words.at(-1) ?? ''
     // After an option, a colon is a separate value, as in `-k :`.
-    const isJoint: boolean =
+    const isSeparator: boolean =
       /^[:=]+$/.test(piece) && (!/^-[\w-]+$/.test(last) || (last.startsWith('--') && piece === '='))
-    const before = isJoint || (isOpen && !piece.startsWith('-')) ? (words.pop() ?? '') : ''
+    const before = isSeparator || (isOpen && !piece.startsWith('-')) ? (words.pop() ?? '') : ''
     words.push(before + piece.replaceAll(/\\(.)|['"]/g, '$1'))
-    isOpen = isJoint
+    isOpen = isSeparator
   }
   return words
 }

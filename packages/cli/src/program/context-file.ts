@@ -47,9 +47,9 @@ export function readContexts(): ContextFile {
   } catch (error) {
     // The parser's message may quote file contents, including secrets, so use only the position.
     const { message } = error as Error
-    const place = /\(line \d+ column \d+\)$/.exec(message)?.[0] ?? ''
-    const why = error instanceof SyntaxError ? `it is not valid JSON ${place}`.trim() : message
-    throw new UsageError(`${path} cannot be read: ${why}`)
+    const position = /\(line \d+ column \d+\)$/.exec(message)?.[0] ?? ''
+    const reason = error instanceof SyntaxError ? `it is not valid JSON ${position}`.trim() : message
+    throw new UsageError(`${path} cannot be read: ${reason}`)
   }
   if (isContextFile(file)) return file
   throw new UsageError(
@@ -65,10 +65,10 @@ const isContextFile = (file: unknown): file is ContextFile =>
     each =>
       isObject(each) &&
       typeof each['bootstrapServer'] === 'string' &&
-      isTexts(each['clientProperties'] ?? {}),
+      isStringMap(each['clientProperties'] ?? {}),
   )
 
-const isTexts = (value: unknown): boolean =>
+const isStringMap = (value: unknown): boolean =>
   isObject(value) && Object.values(value).every(each => typeof each === 'string')
 
 /**

@@ -15,11 +15,11 @@ export interface OptionSpec<T> {
    * Resolves a value when the command runs, or null. Unlike a default it may be slow, because the
    * help does not call it.
    */
-  readonly discover?: (typed: TypedOptions) => Promise<Discovery<T> | null>
+  readonly discover?: (explicit: ExplicitOptions) => Promise<Discovery<T> | null>
 }
 
 /** The options passed on the command line, excluding defaults and environment variables. */
-export type TypedOptions = Readonly<Record<string, unknown>>
+export type ExplicitOptions = Readonly<Record<string, unknown>>
 
 export interface Discovery<T> {
   readonly value?: T
@@ -93,7 +93,7 @@ interface CommandSpec<A, O, Run> {
   readonly noEffect?: (
     options: OptionValues<NoInfer<O>>,
     operands: readonly string[],
-    typed: TypedOptions,
+    explicit: ExplicitOptions,
   ) => { readonly [Name in NameOf<keyof NoInfer<O>>]?: string | false }
   readonly examples?: readonly string[]
   /** Returns text for the end of the help. */
@@ -128,7 +128,7 @@ export function defineCommand(
   name: string,
   spec: CommandSpec<readonly ArgumentSpec[], OptionTable, Function>,
 ): unknown {
-  return declared(name, spec.description, command => {
+  return commandDefinition(name, spec.description, command => {
     if (spec.summary !== undefined) command.summary(spec.summary)
     for (const each of spec.arguments ?? []) {
       const [shown, help, parse] = typeof each === 'string' ? [each] : each
@@ -152,11 +152,11 @@ export function defineCommand(
     if (examples !== undefined) command.addHelpText('after', `\nExamples:\n${examples}`)
     if (spec.notes !== undefined) command.addHelpText('after', spec.notes)
     command.action(async (...values) => {
-      const typed = typedOptions(command)
-      const ignored = spec.noEffect?.(command.opts(), command.args, typed) ?? {}
-      const warnings = [...repeated(), ...ignoredTexts(command, typed, ignored)]
+      const explicit = explicitOptions(command)
+      const ignored = spec.noEffect?.(command.opts(), command.args, explicit) ?? {}
+      const warnings = [...repeated(), ...ignoredTexts(command, explicit, ignored)]
       for (const [key, discover] of discoveries) {
-        const found = await discover(typed)
+        const found = await discover(explicit)
         if (found?.value !== undefined)
           command.setOptionValueWithSource(key, found.value, found.source)
         if (found?.security !== undefined) command.setOptionValue('security', found.security)
@@ -173,11 +173,11 @@ export const commandGroup = (
   description: string,
   subcommands: readonly CommandDefinition[],
 ): CommandDefinition =>
-  declared(name, description, command => {
+  commandDefinition(name, description, command => {
     for (const each of subcommands) each.addTo(command)
   })
 
-function declared(
+function commandDefinition(
   name: string,
   description: string,
   fill: (command: Command) => void,
@@ -189,15 +189,15 @@ function declared(
   }
 }
 
-const typedOptions = (command: Command): TypedOptions =>
+const explicitOptions = (command: Command): ExplicitOptions =>
   Object.fromEntries(
     Object.entries(command.opts()).filter(([key]) => command.getOptionValueSource(key) === 'cli'),
   )
 
-const ignoredTexts = (command: Command, typed: TypedOptions, ignored: TypedOptions): string[] =>
+const ignoredTexts = (command: Command, explicit: ExplicitOptions, ignored: ExplicitOptions): string[] =>
   command.options.flatMap(option => {
     const when = ignored[option.attributeName()]
-    const isIgnored = typeof when === 'string' && option.attributeName() in typed
+    const isIgnored = typeof when === 'string' && option.attributeName() in explicit
     return isIgnored ? [`${option.long} has no effect ${when}.`] : []
   })
 
@@ -225,25 +225,25 @@ function watchRepetitions(command: Command): () => string[] {
 const specOf = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
   typeof spec === 'string' ? { help: spec } : spec
 
-function present<T>(spec: string | OptionSpec<T>, finish: (option: Option) => Option): Present<T> {
+function withRequiredValue<T>(spec: string | OptionSpec<T>, finish: (option: Option) => Option): Present<T> {
   const { help, configure } = specOf(spec)
   return { help, isPresent: true, configure: option => finish(configure?.(option) ?? option) }
 }
 
 export const required = <T = string>(spec: string | OptionSpec<T>): Present<NoInfer<T>> =>
-  present(spec, option => option.makeOptionMandatory())
+  withRequiredValue(spec, option => option.makeOptionMandatory())
 
 export const withDefault = <T = string>(
   value: NoInfer<T>,
   spec: string | OptionSpec<T>,
-): Present<NoInfer<T>> => present(spec, option => option.default(value))
+): Present<NoInfer<T>> => withRequiredValue(spec, option => option.default(value))
 
 /** An option that defaults to the environment variable, then to `fallback`. */
 export const withVariable = (
   variable: string,
   fallback: () => string,
   help: string,
-): Present<string> => present(help, option => option.env(variable).default(fallback()))
+): Present<string> => withRequiredValue(help, option => option.env(variable).default(fallback()))
 
 /** An option that defaults to the environment variable. */
 export const orVariable = (variable: string, help: string): OptionSpec<string> => ({
@@ -253,17 +253,17 @@ export const orVariable = (variable: string, help: string): OptionSpec<string> =
 
 /** The first choice is the default. */
 export const oneOf = <const T extends string>(choices: readonly T[], help = ''): Present<T> =>
-  present(help, option => option.choices(choices).default(choices[0]))
+  withRequiredValue(help, option => option.choices(choices).default(choices[0]))
 
 export const repeatable = (help: string): Present<readonly string[]> =>
-  present(`${help} (repeatable)`, option =>
+  withRequiredValue(`${help} (repeatable)`, option =>
     option
       .argParser((value, previous: readonly string[]) => [...previous, value])
       .default([], 'none'),
   )
 
 export const wholeNumbers = (help: string, min?: number): Present<readonly number[]> =>
-  present(`${help} (repeatable)`, option =>
+  withRequiredValue(`${help} (repeatable)`, option =>
     option
       .argParser((text, before: readonly number[]) => [
         ...before,

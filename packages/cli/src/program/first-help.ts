@@ -4,7 +4,7 @@ import type { Command } from 'commander'
  * The top-level help must fit an 80 × 24 terminal, so only these commands get a description. The
  * others are listed by name.
  */
-const explained = new Set([
+const describedCommands = new Set([
   'cluster',
   'console',
   'why',
@@ -20,11 +20,11 @@ const explained = new Set([
   'scripts',
 ])
 
-export function firstHelp({ commands }: Command): string {
+export function topLevelHelp({ commands }: Command): string {
   const lines = commands
-    .filter(each => explained.has(each.name()))
+    .filter(each => describedCommands.has(each.name()))
     .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
-  const others = commands.map(each => each.name()).filter(name => !explained.has(name))
+  const others = commands.map(each => each.name()).filter(name => !describedCommands.has(name))
   const half = Math.ceil(others.length / 2)
   return `Usage: trimaran [-b host:port | --context name] <command> [options]
 

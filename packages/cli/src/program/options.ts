@@ -7,7 +7,7 @@ import {
   wholeNumber,
   withDefault,
   withVariable,
-  type TypedOptions,
+  type ExplicitOptions,
 } from './define-command.ts'
 import {
   bootstrapVariable,
@@ -32,7 +32,7 @@ const brokerOptions = (hasFiles: boolean) => ({
       () => bootstrapOf(process.env[clusterVariable]),
       'bootstrap servers; defaults to the current context, or the cluster running in this directory',
     ),
-    discover: (typed: TypedOptions) => chooseBrokers(typed, hasFiles),
+    discover: (explicit: ExplicitOptions) => chooseBrokers(explicit, hasFiles),
   },
   '--context <context>': orVariable(contextVariable, 'connect using this saved context'),
   ...propertyOptions,

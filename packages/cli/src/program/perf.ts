@@ -6,7 +6,7 @@ import {
   defineCommand,
   wholeNumber,
   withDefault,
-  type TypedOptions,
+  type ExplicitOptions,
 } from './define-command.ts'
 
 const loadOptions = {
@@ -15,14 +15,14 @@ const loadOptions = {
   ...bootstrapOptionWithoutDir,
   ...localOptions,
 }
-const besideBrokers = (
+const ignoredWithBrokers = (
   { profile }: { readonly profile?: string },
   _: unknown,
-  typed: TypedOptions,
+  explicit: ExplicitOptions,
 ) => ({
   dir:
     profile === undefined &&
-    ('bootstrapServer' in typed || 'context' in typed) &&
+    ('bootstrapServer' in explicit || 'context' in explicit) &&
     'with -b or --context unless --profile is set',
 })
 const producerOptions = {
@@ -64,7 +64,7 @@ export const perf = commandGroup(
         ...producerOptions,
         ...loadOptions,
       },
-      noEffect: besideBrokers,
+      noEffect: ignoredWithBrokers,
       examples: [
         'trimaran perf produce orders --num-records 1000000 --record-size 1024',
         'trimaran perf produce orders --duration 30 --throughput 1000 --producer-property linger.ms=5',
@@ -84,7 +84,7 @@ export const perf = commandGroup(
           'start at the oldest record; without --messages or --duration, stop at the end of every partition',
         ...loadOptions,
       },
-      noEffect: besideBrokers,
+      noEffect: ignoredWithBrokers,
       examples: [
         'trimaran perf consume orders --from-beginning',
         'trimaran perf consume orders --group billing --members 3 --messages 1000000 --from-beginning',
@@ -105,7 +105,7 @@ export const perf = commandGroup(
         ...producerOptions,
         ...loadOptions,
       },
-      noEffect: besideBrokers,
+      noEffect: ignoredWithBrokers,
       examples: [
         'trimaran perf e2e orders',
         'trimaran perf e2e orders --throughput 10000 --num-records 100000 --record-size 1024 --warm-up 5',

@@ -11,7 +11,7 @@ const confirmOptions = {
   '-y, --yes': 'skip the confirmation prompt',
 }
 
-const besidePaths = (_: unknown, operands: readonly string[]) => ({
+const ignoredWithPaths = (_: unknown, operands: readonly string[]) => ({
   dir: operands.length > 0 && 'with a path',
 })
 
@@ -20,7 +20,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     description: 'list stray folders with their offsets and the reason for the quarantine',
     arguments: [paths],
     options: { ...topicOption, ...clusterOptions },
-    noEffect: besidePaths,
+    noEffect: ignoredWithPaths,
     examples: ['trimaran strays list', 'trimaran strays list /var/lib/trimaran'],
     load: async () => (await import('../commands/strays.ts')).list,
   }),
@@ -56,7 +56,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
       ...confirmOptions,
       ...clusterOptions,
     },
-    noEffect: besidePaths,
+    noEffect: ignoredWithPaths,
     examples: ['trimaran strays delete --topic orders', 'trimaran strays delete --all --dry-run'],
     load: async () => (await import('../commands/strays.ts')).remove,
   }),

@@ -16,7 +16,7 @@ export interface PropertyOptions {
 /**
  * Returns the connection properties from `--command-config` and `-X`, and warns about any others.
  */
-export function typedProperties({
+export function commandLineProperties({
   commandConfig,
   commandProperty = [],
 }: PropertyOptions): ClientProperties {

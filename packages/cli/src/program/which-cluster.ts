@@ -15,7 +15,7 @@ import {
   type Context,
   type ContextFile,
 } from './context-file.ts'
-import type { Discovery, TypedOptions } from './define-command.ts'
+import type { Discovery, ExplicitOptions } from './define-command.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
 /** The client properties file that applies only to the brokers in `bootstrapVariable`. */
@@ -27,7 +27,7 @@ export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 const dockerTimeoutMs = 3000
 
 /** A cluster with its client properties, either inline from a context or as a file path. */
-interface Found extends Discovery<string> {
+interface DiscoveredCluster extends Discovery<string> {
   readonly properties?: Context['clientProperties'] | string | null
 }
 
@@ -37,21 +37,21 @@ interface Found extends Discovery<string> {
  * combined with the other options.
  */
 export async function chooseBrokers(
-  typed: TypedOptions,
+  explicit: ExplicitOptions,
   hasFiles = false,
 ): Promise<Discovery<string>> {
-  const { bootstrapServer, context, dir } = typed as Readonly<Record<string, string | undefined>>
+  const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
   const named = [bootstrapServer, context, hasFiles ? undefined : dir]
   if (named.filter(each => each !== undefined).length > 1)
     throw new UsageError('Specify only one of --bootstrap-server, --context and --dir.')
-  const own = await propertiesOf(typed)
+  const own = await propertiesOf(explicit)
   const listed = own.get('bootstrap.servers')
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
-  const { properties, ...found }: Found =
+  const { properties, ...found }: DiscoveredCluster =
     listed !== undefined && (bootstrapServer ?? context ?? dir) === undefined
       ? { value: listed, source: 'cli' }
-      : await findBrokers(typed, hasFiles)
-  const inherited = typed['commandConfig'] === undefined ? (properties ?? null) : null
+      : await findBrokers(explicit, hasFiles)
+  const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
   if (inherited === null && own.size === 0) return found
   const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
   const base =
@@ -59,25 +59,25 @@ export async function chooseBrokers(
   return { ...found, security: await securityOf(new Map([...base, ...own])) }
 }
 
-async function propertiesOf(typed: TypedOptions): Promise<ReadonlyMap<string, string>> {
+async function propertiesOf(explicit: ExplicitOptions): Promise<ReadonlyMap<string, string>> {
   if (
-    (typed['commandConfig'] ?? typed['commandProperty'] ?? typed['producerProperty']) === undefined
+    (explicit['commandConfig'] ?? explicit['commandProperty'] ?? explicit['producerProperty']) === undefined
   )
     return new Map()
-  const { typedProperties } = await import('./typed-properties.ts')
+  const { commandLineProperties } = await import('./typed-properties.ts')
   const { isConnectionProperty } = await import('@trimaran/terminal/client-properties')
-  const { commandProperty = [], producerProperty = [] } = typed as Readonly<
+  const { commandProperty = [], producerProperty = [] } = explicit as Readonly<
     Record<string, readonly string[] | undefined>
   >
-  const ofProducer = producerProperty.filter(line => isConnectionProperty(line.split('=')[0] ?? ''))
-  return typedProperties({ ...typed, commandProperty: [commandProperty, ofProducer].flat() })
+  const producerLines = producerProperty.filter(line => isConnectionProperty(line.split('=')[0] ?? ''))
+  return commandLineProperties({ ...explicit, commandProperty: [commandProperty, producerLines].flat() })
 }
 
-async function findBrokers(typed: TypedOptions, hasFiles: boolean): Promise<Found> {
-  const { bootstrapServer, context, dir } = typed as Readonly<Record<string, string | undefined>>
+async function findBrokers(explicit: ExplicitOptions, hasFiles: boolean): Promise<DiscoveredCluster> {
+  const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
   if (bootstrapServer !== undefined) return { source: 'cli' }
-  if (context !== undefined) return { ...ofContext(readContexts(), context), source: 'cli' }
-  if (dir === undefined) return unnamedBrokers()
+  if (context !== undefined) return { ...fromContext(readContexts(), context), source: 'cli' }
+  if (dir === undefined) return defaultBrokers()
   // For backward compatibility, the variable takes precedence over `--dir` for these commands.
   if (hasFiles && process.env[bootstrapVariable] !== undefined)
     return {
@@ -89,10 +89,10 @@ async function findBrokers(typed: TypedOptions, hasFiles: boolean): Promise<Foun
     return { value, source: hasFiles ? 'default' : 'cli', properties: clientPropertiesIn(dir) }
   const problem = `No cluster is running in ${dir}`
   if (!hasFiles) throw new UsageError(`${problem}. Start it with: trimaran cluster up --dir ${dir}`)
-  return { ...(await unnamedBrokers()), warning: `${problem}.` }
+  return { ...(await defaultBrokers()), warning: `${problem}.` }
 }
 
-function ofContext(file: ContextFile, name: string): Found {
+function fromContext(file: ContextFile, name: string): DiscoveredCluster {
   const { bootstrapServer, clientProperties } = usableContext(file, name)
   const warning = clientProperties === undefined ? null : exposureWarning()
   return {
@@ -103,21 +103,21 @@ function ofContext(file: ContextFile, name: string): Found {
   }
 }
 
-async function unnamedBrokers(): Promise<Found> {
+async function defaultBrokers(): Promise<DiscoveredCluster> {
   const { env } = process
   const source = 'default'
   if (env[bootstrapVariable] !== undefined)
     return { source, properties: env[propertiesVariable] || null }
-  const ofShell = env[contextVariable] ?? ''
-  if (ofShell !== '') return ofContext(readContexts(), ofShell)
+  const shellContext = env[contextVariable] ?? ''
+  if (shellContext !== '') return fromContext(readContexts(), shellContext)
   const directory = env[clusterVariable]
   const runsHere = runningBootstrapOf(directory) !== null
-  const local: Found = { source, properties: runsHere ? clientPropertiesIn(directory) : null }
+  const local: DiscoveredCluster = { source, properties: runsHere ? clientPropertiesIn(directory) : null }
   if (directory !== undefined) return local
   const file = readContexts()
   const compose = runsHere ? null : composeDirectory()
   if (typeof file.current === 'string') {
-    const current = ofContext(file, file.current)
+    const current = fromContext(file, file.current)
     if (!runsHere && compose === null) return current
     const warning = `Using context "${file.current}" instead of the cluster in this directory. To change that: trimaran contexts use --none`
     return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }

@@ -1,6 +1,6 @@
 import { runningBootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
-import { defineCommand, type TypedOptions } from './define-command.ts'
+import { defineCommand, type ExplicitOptions } from './define-command.ts'
 
 const brokerFlags = '-b, --bootstrap-server <host:port,…>'
 const brokers = clientOptions[brokerFlags]
@@ -9,7 +9,7 @@ const brokers = clientOptions[brokerFlags]
  * If no node is running in `--dir`, the journals are read from disk and broker discovery is
  * skipped.
  */
-const isOfFiles = ({ dir, bootstrapServer, context }: TypedOptions): boolean =>
+const readsFromDisk = ({ dir, bootstrapServer, context }: ExplicitOptions): boolean =>
   typeof dir === 'string' &&
   (bootstrapServer ?? context) === undefined &&
   runningBootstrapOf(dir) === null
@@ -26,8 +26,8 @@ export const why = defineCommand('why', {
     ...clientOptions,
     [brokerFlags]: {
       ...brokers,
-      discover: (typed: TypedOptions) =>
-        isOfFiles(typed) ? Promise.resolve(null) : brokers.discover(typed),
+      discover: (explicit: ExplicitOptions) =>
+        readsFromDisk(explicit) ? Promise.resolve(null) : brokers.discover(explicit),
     },
     '--dir <directory>':
       "a `cluster up` directory (running or not), a node's data directory, or a directory containing several of those",

@@ -38,29 +38,29 @@ export function formatter(options: FormatOptions): Part {
       `Unknown --format placeholder ${piece}. Supported: ${Object.keys(fields).join(' ')}.`,
     )
   })
-  return record => joined(parts.map(part => part(record)))
+  return record => concatBytes(parts.map(part => part(record)))
 }
 
-const joined = (pieces: readonly (string | Uint8Array)[]): Buffer =>
+const concatBytes = (pieces: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
 
 /** The placeholders match those of kcat. */
 function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
-  const shown = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
+  const render = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
     if (bytes === null) return ''
     if (encoding !== 'text') return bufferOf(bytes).toString(encoding)
     return options.isTerminal ? printableLines(bufferOf(bytes).toString()) : bytes
   }
-  const value: Part = record => shown(record.value, options.valueEncoding)
+  const value: Part = record => render(record.value, options.valueEncoding)
   return {
     '%t': record => record.topic,
     '%p': record => String(record.partition),
     '%o': record => String(record.offset),
     '%T': record => String(record.timestampMs),
-    '%k': record => shown(record.key, options.keyEncoding),
+    '%k': record => render(record.key, options.keyEncoding),
     '%v': value,
     '%s': value,
-    '%h': record => shown(headersOf(record), 'text'),
+    '%h': record => render(headersOf(record), 'text'),
     '%K': record => String(record.key?.length ?? -1),
     '%S': record => String(record.value?.length ?? -1),
     '%%': () => '%',
@@ -68,7 +68,7 @@ function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
 }
 
 const headersOf = ({ headers }: ConsumedRecord): Buffer =>
-  joined(
+  concatBytes(
     headers.flatMap(({ key, value }, at) => [
       at === 0 ? key : `,${key}`,
       ...(value === null ? [] : ['=', value]),

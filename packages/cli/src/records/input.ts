@@ -43,7 +43,7 @@ export function inputReader(options: InputOptions): (input: Input) => AsyncGener
   }
   return async function* (input) {
     let number = 0
-    for await (const piece of format === 'raw' ? whole(input) : linesOf(input)) {
+    for await (const piece of format === 'raw' ? readAll(input) : linesOf(input)) {
       number++
       if (format === 'json' && piece.every(byte => byte === 32 || byte === 9)) continue
       let record: InputRecord
@@ -114,7 +114,7 @@ function fromJson(line: Buffer, options: InputOptions): InputRecord {
   }
 }
 
-async function* whole(input: Input): AsyncGenerator<Buffer> {
+async function* readAll(input: Input): AsyncGenerator<Buffer> {
   const chunks: Uint8Array[] = []
   let bytes = 0
   for await (const chunk of input) {

@@ -27,7 +27,7 @@ export interface JsonRecord extends Required<Pick<OutgoingRecord, 'key' | 'value
 /** `options` supplies the encodings for lines that do not specify their own. */
 export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecord {
   if (!isUtf8(line)) throw new CliError('The JSON is not valid UTF-8.')
-  const json = objectOf(parsed(line.toString()), recordFields)
+  const json = objectOf(parseJson(line.toString()), recordFields)
   // Require an explicit value, so that an omission cannot delete a key in a compacted topic.
   if (json['value'] === undefined)
     throw new CliError('"value" is missing. Use null for a tombstone.')
@@ -53,7 +53,7 @@ export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecor
   }
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {

@@ -85,8 +85,8 @@ export async function startOffsets(
     return new Map([...ends, ...found])
   }
   if (start.kind !== 'beforeEnd') return ends
-  const firsts = await at(earliest)
+  const logStarts = await at(earliest)
   return new Map(
-    [...ends].map(([each, end]) => [each, Math.max(firsts.get(each) ?? 0, end - start.value)]),
+    [...ends].map(([each, end]) => [each, Math.max(logStarts.get(each) ?? 0, end - start.value)]),
   )
 }

@@ -22,17 +22,17 @@ export async function newestRecords(
   let newest: readonly ConsumedRecord[] = []
   for (const [topic, ofTopic] of Map.groupBy(ends, end => end.topic)) {
     const partitions = ofTopic.map(({ partition }) => partition)
-    const firsts = await listOffsets(client, topic, partitions, earliest)
+    const startOffsets = await listOffsets(client, topic, partitions, earliest)
     for (const end of ofTopic) {
-      const own = await lastOf(client, end, firsts.get(end.partition) ?? 0, options)
-      newest = merged(newest, own).slice(-options.count)
+      const own = await readLastRecords(client, end, startOffsets.get(end.partition) ?? 0, options)
+      newest = mergeByTimestamp(newest, own).slice(-options.count)
     }
   }
   return newest
 }
 
 /** Reads backwards in increasingly large ranges until it has enough records. */
-async function lastOf(
+async function readLastRecords(
   client: ClusterClient,
   end: Position,
   firstOffset: number,
@@ -46,19 +46,19 @@ async function lastOf(
     const from = Math.max(firstOffset, to - span)
     const position = { ...end, nextOffset: from, highWatermark: -1 }
     reader.assign([position])
-    let stretch: readonly ConsumedRecord[] = []
+    let rangeRecords: readonly ConsumedRecord[] = []
     while (position.nextOffset < to && !reader.isAtEnd) {
       const before = to
       const records = (await reader.poll()).filter(({ offset }) => offset < before)
-      stretch = [...stretch, ...records].slice(-count)
+      rangeRecords = [...rangeRecords, ...records].slice(-count)
     }
-    found = [...stretch, ...found].slice(-count)
+    found = [...rangeRecords, ...found].slice(-count)
     to = from
   }
   return found
 }
 
-function merged(a: readonly ConsumedRecord[], b: readonly ConsumedRecord[]): ConsumedRecord[] {
+function mergeByTimestamp(a: readonly ConsumedRecord[], b: readonly ConsumedRecord[]): ConsumedRecord[] {
   const all: ConsumedRecord[] = []
   let at = 0
   for (const record of b) {

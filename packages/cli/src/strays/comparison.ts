@@ -16,7 +16,7 @@ export interface ComparisonOptions {
   readonly retainedSinceMs: number
   readonly withOpenTransactions: boolean
   /** Returns the offset below which a log's records were deleted on purpose. */
-  readonly deletedBelow: (copy: QuarantinedLog) => number
+  readonly deletedBelow: (log: QuarantinedLog) => number
   /** Reads the range of the partition that could contain the quarantined records. */
   readonly readPartition: () => AsyncIterable<readonly DecodedRecord[]>
   readonly onRecord: () => void
@@ -28,7 +28,7 @@ export interface ComparisonOptions {
  * Record counts. A record in several quarantined logs is counted only in the first, unless it is
  * aborted, open or deleted.
  */
-export interface Tally {
+export interface RecordCounts {
   lacking: number
   present: number
   aborted: number
@@ -40,7 +40,7 @@ export interface Tally {
   pastRetention: number
 }
 
-export const emptyTally = (): Tally => ({
+export const emptyCounts = (): RecordCounts => ({
   lacking: 0,
   present: 0,
   aborted: 0,
@@ -59,50 +59,50 @@ const recordsPerPass = 4_000_000
 /** The comparison result for one quarantined log: which of its records to restore. */
 export class LogComparison {
   readonly copy: QuarantinedLog
-  readonly tally = emptyTally()
+  readonly tally = emptyCounts()
   /** One bit per record, in the order of `QuarantinedLog.records`. */
-  readonly #lacking: Uint8Array
+  readonly #missing: Uint8Array
 
-  constructor(copy: QuarantinedLog) {
-    this.copy = copy
-    this.#lacking = new Uint8Array(Math.ceil(copy.survey.recordCount / 8))
+  constructor(log: QuarantinedLog) {
+    this.copy = log
+    this.#missing = new Uint8Array(Math.ceil(log.survey.recordCount / 8))
   }
 
-  markLacking(number: number): void {
-    const at = Math.floor(number / 8)
-    this.#lacking[at] = (this.#lacking[at] as number) | (1 << (number % 8))
+  markLacking(index: number): void {
+    const at = Math.floor(index / 8)
+    this.#missing[at] = (this.#missing[at] as number) | (1 << (index % 8))
     this.tally.lacking++
   }
 
   *lackingRecords(): Generator<DecodedRecord> {
     if (this.tally.lacking === 0) return
-    let number = 0
+    let index = 0
     for (const [record] of this.copy.records()) {
-      if (((this.#lacking[Math.floor(number / 8)] as number) >> (number % 8)) & 1) yield record
-      number++
+      if (((this.#missing[Math.floor(index / 8)] as number) >> (index % 8)) & 1) yield record
+      index++
     }
   }
 }
 
 export async function compare(
-  copies: readonly QuarantinedLog[],
-  terms: ComparisonOptions,
+  logs: readonly QuarantinedLog[],
+  options: ComparisonOptions,
 ): Promise<LogComparison[]> {
-  const verdicts = copies.map(copy => new LogComparison(copy))
-  const recordCount = copies.reduce((sum, { survey }) => sum + survey.recordCount, 0)
-  const passCount = Math.ceil(recordCount / (terms.recordsPerPass ?? recordsPerPass))
+  const comparisons = logs.map(log => new LogComparison(log))
+  const recordCount = logs.reduce((sum, { survey }) => sum + survey.recordCount, 0)
+  const passCount = Math.ceil(recordCount / (options.recordsPerPass ?? recordsPerPass))
   for (let pass = 0; pass < passCount; pass++)
-    await new Pass(verdicts, terms, { pass, passCount }).run()
-  return verdicts
+    await new Pass(comparisons, options, { pass, passCount }).run()
+  return comparisons
 }
 
-interface Digested {
+interface RecordDigests {
   readonly content: bigint
   /** Null unless the topic is compacted and the record has a key. */
   readonly key: bigint | null
 }
 
-interface Candidate extends Digested {
+interface Candidate extends RecordDigests {
   readonly verdict: LogComparison
   readonly number: number
   readonly timestampMs: number
@@ -114,20 +114,20 @@ interface Candidate extends Digested {
  * share a bucket.
  */
 class Pass {
-  readonly #verdicts: readonly LogComparison[]
-  readonly #terms: ComparisonOptions
+  readonly #comparisons: readonly LogComparison[]
+  readonly #options: ComparisonOptions
   readonly #pass: bigint
   readonly #passCount: bigint
   readonly #contents = new Digests()
   readonly #keys = new Digests()
 
   constructor(
-    verdicts: readonly LogComparison[],
-    terms: ComparisonOptions,
+    comparisons: readonly LogComparison[],
+    options: ComparisonOptions,
     of: { pass: number; passCount: number },
   ) {
-    this.#verdicts = verdicts
-    this.#terms = terms
+    this.#comparisons = comparisons
+    this.#options = options
     this.#pass = BigInt(of.pass)
     this.#passCount = BigInt(of.passCount)
   }
@@ -138,71 +138,71 @@ class Pass {
       if (key !== null) this.#keys.add(key)
     }
     const newest = new NewestValues(this.#keys)
-    if (this.#terms.isCompacted) for (const each of this.#candidates()) newest.offer(each)
+    if (this.#options.isCompacted) for (const each of this.#candidates()) newest.offer(each)
     /** How often each content digest occurs in the partition. */
     const stored = new Uint32Array(this.#contents.size)
-    for await (const records of this.#terms.readPartition()) {
+    for await (const records of this.#options.readPartition()) {
       for (const record of records) {
-        const digested = this.#digest(record)
-        if (digested === null) continue
-        const number = this.#contents.numberOf(digested.content)
-        if (number >= 0) stored[number] = (stored[number] as number) + 1
-        newest.noteStored(digested, number >= 0)
+        const digests = this.#digest(record)
+        if (digests === null) continue
+        const index = this.#contents.numberOf(digests.content)
+        if (index >= 0) stored[index] = (stored[index] as number) + 1
+        newest.noteStored(digests, index >= 0)
       }
     }
-    this.#judge(stored, newest)
+    this.#classify(stored, newest)
   }
 
-  #judge(stored: Uint32Array, newest: NewestValues): void {
+  #classify(stored: Uint32Array, newest: NewestValues): void {
     const seen = new Uint32Array(stored.length)
     /** How often each content digest has been counted, across all quarantined logs. */
     const counted = new Uint32Array(stored.length)
     let current: LogComparison | null = null
     for (const candidate of this.#candidates()) {
-      const { verdict, standing } = candidate
-      if (verdict !== current) seen.fill(0)
-      current = verdict
-      const number = this.#contents.numberOf(candidate.content)
+      const { verdict: comparison, standing } = candidate
+      if (comparison !== current) seen.fill(0)
+      current = comparison
+      const index = this.#contents.numberOf(candidate.content)
       // A producer may have resent the same record after an abort, and the resent one is counted
       // separately.
       if (standing === 'aborted') {
-        verdict.tally.aborted++
+        comparison.tally.aborted++
         continue
       }
-      const occurrence = (seen[number] = (seen[number] as number) + 1)
-      const isPresent = occurrence <= (stored[number] as number)
+      const occurrence = (seen[index] = (seen[index] as number) + 1)
+      const isPresent = occurrence <= (stored[index] as number)
       if (standing !== 'committed' && !isPresent) {
-        verdict.tally[standing]++
+        comparison.tally[standing]++
         continue
       }
-      if (occurrence <= (counted[number] as number)) continue
-      counted[number] = occurrence
-      if (this.#terms.isCompacted ? newest.take(candidate) : !isPresent) {
-        verdict.markLacking(candidate.number)
-        if (candidate.timestampMs < this.#terms.retainedSinceMs) verdict.tally.pastRetention++
-      } else verdict.tally[isPresent ? 'present' : 'superseded']++
+      if (occurrence <= (counted[index] as number)) continue
+      counted[index] = occurrence
+      if (this.#options.isCompacted ? newest.take(candidate) : !isPresent) {
+        comparison.markLacking(candidate.number)
+        if (candidate.timestampMs < this.#options.retainedSinceMs) comparison.tally.pastRetention++
+      } else comparison.tally[isPresent ? 'present' : 'superseded']++
     }
   }
 
   *#candidates(): Generator<Candidate> {
-    const { withOpenTransactions, deletedBelow } = this.#terms
-    for (const verdict of this.#verdicts) {
-      const startOffset = deletedBelow(verdict.copy)
-      let number = -1
-      for (const [record, outcome] of verdict.copy.records()) {
-        number++
-        const digested = this.#digest(record)
-        if (digested === null) continue
+    const { withOpenTransactions, deletedBelow } = this.#options
+    for (const comparison of this.#comparisons) {
+      const startOffset = deletedBelow(comparison.copy)
+      let index = -1
+      for (const [record, outcome] of comparison.copy.records()) {
+        index++
+        const digests = this.#digest(record)
+        if (digests === null) continue
         const decided = outcome === 'open' && withOpenTransactions ? 'committed' : outcome
         const standing = record.offset < startOffset ? 'deleted' : decided
-        yield { ...digested, verdict, number, timestampMs: record.timestampMs, standing }
+        yield { ...digests, verdict: comparison, number: index, timestampMs: record.timestampMs, standing }
       }
     }
   }
 
   /** Returns null if the record belongs to another pass. */
-  #digest(record: DecodedRecord): Digested | null {
-    const { isCompacted, keepsTimestamps, onRecord } = this.#terms
+  #digest(record: DecodedRecord): RecordDigests | null {
+    const { isCompacted, keepsTimestamps, onRecord } = this.#options
     onRecord()
     const content = contentDigest(record, keepsTimestamps)
     const key = isCompacted && record.key !== null ? keyDigest(record.key) : null
@@ -215,45 +215,45 @@ class NewestValues {
   readonly #keys: Digests
   readonly #contents: BigUint64Array
   readonly #timestampsMs: Float64Array
-  readonly #verdicts: LogComparison[] = []
+  readonly #comparisons: LogComparison[] = []
   /** 1 if the partition already has that record, or a newer one, as the key's latest value. */
-  readonly #isSettled: Uint8Array
+  readonly #isUpToDate: Uint8Array
 
   constructor(keys: Digests) {
     this.#keys = keys
     this.#contents = new BigUint64Array(keys.size)
     this.#timestampsMs = new Float64Array(keys.size).fill(-Infinity)
-    this.#isSettled = new Uint8Array(keys.size)
-    this.#verdicts.length = keys.size
+    this.#isUpToDate = new Uint8Array(keys.size)
+    this.#comparisons.length = keys.size
   }
 
   /** Within one log, the later record is newer. Across logs, timestamps decide. */
-  offer({ key, content, timestampMs, standing, verdict }: Candidate): void {
+  offer({ key, content, timestampMs, standing, verdict: comparison }: Candidate): void {
     if (key === null || standing !== 'committed') return
-    const number = this.#keys.numberOf(key)
-    const isOlder = timestampMs < (this.#timestampsMs[number] as number)
-    if (isOlder && this.#verdicts[number] !== verdict) return
-    this.#contents[number] = content
-    this.#timestampsMs[number] = timestampMs
-    this.#verdicts[number] = verdict
+    const index = this.#keys.numberOf(key)
+    const isOlder = timestampMs < (this.#timestampsMs[index] as number)
+    if (isOlder && this.#comparisons[index] !== comparison) return
+    this.#contents[index] = content
+    this.#timestampsMs[index] = timestampMs
+    this.#comparisons[index] = comparison
   }
 
   /**
    * Records a value found in the partition. If it is in none of the quarantined logs, it was
    * written after them.
    */
-  noteStored({ key, content }: Digested, isInCopies: boolean): void {
-    const number = key === null ? -1 : this.#keys.numberOf(key)
-    if (number >= 0)
-      this.#isSettled[number] = Number(!isInCopies || content === this.#contents[number])
+  noteStored({ key, content }: RecordDigests, isQuarantined: boolean): void {
+    const index = key === null ? -1 : this.#keys.numberOf(key)
+    if (index >= 0)
+      this.#isUpToDate[index] = Number(!isQuarantined || content === this.#contents[index])
   }
 
   /** Returns true once for each key whose newest record is missing from the partition. */
   take({ key, content }: Candidate): boolean {
-    const number = key === null ? -1 : this.#keys.numberOf(key)
-    if (number < 0 || this.#isSettled[number] === 1 || content !== this.#contents[number])
+    const index = key === null ? -1 : this.#keys.numberOf(key)
+    if (index < 0 || this.#isUpToDate[index] === 1 || content !== this.#contents[index])
       return false
-    this.#isSettled[number] = 1
+    this.#isUpToDate[index] = 1
     return true
   }
 }

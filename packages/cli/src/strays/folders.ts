@@ -38,16 +38,16 @@ export interface FindOptions extends ClusterCommandOptions {
   readonly topic?: string
 }
 
-export interface Found {
+export interface FoundFolders {
   readonly folders: readonly Folder[]
   /** Null if paths were specified. */
   readonly cluster: LocalNodes | null
 }
 
-export async function findFolders(paths: readonly string[], options: FindOptions): Promise<Found> {
-  const instead = (): string =>
+export async function findFolders(paths: readonly string[], options: FindOptions): Promise<FoundFolders> {
+  const containerHint = (): string =>
     'Run the command in a container, on its data directory: docker exec -it trimaran-1 trimaran strays list /var/lib/trimaran'
-  const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, instead)
+  const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, containerHint)
   const found =
     cluster === null
       ? paths.flatMap(foldersAt)
@@ -125,8 +125,8 @@ export function markRestored({ path, note }: Folder): void {
 }
 
 /** Nodes check their stray folders every second. */
-const noticeTimeoutMs = 5000
-const noticePauseMs = 100
+const unreportedTimeoutMs = 5000
+const pollIntervalMs = 100
 /** Nodes poll older tails only once a minute, because those no longer affect the health status. */
 const recentTailMs = 3_600_000
 
@@ -134,10 +134,10 @@ const recentTailMs = 3_600_000
  * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
  * accurate.
  */
-export async function untilNoticed({ cluster }: Found, folders: readonly Folder[]): Promise<void> {
+export async function waitUntilUnreported({ cluster }: FoundFolders, folders: readonly Folder[]): Promise<void> {
   if (cluster === null) return
   const paths = new Set(folders.map(({ path }) => resolve(path)))
-  const deadlineMs = performance.now() + noticeTimeoutMs
+  const deadlineMs = performance.now() + unreportedTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
     const watched = strays.filter(
@@ -148,6 +148,6 @@ export async function untilNoticed({ cluster }: Found, folders: readonly Folder[
           Date.now() - (setAsideAtMs ?? 0) < recentTailMs),
     )
     if (!watched.some(({ path }) => paths.has(resolve(path)))) return
-    await sleep(noticePauseMs)
+    await sleep(pollIntervalMs)
   }
 }

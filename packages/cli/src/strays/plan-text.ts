@@ -1,7 +1,7 @@
 /** Formats a restore plan: which records are restored, skipped or lost. */
 import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
-import { type Plan, tallyOf } from './plan.ts'
+import { type Plan, totalCounts } from './plan.ts'
 
 const foldersOf = ({ verdicts }: Plan): string[] =>
   verdicts.flatMap(({ copy }) => copy.folders.map(({ path }) => path))
@@ -13,17 +13,17 @@ export const planJson = (plan: Plan) => ({
   topic: plan.target.name,
   partition: plan.partition,
   folders: foldersOf(plan),
-  ...tallyOf([plan]),
+  ...totalCounts([plan]),
   damagedPlaces: corruptRangesOf(plan),
 })
 
 export function planLines(plans: readonly Plan[]): string[] {
   const rows = plans.map(plan => {
-    const { lacking, present } = tallyOf([plan])
+    const { lacking, present } = totalCounts([plan])
     return [plan.target.name, plan.partition, foldersOf(plan).length, lacking, present]
   })
-  const { lacking, aborted, open, deleted, superseded, pastRetention } = tallyOf(plans)
-  const damaged = plans.reduce((sum, plan) => sum + corruptRangesOf(plan), 0)
+  const { lacking, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
+  const corruptRanges = plans.reduce((sum, plan) => sum + corruptRangesOf(plan), 0)
   const records = (amount: number): string => count(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [
@@ -45,8 +45,8 @@ export function planLines(plans: readonly Plan[]): string[] {
       `Skipped: ${records(superseded)} of compacted topics, whose keys have newer values.`,
     ],
     [
-      damaged,
-      `Lost: the records in ${count(damaged, 'corrupt range')}. For details: trimaran dump-log FOLDER`,
+      corruptRanges,
+      `Lost: the records in ${count(corruptRanges, 'corrupt range')}. For details: trimaran dump-log FOLDER`,
     ],
     [
       pastRetention,
@@ -62,7 +62,7 @@ export function planLines(plans: readonly Plan[]): string[] {
 }
 
 function topicLines(plans: readonly Plan[]): string[] {
-  const last = plans.findLast(plan => tallyOf([plan]).lacking > 0)
+  const last = plans.findLast(plan => totalCounts([plan]).lacking > 0)
   if (last === undefined) return []
   const { name, topicId, partitionCount, isCompacted, keepsTimestamps } = last.target
   const partitions = count(last.partition + 1, 'partition')

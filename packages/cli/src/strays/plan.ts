@@ -1,4 +1,4 @@
-import { compare, emptyTally, type Tally, type LogComparison } from './comparison.ts'
+import { compare, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
 import type { QuarantinedLog } from './quarantined-log.ts'
 import type { Range, Target, TargetReader } from './target.ts'
 
@@ -23,30 +23,30 @@ export async function planFor(
   {
     partition,
     range,
-    copies,
+    copies: logs,
   }: { partition: number; range: Range; copies: readonly QuarantinedLog[] },
   options: PlanOptions,
   onRecord: Progress,
 ): Promise<Plan> {
   const { target } = reader
   // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
-  const isOwn = ({ note }: QuarantinedLog): boolean =>
+  const isFromTarget = ({ note }: QuarantinedLog): boolean =>
     note.topic === target.name && (note.topicId ?? target.topicId) === target.topicId
   // Skip records below the truncation point: they were never lost, and could match quarantined ones
   // by coincidence.
-  const cutOffsets = copies.map(copy =>
-    isOwn(copy) && copy.isCut ? (copy.note.cutToOffset ?? 0) : 0,
+  const truncationOffsets = logs.map(log =>
+    isFromTarget(log) && log.isCut ? (log.note.cutToOffset ?? 0) : 0,
   )
-  const cutAt = Math.min(...cutOffsets)
+  const truncationOffset = Math.min(...truncationOffsets)
   // If the partition now ends below the truncation point, it has lost more data, and an earlier
   // restore may have written below that point.
-  const startOffset = Math.max(range.startOffset, cutAt <= range.endOffset ? cutAt : 0)
-  const inOrder = copies.toSorted(
+  const startOffset = Math.max(range.startOffset, truncationOffset <= range.endOffset ? truncationOffset : 0)
+  const inOrder = logs.toSorted(
     (a, b) =>
       (a.note.firstOffset ?? 0) - (b.note.firstOffset ?? 0) ||
       (a.note.endOffset ?? 0) - (b.note.endOffset ?? 0),
   )
-  const verdicts = await compare(inOrder, {
+  const comparisons = await compare(inOrder, {
     isCompacted: target.isCompacted,
     keepsTimestamps: target.keepsTimestamps,
     retainedSinceMs:
@@ -54,21 +54,21 @@ export async function planFor(
         ? -Infinity
         : Date.now() - target.retentionMs,
     withOpenTransactions: options.withOpenTransactions === true,
-    deletedBelow: copy =>
-      isOwn(copy) && !copy.isCut && options.withDeleted !== true ? range.startOffset : 0,
+    deletedBelow: log =>
+      isFromTarget(log) && !log.isCut && options.withDeleted !== true ? range.startOffset : 0,
     readPartition: () => reader.read(partition, { ...range, startOffset }),
     onRecord,
   })
-  return { target, partition, range, verdicts }
+  return { target, partition, range, verdicts: comparisons }
 }
 
-export function tallyOf(plans: readonly Plan[]): Tally {
-  const sum = emptyTally()
-  for (const { verdicts } of plans) {
-    for (const key of Object.keys(sum) as (keyof Tally)[]) {
-      const counts = verdicts.map(({ tally }) => tally[key])
-      const isOfEachCopy = key === 'aborted' || key === 'open' || key === 'deleted'
-      sum[key] += isOfEachCopy ? Math.max(...counts) : counts.reduce((a, b) => a + b)
+export function totalCounts(plans: readonly Plan[]): RecordCounts {
+  const sum = emptyCounts()
+  for (const { verdicts: comparisons } of plans) {
+    for (const key of Object.keys(sum) as (keyof RecordCounts)[]) {
+      const perLog = comparisons.map(({ tally }) => tally[key])
+      const isPerLog = key === 'aborted' || key === 'open' || key === 'deleted'
+      sum[key] += isPerLog ? Math.max(...perLog) : perLog.reduce((a, b) => a + b)
     }
   }
   return sum

@@ -29,7 +29,7 @@ export class QuarantinedLog {
   readonly folders: readonly Folder[]
   /** The `stray.json` metadata of the first folder. */
   readonly note: StrayNote
-  #survey: LogSummary | null = null
+  #summary: LogSummary | null = null
 
   constructor(folders: readonly [Folder, ...Folder[]]) {
     this.folders = folders
@@ -38,12 +38,12 @@ export class QuarantinedLog {
 
   /** True if these records were truncated, so that the partition has reused their offsets. */
   get isCut(): boolean {
-    return isCut(this.note)
+    return wasTruncated(this.note)
   }
 
   /** The first access reads all segment files. */
   get survey(): LogSummary {
-    return (this.#survey ??= surveyOf(this.#steps()))
+    return (this.#summary ??= summarize(this.#steps()))
   }
 
   /** Yields the records of intact batches. Each record is valid only until the next iteration. */
@@ -77,13 +77,13 @@ export class QuarantinedLog {
   }
 }
 
-const isCut = ({ reason }: StrayNote): boolean =>
+const wasTruncated = ({ reason }: StrayNote): boolean =>
   reason === 'cut' || reason === 'uncleanElection' || reason === 'tail'
 
 const transactionKey = ({ producerId, baseOffset }: BatchHeader): string =>
   `${producerId}@${baseOffset}`
 
-function surveyOf(steps: Iterable<WalkStep>): LogSummary {
+function summarize(steps: Iterable<WalkStep>): LogSummary {
   const outcomes = new Map<string, TransactionOutcome>()
   const open = new Map<number, string>()
   const sum = { recordCount: 0, damagedPlaceCount: 0, batchBytesMax: 0 }
@@ -133,13 +133,13 @@ export function quarantinedLogsOf(folders: readonly Folder[]): QuarantinedLog[] 
     const { path, note } = folder
     const keyAt = (offset: number | null): string =>
       `${dirname(resolve(path))}/${note.topicId}/${note.partition}/${offset}`
-    let chain = isCut(note) ? byStart.get(keyAt(note.endOffset)) : undefined
+    let chain = wasTruncated(note) ? byStart.get(keyAt(note.endOffset)) : undefined
     if (chain === undefined) chains.push((chain = [folder]))
     else {
       byStart.delete(keyAt(note.endOffset))
       chain.unshift(folder)
     }
-    if (isCut(note)) byStart.set(keyAt(note.firstOffset), chain)
+    if (wasTruncated(note)) byStart.set(keyAt(note.firstOffset), chain)
   }
   return chains.map(chain => new QuarantinedLog(chain))
 }

@@ -10,7 +10,7 @@ const unflushedBytesMax = 4 * 1024 * 1024
 /** Per-record overhead, so that empty records also trigger flushes. */
 const recordBytesMin = 64
 
-const copied = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
+const copyBytes = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
 
 /** Executes the restore plans for one target topic. */
 export class TargetWriter {
@@ -52,10 +52,10 @@ export class TargetWriter {
   /** Produces the missing records in their original order. */
   async write(plan: Plan, onRecord: Progress): Promise<void> {
     let unflushedBytes = 0
-    for (const verdict of plan.verdicts) {
-      for (const { key, value, headers, timestampMs } of verdict.lackingRecords()) {
-        const ownHeaders = headers.map(each => ({ key: each.key, value: copied(each.value) }))
-        const record = { key: copied(key), value: copied(value), headers: ownHeaders, timestampMs }
+    for (const comparison of plan.verdicts) {
+      for (const { key, value, headers, timestampMs } of comparison.lackingRecords()) {
+        const ownHeaders = headers.map(each => ({ key: each.key, value: copyBytes(each.value) }))
+        const record = { key: copyBytes(key), value: copyBytes(value), headers: ownHeaders, timestampMs }
         await this.#producer.send(record, plan.partition)
         onRecord()
         unflushedBytes += (key?.length ?? 0) + (value?.length ?? 0) + recordBytesMin

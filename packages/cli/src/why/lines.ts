@@ -59,7 +59,7 @@ export function verdictLines({
     ...paragraph(sentence, severity).map(bold),
     ...paragraph(([why, safe, risk].filter(each => each !== null).join(' ') + since).trimStart()),
     ...others.flatMap(other => paragraph(`Also: ${other.sentence}`, other.severity)),
-    ...unchecked.flatMap(what => paragraph(`Not checked: ${what}.`, 'faint')),
+    ...unchecked.flatMap(check => paragraph(`Not checked: ${check}.`, 'faint')),
   ]
 }
 

@@ -27,7 +27,7 @@ import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
 import { clusterVariable } from '../program/which-cluster.ts'
 
-export interface Reading {
+export interface ClusterReport {
   readonly verdict: HealthVerdict
   readonly story: Story
   /** Null if only files were read. */
@@ -52,18 +52,18 @@ const kafkaDefault = 'localhost:9092'
 export class Sources {
   /** The directory that contains the cluster's files, if known. */
   readonly directory: string | null
-  readonly #place: SourceOptions
-  #earlier: Diagnosis | undefined
+  readonly #options: SourceOptions
+  #previous: Diagnosis | undefined
 
-  constructor(place: SourceOptions) {
-    this.#place = place
-    const { dir, isNamed, context, bootstrapServer } = place
-    const near = process.env[clusterVariable] ?? defaultDirectory
+  constructor(options: SourceOptions) {
+    this.#options = options
+    const { dir, isNamed, context, bootstrapServer } = options
+    const localDirectory = process.env[clusterVariable] ?? defaultDirectory
     const nodes =
-      isNamed || context !== undefined || dir !== undefined ? undefined : readState(near)?.nodes
-    const isNear =
+      isNamed || context !== undefined || dir !== undefined ? undefined : readState(localDirectory)?.nodes
+    const isLocalCluster =
       nodes !== undefined && [bootstrapServersOf(nodes), kafkaDefault].includes(bootstrapServer)
-    this.directory = dir ?? (isNear ? near : null)
+    this.directory = dir ?? (isLocalCluster ? localDirectory : null)
   }
 
   /** Returns the state of each process of a `cluster up` cluster. */
@@ -88,8 +88,8 @@ export class Sources {
     return this.#processes().length > 0
   }
 
-  #setting(isOwn: boolean): RemedyContext {
-    const { isNamed, bootstrapServer, context, commandConfig, dir } = this.#place
+  #remedyContext(isOwn: boolean): RemedyContext {
+    const { isNamed, bootstrapServer, context, commandConfig, dir } = this.#options
     const cluster = isNamed
       ? ['-b', bootstrapServer]
       : context !== undefined
@@ -112,36 +112,36 @@ export class Sources {
   }
 
   /** Queries the cluster, falling back to its journal files if no node responds. */
-  async read(client: ClusterClient, eventsMax: number): Promise<Reading> {
-    if (this.#place.dir !== undefined && !this.runsHere) return this.#readFiles()
+  async read(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
+    if (this.#options.dir !== undefined && !this.runsHere) return this.#readFiles()
     try {
-      return await this.#ask(client, eventsMax)
+      return await this.#queryCluster(client, eventsMax)
     } catch (error) {
-      const isUnserved =
+      const isUnavailable =
         error instanceof RetriableError ||
         error instanceof ConnectionError ||
         (error instanceof ClientError && error.problem.kind === 'unreachable')
-      if (!isUnserved || this.directory === null) throw error
+      if (!isUnavailable || this.directory === null) throw error
       return this.#readFiles()
     }
   }
 
-  async #ask(client: ClusterClient, eventsMax: number): Promise<Reading> {
+  async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
     const processes = this.runsHere ? this.#processes() : []
     const idsOf = (wanted: string): NodeId[] =>
       processes.filter(({ state }) => state === wanted).map(({ id }) => id)
-    const dead = await Promise.all(
-      idsOf('down').map(async id => readJournal(await this.#dataOf(id))),
+    const stoppedJournals = await Promise.all(
+      idsOf('down').map(async id => readJournal(await this.#dataDirectory(id))),
     )
     const found = await diagnose(client, {
-      ...this.#setting(processes.length > 0),
+      ...this.#remedyContext(processes.length > 0),
       paused: this.paused,
-      moreEvents: dead.flat(),
+      moreEvents: stoppedJournals.flat(),
       eventsMax,
-      earlier: this.#earlier,
+      earlier: this.#previous,
     })
-    this.#earlier = found
-    const read = idsOf('down').filter((_, at) => (dead[at]?.length ?? 0) > 0)
+    this.#previous = found
+    const read = idsOf('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
     return {
       ...found,
       tellers: [...found.tellers, ...read],
@@ -149,7 +149,7 @@ export class Sources {
     }
   }
 
-  async #dataOf(id: NodeId): Promise<string> {
+  async #dataDirectory(id: NodeId): Promise<string> {
     const directory = this.directory ?? ''
     const own = nodeDirectory(directory, id)
     // A `cluster bundle` archive contains the journal but no server.properties.
@@ -160,12 +160,12 @@ export class Sources {
     return (await settingsInFile(directory, id)).get('log.dirs') ?? usual
   }
 
-  async #readFiles(): Promise<Reading> {
+  async #readFiles(): Promise<ClusterReport> {
     const directory = this.directory ?? ''
     const processes = this.#processes()
     const folders =
       processes.length > 0
-        ? await Promise.all(processes.map(({ id }) => this.#dataOf(id)))
+        ? await Promise.all(processes.map(({ id }) => this.#dataDirectory(id)))
         : journalsIn(directory)
     const events: ClusterEvent[] = (
       await Promise.all(folders.map(each => readJournal(each)))
@@ -177,16 +177,16 @@ export class Sources {
     }
     const nodesOf = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
       new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
-    const tellers = new Set(events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node))
-    const gone = nodesOf(({ kind }) => kind === 'broker.unregistered')
+    const reportingNodes = new Set(events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node))
+    const unregistered = nodesOf(({ kind }) => kind === 'broker.unregistered')
     const { paused } = this
     return {
-      verdict: lastVerdictOf(events, this.#setting(processes.length > 0), paused),
+      verdict: lastVerdictOf(events, this.#remedyContext(processes.length > 0), paused),
       story: new Story(events, { paused }),
       view: null,
-      tellers: [...tellers],
+      tellers: [...reportingNodes],
       silent: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(
-        id => !tellers.has(id) && !gone.has(id),
+        id => !reportingNodes.has(id) && !unregistered.has(id),
       ),
       isCut: false,
     }

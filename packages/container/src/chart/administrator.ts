@@ -31,17 +31,17 @@ import type { Plan } from './plan.ts'
 const availabilityTimeoutMs = 15 * 60_000
 /** A new password propagates to every broker well within this time. */
 const authenticationTimeoutMs = 20_000
-const pauseMs = 500
+const backoffMs = 500
 
 export function withAdminClient<T>(
   { bootstrapServer }: Plan,
-  login: Login,
+  credentials: Login,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
   // Without a custom CA, verify the certificate against the public CAs.
   const security = {
-    ...(usesTls(login.protocol) && { tls: { context: {} } }),
-    ...forOwnClient(login),
+    ...(usesTls(credentials.protocol) && { tls: { context: {} } }),
+    ...forOwnClient(credentials),
   }
   return withClient({ bootstrapServer, security }, work)
 }
@@ -56,7 +56,7 @@ const isTransient = (error: unknown): boolean =>
 export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
   const startedMs = performance.now()
   let rejectedSinceMs = Infinity
-  for (let said = ''; ; await sleep(pauseMs)) {
+  for (let lastMessage = ''; ; await sleep(backoffMs)) {
     try {
       return await attempt()
     } catch (error) {
@@ -68,14 +68,14 @@ export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
         Math.min(startedMs + availabilityTimeoutMs, rejectedSinceMs + authenticationTimeoutMs)
       )
         throw error
-      if (said !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
-      said = messageOf(error)
+      if (lastMessage !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
+      lastMessage = messageOf(error)
     }
   }
 }
 
-export const isAccepted = (plan: Plan, login: Login): Promise<boolean> =>
-  withAdminClient(plan, login, client => client.metadata([])).then(
+export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
+  withAdminClient(plan, credentials, client => client.metadata([])).then(
     () => true,
     (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),
   )
@@ -84,10 +84,10 @@ export const isAccepted = (plan: Plan, login: Login): Promise<boolean> =>
  * Returns the credentials that the cluster accepts: the configured ones, or those with the previous
  * password.
  */
-export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Promise<Login> =>
+export const findValidCredentials = (plan: Plan, wanted: Login, knownPassword: string | undefined): Promise<Login> =>
   withRetries(async () => {
-    if (known !== undefined && wanted.password !== undefined && known !== wanted.password) {
-      const previous = { ...wanted, password: known }
+    if (knownPassword !== undefined && wanted.password !== undefined && knownPassword !== wanted.password) {
+      const previous = { ...wanted, password: knownPassword }
       if (await isAccepted(plan, previous)) return previous
     }
     await withAdminClient(plan, wanted, client => client.metadata([]))
@@ -98,15 +98,15 @@ export const logIn = (plan: Plan, wanted: Login, known: string | undefined): Pro
 export async function clusterRemove(
   run: RunCommand,
   { bootstrapServer }: Plan,
-  login: Login,
+  credentials: Login,
   args: readonly (string | number)[],
   failure: string,
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-hook-'))
   const file = join(directory, 'client.properties')
-  writeFileSync(file, propertiesOf(forJava(login)))
-  const words = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
-  const code = await run([...words, '--command-config', file])
+  writeFileSync(file, propertiesOf(forJava(credentials)))
+  const command = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
+  const code = await run([...command, '--command-config', file])
   rmSync(directory, { recursive: true })
   if (code !== 0) throw new CliError(failure)
 }

@@ -9,10 +9,10 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 
-export type Texts = Readonly<Record<string, string>>
+export type StringMap = Readonly<Record<string, string>>
 export type Kind = 'secrets' | 'configmaps'
 
-export interface Listed {
+export interface ListedObject {
   readonly name: string
   readonly isReady: boolean
 }
@@ -20,20 +20,20 @@ export interface Listed {
 /** The objects of one namespace. */
 export interface Namespace {
   /** Returns null if the object does not exist. */
-  read(kind: Kind, name: string): Promise<Texts | null>
+  read(kind: Kind, name: string): Promise<StringMap | null>
   /** Creates the object, or updates the given keys. */
-  write(kind: Kind, name: string, data: Texts): Promise<void>
+  write(kind: Kind, name: string, data: StringMap): Promise<void>
   /** Lists Trimaran's objects, excluding those being deleted. */
-  list(kind: 'pods' | 'persistentvolumeclaims'): Promise<Listed[]>
+  list(kind: 'pods' | 'persistentvolumeclaims'): Promise<ListedObject[]>
 }
 
 interface Item {
   readonly metadata: {
     readonly name: string
-    readonly labels?: Texts
+    readonly labels?: StringMap
     readonly deletionTimestamp?: string
   }
-  readonly data?: Texts
+  readonly data?: StringMap
   readonly status?: { readonly conditions?: readonly { type: string; status: string }[] }
 }
 
@@ -41,7 +41,7 @@ const account = '/var/run/secrets/kubernetes.io/serviceaccount'
 const callTimeoutMs = 15_000
 /** A new role binding can take a moment to propagate, and an API server may restart. */
 const attemptsMax = 10
-const retryPauseMs = 1000
+const retryBackoffMs = 1000
 
 async function send(method: string, path: string, body: object | undefined) {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = process.env
@@ -68,20 +68,20 @@ async function call<T = Item>(method: string, path: string, body?: object): Prom
   if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
     throw new CliError("This command is part of Trimaran's Helm chart and runs only in its pods.")
   for (let attempt = 1; ; attempt++) {
-    const { status, answer } = await send(method, path, body).catch((error: Error) => ({
+    const { status, answer: responseBody } = await send(method, path, body).catch((error: Error) => ({
       status: 0,
       answer: error.message,
     }))
-    if (status >= 200 && status < 300) return JSON.parse(answer) as T
+    if (status >= 200 && status < 300) return JSON.parse(responseBody) as T
     if (status === 404 && method !== 'POST') return null
     const isTransient = [0, 401, 403, 429].includes(status) || status >= 500
     if (!isTransient || attempt === attemptsMax)
-      throw new CliError(`Kubernetes API request ${method} ${path} failed: ${answer}`)
-    await sleep(retryPauseMs)
+      throw new CliError(`Kubernetes API request ${method} ${path} failed: ${responseBody}`)
+    await sleep(retryBackoffMs)
   }
 }
 
-const recoded = (data: Texts, from: BufferEncoding, to: BufferEncoding): Texts =>
+const transcode = (data: StringMap, from: BufferEncoding, to: BufferEncoding): StringMap =>
   Object.fromEntries(
     Object.entries(data).map(([key, value]) => [key, Buffer.from(value, from).toString(to)]),
   )
@@ -97,10 +97,10 @@ export function namespaceOf(namespace: string, owner: string): Namespace {
     async read(kind, name) {
       const found = await call('GET', `${base}/${kind}/${encodeURIComponent(name)}`)
       if (found === null) return null
-      return kind === 'secrets' ? recoded(found.data ?? {}, 'base64', 'utf8') : (found.data ?? {})
+      return kind === 'secrets' ? transcode(found.data ?? {}, 'base64', 'utf8') : (found.data ?? {})
     },
     async write(kind, name, texts) {
-      const data = kind === 'secrets' ? recoded(texts, 'utf8', 'base64') : texts
+      const data = kind === 'secrets' ? transcode(texts, 'utf8', 'base64') : texts
       if ((await call('PATCH', `${base}/${kind}/${name}`, { data })) === null)
         await call('POST', `${base}/${kind}`, { metadata: { name, labels }, data })
     },
@@ -117,6 +117,6 @@ export function namespaceOf(namespace: string, owner: string): Namespace {
   }
 }
 
-export async function labelsOfNode(name: string): Promise<Texts> {
+export async function labelsOfNode(name: string): Promise<StringMap> {
   return (await call('GET', `nodes/${name}`))?.metadata.labels ?? {}
 }

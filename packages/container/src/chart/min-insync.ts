@@ -15,7 +15,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { count } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
-import { settled } from './reconcile.ts'
+import { collectErrors } from './reconcile.ts'
 
 const key = 'min.insync.replicas'
 const allBrokers = [brokerResource('')]
@@ -30,7 +30,7 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
     wanted < stored ? 'The chart never lowers it.' : await availabilityRisk(client, stored, wanted)
   if (obstacle === null) {
     const statuses = await alterConfigs(client, allBrokers, [[key, String(wanted)]])
-    return settled(statuses, `Raised ${key} from ${stored} to ${wanted}.`).map(
+    return collectErrors(statuses, `Raised ${key} from ${stored} to ${wanted}.`).map(
       text => `${key}: ${text}`,
     )
   }

@@ -5,7 +5,7 @@ import type { Namespace } from './kubernetes.ts'
 
 type OneOrMore = string | readonly string[]
 
-export interface WantedAcl {
+export interface DesiredAcl {
   readonly allow?: OneOrMore
   readonly deny?: OneOrMore
   readonly topic?: OneOrMore
@@ -14,20 +14,20 @@ export interface WantedAcl {
   readonly cluster?: boolean
 }
 
-export interface WantedUser {
-  readonly acls?: readonly WantedAcl[]
+export interface DesiredUser {
+  readonly acls?: readonly DesiredAcl[]
   readonly quotas?: Readonly<Record<string, number>>
   readonly passwordSecret?: { readonly name: string; readonly key?: string }
 }
 
-export interface WantedTopic {
+export interface DesiredTopic {
   readonly partitions?: number
   readonly replicationFactor?: number
   readonly config?: Readonly<Record<string, string | number | boolean | null>>
 }
 
 /** The release parameters that the hooks compare across upgrades. */
-export interface Shape {
+export interface ReleaseParameters {
   readonly protocol: Login['protocol']
   readonly clusterId: string
   readonly voters: number
@@ -42,7 +42,7 @@ export interface Shape {
  * The values of a release, as passed by the chart's `hooks.yaml` and already validated by its
  * schema.
  */
-export interface Plan extends Shape {
+export interface Plan extends ReleaseParameters {
   readonly name: string
   readonly namespace: string
   readonly bootstrapServer: string
@@ -53,8 +53,8 @@ export interface Plan extends Shape {
   readonly tlsSecret: string
   /** Null if the certificate is provided by the user or by cert-manager. */
   readonly ownCertificateHosts: readonly string[] | null
-  readonly users: Readonly<Record<string, WantedUser>>
-  readonly topics: Readonly<Record<string, WantedTopic>>
+  readonly users: Readonly<Record<string, DesiredUser>>
+  readonly topics: Readonly<Record<string, DesiredTopic>>
 }
 
 /**
@@ -73,7 +73,7 @@ export const nothingManaged: Managed = { users: [], acls: [], quotas: [], config
  * The hooks' persistent state. Like the PVCs, it outlives the release. `replicas` counts the
  * brokers that may hold data.
  */
-export interface State extends Shape {
+export interface State extends ReleaseParameters {
   readonly managed: Managed
   /** The lowest broker id that an unfinished scale-down started to drain. */
   readonly drainedFrom: number | null
@@ -82,8 +82,8 @@ export interface State extends Shape {
 export async function readState(namespace: Namespace, { name }: Plan): Promise<State | null> {
   const { state, managed } = (await namespace.read('configmaps', `${name}-state`)) ?? {}
   if (state === undefined || managed === undefined) return null
-  const unpacked = gunzipSync(Buffer.from(managed, 'base64')).toString()
-  return { ...(JSON.parse(state) as State), managed: JSON.parse(unpacked) as Managed }
+  const decompressed = gunzipSync(Buffer.from(managed, 'base64')).toString()
+  return { ...(JSON.parse(state) as State), managed: JSON.parse(decompressed) as Managed }
 }
 
 /** Compresses `managed`, because 7,000 uncompressed ACLs would fill a ConfigMap's 1 MiB. */
@@ -97,7 +97,7 @@ export const writeState = (
     managed: gzipSync(JSON.stringify(managed)).toString('base64'),
   })
 
-export function shapeOf(plan: Plan): Shape {
+export function releaseParameters(plan: Plan): ReleaseParameters {
   const { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum } = plan
   return { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum }
 }

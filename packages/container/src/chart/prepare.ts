@@ -4,11 +4,11 @@ import { administrator } from '@trimaran/local-cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { RunCommand } from '../image/command-line.ts'
-import { clusterRemove, logIn } from './administrator.ts'
-import type { Listed, Namespace } from './kubernetes.ts'
-import { nothingManaged, readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
-import { managedBy } from './reconcile.ts'
-import { missingInRollout, upgradeErrorOf } from './upgrade-checks.ts'
+import { clusterRemove, findValidCredentials } from './administrator.ts'
+import type { ListedObject, Namespace } from './kubernetes.ts'
+import { nothingManaged, readState, releaseParameters, writeState, type Plan, type State } from './plan.ts'
+import { managedResources } from './reconcile.ts'
+import { unreadyDuringRollout, upgradeErrorOf } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /** How long to wait for a recently replaced pod to become ready. */
@@ -21,9 +21,9 @@ export async function prepare(
   timeoutMs = readyTimeoutMs,
 ): Promise<void> {
   // Validate the ACLs before changing anything.
-  managedBy(plan)
+  managedResources(plan)
   const own = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
-  const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<Listed[]> =>
+  const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<ListedObject[]> =>
     (await namespace.list(kind)).filter(({ name }) => own.test(name))
   const hasData = (await listOwn('persistentvolumeclaims')).length > 0
   const before = hasData ? await readState(namespace, plan) : null
@@ -33,9 +33,9 @@ export async function prepare(
     await requireSafeRollout(() => listOwn('pods'), timeoutMs)
 
   const secrets = new ReleaseSecrets(namespace, plan)
-  const known = hasData ? await secrets.knownPassword() : undefined
-  const hadLogins = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
-  if (hadLogins && (known ?? (await secrets.passwordOf(administrator))) === undefined) {
+  const knownPassword = hasData ? await secrets.knownPassword() : undefined
+  const hadCredentials = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
+  if (hadCredentials && (knownPassword ?? (await secrets.passwordOf(administrator))) === undefined) {
     throw new CliError(
       `The PVCs data-${plan.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${plan.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,
     )
@@ -43,14 +43,14 @@ export async function prepare(
   await secrets.keepNodeSecrets()
   await secrets.keepCertificate()
   const [admin] = await secrets.keepLogins()
-  if (known === undefined && admin.password !== undefined)
+  if (knownPassword === undefined && admin.password !== undefined)
     await secrets.setKnownPassword(admin.password)
 
   const isShrinking = before !== null && plan.replicas < before.replicas
   const isDraining = isShrinking && plan.scaleDown === 'drain'
   const drainedFrom = before?.drainedFrom ?? null
   const state: State = {
-    ...shapeOf(plan),
+    ...releaseParameters(plan),
     // The provision hook updates these three after the upgrade has been applied.
     replicas: Math.max(plan.replicas, before?.replicas ?? 0),
     podsChecksum: (before ?? plan).podsChecksum,
@@ -66,15 +66,15 @@ export async function prepare(
   await clusterRemove(
     run,
     plan,
-    await logIn(plan, admin, known),
+    await findValidCredentials(plan, admin, knownPassword),
     ['--above', plan.replicas - 1, isDraining ? '--drain-only' : '--check'],
     `Brokers ${plan.replicas} and above still hold partitions and cannot be removed. ${advice}`,
   )
 }
 
-async function requireSafeRollout(pods: () => Promise<Listed[]>, timeoutMs: number): Promise<void> {
+async function requireSafeRollout(pods: () => Promise<ListedObject[]>, timeoutMs: number): Promise<void> {
   for (const deadlineMs = performance.now() + timeoutMs; ; await sleep(1000)) {
-    const missing = missingInRollout(await pods()).map(({ name }) => name)
+    const missing = unreadyDuringRollout(await pods()).map(({ name }) => name)
     if (missing.length === 0) return
     if (performance.now() < deadlineMs) continue
     throw new CliError(

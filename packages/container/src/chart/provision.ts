@@ -10,11 +10,11 @@ import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
-import { withAdminClient, clusterRemove, isAccepted, logIn, withRetries } from './administrator.ts'
+import { withAdminClient, clusterRemove, isAccepted, findValidCredentials, withRetries } from './administrator.ts'
 import type { Namespace } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
-import { readState, shapeOf, writeState, type Plan, type State } from './plan.ts'
-import { droppedFrom, managedBy, reconcileAccess, reconcileTopics, together } from './reconcile.ts'
+import { readState, releaseParameters, writeState, type Plan, type State } from './plan.ts'
+import { removedResources, managedResources, reconcileAccess, reconcileTopics, mergeManaged } from './reconcile.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /**
@@ -28,12 +28,12 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   const before = await readState(namespace, plan)
   if (before === null)
     throw new CliError(`The ConfigMap ${plan.name}-state is missing. Rerun the upgrade.`)
-  const managed = managedBy(plan)
-  const dropped = droppedFrom(before.managed, managed)
+  const managed = managedResources(plan)
+  const dropped = removedResources(before.managed, managed)
   // Record both the old and new resources first, so that the next hook can clean up if this one is
   // interrupted.
-  const begun = { ...before, ...shapeOf(plan), replicas: before.replicas }
-  await writeState(namespace, plan, { ...begun, managed: together(managed, dropped) })
+  const pendingState = { ...before, ...releaseParameters(plan), replicas: before.replicas }
+  await writeState(namespace, plan, { ...pendingState, managed: mergeManaged(managed, dropped) })
 
   await withRetries(async () => {
     if (usesTls(plan.protocol) && !(await namespace.read('secrets', plan.tlsSecret))?.['tls.crt'])
@@ -41,9 +41,9 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   })
   const secrets = new ReleaseSecrets(namespace, plan)
   const [admin, ...users] = await secrets.keepLogins()
-  const taken = await logIn(plan, admin, await secrets.knownPassword())
-  if (taken !== admin)
-    await withRetries(() => withAdminClient(plan, taken, client => setPassword(client, admin)))
+  const accepted = await findValidCredentials(plan, admin, await secrets.knownPassword())
+  if (accepted !== admin)
+    await withRetries(() => withAdminClient(plan, accepted, client => setPassword(client, admin)))
   if (admin.password !== undefined) await secrets.setKnownPassword(admin.password)
 
   const problems = await withRetries(() =>
@@ -51,9 +51,9 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
       if (usesSasl(plan.protocol)) {
         await reconcileAccess(client, plan, dropped)
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
-        for (const login of users) {
-          const isSet = existing.has(login.username ?? '') && (await isAccepted(plan, login))
-          if (!isSet) await setPassword(client, login)
+        for (const credentials of users) {
+          const isSet = existing.has(credentials.username ?? '') && (await isAccepted(plan, credentials))
+          if (!isSet) await setPassword(client, credentials)
         }
       }
       await waitForBrokers(client, plan)
@@ -66,7 +66,7 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   )
   await finishScaling(run, plan, before, admin)
   await writeState(namespace, plan, {
-    ...shapeOf(plan),
+    ...releaseParameters(plan),
     drainedFrom: null,
     managed:
       problems.length === 0

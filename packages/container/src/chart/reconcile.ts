@@ -2,7 +2,7 @@
  * Reconciles a cluster's users, ACLs, quotas and topics with the Helm values. Every step is
  * idempotent.
  */
-import { aclText, operationsOn, principalOf, resourcesOf } from '@trimaran/admin/acl-words'
+import { aclText, pairOperations, principalOf, parseAclResources } from '@trimaran/admin/acl-words'
 import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { reasonOf, type ItemStatus } from '@trimaran/admin/client'
 import {
@@ -26,16 +26,16 @@ import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { aclPermissions, errorCodes, errorInfo, type Acl } from '@trimaran/protocol'
 import { messageOf, printLine } from '@trimaran/terminal/output'
-import type { Managed, Plan, WantedAcl, WantedTopic } from './plan.ts'
+import type { Managed, Plan, DesiredAcl, DesiredTopic } from './plan.ts'
 
-type Wanted = Pick<Plan, 'users' | 'topics'>
+type DesiredState = Pick<Plan, 'users' | 'topics'>
 
 /** The controller accepts at most 10,000 records per request. */
 const aclsPerRequest = 1000
 
 const listOf = (words: string | readonly string[] = []): string[] => [words].flat()
 
-function aclsOf(user: string, rule: WantedAcl): Acl[] {
+function aclsOf(user: string, rule: DesiredAcl): Acl[] {
   const names = {
     topic: listOf(rule.topic),
     group: listOf(rule.group),
@@ -47,7 +47,7 @@ function aclsOf(user: string, rule: WantedAcl): Acl[] {
     return (['allow', 'deny'] as const)
       .filter(permission => rule[permission] !== undefined)
       .flatMap(permission =>
-        operationsOn(resourcesOf(names, true), listOf(rule[permission]).join(',')).map(each => ({
+        pairOperations(parseAclResources(names, true), listOf(rule[permission]).join(',')).map(each => ({
           ...each,
           ...entry,
           permissionType: aclPermissions[permission],
@@ -58,11 +58,11 @@ function aclsOf(user: string, rule: WantedAcl): Acl[] {
   }
 }
 
-const configOf = ({ config = {} }: WantedTopic): [key: string, value: string][] =>
+const configOf = ({ config = {} }: DesiredTopic): [key: string, value: string][] =>
   Object.entries(config).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]))
 
 /** Throws for an ACL that could never apply. */
-export function managedBy({ users, topics }: Wanted): Managed {
+export function managedResources({ users, topics }: DesiredState): Managed {
   const named = Object.entries(users)
   return {
     users: Object.keys(users).filter(user => user !== administrator),
@@ -82,21 +82,21 @@ function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) =>
 }
 
 /** Returns the resources that are in `before` but not in `now`. */
-export const droppedFrom = (before: Managed, now: Managed): Managed => ({
+export const removedResources = (before: Managed, now: Managed): Managed => ({
   users: without(before.users, now.users),
   acls: without(before.acls, now.acls, aclKey),
   quotas: without(before.quotas, now.quotas),
   configs: without(before.configs, now.configs),
 })
 
-export const together = (a: Managed, b: Managed): Managed => ({
+export const mergeManaged = (a: Managed, b: Managed): Managed => ({
   users: [...a.users, ...b.users],
   acls: [...a.acls, ...b.acls],
   quotas: [...a.quotas, ...b.quotas],
   configs: [...a.configs, ...b.configs],
 })
 
-async function inParts(
+async function sendInChunks(
   acls: readonly Acl[],
   verb: string,
   send: (part: Acl[]) => Promise<unknown>,
@@ -110,17 +110,17 @@ async function inParts(
 
 export async function reconcileAccess(
   client: ClusterClient,
-  wanted: Wanted,
+  wanted: DesiredState,
   dropped: Managed,
 ): Promise<void> {
   // Add DENY rules first and delete them last, so that access never exceeds what the old or new
   // values allow.
   const isDenial = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
-  const missing = without(managedBy(wanted).acls, await describeAcls(client), aclKey)
+  const missing = without(managedResources(wanted).acls, await describeAcls(client), aclKey)
   const added = missing.toSorted((a, b) => isDenial(b) - isDenial(a))
   const deleted = dropped.acls.toSorted((a, b) => isDenial(a) - isDenial(b))
-  await inParts(added, 'Added', part => createAcls(client, part))
-  await inParts(deleted, 'Deleted', part => deleteAcls(client, part))
+  await sendInChunks(added, 'Added', part => createAcls(client, part))
+  await sendInChunks(deleted, 'Deleted', part => deleteAcls(client, part))
   for (const [user, { quotas }] of Object.entries(wanted.users))
     if (quotas !== undefined) await alterQuotas(client, { user }, Object.entries(quotas))
   for (const [user, key] of dropped.quotas) await alterQuotas(client, { user }, [[key, null]])
@@ -133,7 +133,7 @@ export async function reconcileAccess(
 }
 
 /** Prints `done` on success, or returns the error. Throws if the error is retriable. */
-export function settled(statuses: readonly ItemStatus[], done: string): string[] {
+export function collectErrors(statuses: readonly ItemStatus[], done: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {
     printLine(printable(done))
@@ -146,31 +146,31 @@ export function settled(statuses: readonly ItemStatus[], done: string): string[]
   return [text]
 }
 
-async function reshape(
+async function reconcilePartitions(
   client: ClusterClient,
   name: string,
   { partitions }: TopicMetadata,
-  { partitions: count = partitions.length, replicationFactor }: WantedTopic,
+  { partitions: count = partitions.length, replicationFactor }: DesiredTopic,
 ): Promise<string[]> {
   const problems: string[] = []
   // A partition has extra replicas during a reassignment, so use the minimum.
-  const copies = partitions.reduce(
+  const currentFactor = partitions.reduce(
     (least, each) => Math.min(least, each.replicaNodes.length),
     Infinity,
   )
-  if (replicationFactor !== undefined && replicationFactor !== copies) {
+  if (replicationFactor !== undefined && replicationFactor !== currentFactor) {
     problems.push(
-      `it has ${copies} replicas, not ${replicationFactor}. Change the replication factor with trimaran reassign first, or omit replicationFactor.`,
+      `it has ${currentFactor} replicas, not ${replicationFactor}. Change the replication factor with trimaran reassign first, or omit replicationFactor.`,
     )
   }
   if (count < partitions.length)
     problems.push(`it has ${partitions.length} partitions and cannot be reduced to ${count}.`)
   if (count <= partitions.length) return problems
   const grown = await createPartitions(client, [{ name, count, assignments: null }])
-  return [...problems, ...settled(grown, `Topic ${name} now has ${count} partitions.`)]
+  return [...problems, ...collectErrors(grown, `Topic ${name} now has ${count} partitions.`)]
 }
 
-async function configure(
+async function reconcileConfigs(
   client: ClusterClient,
   name: string,
   wanted: readonly ConfigChange[],
@@ -183,7 +183,7 @@ async function configure(
   )
   if (changes.length === 0) return []
   const text = changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
-  return settled(
+  return collectErrors(
     await alterConfigs(client, [topicResource(name)], changes),
     `Topic ${name}: ${text}`,
   )
@@ -195,17 +195,17 @@ async function configure(
  */
 export async function reconcileTopics(
   client: ClusterClient,
-  { topics }: Wanted,
+  { topics }: DesiredState,
   dropped: Managed,
 ): Promise<string[]> {
   const { topics: found } = await client.metadata(Object.keys(topics))
   const existing = new Map(
     found.filter(each => each.partitions.length > 0).map(each => [each.name, each]),
   )
-  const reconcile = async (name: string, wanted: WantedTopic): Promise<string[]> => {
+  const reconcile = async (name: string, wanted: DesiredTopic): Promise<string[]> => {
     const [topic, configs] = [existing.get(name), configOf(wanted)]
     if (topic === undefined)
-      return settled(
+      return collectErrors(
         await createTopics(client, [{ ...wanted, name, configs }]),
         `Created topic ${name}.`,
       )
@@ -213,8 +213,8 @@ export async function reconcileTopics(
       .filter(([of]) => of === name)
       .map(([, key]) => [key, null] as const)
     return [
-      ...(await reshape(client, name, topic, wanted)),
-      ...(await configure(client, name, [...configs, ...resets])),
+      ...(await reconcilePartitions(client, name, topic, wanted)),
+      ...(await reconcileConfigs(client, name, [...configs, ...resets])),
     ]
   }
   const problems: string[] = []

@@ -9,7 +9,7 @@ import { CliError } from '@trimaran/common/tool'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { credentialTextOf } from '@trimaran/config/initial-users'
 import { printLine } from '@trimaran/terminal/output'
-import type { Namespace, Texts } from './kubernetes.ts'
+import type { Namespace, StringMap } from './kubernetes.ts'
 import type { Plan } from './plan.ts'
 
 /** The chart's self-signed certificates are not renewed automatically. */
@@ -24,7 +24,7 @@ export class ReleaseSecrets {
     this.#plan = plan
   }
 
-  async #read(name: string): Promise<Texts> {
+  async #read(name: string): Promise<StringMap> {
     return (await this.#namespace.read('secrets', name)) ?? {}
   }
 
@@ -32,7 +32,7 @@ export class ReleaseSecrets {
    * Creates or updates a secret with the keys that `wanted` derives from its current contents, and
    * returns all its keys.
    */
-  async #keep(suffix: string, wanted: (present: Texts) => Texts): Promise<Texts> {
+  async #ensureSecret(suffix: string, wanted: (present: StringMap) => StringMap): Promise<StringMap> {
     const name = `${this.#plan.name}-${suffix}`
     const present = await this.#read(name)
     const changed = Object.entries(wanted(present)).filter(([key, text]) => present[key] !== text)
@@ -45,8 +45,8 @@ export class ReleaseSecrets {
 
   async keepNodeSecrets(): Promise<void> {
     if (this.#plan.protocol === 'PLAINTEXT') return
-    await this.#keep('nodes', present => ({ 'link-secret': randomPassword(), ...present }))
-    await this.#keep('metrics', present => ({ token: randomPassword(), ...present }))
+    await this.#ensureSecret('nodes', present => ({ 'link-secret': randomPassword(), ...present }))
+    await this.#ensureSecret('metrics', present => ({ token: randomPassword(), ...present }))
   }
 
   /**
@@ -57,18 +57,18 @@ export class ReleaseSecrets {
     const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#plan
     if (!usesTls(protocol) || hosts === null) return
     const present = (await this.#read(tlsSecret))['tls.crt']
-    if (present !== undefined && hosts.every(host => isFor(present, host))) return
+    if (present !== undefined && hosts.every(host => coversHost(present, host))) return
     const notAfter = new Date(Date.now() + validityMs)
-    const { 'ca.key': key = '', 'ca.crt': certificate = '' } = await this.#keep(
+    const { 'ca.key': key = '', 'ca.crt': certificate = '' } = await this.#ensureSecret(
       'authority',
       kept => {
         if (kept['ca.key'] !== undefined) return kept
-        const made = createAuthority({ subject: `Trimaran ${this.#plan.clusterId}`, notAfter })
-        return { 'ca.key': made.key, 'ca.crt': made.certificate }
+        const authority = createAuthority({ subject: `Trimaran ${this.#plan.clusterId}`, notAfter })
+        return { 'ca.key': authority.key, 'ca.crt': authority.certificate }
       },
     )
     const node = issueCertificate({ key, certificate }, { subject: name, hosts, notAfter })
-    await this.#keep('tls', () => ({
+    await this.#ensureSecret('tls', () => ({
       'tls.key': node.key,
       'tls.crt': node.certificate,
       'ca.crt': certificate,
@@ -97,25 +97,25 @@ export class ReleaseSecrets {
     // The CA may be absent: cert-manager writes its secret only after the first hook, and public
     // CAs are not included.
     const ca = usesTls(protocol) ? (await this.#read(tlsSecret))['ca.crt'] : undefined
-    const keep = async (username: string): Promise<Login> => {
+    const ensureUser = async (username: string): Promise<Login> => {
       const password = (await this.passwordOf(username)) ?? randomPassword()
       const named = usesSasl(protocol) && { username, password }
-      const login = {
+      const credentials = {
         protocol,
         ...(ca && { ca }),
         ...(named && { ...defaultAuthentication, ...named, protocol }),
       }
-      await this.#keep(`user-${username}`, () => ({
+      await this.#ensureSecret(`user-${username}`, () => ({
         ...named,
         ...(ca && { 'ca.crt': ca }),
         'bootstrap.servers': bootstrapServer,
-        'client.properties': propertiesOf(forJava(login)),
+        'client.properties': propertiesOf(forJava(credentials)),
       }))
-      return login
+      return credentials
     }
-    const logins: [Login, ...Login[]] = [await keep(administrator)]
-    for (const user of Object.keys(users)) if (user !== administrator) logins.push(await keep(user))
-    return logins
+    const allCredentials: [Login, ...Login[]] = [await ensureUser(administrator)]
+    for (const user of Object.keys(users)) if (user !== administrator) allCredentials.push(await ensureUser(user))
+    return allCredentials
   }
 
   /** Returns the admin password that the cluster was last known to accept. */
@@ -129,14 +129,14 @@ export class ReleaseSecrets {
    */
   async setKnownPassword(password: string): Promise<void> {
     if ((await this.knownPassword()) === password) return
-    await this.#keep('nodes', () => ({
+    await this.#ensureSecret('nodes', () => ({
       'admin-password': password,
       'first-users': credentialTextOf(defaultAuthentication.mechanism, administrator, password),
     }))
   }
 }
 
-function isFor(pem: string, host: string): boolean {
+function coversHost(pem: string, host: string): boolean {
   const certificate = new X509Certificate(pem)
   const found = isIP(host)
     ? certificate.checkIP(host)

@@ -1,8 +1,8 @@
 /** Checks whether an installation or upgrade over existing data is safe. */
-import type { Listed } from './kubernetes.ts'
+import type { ListedObject } from './kubernetes.ts'
 import type { Plan, State } from './plan.ts'
 
-export function upgradeErrorOf(plan: Plan, state: State, pods: readonly Listed[]): string | null {
+export function upgradeErrorOf(plan: Plan, state: State, pods: readonly ListedObject[]): string | null {
   const newClusterHint = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
   if (plan.controllers !== state.controllers)
     return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${newClusterHint}`
@@ -21,20 +21,20 @@ export function upgradeErrorOf(plan: Plan, state: State, pods: readonly Listed[]
   return null
 }
 
-const poolOf = ({ name }: Listed): string => name.replace(/-\d+$/, '')
-const ordinalOf = ({ name }: Listed): number => Number(/\d+$/.exec(name)?.[0])
+const statefulSetOf = ({ name }: ListedObject): string => name.replace(/-\d+$/, '')
+const ordinalOf = ({ name }: ListedObject): number => Number(/\d+$/.exec(name)?.[0])
 
 /**
  * Returns the unready pods that would still be down when a rollout stops a ready pod. A StatefulSet
  * replaces pods from the highest ordinal down and ignores the readiness of lower ones. After a
  * failed upgrade the result is empty, so a rollback is allowed.
  */
-export const missingInRollout = (pods: readonly Listed[]): Listed[] =>
+export const unreadyDuringRollout = (pods: readonly ListedObject[]): ListedObject[] =>
   pods.filter(
     pod =>
       !pod.isReady &&
       pods.some(
         other =>
-          other.isReady && poolOf(other) === poolOf(pod) && ordinalOf(other) > ordinalOf(pod),
+          other.isReady && statefulSetOf(other) === statefulSetOf(pod) && ordinalOf(other) > ordinalOf(pod),
       ),
   )

@@ -18,19 +18,19 @@ export function findBitnamiStores(
 ): void {
   // Bitnami's image does not modify a mounted configuration.
   if (directories.some(directory => existsSync(join(directory, 'server.properties')))) return
-  const places = [
+  const searchPaths = [
     variables['KAFKA_CERTS_DIR'] ?? [],
     directories.map(each => join(each, 'certs')),
   ].flat()
   const find = (name: string): string | undefined =>
-    places.map(place => join(place, name)).find(existsSync)
+    searchPaths.map(searchPath => join(searchPath, name)).find(existsSync)
   const isPem =
     (variables['KAFKA_TLS_TYPE'] || (find('kafka.keystore.jks') ? 'JKS' : 'PEM')).toUpperCase() ===
     'PEM'
-  const ending = isPem ? 'pem' : 'jks'
-  const store = find(`kafka.keystore.${ending}`)
+  const extension = isPem ? 'pem' : 'jks'
+  const store = find(`kafka.keystore.${extension}`)
   if (store === undefined) return
-  variables['KAFKA_TLS_TYPE'] = ending.toUpperCase()
+  variables['KAFKA_TLS_TYPE'] = extension.toUpperCase()
   const key = isPem ? find('kafka.keystore.key') : undefined
   variables['KAFKA_CFG_SSL_KEYSTORE_LOCATION'] = key === undefined ? store : ''
   if (key !== undefined) {
@@ -40,7 +40,7 @@ export function findBitnamiStores(
   const named = variables['KAFKA_TLS_TRUSTSTORE_FILE'] || undefined
   const trusted =
     named === undefined
-      ? find(`kafka.truststore.${ending}`)
+      ? find(`kafka.truststore.${extension}`)
       : existsSync(named)
         ? named
         : (find(basename(named)) ?? named)
@@ -55,7 +55,7 @@ export function findBitnamiStores(
  * Other Kafka images run as root or as user 1000, and key files are usually readable only by their
  * owner.
  */
-export async function keepingStores(
+export async function withCachedStores(
   properties: ReadonlyMap<string, string>,
   dropPrivileges: () => void,
 ): Promise<readonly ConfigNotice[]> {
@@ -66,14 +66,14 @@ export async function keepingStores(
     paths.flatMap(([, path]) => attempt(() => [[path, readFileSync(path)] as const]) ?? []),
   )
   dropPrivileges()
-  const hidden = [...contents].filter(
+  const unreadable = [...contents].filter(
     ([path]) => attempt(() => accessSync(path, constants.R_OK)) === null,
   )
-  if (hidden.length === 0) return []
+  if (unreadable.length === 0) return []
   const { cacheStoreFile } = await import('@trimaran/security/store-files')
-  for (const [path, bytes] of hidden) cacheStoreFile(path, bytes)
+  for (const [path, bytes] of unreadable) cacheStoreFile(path, bytes)
   const fields = {
-    files: hidden.map(([path]) => path),
+    files: unreadable.map(([path]) => path),
     hint: `make them readable by user ${process.getuid?.()}`,
   }
   return [

@@ -2,8 +2,8 @@ import type { Variables } from './environment.ts'
 import { markImageConsole } from './health.ts'
 import { imageOwner } from './owner.ts'
 
-const ofCmak = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
-const ofNode =
+const cmakVariable = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
+const nodeVariable =
   /^(?:CLUSTER_ID|KAFKA_(?:CFG_\w+|NODE_ID|BROKER_ID|PROCESS_ROLES|LISTENERS|ADVERTISED_\w+|ZOOKEEPER_CONNECT|LOG_DIRS))$/
 
 /**
@@ -12,7 +12,7 @@ const ofNode =
  */
 export function isCmakEnvironment(variables: Variables): boolean {
   const names = Object.keys(variables)
-  return names.some(name => ofCmak.test(name)) && !names.some(name => ofNode.test(name))
+  return names.some(name => cmakVariable.test(name)) && !names.some(name => nodeVariable.test(name))
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { CommandLine } from './command-line.ts'
 import { prepareImageConsole, isCmakEnvironment } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
-import { findProgram, replaceBy } from './other-program.ts'
+import { findProgram, execProgram } from './other-program.ts'
 import { redpandaArgumentsOf, translateRedpanda } from './redpanda.ts'
 
 /** Kafka's start script, which many compose files use as their `command`. */
@@ -47,6 +47,6 @@ export async function runContainer(
     return startContainer([], variables, translateRedpanda(redpanda, variables))
   }
   const program = cli.hasCommand(name) ? null : findProgram(name, environment['PATH'])
-  if (program !== null) replaceBy(program, rest.slice(1), { ...environment, ...given })
+  if (program !== null) execProgram(program, rest.slice(1), { ...environment, ...given })
   return cli.run(rest)
 }

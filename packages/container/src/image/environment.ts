@@ -21,7 +21,7 @@ export const readVariables = (args: readonly string[], pattern: RegExp): Variabl
   )
 
 /** Preprocesses the environment as the entry scripts of common Kafka images do. */
-export function fillIn(given: Variables, secretsDirectory = '/etc/kafka/secrets'): Variables {
+export function preprocessEnvironment(given: Variables, secretsDirectory = '/etc/kafka/secrets'): Variables {
   const variables: Record<string, string | undefined> = { ...given }
   readFiles(variables)
   readCredentials(variables, secretsDirectory)
@@ -52,11 +52,11 @@ export function findBitnamiJaasFile(
 }
 
 /** Bitnami's image reads the value of NAME from the file in NAME_FILE, typically for secrets. */
-const inFile = /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
+const fileVariable = /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
 
 function readFiles(variables: Record<string, string | undefined>): void {
   for (const [name, path = ''] of Object.entries(variables)) {
-    const [, key] = inFile.exec(name) ?? []
+    const [, key] = fileVariable.exec(name) ?? []
     if (key === undefined || path === '') continue
     variables[key] = textOf(name, path)
     delete variables[name]
@@ -139,8 +139,8 @@ function outputOf(name: string, command: string, variables: Variables): string {
   })
   const value = (stdout ?? '').trim()
   if (value !== '') return value
-  const said = (stderr ?? '').trim().split('\n', 1)[0] ?? ''
+  const errorLine = (stderr ?? '').trim().split('\n', 1)[0] ?? ''
   throw new CliError(
-    `${name} produced no output${said === '' ? '' : ` (stderr: "${said}")`}; set the value directly instead`,
+    `${name} produced no output${errorLine === '' ? '' : ` (stderr: "${errorLine}")`}; set the value directly instead`,
   )
 }

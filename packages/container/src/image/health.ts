@@ -24,7 +24,7 @@ export function writeHealthAddress(address: HostPort, dataDirectory = ''): void 
 }
 
 /** Returns null unless this is the container of a node that serves a console. */
-export function readConsolePlace(): {
+export function readConsoleLocation(): {
   readonly port: number
   readonly dataDirectory: string
 } | null {

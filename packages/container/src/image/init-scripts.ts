@@ -11,7 +11,7 @@ export function runCustomScript(variables: Variables): void {
 }
 
 /** Bitnami's image runs these scripts once for each volume. */
-export function runFirstScripts(
+export function runInitScripts(
   variables: Variables,
   dataDirectory: string,
   scripts = '/docker-entrypoint-initdb.d',

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 
-export interface SettingsPlace {
+export interface ConfigLocation {
   readonly file: string
   /**
    * True if the file overrides the environment, as in Bitnami's image. In other images the
@@ -13,7 +13,7 @@ export interface SettingsPlace {
   readonly isAbove: boolean
 }
 
-const settingsPlaces: readonly SettingsPlace[] = [
+const configLocations: readonly ConfigLocation[] = [
   { file: '/mnt/shared/config/server.properties', isAbove: false },
   { file: '/bitnami/kafka/config/server.properties', isAbove: true },
   { file: '/opt/bitnami/kafka/config/server.properties', isAbove: true },
@@ -27,9 +27,9 @@ const settingsPlaces: readonly SettingsPlace[] = [
  * Returns null if no config file is mounted. The sample shipped with the Kafka scripts does not
  * count.
  */
-export const mountedSettings = (root = '/'): SettingsPlace | null => {
-  const places = settingsPlaces.map(place => ({ ...place, file: join(root, place.file) }))
-  const found = places.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
+export const mountedConfig = (root = '/'): ConfigLocation | null => {
+  const locations = configLocations.map(location => ({ ...location, file: join(root, location.file) }))
+  const found = locations.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
   if (found !== null && statSync(found.file).isDirectory()) {
     throw new CliError(
       `${found.file} is a directory, which Docker creates when the file to mount does not exist; check its path in \`volumes:\``,
@@ -41,7 +41,7 @@ export const mountedSettings = (root = '/'): SettingsPlace | null => {
 const isSample = (file: string): boolean =>
   statSync(file).isFile() && readFileSync(file, 'utf8') === sampleFiles['server.properties']
 
-interface DataPlace {
+interface DataLocation {
   readonly mounts: readonly string[]
   readonly directory: string
 }
@@ -50,7 +50,7 @@ interface DataPlace {
 const ownDirectory = '/var/lib/trimaran/data'
 
 /** The data directories of common Kafka images, where existing compose files mount volumes. */
-const dataPlaces = (machine: string): readonly DataPlace[] => [
+const dataLocations = (machine: string): readonly DataLocation[] => [
   {
     mounts: ['/bitnami', '/bitnami/kafka', '/bitnami/kafka/data'],
     directory: '/bitnami/kafka/data',
@@ -72,15 +72,15 @@ const dataPlaces = (machine: string): readonly DataPlace[] => [
  */
 export function dataDirectory(
   mountPoints: ReadonlySet<string>,
-  { machine = hostname(), hasData = holdsData }: PlaceOptions = {},
+  { machine = hostname(), hasData = holdsData }: DataDirectoryOptions = {},
 ): string {
-  const mounted = dataPlaces(machine)
+  const mounted = dataLocations(machine)
     .filter(({ mounts }) => mounts.some(mount => mountPoints.has(mount)))
     .map(({ directory }) => directory)
   return [...mounted, ownDirectory].find(hasData) ?? mounted[0] ?? ownDirectory
 }
 
-interface PlaceOptions {
+interface DataDirectoryOptions {
   readonly machine?: string
   readonly hasData?: (directory: string) => boolean
 }

@@ -4,10 +4,10 @@ import type { Variables } from './environment.ts'
 
 /** Returns null if there is no program of that name. */
 export function findProgram(name: string, path = ''): string | null {
-  const places = name.includes('/')
+  const candidates = name.includes('/')
     ? [resolve(name)]
     : path.split(delimiter).map(directory => join(directory, name))
-  return places.find(isProgram) ?? null
+  return candidates.find(isProgram) ?? null
 }
 
 function isProgram(file: string): boolean {
@@ -24,7 +24,7 @@ function isProgram(file: string): boolean {
  * program would inherit Node's ignored SIGPIPE, so `env` restores the default to make `… | head`
  * work.
  */
-export function replaceBy(program: string, args: readonly string[], variables: Variables): never {
+export function execProgram(program: string, args: readonly string[], variables: Variables): never {
   const environment = Object.fromEntries(
     Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== undefined),
   )

@@ -21,11 +21,11 @@ export interface Owner {
 export const imageOwner: Owner = { uid: 1001, gid: 1001 }
 
 /** Returns the directory or its nearest existing ancestor. */
-const existing = (directory: string): string =>
-  existsSync(directory) ? directory : existing(dirname(directory))
+const nearestExisting = (directory: string): string =>
+  existsSync(directory) ? directory : nearestExisting(dirname(directory))
 
 const ownerOf = (directory: string): Owner => {
-  const { uid, gid } = statSync(existing(directory))
+  const { uid, gid } = statSync(nearestExisting(directory))
   return { uid, gid }
 }
 
@@ -34,7 +34,7 @@ const ownerOf = (directory: string): Owner => {
  * image's user if that owner is root. Root-owned directories, such as new volumes, are chowned to
  * this user, together with any node data in them.
  */
-export function takeOver(directories: readonly string[]): Owner {
+export function takeOwnership(directories: readonly string[]): Owner {
   const [data = '/'] = directories
   const found = ownerOf(resolve(data))
   const owner = found.uid === 0 ? imageOwner : found
@@ -43,17 +43,17 @@ export function takeOver(directories: readonly string[]): Owner {
 }
 
 function chownIfRootOwned(directory: string, owner: Owner): void {
-  const above = existing(directory)
+  const ancestor = nearestExisting(directory)
   // Skip directories owned by other users, because a symlink there could point anywhere.
-  if (statSync(above).uid !== 0 || realpathSync(above) !== above) return
-  if (above !== directory) {
+  if (statSync(ancestor).uid !== 0 || realpathSync(ancestor) !== ancestor) return
+  if (ancestor !== directory) {
     const first = mkdirSync(directory, { recursive: true }) ?? directory
-    for (let made = directory; made.length >= first.length; made = dirname(made))
-      chownSync(made, owner.uid, owner.gid)
+    for (let created = directory; created.length >= first.length; created = dirname(created))
+      chownSync(created, owner.uid, owner.gid)
     return
   }
-  const isOurs = existsSync(join(directory, 'meta.properties'))
-  if (isOurs) {
+  const hasNodeData = existsSync(join(directory, 'meta.properties'))
+  if (hasNodeData) {
     for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
       lchownSync(join(directory, name), owner.uid, owner.gid)
   }
@@ -63,7 +63,7 @@ function chownIfRootOwned(directory: string, owner: Owner): void {
 /** Chowns the directories to the node's user and permanently drops root privileges. */
 export function dropPrivileges(directories: readonly string[]): void {
   try {
-    const { uid, gid } = takeOver(directories)
+    const { uid, gid } = takeOwnership(directories)
     process.setgroups?.([gid])
     process.setgid?.(gid)
     process.setuid?.(uid)
@@ -83,11 +83,11 @@ export function requireWriteAccess(
   isPod = process.env['KUBERNETES_SERVICE_HOST'] !== undefined,
 ): void {
   for (const directory of directories) {
-    const above = existing(resolve(directory))
+    const ancestor = nearestExisting(resolve(directory))
     try {
-      access(above, constants.W_OK | constants.X_OK)
+      access(ancestor, constants.W_OK | constants.X_OK)
     } catch (error) {
-      const { uid, gid, mode } = statSync(above)
+      const { uid, gid, mode } = statSync(ancestor)
       const own = process.getuid?.() ?? uid
       const isReadOnly = (error as NodeJS.ErrnoException).code === 'EROFS'
       const advice = isPod
@@ -96,7 +96,7 @@ export function requireWriteAccess(
       throw new CliError(
         isReadOnly
           ? `${directory} is read-only; mount a writable volume there`
-          : `user ${own} cannot write to ${above}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
+          : `user ${own} cannot write to ${ancestor}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
               `${advice}, or run \`chown -R ${own}\` on the volume`,
       )
     }

@@ -16,7 +16,7 @@ export interface TranslatedCommand {
 type Option = readonly [name: string, value: string]
 
 const [kafkaPort, rpcPort] = [9092, 33_145]
-const instead =
+const migrationHint =
   'remove the redpanda command, and configure the node with KAFKA_LISTENERS and the other KAFKA_* variables'
 
 /** The address options, each with the variable that supplies its default. */
@@ -43,7 +43,7 @@ const kafkaKeys: ReadonlyMap<string, string> = new Map([
   ['retention_bytes', 'log.retention.bytes'],
 ])
 
-const securityWords =
+const securityPattern =
   /sasl|scram|tls|ssl|auth|acl|user|password|oidc|kerberos|audit|fips|cert|nodelete|noproduce/i
 /** Ignoring these could bind a wider address, split a cluster, or hide security settings. */
 const untranslatable = /^(?:--config$|redpanda$|(?:advertised_)?kafka_api|rpc_server|seed_servers)/
@@ -54,14 +54,14 @@ const dataVolume = 'var/lib/redpanda/data'
 export function redpandaArgumentsOf(command: readonly string[]): readonly string[] | null {
   // Compose files often put an option and its value in one list item.
   const [program = '', ...rest] = command.join(' ').trim().split(/\s+/)
-  const words = basename(program) === 'rpk' ? rest : [basename(program), ...rest]
-  return words[0] === 'redpanda' && words[1] === 'start' ? words.slice(2) : null
+  const args = basename(program) === 'rpk' ? rest : [basename(program), ...rest]
+  return args[0] === 'redpanda' && args[1] === 'start' ? args.slice(2) : null
 }
 
 /** `--set redpanda.KEY=VALUE` becomes the option KEY. */
-function optionsOf(words: readonly string[]): readonly Option[] {
-  if (words.length === 0) return []
-  return words
+function optionsOf(args: readonly string[]): readonly Option[] {
+  if (args.length === 0) return []
+  return args
     .join(' ')
     .split(/ (?=--|-[A-Za-z])/)
     .map(text => {
@@ -114,7 +114,7 @@ function translateAddresses(
   const own = [...read('--rpc-addr'), ...read('--advertise-rpc-addr')].map(hostPortOf)
   if (read('--seeds').some(seed => !own.includes(hostPortOf(seed))))
     throw new UsageError(
-      `redpanda start: --seeds names other nodes, and a cluster needs KAFKA_CONTROLLER_QUORUM_VOTERS; on every node, ${instead}`,
+      `redpanda start: --seeds names other nodes, and a cluster needs KAFKA_CONTROLLER_QUORUM_VOTERS; on every node, ${migrationHint}`,
     )
   // A listener that is named after a secure protocol keeps that protocol.
   const protocols = listeners.map(
@@ -141,23 +141,23 @@ function translateAddresses(
 
 /** Messages name options, never their values, which may be secrets. */
 function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: string): void {
-  const asksForSecurity = ([name, value]: Option): boolean =>
+  const enablesSecurity = ([name, value]: Option): boolean =>
     // A property's value can hold further properties.
-    securityWords.test(name.startsWith('-') ? name : `${name} ${value}`) &&
+    securityPattern.test(name.startsWith('-') ? name : `${name} ${value}`) &&
     !/^(?:false|none|disabled|\[\])$/i.test(value)
   const security = environment['RP_BOOTSTRAP_USER']
     ? 'RP_BOOTSTRAP_USER'
-    : ignored.find(asksForSecurity)?.[0]
+    : ignored.find(enablesSecurity)?.[0]
   if (security !== undefined)
     throw new UsageError(
-      `redpanda start: ${security} is a security setting that Trimaran cannot translate; ${instead}`,
+      `redpanda start: ${security} is a security setting that Trimaran cannot translate; ${migrationHint}`,
     )
-  const unread =
+  const unsupported =
     ignored.find(([name]) => untranslatable.test(name))?.[0] ??
     configFiles.map(file => join(root, file)).find(existsSync)
-  if (unread !== undefined)
+  if (unsupported !== undefined)
     throw new UsageError(
-      `redpanda start: Trimaran cannot translate ${unread}, which may configure addresses or security; ${instead}`,
+      `redpanda start: Trimaran cannot translate ${unsupported}, which may configure addresses or security; ${migrationHint}`,
     )
   if (existsSync(join(root, dataVolume, 'redpanda/controller')))
     throw new UsageError(
@@ -167,11 +167,11 @@ function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: 
 
 /** Throws UsageError for settings that can be neither translated nor safely ignored. */
 export function translateRedpanda(
-  words: readonly string[],
+  args: readonly string[],
   environment: Variables,
   root = '/',
 ): TranslatedCommand {
-  const options = optionsOf(words)
+  const options = optionsOf(args)
   const ignored = options.filter(
     ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressVariables, name),
   )

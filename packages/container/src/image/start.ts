@@ -4,16 +4,16 @@ import { parseArgs } from 'node:util'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { announce } from '@trimaran/kafka-scripts/server/start'
-import { keepingStores } from './certificates.ts'
-import { fillIn, type Variables } from './environment.ts'
+import { withCachedStores } from './certificates.ts'
+import { preprocessEnvironment, type Variables } from './environment.ts'
 import { writeHealthAddress, announceServing } from './health.ts'
-import { runCustomScript, runFirstScripts } from './init-scripts.ts'
+import { runCustomScript, runInitScripts } from './init-scripts.ts'
 import { requireWriteAccess, dropPrivileges } from './owner.ts'
-import { dataDirectory, mountedSettings, readMountPoints } from './mounts.ts'
+import { dataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 
 /** A JVM option of `kafka-server-start`, which is ignored. */
-const forJvm = '-loggc'
+const jvmOption = '-loggc'
 const daemon = /^--?daemon$/
 /**
  * Falls back to another port if this one is in use, because a compose file written for Kafka may
@@ -30,7 +30,7 @@ export async function startContainer(
   given: Variables,
   translated?: TranslatedCommand,
 ): Promise<number> {
-  const environment = fillIn(given)
+  const environment = preprocessEnvironment(given)
   runCustomScript(environment)
   const { config, settings } = await configure(
     { ...readArguments(args), ...translated },
@@ -43,9 +43,9 @@ export async function startContainer(
   const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
   const stores = new Map(config.properties)
   if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
-  const ofStores = isRoot ? await keepingStores(stores, () => dropPrivileges(directories)) : []
+  const storeNotices = isRoot ? await withCachedStores(stores, () => dropPrivileges(directories)) : []
   requireWriteAccess(directories)
-  runFirstScripts(environment, config.dataDirectory)
+  runInitScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
     const { runScript } = await import('@trimaran/kafka-scripts/run')
     process.env['LOG_DIR'] ??= join(tmpdir(), 'logs')
@@ -62,7 +62,7 @@ export async function startContainer(
   await runConfiguredNode(
     {
       ...config,
-      notices: [notice, ...(translated?.notices ?? []), ...ofStores, ...config.notices],
+      notices: [notice, ...(translated?.notices ?? []), ...storeNotices, ...config.notices],
     },
     {
       startedBy: 'container',
@@ -89,7 +89,7 @@ interface Arguments {
 function readArguments(args: readonly string[]): Arguments {
   try {
     const { values, positionals } = parseArgs({
-      args: args.filter(arg => arg !== forJvm && !daemon.test(arg)),
+      args: args.filter(arg => arg !== jvmOption && !daemon.test(arg)),
       allowPositionals: true,
       options: {
         config: { type: 'string', short: 'c' },
@@ -113,8 +113,8 @@ export async function configure(
     import('@trimaran/config/properties-file'),
     import('@trimaran/server/run-node'),
   ])
-  const place = configFile === null ? mountedSettings() : { file: configFile, isAbove: false }
-  const file = place === null ? '' : readConfigFile(place.file)
+  const location = configFile === null ? mountedConfig() : { file: configFile, isAbove: false }
+  const file = location === null ? '' : readConfigFile(location.file)
   const config = loadConfig({
     defaults: {
       'http.listener': httpDefault,
@@ -123,7 +123,7 @@ export async function configure(
     },
     environment,
     constrainedBytes: process.constrainedMemory(),
-    ...(place?.isAbove === true
+    ...(location?.isAbove === true
       ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
       : { file, overrides }),
   })
@@ -133,6 +133,6 @@ export async function configure(
   return {
     config:
       httpListener === null ? config : { ...config, httpListener: { ...httpListener, isSpare } },
-    settings: place?.file ?? 'environment',
+    settings: location?.file ?? 'environment',
   }
 }

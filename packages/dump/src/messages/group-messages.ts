@@ -15,9 +15,9 @@ import {
 } from '@trimaran/protocol'
 import { keyed, keyedOf, keyMessage, type KeyedMessages } from './keyed-messages.ts'
 
-const ofGroup = { groupId: string }
-const ofMember = { groupId: string, memberId: string }
-const ofPartition = { group: string, topic: string, partition: int32 }
+const groupKey = { groupId: string }
+const memberKey = { groupId: string, memberId: string }
+const partitionKey = { group: string, topic: string, partition: int32 }
 const targetAssignment = { assignmentEpoch: int32, assignmentTimestamp: tagged(0, '0+', int64) }
 const tasks = array(struct({ subtopologyId: string, partitions: array(int32) }))
 const tasksWithEpochs = array(
@@ -41,7 +41,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
   [
     0,
     {
-      key: keyMessage('LegacyOffsetCommitKey', ofPartition),
+      key: keyMessage('LegacyOffsetCommitKey', partitionKey),
       value: keyMessage('LegacyOffsetCommitValue', {
         offset: int64,
         metadata: string,
@@ -52,7 +52,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
   [
     1,
     {
-      key: keyMessage('OffsetCommitKey', ofPartition),
+      key: keyMessage('OffsetCommitKey', partitionKey),
       value: offsetCommitValue,
     },
   ],
@@ -64,7 +64,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     },
   ],
   ...groupRecordSchemas.map(keyedOf),
-  keyed(17, 'StreamsGroupMetadata', ofGroup, {
+  keyed(17, 'StreamsGroupMetadata', groupKey, {
     epoch: int32,
     metadataHash: int64,
     validatedTopologyEpoch: tagged(0, '0+', int32, -1),
@@ -75,7 +75,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
       [],
     ),
   }),
-  keyed(19, 'StreamsGroupMemberMetadata', ofMember, {
+  keyed(19, 'StreamsGroupMemberMetadata', memberKey, {
     instanceId: nullable(string),
     rackId: nullable(string),
     clientId: string,
@@ -86,13 +86,13 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     userEndpoint: nullable(struct({ host: string, port: uint16 })),
     clientTags: array(struct({ key: string, value: string })),
   }),
-  keyed(20, 'StreamsGroupTargetAssignmentMetadata', ofGroup, targetAssignment),
-  keyed(21, 'StreamsGroupTargetAssignmentMember', ofMember, {
+  keyed(20, 'StreamsGroupTargetAssignmentMetadata', groupKey, targetAssignment),
+  keyed(21, 'StreamsGroupTargetAssignmentMember', memberKey, {
     activeTasks: tasks,
     standbyTasks: tasks,
     warmupTasks: tasks,
   }),
-  keyed(22, 'StreamsGroupCurrentMemberAssignment', ofMember, {
+  keyed(22, 'StreamsGroupCurrentMemberAssignment', memberKey, {
     memberEpoch: int32,
     previousMemberEpoch: int32,
     state: int8,
@@ -103,7 +103,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     standbyTasksPendingRevocation: tasksWithEpochs,
     warmupTasksPendingRevocation: tasksWithEpochs,
   }),
-  keyed(23, 'StreamsGroupTopology', ofGroup, {
+  keyed(23, 'StreamsGroupTopology', groupKey, {
     epoch: int32,
     subtopologies: array(
       struct({

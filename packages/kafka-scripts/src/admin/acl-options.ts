@@ -25,7 +25,7 @@ export interface ResourceAcls {
   readonly operations: readonly number[]
 }
 
-const sides = ['allow', 'deny'] as const
+const permissions = ['allow', 'deny'] as const
 
 const typesByOption = {
   topic: resourceTypes.topic,
@@ -70,15 +70,15 @@ export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
     throw new UsageError(
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
     )
-  const namesPrincipal = sides.some(side => options.has(`${side}-principal`))
-  for (const side of namesPrincipal ? sides : [])
-    if (options.has(`${side}-host`) && !options.has(`${side}-principal`))
-      printNotice(`--${side}-host has no effect without --${side}-principal.`)
+  const namesPrincipal = permissions.some(permission => options.has(`${permission}-principal`))
+  for (const permission of namesPrincipal ? permissions : [])
+    if (options.has(`${permission}-host`) && !options.has(`${permission}-principal`))
+      printNotice(`--${permission}-host has no effect without --${permission}-principal.`)
   const hasRole = options.has('producer') || options.has('consumer')
   return resources.flatMap(resource => {
     const { resourceType } = resource
     const operations = hasRole ? roleOperations(options, resourceType) : namedOperations(options)
-    const entries = checked(entriesOf(options, operations), resourceType)
+    const entries = validateEntries(entriesOf(options, operations), resourceType)
     if (operations.length > 0) return [{ resource, entries, operations }]
     printNotice(`This role needs no ACL on a ${aclCodeName(resourceTypes, resourceType)}.`)
     return []
@@ -89,16 +89,16 @@ export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
  * Returns the filters that --remove applies to a resource. Without a principal, Kafka's tool
  * removes all ACLs of the resource and ignores the operations and hosts. This script honors them.
  */
-export function removalsOf(
+export function removalFilters(
   options: ScriptOptions,
   { entries, operations }: ResourceAcls,
 ): readonly Partial<AclEntry>[] {
   if (entries.length > 0) return entries
   const namesOperations = ['operation', 'producer', 'consumer'].some(name => options.has(name))
-  const hosts = sides.flatMap(side =>
+  const hosts = permissions.flatMap(permission =>
     options
-      .all(`${side}-host`)
-      .map(host => ({ host: host.trim(), permissionType: aclPermissions[side] })),
+      .all(`${permission}-host`)
+      .map(host => ({ host: host.trim(), permissionType: aclPermissions[permission] })),
   )
   return (namesOperations ? operations.map(operation => ({ operation })) : [{}]).flatMap(each =>
     hosts.length === 0 ? [each] : hosts.map(host => ({ ...each, ...host })),
@@ -115,9 +115,9 @@ function checkRoles(options: ScriptOptions): void {
   if (options.has('idempotent') && !options.has('producer'))
     throw new UsageError('The --idempotent option is only available if --producer is set')
   const isOnlyConsumer = options.has('consumer') && !options.has('producer')
-  const lacksResource = options.has('consumer') && !(options.has('topic') && options.has('group'))
+  const isResourceMissing = options.has('consumer') && !(options.has('topic') && options.has('group'))
   if (
-    lacksResource ||
+    isResourceMissing ||
     (isOnlyConsumer && (options.has('cluster') || options.has('transactional-id')))
   )
     throw new UsageError(
@@ -127,18 +127,18 @@ function checkRoles(options: ScriptOptions): void {
 
 function roleOperations(options: ScriptOptions, resourceType: number): number[] {
   const { read, write, create, describe, idempotentWrite } = aclOperations
-  const ofProducer: Record<number, number[]> = {
+  const producerOperations: Record<number, number[]> = {
     [resourceTypes.topic]: [write, describe, create],
     [resourceTypes.transactionalId]: [write, describe],
     [resourceTypes.cluster]: options.has('idempotent') ? [idempotentWrite] : [],
   }
-  const ofConsumer: Record<number, number[]> = {
+  const consumerOperations: Record<number, number[]> = {
     [resourceTypes.topic]: [read, describe],
     [resourceTypes.group]: [read],
   }
-  const of = (role: string, table: Record<number, number[]>): number[] =>
+  const operationsFor = (role: string, table: Record<number, number[]>): number[] =>
     options.has(role) ? (table[resourceType] ?? []) : []
-  return [...new Set([...of('producer', ofProducer), ...of('consumer', ofConsumer)])]
+  return [...new Set([...operationsFor('producer', producerOperations), ...operationsFor('consumer', consumerOperations)])]
 }
 
 function namedOperations(options: ScriptOptions): number[] {
@@ -154,18 +154,18 @@ function namedOperations(options: ScriptOptions): number[] {
 }
 
 const entriesOf = (options: ScriptOptions, operations: readonly number[]): AclEntry[] =>
-  sides.flatMap(side => {
-    const hosts = new Set(options.all(`${side}-host`).map(host => host.trim()))
+  permissions.flatMap(permission => {
+    const hosts = new Set(options.all(`${permission}-host`).map(host => host.trim()))
     if (hosts.size === 0) hosts.add('*')
-    const permissionType = aclPermissions[side]
-    return principalsOf(options, `${side}-principal`).flatMap(principal =>
+    const permissionType = aclPermissions[permission]
+    return principalsOf(options, `${permission}-principal`).flatMap(principal =>
       operations.flatMap(operation =>
         [...hosts].map(host => ({ principal, host, operation, permissionType })),
       ),
     )
   })
 
-function checked(entries: AclEntry[], resourceType: number): AclEntry[] {
+function validateEntries(entries: AclEntry[], resourceType: number): AclEntry[] {
   if (entries.every(({ operation }) => isOperationOf(resourceType, operation))) return entries
   const names = [...(operationsByResourceType[resourceType] ?? []), aclOperations.all].map(code =>
     aclCodeName(aclOperations, code),

@@ -22,12 +22,12 @@ import {
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { exceptionText } from '../errors.ts'
-import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import {
   type AclEntry,
   patternTypeOf,
-  removalsOf,
+  removalFilters,
   resourceAclsOf,
   resourceOptions,
   resourcesOf,
@@ -53,28 +53,28 @@ export const acls: Script = {
     list: flag('List the ACLs of the given resources, or all ACLs.'),
     add: flag('Add ACLs.'),
     remove: flag('Remove ACLs. Without a principal, remove all ACLs of the resources.'),
-    topic: many("A topic, or '*' for all."),
-    group: many("A group, or '*' for all."),
-    'transactional-id': many("A transactional id, or '*' for all."),
-    'delegation-token': many("A delegation token id, or '*' for all."),
-    'user-principal': many('A user principal as the resource, for delegation token operations.'),
+    topic: repeatable("A topic, or '*' for all."),
+    group: repeatable("A group, or '*' for all."),
+    'transactional-id': repeatable("A transactional id, or '*' for all."),
+    'delegation-token': repeatable("A delegation token id, or '*' for all."),
+    'user-principal': repeatable('A user principal as the resource, for delegation token operations.'),
     cluster: flag('The cluster resource.'),
-    'resource-pattern-type': one(
+    'resource-pattern-type': single(
       'literal or prefixed. --list and --remove also accept any and match.',
     ),
-    'allow-principal': many("A principal to allow: User:alice, or User:'*'."),
-    'allow-host': many('A host address to allow (default: any).'),
-    'deny-principal': many('A principal to deny. Deny rules take precedence over allow rules.'),
-    'deny-host': many('A host address to deny (default: any).'),
-    operation: many('Read, Write, Create, Delete, Alter, Describe, … (default: All).'),
+    'allow-principal': repeatable("A principal to allow: User:alice, or User:'*'."),
+    'allow-host': repeatable('A host address to allow (default: any).'),
+    'deny-principal': repeatable('A principal to deny. Deny rules take precedence over allow rules.'),
+    'deny-host': repeatable('A host address to deny (default: any).'),
+    operation: repeatable('Read, Write, Create, Delete, Alter, Describe, … (default: All).'),
     producer: flag('The operations that a producer needs.'),
     consumer: flag('The operations that a consumer needs.'),
     idempotent: flag('With --producer: IdempotentWrite on the cluster, too.'),
-    principal: many('With --list: only the ACLs of this principal.'),
+    principal: repeatable('With --list: only the ACLs of this principal.'),
     force: flag('Remove without confirmation.'),
-    authorizer: noEffect(one('ACLs are managed through the brokers.')),
-    'authorizer-properties': noEffect(many('ACLs are managed through the brokers, not ZooKeeper.')),
-    'zk-tls-config-file': noEffect(one('ZooKeeper is not used.')),
+    authorizer: noEffect(single('ACLs are managed through the brokers.')),
+    'authorizer-properties': noEffect(repeatable('ACLs are managed through the brokers, not ZooKeeper.')),
+    'zk-tls-config-file': noEffect(single('ZooKeeper is not used.')),
   },
   run: async (options, context) => {
     const action = options.has('list') ? list : options.has('add') ? add : remove
@@ -170,7 +170,7 @@ const remove: Action = options => {
   return async client => {
     for (const each of unwanted) {
       const { resource } = each
-      const entries = removalsOf(options, each)
+      const entries = removalFilters(options, each)
       if (!options.has('force') && !(await isConfirmed(resource, entries))) continue
       const filters = entries.map(entry => ({ ...resource, ...entry }))
       const removed = await deleteAcls(client, filters)

@@ -23,7 +23,7 @@ export const brokerApiVersions: Script = {
         async client => {
           const { brokers } = await client.metadata([])
           const blocks = await Promise.all(
-            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(broker => blockOf(broker, cluster)),
+            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(broker => describeBroker(broker, cluster)),
           )
           printLine(blocks.join('\n'))
         },
@@ -32,10 +32,10 @@ export const brokerApiVersions: Script = {
       return 0
     } catch (error) {
       if (!(error instanceof CliError) || isSecurityError(error)) throw error
-      const asked = parseBootstrap(cluster.bootstrapServers).map(
+      const addresses = parseBootstrap(cluster.bootstrapServers).map(
         ({ host, port }, at) => `${host}:${port} (id: ${-1 - at} rack: null isFenced: false)`,
       )
-      process.stderr.write(`Request METADATA failed on brokers [${asked.join(', ')}]\n`)
+      process.stderr.write(`Request METADATA failed on brokers [${addresses.join(', ')}]\n`)
       throw error
     }
   },
@@ -45,7 +45,7 @@ type Broker = Metadata['brokers'][number]
 
 const timeoutMs = 5000
 
-async function blockOf(
+async function describeBroker(
   { host, port, nodeId, rack }: Broker,
   { security }: ScriptCluster,
 ): Promise<string> {
@@ -74,24 +74,24 @@ async function blockOf(
   }
 }
 
-interface Served {
+interface ApiVersionRange {
   readonly apiKey: number
   readonly minVersion: number
   readonly maxVersion: number
 }
 
 /** Returns one line per API known to Kafka's client or to the broker, sorted by API key. */
-function linesOf(served: readonly Served[]): string[] {
-  const byKey = new Map(served.map(each => [each.apiKey, each]))
+function linesOf(supported: readonly ApiVersionRange[]): string[] {
+  const byKey = new Map(supported.map(each => [each.apiKey, each]))
   const keys = new Set([...kafkaApis.keys(), ...byKey.keys()])
   return [...keys].toSorted((a, b) => a - b).map(key => `\t${lineOf(key, byKey.get(key))}`)
 }
 
-function lineOf(key: number, served: Served | undefined): string {
+function lineOf(key: number, supported: ApiVersionRange | undefined): string {
   const known = kafkaApis.get(key)
   const name = `${known?.name ?? 'UNKNOWN'}(${key}): `
-  if (served === undefined) return `${name}UNSUPPORTED`
-  const { minVersion, maxVersion } = served
+  if (supported === undefined) return `${name}UNSUPPORTED`
+  const { minVersion, maxVersion } = supported
   const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion} to ${maxVersion}`
   if (known === undefined) return `${name}${range}`
   const usable = Math.min(maxVersion, known.maxVersion)

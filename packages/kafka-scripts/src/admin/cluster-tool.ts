@@ -4,7 +4,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { flag, hosts, one, type ScriptOptions } from '../options.ts'
+import { flag, hosts, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, widthsFor } from './columns.ts'
 import { throwIfError } from '../errors.ts'
@@ -24,8 +24,8 @@ export const clusterTool: Script = {
     ...clusterOptions,
     ...controllerOption,
     'bootstrap-server': { ...hosts('The brokers to connect to.'), letter: 'b' },
-    'command-config': { ...one('A properties file for the client.'), alias: 'config', letter: 'c' },
-    id: { ...one('With unregister: the broker id.'), letter: 'i' },
+    'command-config': { ...single('A properties file for the client.'), alias: 'config', letter: 'c' },
+    id: { ...single('With unregister: the broker id.'), letter: 'i' },
     'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },
   run: async (options, context) => {
@@ -48,10 +48,10 @@ async function unregister(client: ClusterClient, options: ScriptOptions): Promis
 
 /** Only brokers have a STATE: controllers cannot be fenced. */
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const isOfControllers = (await client.anyBroker()).versionOf(apis.metadata) === null
+  const isControllerEndpoint = (await client.anyBroker()).versionOf(apis.metadata) === null
   const { brokers } = await client.request(apis.describeCluster, {
     includeClusterAuthorizedOperations: false,
-    endpointType: isOfControllers ? 2 : 1,
+    endpointType: isControllerEndpoint ? 2 : 1,
     includeFencedBrokers: options.has('include-fenced-brokers'),
   })
   const rows = brokers
@@ -61,9 +61,9 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
       host,
       port,
       rack ?? 'null',
-      ...(isOfControllers ? ['controller'] : [isFenced ? 'fenced' : 'unfenced', 'broker']),
+      ...(isControllerEndpoint ? ['controller'] : [isFenced ? 'fenced' : 'unfenced', 'broker']),
     ])
-  const state = isOfControllers ? [] : ['STATE']
+  const state = isControllerEndpoint ? [] : ['STATE']
   const all = [['ID', 'HOST', 'PORT', 'RACK', ...state, 'ENDPOINT_TYPE'], ...rows]
   const widths = widthsFor([10, 4, 10, 10, ...state.map(() => 10), 15], all)
   for (const row of all) printLine(columns(widths, row))

@@ -1,30 +1,30 @@
 import { printable } from '@trimaran/common/printable'
 
-const shown = (cell: string | number): string => printable(String(cell))
+const cellText = (cell: string | number): string => printable(String(cell))
 
 /**
  * One line of a table with columns of fixed widths, as Kafka's tools print them. Width 0 adds no
  * padding.
  */
 export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
-  cells.map((cell, at) => shown(cell).padEnd(widths[at] ?? 0)).join(' ')
+  cells.map((cell, at) => cellText(cell).padEnd(widths[at] ?? 0)).join(' ')
 
 /** Widens the given minimum column widths to fit every cell. A width of 0 stays 0. */
 export const widthsFor = (
-  least: readonly number[],
+  minWidths: readonly number[],
   rows: readonly (readonly (string | number)[])[],
 ): number[] =>
-  least.map((width, at) =>
+  minWidths.map((width, at) =>
     width === 0
       ? 0
-      : rows.reduce((most, row) => Math.max(most, shown(row[at] ?? '').length), width),
+      : rows.reduce((widest, row) => Math.max(widest, cellText(row[at] ?? '').length), width),
   )
 
 export type Row = readonly (string | number)[]
 
 /** Returns the lines of a table whose columns have at least these widths. */
-export function paddedTable(least: readonly number[], rows: readonly Row[]): string[] {
-  const widths = widthsFor(least, rows)
+export function paddedTable(minWidths: readonly number[], rows: readonly Row[]): string[] {
+  const widths = widthsFor(minWidths, rows)
   return rows.map(row => columns(widths, row))
 }
 
@@ -39,7 +39,7 @@ export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
   const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
   return rows
-    .map(row => row.map((cell, at) => `${shown(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
+    .map(row => row.map((cell, at) => `${cellText(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
     .join('\n')
 }
 

@@ -10,7 +10,7 @@ import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError, apiErrorOf, throwIfError } from '../errors.ts'
-import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { alterClient, describeClient, isClientPart } from './client-configs.ts'
 import { entitiesOf, entityOptions, singular, type Entity } from './config-entity.ts'
@@ -42,28 +42,28 @@ export const configs: Script = {
     describe: flag('Describe configs.'),
     alter: flag('Alter configs.'),
     all: flag('With --describe: include configs that have their default value.'),
-    'entity-type': many('The entity type: topics, brokers, groups, users, clients or ips.'),
-    'entity-name': many('The entity name, such as a topic, group or broker id.'),
+    'entity-type': repeatable('The entity type: topics, brokers, groups, users, clients or ips.'),
+    'entity-name': repeatable('The entity name, such as a topic, group or broker id.'),
     'entity-default': flag(
       'The default entity of the type, such as the cluster-wide broker defaults.',
     ),
-    topic: one('Short for --entity-type topics --entity-name.'),
-    broker: one('Short for --entity-type brokers --entity-name.'),
+    topic: single('Short for --entity-type topics --entity-name.'),
+    broker: single('Short for --entity-type brokers --entity-name.'),
     'broker-defaults': flag('Short for --entity-type brokers --entity-default.'),
-    'broker-logger': one('The loggers of a broker.'),
-    user: one('A user.'),
+    'broker-logger': single('The loggers of a broker.'),
+    user: single('A user.'),
     'user-defaults': flag('The defaults for all users.'),
-    client: one('A client id.'),
+    client: single('A client id.'),
     'client-defaults': flag('The defaults for all client ids.'),
-    ip: one('An IP address.'),
+    ip: single('An IP address.'),
     'ip-defaults': flag('The defaults for all IP addresses.'),
-    group: one('Short for --entity-type groups --entity-name.'),
-    'client-metrics': one('A client metrics subscription.'),
-    'add-config': one('The configs to set: a=1,b=[x,y].'),
-    'add-config-file': one('A properties file with the configs to set.'),
-    'delete-config': many('The configs to reset to their defaults: a,b.'),
+    group: single('Short for --entity-type groups --entity-name.'),
+    'client-metrics': single('A client metrics subscription.'),
+    'add-config': single('The configs to set: a=1,b=[x,y].'),
+    'add-config-file': single('A properties file with the configs to set.'),
+    'delete-config': repeatable('The configs to reset to their defaults: a,b.'),
     force: noEffect(flag('This script never prompts for confirmation.')),
-    'zk-tls-config-file': noEffect(one('ZooKeeper is not used.')),
+    'zk-tls-config-file': noEffect(single('ZooKeeper is not used.')),
   },
   run: async (options, context) => {
     const entities = entitiesOf(options, context.args)
@@ -110,8 +110,8 @@ const unsupported: Partial<Record<Entity['type'], string>> = {
 }
 
 function checkSupported({ type }: Entity): void {
-  const why = unsupported[type]
-  if (why !== undefined) throw new CliError(`Configs for ${type} are not supported: ${why}.`)
+  const reason = unsupported[type]
+  if (reason !== undefined) throw new CliError(`Configs for ${type} are not supported: ${reason}.`)
 }
 
 function changesOf(options: ScriptOptions): ConfigChange[] {
@@ -192,7 +192,7 @@ async function describe(
     checkSupported(entity)
   }
   if (entity.type === 'groups') return describeGroups(client, entity, options)
-  const names = entity.name === undefined ? await allOf(client, entity) : [entity.name]
+  const names = entity.name === undefined ? await listEntityNames(client, entity) : [entity.name]
   for (const name of names) await describeOne(client, { ...entity, name }, options)
 }
 
@@ -219,7 +219,7 @@ async function describeGroups(
     await describeOne(client, { type, name: each }, options)
 }
 
-async function allOf(client: ClusterClient, { type }: Entity): Promise<string[]> {
+async function listEntityNames(client: ClusterClient, { type }: Entity): Promise<string[]> {
   const { topics, brokers } = await client.metadata(type === 'topics' ? null : [])
   if (type === 'topics') return topics.map(({ name }) => name ?? '').toSorted()
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)

@@ -16,7 +16,7 @@ export async function describeGroups(
   groupIds: readonly string[],
   options: ScriptOptions,
 ): Promise<void> {
-  const groups = await Promise.all([...groupIds].toSorted().map(id => knownGroup(client, id)))
+  const groups = await Promise.all([...groupIds].toSorted().map(id => requireGroup(client, id)))
   const isVerbose = options.has('verbose')
   for (const group of groups) {
     const rows = options.has('members')
@@ -29,7 +29,7 @@ export async function describeGroups(
   }
 }
 
-async function knownGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup> {
+async function requireGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup> {
   const group = await consumerGroup(client, groupId)
   if (group !== null) return group
   throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
@@ -109,14 +109,14 @@ function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
 
 function stateTable(group: DescribedGroup, isVerbose: boolean): string[] {
   const { groupId, state, assignor, coordinator, members, epoch, assignmentEpoch } = group
-  const place = `${coordinator.address}  (${coordinator.nodeId})`
+  const coordinatorText = `${coordinator.address}  (${coordinator.nodeId})`
   const head =
     'GROUP,COORDINATOR (ID),ASSIGNMENT-STRATEGY,STATE,GROUP-EPOCH,TARGET-ASSIGNMENT-EPOCH,#MEMBERS'
   const rows = [
     head.split(','),
     [
       groupId,
-      place,
+      coordinatorText,
       assignor || missing,
       state,
       epoch ?? missing,

@@ -3,13 +3,13 @@ import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { executeReset, type NewOffset } from '@trimaran/admin/offset-reset'
-import { partitionOf } from '@trimaran/admin/partitions'
+import { parsePartitionName } from '@trimaran/admin/partitions'
 import { atMostOneOf } from '../actions.ts'
 import { printNotice, type ScriptOptions } from '../options.ts'
 import { columns, widthsFor } from './columns.ts'
 import { consumerGroup, partitionsNamed } from './groups.ts'
 import {
-  choiceOf,
+  parseResetStrategy,
   fallbackWarnings,
   newOffsets,
   resetFromLines,
@@ -19,10 +19,10 @@ import {
 import { csvLine } from './offsets-file.ts'
 
 /** A CSV file for a single group has no group column. */
-const isOfOneGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
+const hasSingleGroup = (options: ScriptOptions): boolean => options.all('group').length === 1
 
 /** Validates the options before connecting, and returns the reset strategy. */
-export function resetChoice(options: ScriptOptions): ResetStrategy {
+export function resetStrategy(options: ScriptOptions): ResetStrategy {
   atMostOneOf(options, ['execute', 'dry-run'])
   const scenario = atMostOneOf(options, scenarios)
   if (scenario === undefined) {
@@ -35,26 +35,26 @@ export function resetChoice(options: ScriptOptions): ResetStrategy {
   if (scopes.length === 0)
     throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
   for (const name of scopes.slice(1)) printNotice(`--${name} has no effect with --${scopes[0]}.`)
-  const choice = choiceOf(options, scenario)
-  if (choice.kind === 'file' && choice.lines[0]?.groupId === null && !isOfOneGroup(options))
+  const strategy = parseResetStrategy(options, scenario)
+  if (strategy.kind === 'file' && strategy.lines[0]?.groupId === null && !hasSingleGroup(options))
     throw new UsageError(
       `${options.need('from-file')} has no group column. For multiple groups, each line must be group,topic,partition,offset.`,
     )
-  return choice
+  return strategy
 }
 
 /** Prints the new offsets, and commits them with --execute. Active groups are skipped. */
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
-  { options, choice }: { readonly options: ScriptOptions; readonly choice: ResetStrategy },
+  { options, choice: strategy }: { readonly options: ScriptOptions; readonly choice: ResetStrategy },
 ): Promise<void> {
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(
       'WARN: No action will be performed as the --execute option is missing. Add --dry-run to suppress this warning.\n',
     )
   // With --export, stdout is a file that --from-file must be able to read.
-  const remarks = options.has('export') ? process.stderr : process.stdout
+  const messageStream = options.has('export') ? process.stderr : process.stdout
   const texts = options.has('all-topics') ? [] : options.all('topic')
   const named = (await Promise.all(texts.map(text => partitionsNamed(client, text)))).flat()
   const planned = new Map<string, readonly NewOffset[]>()
@@ -62,21 +62,21 @@ export async function resetOffsets(
     // A group that does not exist can be given offsets before its first member joins.
     const state = (await consumerGroup(client, groupId))?.state ?? 'Empty'
     if (state !== 'Empty') {
-      remarks.write(
+      messageStream.write(
         `\nError: Assignments can only be reset if the group '${printable(groupId)}' is inactive, but the current state is ${state}.\n`,
       )
       continue
     }
     const committed = await fetchCommitted(client, groupId, null)
-    const partitions = options.has('all-topics') ? [...committed.keys()].map(partitionOf) : named
+    const partitions = options.has('all-topics') ? [...committed.keys()].map(parsePartitionName) : named
     const reset =
-      choice.kind === 'file'
-        ? resetFromLines(choice.lines, groupId)
-        : { partitions, target: choice }
-    if (choice.kind === 'file' && reset.partitions.length === 0)
-      remarks.write(`\nError: No reset plan for group ${printable(groupId)} found\n`)
+      strategy.kind === 'file'
+        ? resetFromLines(strategy.lines, groupId)
+        : { partitions, target: strategy }
+    if (strategy.kind === 'file' && reset.partitions.length === 0)
+      messageStream.write(`\nError: No reset plan for group ${printable(groupId)} found\n`)
     const offsets = await newOffsets(client, { ...reset, committed })
-    remarks.write(fallbackWarnings(offsets))
+    messageStream.write(fallbackWarnings(offsets))
     planned.set(groupId, offsets)
   }
   // Plan all groups first, so that an invalid partition in one leaves every group unchanged.
@@ -86,7 +86,7 @@ export async function resetOffsets(
     offsets.map(({ topic, partition, offset }) => [groupId, topic, `${partition}`, `${offset}`]),
   )
   if (options.has('export'))
-    return printCsv(rows.map(row => row.slice(isOfOneGroup(options) ? 1 : 0)))
+    return printCsv(rows.map(row => row.slice(hasSingleGroup(options) ? 1 : 0)))
   const widths = widthsFor([15, 15, 10, 0], [...rows, ...groupIds.map(id => [id, '', '', ''])])
   const lines = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]
   printLine(`\n${lines.map(row => columns(widths, row)).join('\n')}`)

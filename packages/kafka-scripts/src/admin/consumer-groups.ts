@@ -10,28 +10,28 @@ import { byPartition } from '@trimaran/admin/partitions'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
-import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
-import { resetChoice, resetOffsets } from './consumer-groups-reset.ts'
+import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
 import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
 import { scenarioOptions, scenarios } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
-const ofReset = ['all-topics', ...scenarios, 'execute', 'export']
+const resetOptions = ['all-topics', ...scenarios, 'execute', 'export']
 
 /** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
-  list: { takes: ['state', 'type', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
+  list: { takes: ['state', 'type', 'timeout'], ignores: ['all-groups', 'dry-run', ...resetOptions] },
   describe: {
     takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
-    ignores: ['dry-run', ...ofReset],
+    ignores: ['dry-run', ...resetOptions],
   },
-  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: ofReset },
-  'reset-offsets': { takes: [...groupScope, 'timeout', 'topic', 'dry-run', ...ofReset] },
-  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: ofReset },
-  'validate-regex': { ignores: [...groupScope, 'timeout', 'topic', 'dry-run', ...ofReset] },
+  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: resetOptions },
+  'reset-offsets': { takes: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
+  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: resetOptions },
+  'validate-regex': { ignores: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
 }
 type Action = keyof typeof actions
 
@@ -46,12 +46,12 @@ export const consumerGroups: Script = {
     delete: flag('Delete groups that have no members.'),
     'reset-offsets': flag('Reset the offsets of an inactive group.'),
     'delete-offsets': flag("Delete a group's offsets for a topic."),
-    'validate-regex': one(
+    'validate-regex': single(
       'Check that a regular expression is valid RE2, the syntax that brokers use.',
     ),
-    group: many('The group; may be given several times.'),
+    group: repeatable('The group; may be given several times.'),
     'all-groups': flag('Every consumer group.'),
-    topic: many('A topic, or some of its partitions: orders:0,1.'),
+    topic: repeatable('A topic, or some of its partitions: orders:0,1.'),
     'all-topics': flag('All topics for which the group has offsets.'),
     members: flag('With --describe: show the members.'),
     offsets: flag('With --describe: show the offsets (default).'),
@@ -62,13 +62,13 @@ export const consumerGroups: Script = {
     execute: flag('Apply the reset. Without it, the new offsets are only printed.'),
     'dry-run': flag('Show the changes without applying them.'),
     export: flag('Print the offsets as CSV: topic,partition,offset.'),
-    timeout: one('How long to wait for the cluster, in milliseconds.'),
+    timeout: single('How long to wait for the cluster, in milliseconds.'),
     'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x.')),
   },
   run: async (options, context) => {
     const action = actionOf(options, actions)
-    if (action === 'validate-regex') return printLine(regexVerdict(options.need(action)))
-    const work = workOf(action, options)
+    if (action === 'validate-regex') return printLine(validateRegex(options.need(action)))
+    const work = parseOperation(action, options)
     const timeoutMs = options.wholeNumber('timeout')
     try {
       await withCluster(
@@ -81,8 +81,8 @@ export const consumerGroups: Script = {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
-      const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
-      printLine(`\nError: Executing consumer group command failed due to ${printable(why)}`)
+      const reason = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
+      printLine(`\nError: Executing consumer group command failed due to ${printable(reason)}`)
       if (error instanceof KafkaApiError && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
         process.stderr.write(
           `Consumer group '${printable(options.one('group') ?? '')}' does not exist.\n`,
@@ -93,7 +93,7 @@ export const consumerGroups: Script = {
 }
 
 /** Validates the options before connecting, and returns the operation to run. */
-function workOf(
+function parseOperation(
   action: Exclude<Action, 'validate-regex'>,
   options: ScriptOptions,
 ): (client: ClusterClient) => Promise<void> {
@@ -113,7 +113,7 @@ function workOf(
     case 'delete':
       return async client => remove(client, await groupIds(client), options)
     case 'reset-offsets': {
-      const choice = resetChoice(options)
+      const choice = resetStrategy(options)
       return async client => resetOffsets(client, await groupIds(client), { options, choice })
     }
     case 'delete-offsets':
@@ -124,11 +124,11 @@ function workOf(
 }
 
 /** Matches lookaround and backreferences, which JavaScript has and RE2 does not. */
-const beyondRe2 = /\(\?<?[=!]|\\[1-9]/
+const unsupportedByRe2 = /\(\?<?[=!]|\\[1-9]/
 
-function regexVerdict(text: string): string {
+function validateRegex(text: string): string {
   const title = `The regular expression \`${text}\` is`
-  if (beyondRe2.test(text)) return `${title} invalid: invalid or unsupported Perl syntax.`
+  if (unsupportedByRe2.test(text)) return `${title} invalid: invalid or unsupported Perl syntax.`
   try {
     new RegExp(text)
     return `${title} valid.`
@@ -201,9 +201,9 @@ async function removeOffsets(
       `Without --dry-run the offsets of these partitions would be deleted: ${partitions.map(nameOf).join(', ')}`,
     )
   const { errorCode, outcomes } = await deleteOffsets(client, groupId, partitions)
-  for (const { errorCode: code, ...place } of outcomes)
+  for (const { errorCode: code, ...topicPartition } of outcomes)
     rows.push({
-      ...place,
+      ...topicPartition,
       error: code === errorCodes.NONE ? null : new KafkaApiError(code).asException,
     })
   if (errorCode !== errorCodes.NONE) printLine(`\nError: ${new KafkaApiError(errorCode).message}`)

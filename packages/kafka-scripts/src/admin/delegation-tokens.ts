@@ -6,7 +6,7 @@ import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText } from '../errors.ts'
-import { flag, many, one, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
 import { principalsOf } from './principals.ts'
@@ -25,12 +25,12 @@ export const delegationTokens: Script = {
     renew: flag('Renew a token.'),
     expire: flag('Expire a token.'),
     describe: flag('Show the tokens that this user may see.'),
-    'owner-principal': many('The token owner, such as User:alice (default: the current user).'),
-    'renewer-principal': many('Another principal that may renew the token.'),
-    'max-life-time-period': one('The maximum lifetime in milliseconds; -1 for the broker default.'),
-    'renew-time-period': one('The new expiry in milliseconds from now; -1 for the broker default.'),
-    'expiry-time-period': one('The expiry in milliseconds from now; -1 to expire immediately.'),
-    hmac: one('The HMAC of the token, in base64.'),
+    'owner-principal': repeatable('The token owner, such as User:alice (default: the current user).'),
+    'renewer-principal': repeatable('Another principal that may renew the token.'),
+    'max-life-time-period': single('The maximum lifetime in milliseconds; -1 for the broker default.'),
+    'renew-time-period': single('The new expiry in milliseconds from now; -1 for the broker default.'),
+    'expiry-time-period': single('The expiry in milliseconds from now; -1 to expire immediately.'),
+    hmac: single('The HMAC of the token, in base64.'),
   },
   run: async (options, context) => {
     const [, action = describe] =
@@ -40,11 +40,11 @@ export const delegationTokens: Script = {
     } catch (error) {
       if (!(error instanceof ResponseError)) throw error
       const { errorCode } = error.status
-      const hasNone =
+      const isUnavailable =
         errorCode === errorCodes.DELEGATION_TOKEN_AUTH_DISABLED ||
         (errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED &&
           !options.has('command-config'))
-      if (!hasNone) throw new CliError(exceptionText(error))
+      if (!isUnavailable) throw new CliError(exceptionText(error))
       const text = `${exceptionText(error)} Tokens require delegation.token.secret.key on the brokers, and credentials in --command-config.`
       if (action !== describe) throw new CliError(text)
       printNotice(text)
@@ -96,15 +96,15 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
     renewers: renewers.map(principalOnWire),
     maxLifetimeMs,
   }
-  const made = await client.request(apis.createDelegationToken, request)
-  requireSuccess(made)
-  printLine(`Created delegation token with tokenId : ${printable(made.tokenId)}`)
+  const created = await client.request(apis.createDelegationToken, request)
+  requireSuccess(created)
+  printLine(`Created delegation token with tokenId : ${printable(created.tokenId)}`)
   const times = {
-    issueTimestamp: made.issueTimestampMs,
-    expiryTimestamp: made.expiryTimestampMs,
-    maxTimestamp: made.maxTimestampMs,
+    issueTimestamp: created.issueTimestampMs,
+    expiryTimestamp: created.expiryTimestampMs,
+    maxTimestamp: created.maxTimestampMs,
   }
-  printTokens([{ ...made, ...times, renewers: request.renewers }])
+  printTokens([{ ...created, ...times, renewers: request.renewers }])
 }
 
 function hmacOf(options: ScriptOptions): Uint8Array {
@@ -141,8 +141,8 @@ async function expire(client: ClusterClient, options: ScriptOptions): Promise<vo
 
 async function describe(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const owners = principalsOf(options, 'owner-principal')
-  const whose = owners.length === 0 ? 'current user.' : `owners: ${listText(owners)}`
-  printLine(`Calling describe token operation for ${whose}`)
+  const ownersText = owners.length === 0 ? 'current user.' : `owners: ${listText(owners)}`
+  printLine(`Calling describe token operation for ${ownersText}`)
   const request = { owners: owners.length === 0 ? null : owners.map(principalOnWire) }
   const response = await client.request(apis.describeDelegationToken, request)
   requireSuccess(response)

@@ -3,9 +3,9 @@ import { partitionName, type ClusterClient, type AssignedPartition } from '@trim
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
-import { one } from '../options.ts'
+import { single } from '../options.ts'
 import type { Script } from '../script.ts'
-import { knownTopic } from './groups.ts'
+import { requireTopic } from './groups.ts'
 import { partitionsIn } from './partition-file.ts'
 import { byTopic } from '@trimaran/admin/partitions'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
@@ -15,7 +15,7 @@ export const deleteRecords: Script = {
   purpose: 'Deletes the records before a given offset.',
   options: {
     ...clusterOptions,
-    'offset-json-file': one(
+    'offset-json-file': single(
       '{"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}; -1 is the high watermark.',
     ),
   },
@@ -40,21 +40,21 @@ type PartitionOffset = AssignedPartition & { readonly offset: number }
 async function removeFrom(
   client: ClusterClient,
   name: string,
-  places: readonly PartitionOffset[],
+  requests: readonly PartitionOffset[],
 ): Promise<string[]> {
   const lineOf = (partition: number, outcome: string): string =>
     `partition: ${partitionName(name, partition)}\t${outcome}`
   try {
-    const topic = await knownTopic(client, name)
+    const topic = await requireTopic(client, name)
     // A partition that does not exist would be retried until the timeout, as if it had no leader.
     const existing = new Set(topic.partitions.map(each => each.partitionIndex))
     const offsets = new Map(
-      places
+      requests
         .filter(({ partition }) => existing.has(partition))
         .map(({ partition, offset }) => [partition, offset]),
     )
     const results = await deleteRecordsBefore(client, name, offsets)
-    return places.map(({ partition }) => {
+    return requests.map(({ partition }) => {
       const { errorCode = errorCodes.UNKNOWN_TOPIC_OR_PARTITION, lowWatermark = -1 } =
         results.get(partition) ?? {}
       return lineOf(
@@ -66,6 +66,6 @@ async function removeFrom(
     })
   } catch (error) {
     if (!(error instanceof KafkaApiError)) throw error
-    return places.map(({ partition }) => lineOf(partition, `error: ${exceptionText(error)}`))
+    return requests.map(({ partition }) => lineOf(partition, `error: ${exceptionText(error)}`))
   }
 }

@@ -6,7 +6,7 @@ import { printLine, printNotice } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { apiErrorOf } from '../errors.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import {
   kafkaFeatures,
@@ -47,10 +47,10 @@ export const features: Script = {
   options: {
     ...clusterOptions,
     ...controllerOption,
-    'node-id': one('The broker to query.'),
-    feature: many('A feature and its level: group.version=1.'),
-    metadata: one('A metadata.version level.'),
-    'release-version': one('A Kafka release, which determines the level of every feature.'),
+    'node-id': single('The broker to query.'),
+    feature: repeatable('A feature and its level: group.version=1.'),
+    metadata: single('A metadata.version level.'),
+    'release-version': single('A Kafka release, which determines the level of every feature.'),
     unsafe: flag('Downgrade even if metadata is lost.'),
     'dry-run': flag('Show the changes without applying them.'),
   },
@@ -120,7 +120,7 @@ async function change(
   options: ScriptOptions,
 ): Promise<void> {
   const levels = options.has('release-version')
-    ? await withoutAbsent(client, requested)
+    ? await dropUnsupported(client, requested)
     : [...requested]
   const validateOnly = options.has('dry-run')
   const downgrade = options.has('unsafe')
@@ -148,7 +148,7 @@ async function change(
 }
 
 /** Drops the features of a Kafka release that this cluster does not support. */
-async function withoutAbsent(
+async function dropUnsupported(
   client: ClusterClient,
   levels: ReadonlyMap<string, number>,
 ): Promise<[string, number][]> {
@@ -178,11 +178,11 @@ function printDependencies(named: readonly string[]): void {
     if (feature === undefined) throw new CliError(`Unknown feature: ${name}`)
     if (level < 0 || level > feature.maxLevel)
       throw new CliError(`No feature:${name} with feature level ${level}`)
-    const needs = level > 0 ? feature.needs : undefined
+    const minMetadataVersion = level > 0 ? feature.needs : undefined
     printLine(
-      needs === undefined
+      minMetadataVersion === undefined
         ? `${name}=${level} has no dependencies.`
-        : `${name}=${level} requires:\n    ${metadataVersion}=${levelOfRelease(needs)} (${needs})`,
+        : `${name}=${level} requires:\n    ${metadataVersion}=${levelOfRelease(minMetadataVersion)} (${minMetadataVersion})`,
     )
   }
 }

@@ -6,9 +6,9 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { logOffsetsOfLed } from '@trimaran/admin/log-offsets'
+import { logOffsetsSkippingOffline } from '@trimaran/admin/log-offsets'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
@@ -21,24 +21,24 @@ export const getOffsets: Script = {
   purpose: 'Shows the latest or earliest offsets of partitions, or their offsets at a given time.',
   options: {
     ...clusterOptions,
-    topic: one('The topics, as a regular expression (default: all topics).'),
-    partitions: one('Only these partitions: 0,1.'),
-    'topic-partitions': one('Topics with their partitions: orders:0,payments:2-5,.*:1-'),
-    time: one('latest (-1), earliest (-2), max-timestamp (-3), or milliseconds since 1970.'),
+    topic: single('The topics, as a regular expression (default: all topics).'),
+    partitions: single('Only these partitions: 0,1.'),
+    'topic-partitions': single('Topics with their partitions: orders:0,payments:2-5,.*:1-'),
+    time: single('latest (-1), earliest (-2), max-timestamp (-3), or milliseconds since 1970.'),
     'exclude-internal-topics': flag('Exclude internal topics such as __consumer_offsets.'),
-    offsets: noEffect(one('One offset is shown for each partition.')),
-    'max-wait-ms': noEffect(one('Accepted for compatibility with Kafka 1.x and 2.x.')),
+    offsets: noEffect(single('One offset is shown for each partition.')),
+    'max-wait-ms': noEffect(single('Accepted for compatibility with Kafka 1.x and 2.x.')),
   },
   run: async (options, context) => {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
-      throw occurred('--topic-partitions cannot be used with --topic or --partitions')
+      throw toolError('--topic-partitions cannot be used with --topic or --partitions')
     const timestamp = timestampOf(options.one('time') ?? 'latest')
     const isWanted = filterOf(options)
     await withCluster(options, context, async client => {
       const found = await partitionsOf(client, options, isWanted)
       if (found.length === 0)
-        throw occurred('Could not match any topic-partitions with the specified filters')
-      const offsets = await logOffsetsOfLed(client, found, timestamp)
+        throw toolError('Could not match any topic-partitions with the specified filters')
+      const offsets = await logOffsetsSkippingOffline(client, found, timestamp)
       for (const { topic, partition } of found) {
         const name = partitionName(topic, partition)
         if (!offsets.has(name))
@@ -59,7 +59,7 @@ export const getOffsets: Script = {
   },
 }
 
-const occurred = (message: string): CliError => new CliError(`Error occurred: ${message}`)
+const toolError = (message: string): CliError => new CliError(`Error occurred: ${message}`)
 
 const times: Readonly<Record<string, number>> = {
   latest: -1,
@@ -73,7 +73,7 @@ const times: Readonly<Record<string, number>> = {
 function timestampOf(text: string): number {
   const timestamp = Object.hasOwn(times, text) ? times[text] : Number(text.trim() || Number.NaN)
   if (timestamp !== undefined && Number.isSafeInteger(timestamp)) return timestamp
-  throw occurred(
+  throw toolError(
     `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp`,
   )
 }
@@ -90,7 +90,7 @@ function filterOf(options: ScriptOptions): Filter {
   const text = options.one('partitions') ?? ''
   const partitions = text === '' ? null : options.list('partitions').map(Number)
   if (partitions !== null && !/^\s*\d+\s*(?:,\s*\d+\s*)*,?$/.test(text))
-    throw occurred(
+    throw toolError(
       `--partitions expects a comma separated list of numeric partition ids, but received: ${text}`,
     )
   return ({ topic, partition }) =>
@@ -102,7 +102,7 @@ function filterOf(options: ScriptOptions): Filter {
  */
 function ruleOf(text: string): Filter {
   const match = /^([^:]*)(?::(\d*)(-?)(\d*))?$/.exec(text.trim())
-  if (match === null) throw occurred(`Invalid rule specification: ${text}`)
+  if (match === null) throw toolError(`Invalid rule specification: ${text}`)
   const [, topics = '', from = '', dash = '', to = ''] = match
   const pattern = topicPattern(topics || '.*')
   const first = from === '' ? 0 : Number(from)

@@ -2,7 +2,7 @@ import { printLine } from '@trimaran/terminal/output'
 import type { ListedGroup } from '@trimaran/admin/groups'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
 import { listedGroups } from './groups.ts'
@@ -17,8 +17,8 @@ export const groupsTool: Script = {
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
-    'group-type': one('Only groups of this type: classic, consumer, share or streams.'),
-    protocol: one('Only groups with this protocol.'),
+    'group-type': single('Only groups of this type: classic, consumer, share or streams.'),
+    protocol: single('Only groups with this protocol.'),
     consumer: flag('Only consumer groups.'),
     share: flag('Only share groups.'),
     streams: flag('Only streams groups.'),

@@ -38,7 +38,7 @@ export async function consumerGroup(
 }
 
 /** @throws KafkaApiError if the topic does not exist */
-export async function knownTopic(client: ClusterClient, name: string): Promise<TopicMetadata> {
+export async function requireTopic(client: ClusterClient, name: string): Promise<TopicMetadata> {
   const [topic] = (await client.metadata([name])).topics
   if (topic === undefined) throw new KafkaApiError(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   throwIfError(topic)
@@ -59,7 +59,7 @@ export async function partitionsNamed(
       return { topic, partition }
     })
   }
-  return partitionsOfTopics([await knownTopic(client, topic)])
+  return partitionsOfTopics([await requireTopic(client, topic)])
 }
 
 /**

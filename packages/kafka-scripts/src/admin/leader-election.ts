@@ -6,14 +6,14 @@ import { printLine } from '@trimaran/terminal/output'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { KafkaApiError, throwIfError } from '../errors.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { partitionsIn } from './partition-file.ts'
 import { electLeaders, type PartitionOutcome } from '@trimaran/admin/partitions'
 
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
-const configOption = { ...one('A properties file for the client.'), alias: 'admin.config' }
-const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
+const configOption = { ...single('A properties file for the client.'), alias: 'admin.config' }
+const fileOption = single('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
 
 /** kafka-leader-election.sh triggers preferred or unclean leader elections. */
 export const leaderElection: Script = {
@@ -21,10 +21,10 @@ export const leaderElection: Script = {
   options: {
     ...clusterOptions,
     'command-config': configOption,
-    'election-type': one('preferred, or unclean for partitions with no in-sync replica available.'),
+    'election-type': single('preferred, or unclean for partitions with no in-sync replica available.'),
     'path-to-json-file': fileOption,
-    topic: one('One topic, with --partition.'),
-    partition: one('One partition, with --topic.'),
+    topic: single('One topic, with --partition.'),
+    partition: single('One partition, with --topic.'),
     'all-topic-partitions': flag('All eligible partitions.'),
   },
   run: async (options, context) => {

@@ -5,7 +5,7 @@ import { printLine } from '@trimaran/terminal/output'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
-import { flag, one } from '../options.ts'
+import { flag, single } from '../options.ts'
 import type { Script } from '../script.ts'
 
 /** kafka-log-dirs.sh prints partition sizes as JSON on the last line. */
@@ -15,8 +15,8 @@ export const logDirs: Script = {
   options: {
     ...clusterOptions,
     describe: flag('Show the directories.'),
-    'topic-list': one('Only these topics: orders,payments.'),
-    'broker-list': one('Only these brokers: 1,2.'),
+    'topic-list': single('Only these topics: orders,payments.'),
+    'broker-list': single('Only these brokers: 1,2.'),
   },
   run: async (options, context) => {
     const topics = options.list('topic-list')

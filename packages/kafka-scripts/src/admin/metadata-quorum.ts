@@ -4,7 +4,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
@@ -29,8 +29,8 @@ export const metadataQuorum: Script = {
     status: flag('With describe: a summary.'),
     replication: flag('With describe: the replication progress of each node.'),
     'human-readable': flag('With --replication: times as “12 ms ago”.'),
-    'controller-id': { ...one('The controller to add or remove.'), letter: 'i' },
-    'controller-directory-id': { ...one('The directory id of the controller.'), letter: 'd' },
+    'controller-id': { ...single('The controller to add or remove.'), letter: 'i' },
+    'controller-directory-id': { ...single('The directory id of the controller.'), letter: 'd' },
     'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {

@@ -10,19 +10,19 @@ import {
 } from '@trimaran/admin/offset-reset'
 import { leadersOf } from '@trimaran/admin/partitions'
 import { readText } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, single, type ScriptOptions } from '../options.ts'
 import { durationMs, parseDateTimeMs } from './times.ts'
 import { parseOffsetsFile, type OffsetFileEntry } from './offsets-file.ts'
 
 export const scenarioOptions = {
-  'to-offset': one('Reset to this offset.'),
+  'to-offset': single('Reset to this offset.'),
   'to-earliest': flag('Reset to the earliest offset.'),
   'to-latest': flag('Reset to the latest offset.'),
   'to-current': flag('Reset to the current offset.'),
-  'shift-by': one('Shift the current offset by this number, which may be negative.'),
-  'to-datetime': one('Reset to the first record at or after YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
-  'by-duration': one('Reset to the first record at or after this duration ago: PnDTnHnMnS.'),
-  'from-file': one('Reset to the offsets in a CSV file: topic,partition,offset.'),
+  'shift-by': single('Shift the current offset by this number, which may be negative.'),
+  'to-datetime': single('Reset to the first record at or after YYYY-MM-DDTHH:mm:SS.sss (UTC).'),
+  'by-duration': single('Reset to the first record at or after this duration ago: PnDTnHnMnS.'),
+  'from-file': single('Reset to the offsets in a CSV file: topic,partition,offset.'),
 }
 export type Scenario = keyof typeof scenarioOptions
 export const scenarios = Object.keys(scenarioOptions) as Scenario[]
@@ -36,7 +36,7 @@ export type ResetStrategy =
  * Parses the value or file of a reset scenario without connecting, so that invalid input fails
  * early.
  */
-export function choiceOf(options: ScriptOptions, scenario: Scenario): ResetStrategy {
+export function parseResetStrategy(options: ScriptOptions, scenario: Scenario): ResetStrategy {
   switch (scenario) {
     case 'to-earliest':
       return { kind: 'time', timestampMs: earliest }
@@ -80,10 +80,10 @@ export function resetFromLines(
  * that has no committed offset.
  */
 export async function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
-  const unread = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
-  if (reset.target.kind === 'shift' && unread !== undefined)
+  const uncommitted = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
+  if (reset.target.kind === 'shift' && uncommitted !== undefined)
     throw new UsageError(
-      `Cannot shift offset for partition ${unread} since there is no current committed offset`,
+      `Cannot shift offset for partition ${uncommitted} since there is no current committed offset`,
     )
   const leaders = await leadersOf(client, reset.partitions)
   const leaderless = reset.partitions.map(nameOf).filter(name => leaders.get(name) === -1)

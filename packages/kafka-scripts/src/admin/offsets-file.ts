@@ -23,39 +23,39 @@ interface Row {
  * Spreadsheets write semicolons in locales with a decimal comma, and tabs when cells are copied.
  */
 const separators = [',', ';', '\t']
-const titles = /^(?:group,)?topic,partition,(?:new-)?offset$/i
+const headerRow = /^(?:group,)?topic,partition,(?:new-)?offset$/i
 
 /**
  * Parses lines of `topic,partition,offset`, or of `group,topic,partition,offset`. One invalid line
  * rejects the file, because a partial reset is worse than none.
  */
 export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] {
-  const readings = separators.map(separator => rowsOf(text, separator))
-  const all = readings.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? readings[0] ?? []
-  const rows = all.filter(({ fields }, at) => at > 0 || !titles.test(fields.join(',')))
+  const parses = separators.map(separator => rowsOf(text, separator))
+  const all = parses.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? parses[0] ?? []
+  const rows = all.filter(({ fields }, at) => at > 0 || !headerRow.test(fields.join(',')))
   const [first] = rows
   const hasGroups = first?.fields.length === 4
   const lines = new Map<string, number>()
   return rows.map(({ line, fields }) => {
-    const bad = (why: string): Error => new UsageError(`${file}, line ${line}: ${why}.`)
+    const invalidLine = (reason: string): Error => new UsageError(`${file}, line ${line}: ${reason}.`)
     if (fields.length !== (hasGroups ? 4 : 3)) {
       const form = `${hasGroups ? 'group,' : ''}topic,partition,offset`
       const like = line === first?.line ? '' : ` (the format of line ${first?.line})`
-      throw bad(`"${fields.join(',')}" is not ${form}${like}`)
+      throw invalidLine(`"${fields.join(',')}" is not ${form}${like}`)
     }
     const [topic = '', partition, offset] = fields.slice(-3)
-    const numberOf = (what: string, digits = ''): number => {
+    const numberOf = (fieldName: string, digits = ''): number => {
       if (/^-?\d+$/.test(digits)) return Number(digits)
-      throw bad(`the ${what} "${digits}" is not an integer; use digits only`)
+      throw invalidLine(`the ${fieldName} "${digits}" is not an integer; use digits only`)
     }
-    if (topic === '') throw bad('the topic is missing')
+    if (topic === '') throw invalidLine('the topic is missing')
     const groupId = hasGroups ? (fields[0] ?? '') : null
-    const place = { groupId, topic, partition: numberOf('partition', partition) }
-    const key = JSON.stringify(place)
+    const entry = { groupId, topic, partition: numberOf('partition', partition) }
+    const key = JSON.stringify(entry)
     if (lines.has(key))
-      throw bad(`${topic}-${place.partition} already appears in line ${lines.get(key)}`)
+      throw invalidLine(`${topic}-${entry.partition} already appears in line ${lines.get(key)}`)
     lines.set(key, line)
-    return { ...place, offset: numberOf('offset', offset) }
+    return { ...entry, offset: numberOf('offset', offset) }
   })
 }
 

@@ -8,16 +8,16 @@ import {
   propose,
   parsePlan,
   parseTopicsToMove,
-  listIn,
+  parseJsonList,
   type Move,
 } from '@trimaran/admin/reassign-plan'
 import { printLine, messageOf } from '@trimaran/terminal/output'
 import { actionOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
-import { flag, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { knownTopic } from './groups.ts'
+import { requireTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { clearThrottles, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
 import { reassignmentState, startReassignments } from '@trimaran/admin/reassignment-control'
@@ -50,21 +50,21 @@ export const reassignPartitions: Script = {
     verify: flag('Show the status of the reassignment.'),
     cancel: flag('Cancel the reassignment.'),
     list: flag('List active reassignments.'),
-    [planOption]: one('The plan, as --generate prints it.'),
-    'topics-to-move-json-file': one('{"topics":[{"topic":"a"}],"version":1}'),
-    'broker-list': one('With --generate: the target brokers: 1,2,3.'),
+    [planOption]: single('The plan, as --generate prints it.'),
+    'topics-to-move-json-file': single('{"topics":[{"topic":"a"}],"version":1}'),
+    'broker-list': single('With --generate: the target brokers: 1,2,3.'),
     'disable-rack-aware': flag('With --generate: ignore broker racks.'),
     'disallow-replication-factor-change': flag(
       'Reject a plan that changes the replication factor.',
     ),
     additional: flag('Execute even if other reassignments are in progress.'),
-    throttle: one(
+    throttle: single(
       'With --execute: the reassignment throttle per broker and direction, in bytes per second.',
     ),
-    'replica-alter-log-dirs-throttle': noEffect(one('A broker has only one log directory.')),
+    'replica-alter-log-dirs-throttle': noEffect(single('A broker has only one log directory.')),
     'preserve-throttles': flag('Do not remove the throttles.'),
     timeout: noEffect(
-      one('It applies to moves between log directories, and a broker has only one.'),
+      single('It applies to moves between log directories, and a broker has only one.'),
     ),
   },
   run: async (options, context) => {
@@ -97,7 +97,7 @@ function executeAction(
 }
 
 const namesDirectories = (plan: string): boolean =>
-  listIn(plan, 'partitions', Error).some(item =>
+  parseJsonList(plan, 'partitions', Error).some(item =>
     [(item as { log_dirs?: unknown }).log_dirs ?? []].flat().some(each => each !== 'any'),
   )
 
@@ -123,17 +123,17 @@ async function generate(client: ClusterClient, options: ScriptOptions): Promise<
   const current = currentMoves(topics)
   const brokers = parseBrokers('--broker-list', options.need('broker-list'))
   const live = (await client.metadata([])).brokers
-  const placed = options.has('disable-rack-aware')
+  const targetBrokers = options.has('disable-rack-aware')
     ? live.map(each => ({ ...each, rack: null }))
     : live
-  const proposed = propose(current, brokers, { brokers: placed })
+  const proposed = propose(current, brokers, { brokers: targetBrokers })
   printLine(`Current partition replica assignment\n${planText(current)}\n`)
   printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
 }
 
-async function topicOf(client: ClusterClient, name: string): ReturnType<typeof knownTopic> {
+async function topicOf(client: ClusterClient, name: string): ReturnType<typeof requireTopic> {
   try {
-    return await knownTopic(client, name)
+    return await requireTopic(client, name)
   } catch (error) {
     if (error instanceof KafkaApiError && error.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
       throw new CliError(`Topic ${name} not found.`)
@@ -142,7 +142,7 @@ async function topicOf(client: ClusterClient, name: string): ReturnType<typeof k
 }
 
 /** Returns the current replicas of the partitions in a plan, omitting those that do not exist. */
-async function replicasNow(
+async function fetchCurrentReplicas(
   client: ClusterClient,
   plan: readonly Move[],
 ): Promise<ReadonlyMap<string, Move>> {
@@ -155,15 +155,15 @@ async function execute(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listReassignments(client, null)
-  if (moving.size > 0 && !options.has('additional'))
+  const inProgress = await listReassignments(client, null)
+  if (inProgress.size > 0 && !options.has('additional'))
     throw new CliError(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one.',
     )
   const live = (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
   const unknown = plan.flatMap(({ replicas }) => replicas).find(id => !live.includes(id))
   if (unknown !== undefined) throw new CliError(`Unknown broker id ${unknown}`)
-  const now = await replicasNow(client, plan)
+  const now = await fetchCurrentReplicas(client, plan)
   const absent = plan.filter(move => !now.has(nameOf(move)))
   if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
   const before = plan.flatMap(move => now.get(nameOf(move)) ?? [])
@@ -197,13 +197,13 @@ async function verify(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listReassignments(client, null)
-  const now = await replicasNow(client, plan)
+  const inProgress = await listReassignments(client, null)
+  const now = await fetchCurrentReplicas(client, plan)
   printLine('Status of partition reassignment:')
   for (const move of plan) {
     const name = nameOf(move)
     const current = now.get(name)?.replicas ?? []
-    const state = reassignmentState(move.replicas, current, moving.has(name))
+    const state = reassignmentState(move.replicas, current, inProgress.has(name))
     if (state === 'moving') printLine(`Reassignment of partition ${name} is still in progress.`)
     else if (state === 'done') printLine(`Reassignment of partition ${name} is completed.`)
     else
@@ -212,7 +212,7 @@ async function verify(
       )
   }
   printLine('')
-  if (moving.size === 0 && !options.has('preserve-throttles')) await clear(client, plan)
+  if (inProgress.size === 0 && !options.has('preserve-throttles')) await removeThrottles(client, plan)
 }
 
 async function cancel(
@@ -220,8 +220,8 @@ async function cancel(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listReassignments(client, plan)
-  const active = plan.filter(move => moving.has(nameOf(move)))
+  const inProgress = await listReassignments(client, plan)
+  const active = plan.filter(move => inProgress.has(nameOf(move)))
   if (active.length === 0) printLine('None of the specified partition reassignments are active.')
   else {
     // Unlike `cancelReassignments`, Kafka's tool fails for a reassignment that has just completed.
@@ -235,23 +235,23 @@ async function cancel(
     )
   }
   printLine('None of the specified partition moves are active.')
-  if (!options.has('preserve-throttles')) await clear(client, plan)
+  if (!options.has('preserve-throttles')) await removeThrottles(client, plan)
 }
 
 async function list(client: ClusterClient): Promise<void> {
-  const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
-  if (moving.length === 0) return printLine('No partition reassignments found.')
+  const inProgress = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  if (inProgress.length === 0) return printLine('No partition reassignments found.')
   printLine('Current partition reassignments:')
-  for (const { adding, removing, replicas, ...place } of moving) {
-    const part = (what: string, ids: readonly number[]): string =>
-      ids.length === 0 ? '' : ` ${what}: ${ids.join(',')}.`
+  for (const { adding, removing, replicas, ...topicPartition } of inProgress) {
+    const part = (label: string, ids: readonly number[]): string =>
+      ids.length === 0 ? '' : ` ${label}: ${ids.join(',')}.`
     printLine(
-      `${nameOf(place)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}`,
+      `${nameOf(topicPartition)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}`,
     )
   }
 }
 
-async function clear(client: ClusterClient, plan: readonly Move[]): Promise<void> {
+async function removeThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
   const topics = topicsOf(plan)
   const ids = await clearThrottles(client, topics)
   printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)

@@ -10,26 +10,26 @@ import { deleteShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-off
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
-import { flag, many, one, optional, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, optional, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { missing, paddedTable, without, type Row } from './columns.ts'
 import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
-import { choiceOf, fallbackWarnings, newOffsets, scenarioOptions } from './new-offsets.ts'
+import { parseResetStrategy, fallbackWarnings, newOffsets, scenarioOptions } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
 const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
-const ofReset = ['all-topics', ...scenarios, 'execute']
+const resetOptions = ['all-topics', ...scenarios, 'execute']
 
 /** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
-  list: { takes: ['state', 'timeout'], ignores: ['all-groups', 'dry-run', ...ofReset] },
+  list: { takes: ['state', 'timeout'], ignores: ['all-groups', 'dry-run', ...resetOptions] },
   describe: {
     takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
-    ignores: ['dry-run', ...ofReset],
+    ignores: ['dry-run', ...resetOptions],
   },
-  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: ofReset },
-  'reset-offsets': { needs: ['group'], takes: ['timeout', 'topic', 'dry-run', ...ofReset] },
-  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: ofReset },
+  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: resetOptions },
+  'reset-offsets': { needs: ['group'], takes: ['timeout', 'topic', 'dry-run', ...resetOptions] },
+  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: resetOptions },
 }
 type Work = (client: ClusterClient) => Promise<void>
 
@@ -44,9 +44,9 @@ export const shareGroups: Script = {
     delete: flag('Delete groups that have no members.'),
     'reset-offsets': flag('Reset the offsets of an inactive group.'),
     'delete-offsets': flag("Delete a group's offsets for a topic."),
-    group: many('The group; --describe and --delete take several.'),
+    group: repeatable('The group; --describe and --delete take several.'),
     'all-groups': flag('Every share group.'),
-    topic: many('A topic; with --reset-offsets also some of its partitions: jobs:0,1.'),
+    topic: repeatable('A topic; with --reset-offsets also some of its partitions: jobs:0,1.'),
     'all-topics': flag('All topics for which the group has offsets.'),
     members: flag('With --describe: show the members.'),
     offsets: flag('With --describe: show the offsets (default).'),
@@ -55,11 +55,11 @@ export const shareGroups: Script = {
     ...Object.fromEntries(scenarios.map(name => [name, scenarioOptions[name]])),
     execute: flag('Apply the reset.'),
     'dry-run': flag('Show the changes without applying them.'),
-    timeout: one('How long to wait for the cluster, in milliseconds.'),
+    timeout: single('How long to wait for the cluster, in milliseconds.'),
   },
   run: async (options, context) => {
     const action = actionOf(options, actions)
-    const work = workOf(action, options)
+    const work = parseOperation(action, options)
     const waitMs = options.wholeNumber('timeout')
     try {
       await withCluster(options, context, work, waitMs === undefined ? {} : { waitMs })
@@ -67,8 +67,8 @@ export const shareGroups: Script = {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
-      const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
-      printLine(`\nError: Executing share group command failed due to ${printable(why)}`)
+      const reason = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
+      printLine(`\nError: Executing share group command failed due to ${printable(reason)}`)
     }
     return 0
   },
@@ -78,13 +78,13 @@ const listedShareGroups = async (client: ClusterClient) =>
   (await listedGroups(client)).filter(({ type }) => type === 'Share')
 
 /** Validates the options before connecting, and returns the operation to run. */
-function workOf(action: keyof typeof actions, options: ScriptOptions): Work {
-  if (action === 'list') return listing(options)
+function parseOperation(action: keyof typeof actions, options: ScriptOptions): Work {
+  if (action === 'list') return listOperation(options)
   if (action === 'reset-offsets' || action === 'delete-offsets') {
     if (options.all('group').length > 1) throw new UsageError(`--${action} takes only one --group.`)
     const groupId = options.need('group')
     return action === 'reset-offsets'
-      ? resetting(groupId, options)
+      ? resetOperation(groupId, options)
       : client => removeOffsets(client, groupId, options)
   }
   if (atMostOneOf(options, groupScope) === undefined)
@@ -100,7 +100,7 @@ function workOf(action: keyof typeof actions, options: ScriptOptions): Work {
   return async client => describe(client, await groupIds(client), options)
 }
 
-function listing(options: ScriptOptions): Work {
+function listOperation(options: ScriptOptions): Work {
   const wanted = filterOf(options, 'state', 'Stable,Dead,Empty')
   return async client => {
     const groups = (await listedShareGroups(client)).filter(
@@ -131,19 +131,19 @@ async function describe(
     const group = await shareGroup(client, groupId)
     if (group === null)
       throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
-    const isOfOffsets = !options.has('members') && !options.has('state')
-    if (group.state === 'Empty' && !isOfOffsets)
+    const showsOffsets = !options.has('members') && !options.has('state')
+    if (group.state === 'Empty' && !showsOffsets)
       process.stderr.write(`\nShare group '${printable(groupId)}' has no active members.\n`)
-    const { head, widths, verbose, rows } = isOfOffsets
+    const { head, widths, verbose, rows } = showsOffsets
       ? await offsetTable(client, groupId)
       : (options.has('members') ? memberTable : stateTable)(group)
     if (rows.length === 0) {
-      if (isOfOffsets)
+      if (showsOffsets)
         process.stderr.write(`\nShare group '${printable(groupId)}' has no offset information.\n`)
       continue
     }
-    const [least = [], ...shown] = without([widths, head, ...rows], ...(isVerbose ? [] : verbose))
-    printLine(`\n${paddedTable(least.map(Number), shown).join('\n')}`)
+    const [minWidths = [], ...shown] = without([widths, head, ...rows], ...(isVerbose ? [] : verbose))
+    printLine(`\n${paddedTable(minWidths.map(Number), shown).join('\n')}`)
   }
 }
 
@@ -185,12 +185,12 @@ const memberTable = ({ groupId, members }: DescribedGroup): Table => ({
 
 function stateTable(group: DescribedGroup): Table {
   const { groupId, coordinator, state, epoch, assignmentEpoch, members } = group
-  const place = `${coordinator.address}  (${coordinator.nodeId})`
+  const coordinatorText = `${coordinator.address}  (${coordinator.nodeId})`
   return {
     head: 'GROUP,COORDINATOR (ID),STATE,GROUP-EPOCH,ASSIGNMENT-EPOCH,#MEMBERS'.split(','),
     widths: [15, 25, 15, 12, 17, 0],
     verbose: [3, 4],
-    rows: [[groupId, place, state, epoch ?? missing, assignmentEpoch ?? missing, members.length]],
+    rows: [[groupId, coordinatorText, state, epoch ?? missing, assignmentEpoch ?? missing, members.length]],
   }
 }
 
@@ -215,11 +215,11 @@ async function remove(
   printDeletions('share', await Promise.all(outcomes))
 }
 
-function resetting(groupId: string, options: ScriptOptions): Work {
+function resetOperation(groupId: string, options: ScriptOptions): Work {
   if (atMostOneOf(options, ['execute', 'dry-run']) === undefined)
     throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   const scenario = atMostOneOf(options, scenarios)
-  const target = scenario && choiceOf(options, scenario)
+  const target = scenario && parseResetStrategy(options, scenario)
   if (target === undefined || target.kind === 'file')
     throw new UsageError(
       'Option [reset-offsets] takes one of these options: [to-datetime], [to-earliest], [to-latest]',

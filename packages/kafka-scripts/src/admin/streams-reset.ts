@@ -11,9 +11,9 @@ import { throwIfError } from '../errors.ts'
 import {
   flag,
   hosts,
-  many,
+  repeatable,
   noEffect,
-  one,
+  single,
   optional,
   printNotice,
   type ScriptOptions,
@@ -21,7 +21,7 @@ import {
 import type { Script } from '../script.ts'
 import { consumerGroup, partitionsNamed } from './groups.ts'
 import {
-  choiceOf,
+  parseResetStrategy,
   fallbackWarnings,
   newOffsets,
   resetFromLines,
@@ -36,14 +36,14 @@ export const streamsReset: Script = {
   options: {
     ...clusterOptions,
     'bootstrap-server': { ...hosts('The brokers to connect to.'), alias: 'bootstrap-servers' },
-    'command-config': { ...one('A properties file for the client.'), alias: 'config-file' },
+    'command-config': { ...single('A properties file for the client.'), alias: 'config-file' },
     zookeeper: optional(
       'Accepted for compatibility with Kafka 0.x and later. The value is optional.',
     ),
-    'application-id': one('The application.id.'),
-    'input-topics': many('The input topics, whose offsets are reset: a,b.'),
-    'intermediate-topics': many('The intermediate topics, whose offsets are moved to the end.'),
-    'internal-topics': many('Delete only these internal topics.'),
+    'application-id': single('The application.id.'),
+    'input-topics': repeatable('The input topics, whose offsets are reset: a,b.'),
+    'intermediate-topics': repeatable('The intermediate topics, whose offsets are moved to the end.'),
+    'internal-topics': repeatable('Delete only these internal topics.'),
     ...scenarioOptions,
     'to-earliest': flag('Reset to the earliest offset (default).'),
     'dry-run': flag('Show the changes without applying them.'),
@@ -54,7 +54,7 @@ export const streamsReset: Script = {
     const groupId = options.need('application-id')
     if (groupId === '') throw new UsageError('--application-id is empty.')
     const scenario = atMostOneOf(options, scenarios)
-    const choice = choiceOf(options, scenario ?? 'to-earliest')
+    const choice = parseResetStrategy(options, scenario ?? 'to-earliest')
     if (scenario !== undefined && !options.has('input-topics'))
       printNotice(`--${scenario} has no effect without --input-topics.`)
     // An empty --internal-topics, as from an unset shell variable, must not select all topics.
@@ -72,8 +72,8 @@ export const streamsReset: Script = {
           '----Dry run displays the actions which will be performed when running Streams Reset Tool----',
         )
       const allFound = await resetTopics(client, application, choice)
-      const how = options.has('internal-topics') ? 'specified' : 'inferred'
-      printLine(`Deleting ${how} internal topics [${internal.join(', ')}]`)
+      const selection = options.has('internal-topics') ? 'specified' : 'inferred'
+      printLine(`Deleting ${selection} internal topics [${internal.join(', ')}]`)
       if (!options.has('dry-run') && internal.length > 0)
         for (const each of await deleteTopics(client, internal)) throwIfError(each)
       printLine('Done.')
@@ -107,10 +107,10 @@ async function checkStopped(
 async function resetTopics(
   client: ClusterClient,
   { groupId, options, known }: Application,
-  ofInput: ResetStrategy,
+  inputStrategy: ResetStrategy,
 ): Promise<boolean> {
   const kinds = [
-    { kind: 'input', choice: ofInput, what: 'Reset-offsets' },
+    { kind: 'input', choice: inputStrategy, what: 'Reset-offsets' },
     { kind: 'intermediate', choice: { kind: 'time', timestampMs: latest }, what: 'Seek-to-end' },
   ] as const
   const requested = kinds.map(each => ({ ...each, topics: options.list(`${each.kind}-topics`) }))

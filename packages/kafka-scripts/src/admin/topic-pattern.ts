@@ -12,7 +12,7 @@ export function topicPattern(text: string): RegExp {
   const flags = expression.startsWith('(?i)') ? 'i' : ''
   try {
     // Compile it unwrapped first, because `a)|(b` would be valid inside the parentheses.
-    const { source } = new RegExp(translated(expression.replace(/^\(\?i\)/, ''), flags))
+    const { source } = new RegExp(translateJavaRegex(expression.replace(/^\(\?i\)/, ''), flags))
     return new RegExp(`^(?:${source})$`, flags)
   } catch (error) {
     throw new Error(`${text} is an invalid regex. ${(error as Error).message}`, { cause: error })
@@ -50,7 +50,7 @@ const tokenPattern = /\\Q(.*?)(?:\\E|$)|\\[pP](?:\{\w*\}|\w)|\\.|\{\d+\}|./gs
 
 const quoted = (text: string): string => text.replaceAll(/[^\w]/g, String.raw`\$&`)
 
-function translated(expression: string, flags: string): string {
+function translateJavaRegex(expression: string, flags: string): string {
   // A stack: the expression itself, followed by the character classes that are still open.
   const open = ['']
   const add = (text: string): void => void open.push((open.pop() ?? '') + text)

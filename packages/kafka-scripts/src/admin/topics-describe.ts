@@ -66,18 +66,18 @@ export async function describeTopics(
   const lines: string[] = []
   for (const topic of found) {
     const settings = configs.get(topic.name ?? '') ?? []
-    const own = settings.filter(({ isDefault }) => !isDefault)
+    const overrides = settings.filter(({ isDefault }) => !isDefault)
     const minInSync = Number(
       settings.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1,
     )
     const partitions = topic.partitions
       .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
       .map(partition => rowOf(topic, partition, details))
-    const isListed = !options.has('topics-with-overrides') || own.length > 0
-    if (!hasFilter(options) && isListed) lines.push(topicLine(topic, partitions, own))
+    const isListed = !options.has('topics-with-overrides') || overrides.length > 0
+    if (!hasFilter(options) && isListed) lines.push(topicLine(topic, partitions, overrides))
     if (options.has('topics-with-overrides')) continue
-    const about = { options, live, minInSync }
-    lines.push(...partitions.filter(row => isWanted(row, about)).map(partitionLine))
+    const filterContext = { options, live, minInSync }
+    lines.push(...partitions.filter(row => isWanted(row, filterContext)).map(partitionLine))
   }
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
@@ -132,13 +132,13 @@ function rowOf(
   return { topic, partition, replicationFactor, eligible, lastEligible, move }
 }
 
-function topicLine(topic: TopicMetadata, [first]: readonly Row[], own: readonly Config[]): string {
+function topicLine(topic: TopicMetadata, [first]: readonly Row[], overrides: readonly Config[]): string {
   const fields = [
     `Topic: ${topic.name}`,
     ...(topic.topicId === zeroUuid ? [] : [`TopicId: ${topic.topicId}`]),
     `PartitionCount: ${topic.partitions.length}`,
     `ReplicationFactor: ${first?.replicationFactor ?? 0}`,
-    `Configs: ${own.map(({ name, value }) => printable(`${name}=${value}`)).join(',')}`,
+    `Configs: ${overrides.map(({ name, value }) => printable(`${name}=${value}`)).join(',')}`,
   ]
   return fields.join('\t')
 }
@@ -165,13 +165,13 @@ function partitionLine({ topic, partition, eligible, lastEligible, move }: Row):
 
 function isWanted(
   { partition: { leaderId, isrNodes }, replicationFactor }: Row,
-  about: {
+  filterContext: {
     readonly options: ScriptOptions
     readonly live: ReadonlySet<number>
     readonly minInSync: number
   },
 ): boolean {
-  const { options, live, minInSync } = about
+  const { options, live, minInSync } = filterContext
   if (!hasFilter(options)) return true
   return (
     (options.has('under-replicated-partitions') && isrNodes.length < replicationFactor) ||

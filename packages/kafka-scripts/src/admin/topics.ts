@@ -5,7 +5,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { actionOf, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, throwIfError } from '../errors.ts'
-import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { describeTopics, filters } from './topics-describe.ts'
@@ -57,15 +57,15 @@ export const topics: Script = {
     create: flag('Create a topic.'),
     alter: flag('Change the number of partitions.'),
     delete: flag('Delete a topic.'),
-    topic: one('The topic. Except with --create, a regular expression.'),
-    'topic-id': one('The topic to describe, by its id.'),
-    partitions: one('The number of partitions (default: the cluster default).'),
-    'replication-factor': one(
+    topic: single('The topic. Except with --create, a regular expression.'),
+    'topic-id': single('The topic to describe, by its id.'),
+    partitions: single('The number of partitions (default: the cluster default).'),
+    'replication-factor': single(
       'The number of replicas per partition (default: the cluster default).',
     ),
-    'replica-assignment': one('The brokers of each partition: 1:2,2:3.'),
-    config: many('A config for the new topic: name=value.'),
-    'delete-config': many('A config to reset to its default (Kafka 1.x and 2.x).'),
+    'replica-assignment': single('The brokers of each partition: 1:2,2:3.'),
+    config: repeatable('A config for the new topic: name=value.'),
+    'delete-config': repeatable('A config to reset to its default (Kafka 1.x and 2.x).'),
     'if-exists': flag('Do not fail if the topic does not exist.'),
     'if-not-exists': flag('Do not fail if the topic already exists.'),
     'exclude-internal': flag('Exclude internal topics such as __consumer_offsets.'),
@@ -76,7 +76,7 @@ export const topics: Script = {
     ),
     'at-min-isr-partitions': flag('Only partitions whose ISR size equals min.insync.replicas.'),
     'topics-with-overrides': flag('Only topics with config overrides.'),
-    [pageSize]: noEffect(one('All partitions are shown, regardless of the response size.')),
+    [pageSize]: noEffect(single('All partitions are shown, regardless of the response size.')),
     force: noEffect(flag('This script never prompts for confirmation.')),
     'disable-rack-aware': noEffect(flag('The controller places the replicas.')),
   },

@@ -11,7 +11,7 @@ import { describeTransaction, fenceProducer, listTransactions } from '@trimaran/
 import { printLine } from '@trimaran/terminal/output'
 import { commandOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { one, printNotice, type ScriptOptions } from '../options.ts'
+import { single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
 
@@ -24,17 +24,17 @@ const timeoutMinutesMax = 15
  */
 const fenceTimeoutMs = 30_000
 
-const ofPartition = ['topic', 'partition']
-const ofProducer = ['producer-id', 'producer-epoch', 'coordinator-epoch']
+const partitionOptions = ['topic', 'partition']
+const producerOptions = ['producer-id', 'producer-epoch', 'coordinator-epoch']
 const commands = {
   // Kafka's tool accepts --transactional-id here as an abbreviation of --transactional-id-pattern.
   list: { run: list, takes: ['duration-filter', 'transactional-id-pattern', 'transactional-id'] },
   describe: { run: describe, needs: ['transactional-id'] },
-  'describe-producers': { run: producers, needs: ofPartition, takes: ['broker-id'] },
-  abort: { run: abort, needs: ofPartition, takes: ['start-offset', ...ofProducer] },
+  'describe-producers': { run: producers, needs: partitionOptions, takes: ['broker-id'] },
+  abort: { run: abort, needs: partitionOptions, takes: ['start-offset', ...producerOptions] },
   'find-hanging': {
     run: findHanging,
-    takes: [...ofPartition, 'broker-id', 'max-transaction-timeout'],
+    takes: [...partitionOptions, 'broker-id', 'max-transaction-timeout'],
   },
   forceTerminateTransaction: { run: terminate, needs: ['transactional-id'] },
 }
@@ -49,21 +49,21 @@ export const transactions: Script = {
   commands,
   options: {
     ...clusterOptions,
-    'transactional-id': { ...one('The id to describe or to fence.'), alias: 'transactionalId' },
-    'duration-filter': one(
+    'transactional-id': { ...single('The id to describe or to fence.'), alias: 'transactionalId' },
+    'duration-filter': single(
       'List only transactions that have been running longer than this, in milliseconds.',
     ),
-    'transactional-id-pattern': one('List only ids that match this regular expression.'),
-    topic: one('The topic to inspect.'),
-    partition: one('The partition to inspect.'),
-    'broker-id': one('Query the replicas on this broker instead of the leaders.'),
-    'max-transaction-timeout': one(
+    'transactional-id-pattern': single('List only ids that match this regular expression.'),
+    topic: single('The topic to inspect.'),
+    partition: single('The partition to inspect.'),
+    'broker-id': single('Query the replicas on this broker instead of the leaders.'),
+    'max-transaction-timeout': single(
       'Find only transactions that have been idle for this many minutes (default: 15).',
     ),
-    'start-offset': one('Abort the transaction that starts at this offset.'),
-    'producer-id': one('Instead of --start-offset: abort the transaction of this producer.'),
-    'producer-epoch': one('The epoch of that producer.'),
-    'coordinator-epoch': one("The coordinator epoch of that producer's last transaction marker."),
+    'start-offset': single('Abort the transaction that starts at this offset.'),
+    'producer-id': single('Instead of --start-offset: abort the transaction of this producer.'),
+    'producer-epoch': single('The epoch of that producer.'),
+    'coordinator-epoch': single("The coordinator epoch of that producer's last transaction marker."),
   },
   run: (options, context) => {
     const command = commands[commandOf(options, commands)]
@@ -74,7 +74,7 @@ export const transactions: Script = {
 const printTable = (head: string, rows: readonly (readonly (string | number)[])[]): void =>
   printLine(tabbedTable([head.split(' '), ...rows]))
 
-function needNumber(options: ScriptOptions, name: string): number {
+function requireNumber(options: ScriptOptions, name: string): number {
   const value = options.wholeNumber(name)
   if (value === undefined) throw new UsageError(`Missing required argument --${name}`)
   return value
@@ -82,7 +82,7 @@ function needNumber(options: ScriptOptions, name: string): number {
 
 const partitionIn = (options: ScriptOptions): AssignedPartition => ({
   topic: options.need('topic'),
-  partition: needNumber(options, 'partition'),
+  partition: requireNumber(options, 'partition'),
 })
 
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
@@ -107,11 +107,11 @@ async function describe(client: ClusterClient, options: ScriptOptions): Promise<
   const { coordinator, producerId, producerEpoch, state, timeoutMs, startedMs, partitions } =
     await describeTransaction(client, id)
   const times = startedMs === null ? ['None', 'None'] : [startedMs, Date.now() - startedMs]
-  const due = partitions.map(nameOf).join()
+  const partitionList = partitions.map(nameOf).join()
   printTable(
     'CoordinatorId TransactionalId ProducerId ProducerEpoch TransactionState TransactionTimeoutMs ' +
       'CurrentTransactionStartTimeMs TransactionDurationMs TopicPartitions',
-    [[coordinator, id, producerId, producerEpoch, state, timeoutMs, ...times, due]],
+    [[coordinator, id, producerId, producerEpoch, state, timeoutMs, ...times, partitionList]],
   )
 }
 
@@ -138,13 +138,13 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
     throw new UsageError('find-hanging needs --topic or --broker-id.')
   if (topic === undefined && partition !== undefined)
     throw new UsageError('--partition needs --topic.')
-  const quietMs = (options.wholeNumber('max-transaction-timeout') ?? timeoutMinutesMax) * minuteMs
+  const idleMsMin = (options.wholeNumber('max-transaction-timeout') ?? timeoutMinutesMax) * minuteMs
   const open = await openTransactions(client, { topic, partition, brokerId })
   const nowMs = Date.now()
   printTable(
     'Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)',
     open
-      .filter(each => hangs(each) && nowMs - each.lastTimestampMs > quietMs)
+      .filter(each => hangs(each) && nowMs - each.lastTimestampMs > idleMsMin)
       .map(each => [
         each.topic,
         each.partition,
@@ -163,17 +163,17 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
  * `trimaran transactions abort` does.
  */
 async function abort(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const place = partitionIn(options)
+  const topicPartition = partitionIn(options)
   const startOffset = options.wholeNumber('start-offset')
   if (startOffset !== undefined) {
-    for (const name of ofProducer.filter(each => options.has(each)))
+    for (const name of producerOptions.filter(each => options.has(each)))
       printNotice(`--${name} has no effect with --start-offset.`)
-    const found = (await describeProducers(client, place)).find(
+    const found = (await describeProducers(client, topicPartition)).find(
       each => each.startOffset === startOffset,
     )
     if (found !== undefined) return writeAbortMarker(client, found)
     throw new CliError(
-      `Could not find any open transactions starting at offset ${startOffset} on partition ${nameOf(place)}`,
+      `Could not find any open transactions starting at offset ${startOffset} on partition ${nameOf(topicPartition)}`,
     )
   }
   if (!options.has('producer-id'))
@@ -181,10 +181,10 @@ async function abort(client: ClusterClient, options: ScriptOptions): Promise<voi
       'abort needs --start-offset, or --producer-id, --producer-epoch and --coordinator-epoch.',
     )
   return writeAbortMarker(client, {
-    ...place,
-    producerId: needNumber(options, 'producer-id'),
-    producerEpoch: needNumber(options, 'producer-epoch'),
-    coordinatorEpoch: needNumber(options, 'coordinator-epoch'),
+    ...topicPartition,
+    producerId: requireNumber(options, 'producer-id'),
+    producerEpoch: requireNumber(options, 'producer-epoch'),
+    coordinatorEpoch: requireNumber(options, 'coordinator-epoch'),
   })
 }
 

@@ -1,6 +1,6 @@
 import { ClusterClient, type ConsumedRecord } from '@trimaran/client'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
-import { flag, many, noEffect, one, type OptionTable, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, type OptionTable, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -18,12 +18,12 @@ const lines = ['consumer-property', 'command-property'] as const
 const fetchWaitMs = 500
 
 export const formatterOptions: OptionTable = {
-  formatter: one("The class name of one of Kafka's built-in formatters."),
-  'formatter-property': many('A formatter property: print.key=true, key.separator=: …'),
-  property: many('The name of --formatter-property before Kafka 4.x.'),
-  'formatter-config': one('A properties file for the formatter.'),
-  'key-deserializer': one("The class name of one of Kafka's built-in deserializers, for keys."),
-  'value-deserializer': one("The class name of one of Kafka's built-in deserializers, for values."),
+  formatter: single("The class name of one of Kafka's built-in formatters."),
+  'formatter-property': repeatable('A formatter property: print.key=true, key.separator=: …'),
+  property: repeatable('The name of --formatter-property before Kafka 4.x.'),
+  'formatter-config': single('A properties file for the formatter.'),
+  'key-deserializer': single("The class name of one of Kafka's built-in deserializers, for keys."),
+  'value-deserializer': single("The class name of one of Kafka's built-in deserializers, for values."),
 }
 
 /** kafka-console-consumer.sh prints the records of topics. */
@@ -31,28 +31,28 @@ export const consoleConsumer: Script = {
   purpose: 'Reads topics and prints their records.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to read.'),
-    include: one('Consume all topics that match this regular expression.'),
-    whitelist: one('The name of --include before Kafka 3.x.'),
-    blacklist: one(
+    topic: single('The topic to read.'),
+    include: single('Consume all topics that match this regular expression.'),
+    whitelist: single('The name of --include before Kafka 3.x.'),
+    blacklist: single(
       'Consume all topics except those that match this regular expression (Kafka 1.x).',
     ),
-    partition: one('Consume only this partition.'),
-    offset: one('With --partition: the start offset, as earliest, latest or a number.'),
+    partition: single('Consume only this partition.'),
+    offset: single('With --partition: the start offset, as earliest, latest or a number.'),
     'from-beginning': flag(
       'Start at the earliest offset, unless the group has a committed offset.',
     ),
-    group: one('The consumer group; its offsets are committed.'),
-    'max-messages': one('Exit after this many records.'),
-    'timeout-ms': one('Exit if no record arrives for this many milliseconds.'),
-    'isolation-level': one(
+    group: single('The consumer group; its offsets are committed.'),
+    'max-messages': single('Exit after this many records.'),
+    'timeout-ms': single('Exit if no record arrives for this many milliseconds.'),
+    'isolation-level': single(
       'read_uncommitted, or read_committed to skip open and aborted transactions.',
     ),
     'skip-message-on-error': flag('Skip records that cannot be formatted instead of exiting.'),
     ...formatterOptions,
-    'consumer-property': many('A consumer property: auto.offset.reset=earliest …'),
-    'command-property': many('Same as --consumer-property.'),
-    'consumer.config': one('A properties file for the consumer.'),
+    'consumer-property': repeatable('A consumer property: auto.offset.reset=earliest …'),
+    'command-property': repeatable('Same as --consumer-property.'),
+    'consumer.config': single('A properties file for the consumer.'),
     'enable-systest-events': flag('Print shutdown_complete when the consumer exits.'),
     'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
     'delete-consumer-offsets': noEffect(
@@ -61,7 +61,7 @@ export const consoleConsumer: Script = {
     'csv-reporter-enabled': noEffect(
       flag('Accepted for compatibility with Kafka 1.x and earlier.'),
     ),
-    'metrics-dir': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'metrics-dir': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
     const settings = settingsOf(options, { files, lines })

@@ -2,7 +2,7 @@ import { ClusterClient, type Delivery } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { linesOf } from '@trimaran/terminal/lines'
 import { clusterFor, clusterOptions } from '../cluster.ts'
-import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
 import { logLine } from './log.ts'
@@ -23,33 +23,33 @@ export const consoleProducer: Script = {
   purpose: 'Reads lines from standard input and writes each to a topic.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to write to. It is created if the brokers allow auto-creation.'),
-    'reader-property': many('A line reader property: parse.key=true, key.separator=: …'),
-    property: many('The name of --reader-property before Kafka 4.x.'),
-    'reader-config': one('A properties file for the line reader.'),
-    'line-reader': one("The line reader class. Only Kafka's LineMessageReader is supported."),
-    'producer-property': many('A producer property: acks=all, compression.type=gzip …'),
-    'command-property': many('Same as --producer-property.'),
-    'producer.config': one('A properties file for the producer.'),
-    'request-required-acks': one('The required acknowledgements: all (-1), 1 or 0.'),
+    topic: single('The topic to write to. It is created if the brokers allow auto-creation.'),
+    'reader-property': repeatable('A line reader property: parse.key=true, key.separator=: …'),
+    property: repeatable('The name of --reader-property before Kafka 4.x.'),
+    'reader-config': single('A properties file for the line reader.'),
+    'line-reader': single("The line reader class. Only Kafka's LineMessageReader is supported."),
+    'producer-property': repeatable('A producer property: acks=all, compression.type=gzip …'),
+    'command-property': repeatable('Same as --producer-property.'),
+    'producer.config': single('A properties file for the producer.'),
+    'request-required-acks': single('The required acknowledgements: all (-1), 1 or 0.'),
     'compression-codec': optional('none, gzip (if no value is given), snappy, lz4 or zstd.'),
     sync: flag('Send one record at a time and wait for its acknowledgement.'),
-    'batch-size': one('The batch size in bytes.'),
-    'max-partition-memory-bytes': one('Same as --batch-size.'),
-    'max-block-ms': one('How long to wait for the brokers and topic metadata, in milliseconds.'),
-    timeout: noEffect(one('Records are sent as soon as the input pauses.')),
-    'message-send-max-retries': noEffect(one('Records are retried until the delivery timeout.')),
-    'retry-backoff-ms': noEffect(one('It applies only to the Java client.')),
-    'request-timeout-ms': noEffect(one('It applies only to the Java client.')),
-    'metadata-expiry-ms': noEffect(one('It applies only to the Java client.')),
-    'max-memory-bytes': noEffect(one('It applies only to the Java client.')),
-    'socket-buffer-size': noEffect(one('It applies only to the Java client.')),
-    'queue-size': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'batch-size': single('The batch size in bytes.'),
+    'max-partition-memory-bytes': single('Same as --batch-size.'),
+    'max-block-ms': single('How long to wait for the brokers and topic metadata, in milliseconds.'),
+    timeout: noEffect(single('Records are sent as soon as the input pauses.')),
+    'message-send-max-retries': noEffect(single('Records are retried until the delivery timeout.')),
+    'retry-backoff-ms': noEffect(single('It applies only to the Java client.')),
+    'request-timeout-ms': noEffect(single('It applies only to the Java client.')),
+    'metadata-expiry-ms': noEffect(single('It applies only to the Java client.')),
+    'max-memory-bytes': noEffect(single('It applies only to the Java client.')),
+    'socket-buffer-size': noEffect(single('It applies only to the Java client.')),
+    'queue-size': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
     'queue-enqueuetimeout-ms': noEffect(
-      one('Accepted for compatibility with Kafka 1.x and earlier.'),
+      single('Accepted for compatibility with Kafka 1.x and earlier.'),
     ),
-    'key-serializer': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
-    'value-serializer': noEffect(one('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'key-serializer': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
+    'value-serializer': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
     'old-producer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {

@@ -10,13 +10,13 @@ import { UsageError } from '@trimaran/common/tool'
 import { messageOf, writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { formatterOf, formatterOptions, printAll, printSummary } from './console-consumer.ts'
 import { groupOf } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
-import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
 import { namedTopics } from './topic-search.ts'
 
 const files = ['consumer-config', 'command-config'] as const
@@ -30,17 +30,17 @@ export const consoleShareConsumer: Script = {
   purpose: 'Reads a topic as a member of a share group and prints its records.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to read.'),
-    group: one(`The share group (default: ${defaultName}).`),
-    'max-messages': one('Exit after this many records.'),
-    'timeout-ms': one('Exit if no record arrives for this many milliseconds.'),
+    topic: single('The topic to read.'),
+    group: single(`The share group (default: ${defaultName}).`),
+    'max-messages': single('Exit after this many records.'),
+    'timeout-ms': single('Exit if no record arrives for this many milliseconds.'),
     release: flag('Release each record after printing it, so that it is delivered again.'),
     reject: flag('Reject each record after printing it.'),
     'reject-message-on-error': flag('Reject records that cannot be formatted instead of exiting.'),
     ...formatterOptions,
-    'command-property': many('A consumer property: max.poll.records=1 …'),
-    'consumer-property': many('Same as --command-property.'),
-    'consumer-config': one('A properties file for the consumer.'),
+    'command-property': repeatable('A consumer property: max.poll.records=1 …'),
+    'consumer-property': repeatable('Same as --command-property.'),
+    'consumer-config': single('A properties file for the consumer.'),
     'enable-systest-events': flag('Print shutdown_complete when the consumer exits.'),
   },
   run: async (options, context) => {
@@ -52,7 +52,7 @@ export const consoleShareConsumer: Script = {
       messages: options.limit('max-messages'),
       timeoutMs: options.limit('timeout-ms'),
     }
-    const printer = new QueuePrinter(await formatterOf(options), options)
+    const printer = new ShareRecordPrinter(await formatterOf(options), options)
     const clientOptions = {
       ...(await clusterFor(options, context, settings)),
       clientId: settings.get('client.id') ?? defaultName,
@@ -71,7 +71,7 @@ export const consoleShareConsumer: Script = {
       if ((await stop.orDone(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
         await printAll({ poll, print: records => printer.print(records, consumer) }, stop, limits)
     } finally {
-      warnOf(await consumer.close())
+      warnAboutFailures(await consumer.close())
       await client.close()
       printSummary(options, printer.count)
     }
@@ -88,11 +88,11 @@ const groupKeys = {
 }
 
 function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): void {
-  for (const [own, ofGroup] of Object.entries(groupKeys)) {
-    const name = [own, ofGroup].find(each => settings.has(each))
+  for (const [consumerKey, groupKey] of Object.entries(groupKeys)) {
+    const name = [consumerKey, groupKey].find(each => settings.has(each))
     if (name === undefined) continue
     throw new UsageError(
-      `${name} cannot be set by a share consumer. Set it for the group: kafka-configs.sh --alter --entity-type groups --entity-name ${groupId} --add-config ${ofGroup}=${settings.get(name)}`,
+      `${name} cannot be set by a share consumer. Set it for the group: kafka-configs.sh --alter --entity-type groups --entity-name ${groupId} --add-config ${groupKey}=${settings.get(name)}`,
     )
   }
   warnUnsupported(settings, ['client.id', 'group.id', 'max.poll.records'])
@@ -103,13 +103,13 @@ function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): 
  * attempt.
  */
 function maxRecordsOf(settings: ReadonlyMap<string, string>, messages: number): number | undefined {
-  const set = wholeSetting(settings, 'max.poll.records')
+  const set = integerSetting(settings, 'max.poll.records')
   if (set === 0) throw new UsageError('max.poll.records must be at least 1.')
   return messages < (set ?? pollRecordsMax) ? Math.max(1, messages) : set
 }
 
 /** Acknowledges a record only once it is written, since the queue may never deliver it again. */
-class QueuePrinter {
+class ShareRecordPrinter {
   readonly #format: Formatter
   readonly #type: AcknowledgeType
   readonly #rejectsOnError: boolean
@@ -142,12 +142,12 @@ class QueuePrinter {
     } finally {
       if (await writeOut(Buffer.concat([...texts.values()])))
         for (const record of texts.keys()) consumer.acknowledge(record, this.#type)
-      warnOf(await consumer.commit())
+      warnAboutFailures(await consumer.commit())
     }
   }
 }
 
-function warnOf(failures: readonly AcknowledgeFailure[]): void {
+function warnAboutFailures(failures: readonly AcknowledgeFailure[]): void {
   for (const { topic, partition, reason } of failures) {
     const name = partitionName(topic, partition)
     logLine('WARN', `Records of ${name} were not acknowledged and may be redelivered: ${reason}`)

@@ -3,10 +3,10 @@ import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { atMostOneOf } from '../actions.ts'
 import { clusterFor, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
-import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -17,24 +17,24 @@ export const consumerPerfTest: Script = {
   purpose: 'Measures consumer throughput.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to read.'),
-    include: one('Consume all topics that match this regular expression.'),
-    'num-records': one('The number of records to consume.'),
-    messages: one('The name of --num-records before Kafka 4.x.'),
-    group: one('The consumer group. Without it, a single consumer reads all partitions.'),
+    topic: single('The topic to read.'),
+    include: single('Consume all topics that match this regular expression.'),
+    'num-records': single('The number of records to consume.'),
+    messages: single('The name of --num-records before Kafka 4.x.'),
+    group: single('The consumer group. Without it, a single consumer reads all partitions.'),
     'from-latest': flag('Start at the latest offset, unless the group has a committed offset.'),
     timeout: optional('Exit if no record arrives for this many milliseconds (default: 10000).'),
-    'fetch-size': one('The maximum bytes per partition in one fetch.'),
+    'fetch-size': single('The maximum bytes per partition in one fetch.'),
     'show-detailed-stats': flag('Print a line for every interval instead of one at the end.'),
-    'reporting-interval': one('The interval for --show-detailed-stats, in milliseconds.'),
+    'reporting-interval': single('The interval for --show-detailed-stats, in milliseconds.'),
     'hide-header': flag('Do not print the column headers.'),
-    'date-format': one('The date format (default: yyyy-MM-dd HH:mm:ss:SSS).'),
+    'date-format': single('The date format (default: yyyy-MM-dd HH:mm:ss:SSS).'),
     'print-metrics': flag('Print client metrics at the end.'),
-    'consumer.config': one('A properties file for the consumer.'),
-    'command-property': many('A consumer property.'),
-    'socket-buffer-size': noEffect(one('It applies only to the Java client.')),
-    threads: noEffect(one('Accepted for compatibility with Kafka 2.x and earlier.')),
-    'num-fetch-threads': noEffect(one('Accepted for compatibility with Kafka 2.x and earlier.')),
+    'consumer.config': single('A properties file for the consumer.'),
+    'command-property': repeatable('A consumer property.'),
+    'socket-buffer-size': noEffect(single('It applies only to the Java client.')),
+    threads: noEffect(single('Accepted for compatibility with Kafka 2.x and earlier.')),
+    'num-fetch-threads': noEffect(single('Accepted for compatibility with Kafka 2.x and earlier.')),
     'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
@@ -52,7 +52,7 @@ export const consumerPerfTest: Script = {
     if (!options.has('hide-header')) printHeader(options)
     const stop = stopSignal()
     const limitMs = options.wholeNumber('timeout') ?? timeoutMs
-    let isLate = false
+    let hasTimedOut = false
     const report = await untilSignal(stop, controller => {
       const printDetails = detailsPrinter(options)
       let lastMs = 0
@@ -65,13 +65,13 @@ export const consumerPerfTest: Script = {
         fromBeginning: !options.has('from-latest'),
         onProgress: progress => {
           if (progress.records > 0) lastMs = progress.elapsedMs
-          isLate = progress.elapsedMs - lastMs > limitMs
-          if (isLate) controller.abort()
+          hasTimedOut = progress.elapsedMs - lastMs > limitMs
+          if (hasTimedOut) controller.abort()
           printDetails(progress)
         },
       })
     })
-    if (isLate) {
+    if (hasTimedOut) {
       process.stdout.write(
         `WARNING: Exiting before consuming the expected number of records: timeout (${limitMs} ms) exceeded. You can use the --timeout option to increase the timeout.\n`,
       )
@@ -117,7 +117,7 @@ function consumerSettings(
   warnUnsupported(settings, ['group.id', 'max.partition.fetch.bytes'])
   const group = options.one('group') ?? settings.get('group.id')
   const partitionMaxBytes =
-    options.wholeNumber('fetch-size') ?? wholeSetting(settings, 'max.partition.fetch.bytes')
+    options.wholeNumber('fetch-size') ?? integerSetting(settings, 'max.partition.fetch.bytes')
   return {
     ...(group === undefined ? {} : { group }),
     ...(partitionMaxBytes === undefined ? {} : { partitionMaxBytes }),

@@ -4,7 +4,7 @@ import type { GroupOptions, StartAt } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { durationMs } from '../admin/times.ts'
 import { logLine } from './log.ts'
-import { wholeSetting } from './settings.ts'
+import { integerSetting } from './settings.ts'
 
 /** The consumer properties that all group-based scripts support. */
 export const groupSettings = [
@@ -45,7 +45,7 @@ function assignorOf(className: string): AssignorName {
 }
 
 /** The properties that each group protocol ignores. */
-const foreignSettings = {
+const ignoredByProtocol = {
   classic: ['group.remote.assignor'],
   consumer: ['partition.assignment.strategy', 'session.timeout.ms'],
 }
@@ -55,13 +55,13 @@ export function groupOptionsOf(settings: ReadonlyMap<string, string>): GroupOpti
   const protocol = typed.trim().toLowerCase()
   if (protocol !== 'classic' && protocol !== 'consumer')
     throw new UsageError(`group.protocol must be classic or consumer, not "${typed}".`)
-  const foreign = foreignSettings[protocol].filter(name => settings.has(name))
-  if (foreign.length > 0)
-    logLine('WARN', `Ignored with group.protocol=${protocol}: ${foreign.join(', ')}.`)
+  const ignored = ignoredByProtocol[protocol].filter(name => settings.has(name))
+  if (ignored.length > 0)
+    logLine('WARN', `Ignored with group.protocol=${protocol}: ${ignored.join(', ')}.`)
   return {
     protocol,
     assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorOf),
-    sessionTimeoutMs: wholeSetting(settings, 'session.timeout.ms'),
+    sessionTimeoutMs: integerSetting(settings, 'session.timeout.ms'),
     remoteAssignor: settings.get('group.remote.assignor')?.trim(),
     onUnsupported: reason => logLine('WARN', `${reason} Falling back to the classic protocol.`),
   }

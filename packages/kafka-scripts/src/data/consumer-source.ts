@@ -13,7 +13,7 @@ import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
 import { logLine } from './log.ts'
-import { booleanSetting, isReadCommitted, warnUnsupported, wholeSetting } from './settings.ts'
+import { booleanSetting, isReadCommitted, warnUnsupported, integerSetting } from './settings.ts'
 import { withPlaceholderGroup } from './placeholder-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -74,7 +74,7 @@ export function recordSource(
     startAt,
     member,
     autoCommitMs: commits
-      ? (wholeSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
+      ? (integerSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
       : null,
     onOffsetReset: logOffsetReset,
   })

@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { clientSettings, clusterAt, clusterOptions, waitForBroker } from '../cluster.ts'
-import { noEffect, one, type ScriptOptions } from '../options.ts'
+import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -19,14 +19,14 @@ export const e2eLatency: Script = {
   takesPositionals: true,
   options: {
     ...clusterOptions,
-    topic: one('The topic; its first partition is used.'),
-    'num-records': one('The number of records to send.'),
-    'producer-acks': one('1 or all.'),
-    'record-size': one('The record size in bytes.'),
-    'record-key-size': noEffect(one('Records have no key or headers.')),
-    'num-headers': noEffect(one('Records have no key or headers.')),
-    'record-header-key-size': noEffect(one('Records have no key or headers.')),
-    'record-header-size': noEffect(one('Records have no key or headers.')),
+    topic: single('The topic; its first partition is used.'),
+    'num-records': single('The number of records to send.'),
+    'producer-acks': single('1 or all.'),
+    'record-size': single('The record size in bytes.'),
+    'record-key-size': noEffect(single('Records have no key or headers.')),
+    'num-headers': noEffect(single('Records have no key or headers.')),
+    'record-header-key-size': noEffect(single('Records have no key or headers.')),
+    'record-header-size': noEffect(single('Records have no key or headers.')),
   },
   run: async options => {
     const wanted = argumentsOf(options)

@@ -46,8 +46,8 @@ export async function formatterFor(className: string, settings: Settings): Promi
   // Tutorials escape the dollar sign with a backslash, even inside quotes, where the shell keeps
   // it.
   const name = className.replaceAll('\\', '').split('.').at(-1) ?? ''
-  const make = Object.hasOwn(formatters, name) ? formatters[name] : undefined
-  if (make !== undefined) return make(settings)
+  const create = Object.hasOwn(formatters, name) ? formatters[name] : undefined
+  if (create !== undefined) return create(settings)
   throw new UsageError(
     `Unknown formatter ${className}; Java classes cannot be loaded. Supported formatters: ${Object.keys(formatters).join(', ')}.`,
   )

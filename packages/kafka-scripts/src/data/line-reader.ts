@@ -5,7 +5,7 @@ import { isOn, warnUnsupported } from './settings.ts'
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
 /** Pairs of properties that must differ, or lines would be ambiguous. */
-const different = [
+const distinctPairs = [
   ['headers.delimiter', 'headers.separator'],
   ['headers.delimiter', 'headers.key.separator'],
   ['headers.separator', 'headers.key.separator'],
@@ -31,7 +31,7 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   warnUnsupported(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
   const textOf = (name: string): string | undefined =>
     settings.get(name) ?? defaults[name as keyof typeof defaults]
-  for (const [one, other] of different) {
+  for (const [one, other] of distinctPairs) {
     if (textOf(one) !== undefined && textOf(one) === textOf(other))
       throw new Error(`${one} and ${other} may not be equal`)
   }
@@ -44,12 +44,12 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   const hasKey = isOn(settings, 'parse.key')
   return (line, lineNumber) => {
     let rest = line
-    const take = (name: 'key.separator' | 'headers.delimiter', called: string): Buffer | null => {
+    const take = (name: 'key.separator' | 'headers.delimiter', label: string): Buffer | null => {
       const by = separator(name)
       const at = rest.indexOf(by)
       if (at < 0 && ignoresErrors) return null
       if (at < 0)
-        throw new Error(`No ${called} found on line number ${lineNumber}: '${line.toString()}'`)
+        throw new Error(`No ${label} found on line number ${lineNumber}: '${line.toString()}'`)
       const part = rest.subarray(0, at)
       rest = rest.subarray(at + by.length)
       return part
@@ -81,21 +81,21 @@ function splitBy(text: Buffer | null, separator: Buffer): Buffer[] {
 function headerOf(
   pair: Buffer,
   separator: Buffer,
-  how: {
+  parsing: {
     readonly lineNumber: number
     readonly ignoresErrors: boolean
     readonly orNull: (bytes: Buffer) => Buffer | null
   },
 ): RecordHeader {
   const at = pair.indexOf(separator)
-  if (at < 0 && how.ignoresErrors) return { key: pair.toString(), value: null }
+  if (at < 0 && parsing.ignoresErrors) return { key: pair.toString(), value: null }
   if (at < 0) {
     throw new Error(
-      `No header key separator found in pair '${pair.toString()}' on line number ${how.lineNumber}`,
+      `No header key separator found in pair '${pair.toString()}' on line number ${parsing.lineNumber}`,
     )
   }
-  const key = how.orNull(pair.subarray(0, at))
+  const key = parsing.orNull(pair.subarray(0, at))
   if (key === null)
     throw new Error("Header keys should not be equal to the null marker as they can't be null")
-  return { key: key.toString(), value: how.orNull(pair.subarray(at + separator.length)) }
+  return { key: key.toString(), value: parsing.orNull(pair.subarray(at + separator.length)) }
 }

@@ -2,7 +2,7 @@ import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { clusterAt, waitForBroker } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logOffsetReset } from './consumer-source.ts'
 import { logLine } from './log.ts'
@@ -20,20 +20,20 @@ const notCopied =
 export const mirrorMaker: Script = {
   purpose: `Copies records from one cluster to another, each at least once. ${notCopied}`,
   options: {
-    'consumer.config': one('A properties file: bootstrap.servers of the source, and group.id.'),
-    'producer.config': one('A properties file: bootstrap.servers of the target.'),
-    include: one('A regular expression: the topics to copy.'),
-    whitelist: one('The name of --include until Kafka 2.x.'),
-    'abort.on.send.failure': one('Set to false to continue when the target rejects records.'),
-    'offset.commit.interval.ms': one(
+    'consumer.config': single('A properties file: bootstrap.servers of the source, and group.id.'),
+    'producer.config': single('A properties file: bootstrap.servers of the target.'),
+    include: single('A regular expression: the topics to copy.'),
+    whitelist: single('The name of --include until Kafka 2.x.'),
+    'abort.on.send.failure': single('Set to false to continue when the target rejects records.'),
+    'offset.commit.interval.ms': single(
       'How often offsets are committed, in milliseconds (default: 60000).',
     ),
-    'num.streams': one('Ignored. A single stream copies everything.'),
+    'num.streams': single('Ignored. A single stream copies everything.'),
     'new.consumer': flag('Ignored.'),
-    'message.handler': one('Not supported.'),
-    'message.handler.args': one('Not supported.'),
-    'consumer.rebalance.listener': one('Not supported.'),
-    'rebalance.listener.args': one('Not supported.'),
+    'message.handler': single('Not supported.'),
+    'message.handler.args': single('Not supported.'),
+    'consumer.rebalance.listener': single('Not supported.'),
+    'rebalance.listener.args': single('Not supported.'),
   },
   run: async options => {
     for (const name of ['message.handler', 'consumer.rebalance.listener']) {
@@ -54,10 +54,10 @@ export const mirrorMaker: Script = {
       onOffsetReset: logOffsetReset,
     })
     try {
-      const reached = Promise.all([waitForBroker(source), waitForBroker(target)])
-      if ((await stop.orDone(reached)) !== 'stopped') {
+      const connected = Promise.all([waitForBroker(source), waitForBroker(target)])
+      if ((await stop.orDone(connected)) !== 'stopped') {
         await rejectSameCluster(source, target)
-        warnOfLosses(from)
+        warnAboutDefaults(from)
         await copyAll(subscription, new Target(target, to, options), stop)
       }
     } finally {
@@ -69,7 +69,7 @@ export const mirrorMaker: Script = {
 }
 
 /** Kafka's defaults suit continuous mirroring, but produce an incorrect copy in a migration. */
-function warnOfLosses(from: ReadonlyMap<string, string>): void {
+function warnAboutDefaults(from: ReadonlyMap<string, string>): void {
   logLine('WARN', notCopied)
   const advice = (text: string, setting: string): void =>
     logLine('WARN', `${text}, unless --consumer.config has ${setting}.`)

@@ -7,10 +7,10 @@ import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/p
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
 import { clusterFor, clusterOptions, readText, waitForBroker } from '../cluster.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnUnsupported, wholeSetting } from './settings.ts'
+import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
 /**
@@ -26,21 +26,21 @@ export const producerPerfTest: Script = {
   takesPositionals: true,
   options: {
     ...clusterOptions,
-    topic: one('The topic to write to.'),
-    'num-records': one('The number of records to produce.'),
-    throughput: one('The maximum records per second; -1 for unlimited.'),
-    'record-size': one('The record size in bytes.'),
-    'payload-file': one('A file with a value on each line, instead of --record-size.'),
-    'payload-delimiter': one('The delimiter between values in --payload-file (default: newline).'),
+    topic: single('The topic to write to.'),
+    'num-records': single('The number of records to produce.'),
+    throughput: single('The maximum records per second; -1 for unlimited.'),
+    'record-size': single('The record size in bytes.'),
+    'payload-file': single('A file with a value on each line, instead of --record-size.'),
+    'payload-delimiter': single('The delimiter between values in --payload-file (default: newline).'),
     'payload-monotonic': flag('Use increasing integers from 0 as values.'),
-    'producer-props': many('Producer properties: acks=1 batch.size=32768 …'),
-    'command-property': many('Same as --producer-props.'),
-    'producer.config': one('A properties file for the producer.'),
-    'warmup-records': one('The number of initial records to exclude from the measurement.'),
-    'reporting-interval': one('The interval between progress lines, in milliseconds.'),
+    'producer-props': repeatable('Producer properties: acks=1 batch.size=32768 …'),
+    'command-property': repeatable('Same as --producer-props.'),
+    'producer.config': single('A properties file for the producer.'),
+    'warmup-records': single('The number of initial records to exclude from the measurement.'),
+    'reporting-interval': single('The interval between progress lines, in milliseconds.'),
     'print-metrics': flag('Print client metrics at the end.'),
-    'transactional-id': one('Use transactions with this transactional id.'),
-    'transaction-duration-ms': one(
+    'transactional-id': single('Use transactions with this transactional id.'),
+    'transaction-duration-ms': single(
       'Commit each transaction after this many milliseconds (default: 3000).',
     ),
   },
@@ -126,7 +126,7 @@ function takeTransactions(
   if (id === undefined && durationMs === undefined) return {}
   if (durationMs !== undefined && durationMs <= 0)
     throw new UsageError('--transaction-duration-ms should be greater than zero.')
-  const timeoutMs = wholeSetting(settings, 'transaction.timeout.ms')
+  const timeoutMs = integerSetting(settings, 'transaction.timeout.ms')
   settings.delete('transactional.id')
   settings.delete('transaction.timeout.ms')
   return {
@@ -157,8 +157,8 @@ interface Payload {
 function payloadOf(options: ScriptOptions): Payload {
   const recordSizeBytes = options.wholeNumber('record-size')
   const file = options.one('payload-file')
-  const ways = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
-  if (ways.filter(way => way !== undefined).length !== 1) {
+  const payloadOptions = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
+  if (payloadOptions.filter(option => option !== undefined).length !== 1) {
     throw new UsageError(
       'Exactly one of --record-size, --payload-file and --payload-monotonic is needed.',
     )

@@ -1,7 +1,7 @@
 import { compressions, type Compression } from '@trimaran/protocol'
 import type { ProducerOptions } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { wholeSetting } from './settings.ts'
+import { integerSetting } from './settings.ts'
 
 const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
 
@@ -37,8 +37,8 @@ export function producerOptionsOf(
   settings: ReadonlyMap<string, string>,
 ): Omit<ProducerOptions, 'topic'> {
   const compression = settings.get('compression.type')
-  const batchBytes = wholeSetting(settings, 'batch.size')
-  const deliveryTimeoutMs = wholeSetting(settings, 'delivery.timeout.ms')
+  const batchBytes = integerSetting(settings, 'batch.size')
+  const deliveryTimeoutMs = integerSetting(settings, 'delivery.timeout.ms')
   return {
     acks: acksOf(settings.get('acks') ?? 'all'),
     ...(compression === undefined ? {} : { compression: compressionOf(compression) }),

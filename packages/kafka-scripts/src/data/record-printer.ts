@@ -8,7 +8,7 @@ import type { Formatter } from './message-formatter.ts'
 /** The capacity of a pipe buffer. */
 const pipeBytes = 64 * 1024
 /** How long to wait for a reader such as `head` to exit. */
-const headMs = 20
+const readerExitMs = 20
 
 /** Prints records, and counts them whether or not that succeeds. */
 export class RecordPrinter {
@@ -56,12 +56,12 @@ async function writeAll(texts: readonly Uint8Array[]): Promise<void> {
   const last = texts.at(-1)
   if (last === undefined) return
   const others = Buffer.concat(texts.slice(0, -1))
-  const mayEndHere = others.length > 0 && others.length < pipeBytes && fstatSync(1).isFIFO()
-  if (!mayEndHere) {
+  const mayReaderExit = others.length > 0 && others.length < pipeBytes && fstatSync(1).isFIFO()
+  if (!mayReaderExit) {
     await writeOut(Buffer.concat([others, last]))
     return
   }
   await writeOut(others)
-  await sleep(headMs)
+  await sleep(readerExitMs)
   await writeOut(last)
 }

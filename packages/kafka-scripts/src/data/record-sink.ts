@@ -1,12 +1,12 @@
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import { waitForBroker } from '../cluster.ts'
 import { isRoundRobin, producerOptionsOf, producerSettings } from './producer-settings.ts'
-import { warnUnsupported, wholeSetting } from './settings.ts'
+import { warnUnsupported, integerSetting } from './settings.ts'
 import { messageOf } from '@trimaran/terminal/output'
 
 /** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
 export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>
-  wholeSetting(settings, 'max.block.ms') ?? 60_000
+  integerSetting(settings, 'max.block.ms') ?? 60_000
 
 /** A record waits at most this long for others in its batch. */
 const lingerMs = 5
@@ -20,7 +20,7 @@ export class RecordSink {
   #producer: Producer | null = null
   #linger: NodeJS.Timeout | null = null
   /** The partition count with round-robin partitioning, otherwise null. */
-  #partitions: number | null = null
+  #partitionCount: number | null = null
   #sent = 0
 
   constructor(
@@ -46,8 +46,8 @@ export class RecordSink {
 
   async send(record: OutgoingRecord): Promise<void> {
     this.#producer ??= await this.#open()
-    const turn = this.#partitions === null ? undefined : this.#sent++ % this.#partitions
-    await this.#producer.send(record, turn)
+    const partition = this.#partitionCount === null ? undefined : this.#sent++ % this.#partitionCount
+    await this.#producer.send(record, partition)
     this.#linger ??= setTimeout(() => {
       this.#linger = null
       void this.#producer?.flush()
@@ -74,7 +74,7 @@ export class RecordSink {
       throw new Error(`Topic ${this.#topic} cannot be written to: ${messageOf(error)}`)
     }
     if (isRoundRobin(this.#settings))
-      this.#partitions = (await this.#client.topic(this.#topic)).partitions.length
+      this.#partitionCount = (await this.#client.topic(this.#topic)).partitions.length
     return producer
   }
 }

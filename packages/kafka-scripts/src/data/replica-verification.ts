@@ -8,7 +8,7 @@ import {
   type TopicMetadata,
 } from '@trimaran/client'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { noEffect, one, type ScriptOptions } from '../options.ts'
+import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logLine, timeText } from './log.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -20,19 +20,19 @@ const debuggingReplicaId = -2
 const reportIntervalMs = 30_000
 const fetchBytes = 1024 * 1024
 const fetchBytesMax = 50 * 1024 * 1024
-const pauseMs = 1000
+const backoffMs = 1000
 
 /** kafka-replica-verification.sh checks whether all replicas of the partitions are the same. */
 export const replicaVerification: Script = {
   purpose: 'Compares the replicas of topics batch by batch, and reports their lag.',
   options: {
     ...clusterOptions,
-    'topics-include': one('The topics to compare, as a regular expression (default: .*).'),
-    'topic-white-list': one('The name of --topics-include until Kafka 2.x.'),
-    time: one('Where to start: a timestamp, -1 for latest (default) or -2 for earliest.'),
-    'report-interval-ms': one('The reporting interval in milliseconds (default: 30000).'),
-    'fetch-size': one('The maximum bytes per partition in one fetch.'),
-    'max-wait-ms': noEffect(one('It applies only to the Java client.')),
+    'topics-include': single('The topics to compare, as a regular expression (default: .*).'),
+    'topic-white-list': single('The name of --topics-include until Kafka 2.x.'),
+    time: single('Where to start: a timestamp, -1 for latest (default) or -2 for earliest.'),
+    'report-interval-ms': single('The reporting interval in milliseconds (default: 30000).'),
+    'fetch-size': single('The maximum bytes per partition in one fetch.'),
+    'max-wait-ms': noEffect(single('It applies only to the Java client.')),
   },
   run: (options, context) =>
     withCluster(options, context, async client => {
@@ -75,8 +75,8 @@ async function partitionsOf(
     const starts = await listOffsets(client, name, indexes, time)
     for (const { partitionIndex: partition, replicaNodes } of topic.partitions) {
       const verifiedOffset = Math.max(0, starts.get(partition) ?? 0)
-      const about = { topic, partition, name: partitionName(name, partition) }
-      found.push({ ...about, replicas: replicaNodes, verifiedOffset })
+      const identity = { topic, partition, name: partitionName(name, partition) }
+      found.push({ ...identity, replicas: replicaNodes, verifiedOffset })
     }
   }
   return found
@@ -93,17 +93,17 @@ async function verify(
   const brokers = [...new Set(partitions.flatMap(({ replicas }) => replicas))]
   let reportMs = performance.now() + intervalMs
   while (!stop.isStopped) {
-    const copies = await stop.orDone(
+    const fetched = await stop.orDone(
       Promise.all(brokers.map(broker => fetchReplicas(client, broker, partitions, maxBytes))),
     )
-    if (copies === 'stopped') return
+    if (fetched === 'stopped') return
     let worst = { lag: -1, name: '', offset: -1 }
-    let hasMoved = false
+    let hasAdvanced = false
     for (const partition of partitions) {
       const before = partition.verifiedOffset
-      const all = copies.flatMap(each => each.get(partition.name) ?? [])
+      const all = fetched.flatMap(each => each.get(partition.name) ?? [])
       compare(partition, all)
-      hasMoved ||= partition.verifiedOffset > before
+      hasAdvanced ||= partition.verifiedOffset > before
       const end = Math.max(-1, ...all.map(({ highWatermark }) => highWatermark))
       const lag = end - partition.verifiedOffset
       if (lag > worst.lag) worst = { lag, name: partition.name, offset: partition.verifiedOffset }
@@ -114,18 +114,18 @@ async function verify(
         `${timeText()}: max lag is ${worst.lag} for partition ${worst.name} at offset ${worst.offset} among ${partitions.length} partitions\n`,
       )
     }
-    if (!hasMoved) await stop.orDone(sleep(Math.min(pauseMs, intervalMs)))
+    if (!hasAdvanced) await stop.orDone(sleep(Math.min(backoffMs, intervalMs)))
   }
 }
 
 /** Moves the verified offset past the batches that every replica has, and reports differences. */
-function compare(partition: Partition, copies: readonly ReplicaBatches[]): void {
-  const [first, ...others] = copies
-  if (first === undefined || copies.length < partition.replicas.length) return
+function compare(partition: Partition, fetched: readonly ReplicaBatches[]): void {
+  const [first, ...others] = fetched
+  if (first === undefined || fetched.length < partition.replicas.length) return
   for (const [at, batch] of first.batches.entries()) {
-    for (const copy of copies) {
-      const theirs = copy.batches[at]
-      if (theirs === undefined || theirs.lastOffset >= copy.highWatermark) return
+    for (const replicaBatches of fetched) {
+      const otherBatch = replicaBatches.batches[at]
+      if (otherBatch === undefined || otherBatch.lastOffset >= replicaBatches.highWatermark) return
     }
     for (const other of others) printDifference(partition, { first, batch }, other, at)
     partition.verifiedOffset = batch.lastOffset + 1
@@ -138,15 +138,15 @@ function printDifference(
   other: ReplicaBatches,
   at: number,
 ): void {
-  const theirs = other.batches[at] as BatchHeader
-  if (theirs.lastOffset !== batch.lastOffset) {
+  const otherBatch = other.batches[at] as BatchHeader
+  if (otherBatch.lastOffset !== batch.lastOffset) {
     throw new Error(
-      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${theirs.lastOffset}`,
+      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${otherBatch.lastOffset}`,
     )
   }
-  if (theirs.crc === batch.crc) return
+  if (otherBatch.crc === batch.crc) return
   process.stdout.write(
-    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${theirs.crc}\n`,
+    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${otherBatch.crc}\n`,
   )
 }
 
@@ -160,7 +160,7 @@ async function fetchReplicas(
   partitions: readonly Partition[],
   partitionMaxBytes: number,
 ): Promise<ReadonlyMap<string, ReplicaBatches>> {
-  const held = partitions.filter(({ replicas }) => replicas.includes(replica))
+  const hosted = partitions.filter(({ replicas }) => replicas.includes(replica))
   const found = new Map<string, ReplicaBatches>()
   try {
     const connection = await client.broker(replica)
@@ -172,7 +172,7 @@ async function fetchReplicas(
       maxBytes: fetchBytesMax,
       isolationLevel: 0,
       rackId: '',
-      topics: [...Map.groupBy(held, ({ topic }) => topic)].map(([topic, group]) => ({
+      topics: [...Map.groupBy(hosted, ({ topic }) => topic)].map(([topic, group]) => ({
         topic: topic.name ?? '',
         topicId: topic.topicId,
         partitions: group.map(({ partition, verifiedOffset }) => ({
@@ -182,9 +182,9 @@ async function fetchReplicas(
         })),
       })),
     })
-    for (const { topic, topicId, partitions: answered } of response.responses) {
-      for (const { partitionIndex, errorCode, highWatermark, records } of answered) {
-        const requested = held.find(
+    for (const { topic, topicId, partitions: results } of response.responses) {
+      for (const { partitionIndex, errorCode, highWatermark, records } of results) {
+        const requested = hosted.find(
           each =>
             each.partition === partitionIndex &&
             (each.topic.name === topic || each.topic.topicId === topicId),

@@ -55,7 +55,7 @@ export function booleanSetting(
 }
 
 /** @throws UsageError if the property is set to anything but a non-negative integer */
-export function wholeSetting(
+export function integerSetting(
   settings: ReadonlyMap<string, string>,
   name: string,
 ): number | undefined {

@@ -1,7 +1,7 @@
 import { earliest, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, many, noEffect, one } from '../options.ts'
+import { flag, repeatable, noEffect, single } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logOffsetReset } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -13,19 +13,19 @@ export const simpleConsumerShell: Script = {
   purpose: 'Reads one partition of a topic and prints its records.',
   options: {
     ...clusterOptions,
-    topic: one('The topic to read.'),
-    partition: one('The partition (default: 0).'),
-    offset: one('Where to start: an offset, -2 for earliest (default) or -1 for latest.'),
-    'max-messages': one('Exit after this many records.'),
+    topic: single('The topic to read.'),
+    partition: single('The partition (default: 0).'),
+    offset: single('Where to start: an offset, -2 for earliest (default) or -1 for latest.'),
+    'max-messages': single('Exit after this many records.'),
     'no-wait-at-logend': flag('Exit at the end of the log.'),
     'print-offsets': flag('Print the next offset before each record.'),
-    formatter: one("The class name of one of Kafka's built-in formatters."),
-    property: many('A formatter property.'),
+    formatter: single("The class name of one of Kafka's built-in formatters."),
+    property: repeatable('A formatter property.'),
     'skip-message-on-error': noEffect(flag('Every record can be printed.')),
-    replica: noEffect(one('Records are always fetched from the leader.')),
-    clientId: noEffect(one('The client id is fixed.')),
-    fetchsize: noEffect(one('It applies only to the Java client.')),
-    'max-wait-ms': noEffect(one('It applies only to the Java client.')),
+    replica: noEffect(single('Records are always fetched from the leader.')),
+    clientId: noEffect(single('The client id is fixed.')),
+    fetchsize: noEffect(single('It applies only to the Java client.')),
+    'max-wait-ms': noEffect(single('It applies only to the Java client.')),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

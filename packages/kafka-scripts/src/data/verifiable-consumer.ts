@@ -6,7 +6,7 @@ import {
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
-import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
 import { logOffsetReset } from './consumer-source.ts'
@@ -32,18 +32,18 @@ export const verifiableConsumer: Script = {
   lastValueWins: true,
   options: {
     ...clusterOptions,
-    topic: one('The topic to read.'),
-    'group-id': one('The consumer group.'),
-    'max-messages': one('Exit after this many records (default: run until interrupted).'),
+    topic: single('The topic to read.'),
+    'group-id': single('The consumer group.'),
+    'max-messages': single('Exit after this many records (default: run until interrupted).'),
     verbose: flag('Print every record.'),
     'enable-autocommit': flag('Commit every five seconds instead of after each fetch.'),
-    'reset-policy': one('The offset reset policy: earliest (default), latest or none.'),
-    'consumer.config': one('A properties file for the consumer.'),
-    'group-instance-id': noEffect(one('Static membership is not supported.')),
-    'group-protocol': one('classic (the default) or consumer.'),
-    'group-remote-assignor': one('With --group-protocol consumer: uniform or range.'),
-    'session-timeout': one('The session timeout in milliseconds.'),
-    'assignment-strategy': one("The class name of one of Kafka's built-in assignors."),
+    'reset-policy': single('The offset reset policy: earliest (default), latest or none.'),
+    'consumer.config': single('A properties file for the consumer.'),
+    'group-instance-id': noEffect(single('Static membership is not supported.')),
+    'group-protocol': single('classic (the default) or consumer.'),
+    'group-remote-assignor': single('With --group-protocol consumer: uniform or range.'),
+    'session-timeout': single('The session timeout in milliseconds.'),
+    'assignment-strategy': single("The class name of one of Kafka's built-in assignors."),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

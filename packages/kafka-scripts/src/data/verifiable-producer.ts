@@ -1,7 +1,7 @@
 import { setImmediate as yieldToOthers, setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, type Delivery } from '@trimaran/client'
 import { clusterFor, clusterOptions } from '../cluster.ts'
-import { one, type ScriptOptions } from '../options.ts'
+import { single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printEvent } from './events.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
@@ -17,14 +17,14 @@ export const verifiableProducer: Script = {
   lastValueWins: true,
   options: {
     ...clusterOptions,
-    topic: one('The topic to write to.'),
-    'max-messages': one('Exit after this many records (default: run until interrupted).'),
-    throughput: one('The maximum records per second (default: unlimited).'),
-    acks: one('The required acknowledgements: -1, 1 or 0.'),
-    'producer.config': one('A properties file for the producer.'),
-    'message-create-time': one('The timestamp of the first record, in milliseconds.'),
-    'value-prefix': one('A number to prefix to every value, followed by a dot.'),
-    'repeating-keys': one('Use keys that cycle from 0 up to this number, exclusive.'),
+    topic: single('The topic to write to.'),
+    'max-messages': single('Exit after this many records (default: run until interrupted).'),
+    throughput: single('The maximum records per second (default: unlimited).'),
+    acks: single('The required acknowledgements: -1, 1 or 0.'),
+    'producer.config': single('A properties file for the producer.'),
+    'message-create-time': single('The timestamp of the first record, in milliseconds.'),
+    'value-prefix': single('A number to prefix to every value, followed by a dot.'),
+    'repeating-keys': single('Use keys that cycle from 0 up to this number, exclusive.'),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

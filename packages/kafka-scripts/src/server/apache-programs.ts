@@ -54,7 +54,7 @@ export const apachePrograms: readonly JavaProgram[] = [
   ...trogdorActions.values(),
 ]
 
-const asksForHelp = (arg: string | undefined): boolean => /^(-h|--help|help)$/.test(arg ?? '')
+const isHelpFlag = (arg: string | undefined): boolean => /^(-h|--help|help)$/.test(arg ?? '')
 
 function printHelp(purpose: string, usage: string): number {
   process.stdout.write(`${purpose}\n\nUSAGE: ${usage}\n`)
@@ -67,7 +67,7 @@ function scriptOf(program: JavaProgram, purpose: string, usage: string): Script 
     options: {},
     takesAnything: true,
     run: async (_, context) => {
-      if (asksForHelp(context.args[0])) return printHelp(purpose, `${context.name}.sh ${usage}`)
+      if (isHelpFlag(context.args[0])) return printHelp(purpose, `${context.name}.sh ${usage}`)
       const isDaemon = context.args[0] === '-daemon'
       const args = context.args.slice(isDaemon ? 1 : 0)
       if (args.length === 0) throw new CliError(`USAGE: ${context.name}.sh ${usage}`)
@@ -108,7 +108,7 @@ export const trogdor: Script = {
   takesAnything: true,
   run: async (_, context) => {
     const [action = 'help', ...args] = context.args
-    if (asksForHelp(action)) return printHelp(trogdor.purpose, trogdorUsage)
+    if (isHelpFlag(action)) return printHelp(trogdor.purpose, trogdorUsage)
     const program = trogdorActions.get(action)
     if (program === undefined)
       throw new CliError(`Trogdor has no action "${action}". USAGE: ${trogdorUsage}`)

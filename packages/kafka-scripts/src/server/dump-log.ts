@@ -1,22 +1,22 @@
 import { CliError } from '@trimaran/common/tool'
 import { dumpLogScript } from '@trimaran/dump'
-import { flag, one } from '../options.ts'
+import { flag, single } from '../options.ts'
 import type { Script } from '../script.ts'
 
 /** kafka-dump-log.sh prints log files. It only reads, so it is safe on a running node. */
 export const dumpLog: Script = {
   purpose: 'Prints the segments, indexes and snapshots of a log.',
   options: {
-    files: one('A comma-separated list of files.'),
+    files: single('A comma-separated list of files.'),
     'print-data-log': flag('Print the record contents.'),
     'deep-iteration': flag('Print the individual records of each batch.'),
     'verify-index-only': flag('Only verify that the index matches its log.'),
     'index-sanity-check': flag('Only run the index sanity check.'),
     'skip-record-metadata': flag('Omit record metadata such as offsets and timestamps.'),
-    'max-message-size': one('The maximum batch size in bytes when verifying an index.'),
-    'max-bytes': one('The maximum number of bytes to read from each file.'),
-    'key-decoder-class': one("Kafka's string, integer or long decoder class, for keys."),
-    'value-decoder-class': one("Kafka's string, integer or long decoder class, for values."),
+    'max-message-size': single('The maximum batch size in bytes when verifying an index.'),
+    'max-bytes': single('The maximum number of bytes to read from each file.'),
+    'key-decoder-class': single("Kafka's string, integer or long decoder class, for keys."),
+    'value-decoder-class': single("Kafka's string, integer or long decoder class, for values."),
     'offsets-decoder': flag('Decode segments of __consumer_offsets.'),
     'transaction-log-decoder': flag('Decode segments of __transaction_state.'),
     'cluster-metadata-decoder': flag('Decode a KRaft metadata log.'),

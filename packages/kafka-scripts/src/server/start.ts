@@ -11,7 +11,7 @@ import { shellEnvironment } from '@trimaran/local-cluster/processes/shell-enviro
 import { mallocSettings, threadPoolSettings } from '@trimaran/local-cluster/processes/processes'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
-import { flag, many, one } from '../options.ts'
+import { flag, repeatable, single } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './folders.ts'
@@ -27,10 +27,10 @@ import { withClient } from '@trimaran/terminal/with-client'
  * How long to wait for a daemon. A node with a large log takes longer and keeps starting in the
  * background.
  */
-const startedWithinMs = 10_000
+const startupTimeoutMs = 10_000
 const pollEveryMs = 20
 /** How long a node that has a quorum may take to serve clients. */
-const servesWithinMs = 5_000
+const servingTimeoutMs = 5_000
 
 /**
  * kafka-server-start.sh starts a node from a server.properties, in the foreground or as a daemon.
@@ -41,8 +41,8 @@ export const serverStart: Script = {
   takesPositionals: true,
   options: {
     daemon: flag('Run the node in the background, and return once it has started.'),
-    override: many('A setting that overrides the file: key=value.'),
-    name: one('Ignored. It applies only to the JVM.'),
+    override: repeatable('A setting that overrides the file: key=value.'),
+    name: single('Ignored. It applies only to the JVM.'),
     loggc: flag('Ignored. It applies only to the JVM.'),
   },
   run: async (options, context) => {
@@ -58,12 +58,12 @@ export const serverStart: Script = {
     const given = new StaticResolver(
       new Map([...inFile, ...Object.entries(overrides)]),
     ).properties()
-    const hasMet = await usesZookeeperDiscovery(given)
-    const notice = hasMet ? null : noticeOfOtherMachines(given)
+    const usesDiscovery = await usesZookeeperDiscovery(given)
+    const notice = usesDiscovery ? null : noticeOfOtherMachines(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, given, logs, hasMet })
+    await runInForeground({ file, overrides, given, logs, hasMet: usesDiscovery })
     return 0
   },
 }
@@ -81,7 +81,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
   })
   closeSync(out)
   child.unref()
-  const deadlineMs = performance.now() + startedWithinMs
+  const deadlineMs = performance.now() + startupTimeoutMs
   while (child.exitCode === null && child.signalCode === null) {
     const node = runningNodes().find(({ pid }) => pid === child.pid)
     if (node !== undefined) {
@@ -107,7 +107,7 @@ async function printIfWaiting({
 }: RunningNode): Promise<void> {
   // A secured node would log this request as an authentication failure.
   if (!isBroker || isSecured === true) return
-  const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
+  const client = { bootstrapServer, retryTimeoutMs: servingTimeoutMs }
   await withClient(client, connected => connected.metadata([])).catch((error: unknown) => {
     if (error instanceof RetriableError)
       process.stderr.write(`The node is running. ${error.message}\n`)
@@ -139,14 +139,14 @@ async function runInForeground({
   overrides,
   given,
   logs,
-  hasMet,
+  hasMet: usesDiscovery,
 }: Foreground): Promise<void> {
-  const peerSettings = hasMet ? {} : await localPeerSettings(given)
+  const peerSettings = usesDiscovery ? {} : await localPeerSettings(given)
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
     // `localPeerSettings` has already used zookeeper.connect, so the node must not connect to it.
-    overrides: { ...peerSettings, ...overrides, ...(!hasMet && { 'zookeeper.connect': '' }) },
+    overrides: { ...peerSettings, ...overrides, ...(!usesDiscovery && { 'zookeeper.connect': '' }) },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),

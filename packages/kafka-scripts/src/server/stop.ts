@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { signal } from '@trimaran/local-cluster/processes/processes'
-import { one } from '../options.ts'
+import { single } from '../options.ts'
 import { runningNodes } from '../running-nodes.ts'
 import type { Script } from '../script.ts'
 
 /** A node allows itself 30 seconds for a graceful shutdown. */
-const stoppedWithinMs = 35_000
+const shutdownTimeoutMs = 35_000
 const pollEveryMs = 20
 
 /**
@@ -14,8 +14,8 @@ const pollEveryMs = 20
 export const serverStop: Script = {
   purpose: 'Stops the nodes that kafka-server-start started on this machine.',
   options: {
-    'node-id': one('Only the node with this id.'),
-    'process-role': one('Only nodes with this role: broker or controller.'),
+    'node-id': single('Only the node with this id.'),
+    'process-role': single('Only nodes with this role: broker or controller.'),
   },
   run: async options => {
     const role = options.one('process-role')
@@ -30,7 +30,7 @@ export const serverStop: Script = {
       return 1
     }
     for (const { pid } of selected) signal(pid, 'SIGTERM')
-    const deadlineMs = performance.now() + stoppedWithinMs
+    const deadlineMs = performance.now() + shutdownTimeoutMs
     const isRunning = ({ pid }: { readonly pid: number }): boolean =>
       runningNodes().some(node => node.pid === pid)
     while (selected.some(isRunning)) {

@@ -9,18 +9,18 @@ import { StaticResolver } from '@trimaran/config/provider-references'
 import { CliError } from '@trimaran/common/tool'
 import { atMostOneOf, commandOf } from '../actions.ts'
 import { readText } from '../cluster.ts'
-import { flag, many, noEffect, one, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { dataDirectoryOf, saveFormatArguments } from '@trimaran/config/format-arguments'
 
 const release = '4.3-IV0'
 
-const ofQuorum = ['standalone', 'no-initial-controllers', 'initial-controllers']
+const quorumOptions = ['standalone', 'no-initial-controllers', 'initial-controllers']
 const commands = {
   'random-uuid': {},
   format: {
     needs: ['config', 'cluster-id'],
-    takes: ['ignore-formatted', ...ofQuorum, 'release-version', 'feature', 'add-scram'],
+    takes: ['ignore-formatted', ...quorumOptions, 'release-version', 'feature', 'add-scram'],
   },
   info: { needs: ['config'] },
 }
@@ -31,19 +31,19 @@ export const storage: Script = {
   lastValueWins: true,
   commands,
   options: {
-    config: { ...one('The server.properties of the node.'), letter: 'c' },
-    'cluster-id': { ...one('The id of the cluster, for format.'), letter: 't' },
+    config: { ...single('The server.properties of the node.'), letter: 'c' },
+    'cluster-id': { ...single('The id of the cluster, for format.'), letter: 't' },
     'ignore-formatted': {
       ...flag('Do not fail if the directory is already formatted.'),
       letter: 'g',
     },
     standalone: { ...flag('The node is the only voter of a new quorum.'), letter: 's' },
     'no-initial-controllers': { ...flag('The node joins a quorum.'), letter: 'N' },
-    'initial-controllers': { ...one('The initial voters: id@host:port:directory,…'), letter: 'I' },
-    'release-version': { ...noEffect(one('There is only one metadata version.')), letter: 'r' },
-    feature: { ...noEffect(many('Features are finalized when the cluster starts.')), letter: 'f' },
+    'initial-controllers': { ...single('The initial voters: id@host:port:directory,…'), letter: 'I' },
+    'release-version': { ...noEffect(single('There is only one metadata version.')), letter: 'r' },
+    feature: { ...noEffect(repeatable('Features are finalized when the cluster starts.')), letter: 'f' },
     'add-scram': {
-      ...many('An initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…].'),
+      ...repeatable('An initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…].'),
       letter: 'S',
     },
   },
@@ -64,7 +64,7 @@ function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
 }
 
 function format(options: ScriptOptions): void {
-  atMostOneOf(options, ofQuorum)
+  atMostOneOf(options, quorumOptions)
   const settings = settingsOf(options)
   const clusterId = options.need('cluster-id')
   const resolver = new StaticResolver(settings)

@@ -1,7 +1,7 @@
 import { hostname, networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
-import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
+import { tryBootstrapLock, runningNodes, type RunningNode } from '../running-nodes.ts'
 
 /**
  * ZooKeeper-mode configs identify a cluster only by zookeeper.connect. If that ZooKeeper is
@@ -14,11 +14,11 @@ import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
  * Keeps inter-node ports away from client ports, which are 9092, 9093, … or 19092, 29092, … in
  * tutorials.
  */
-const nodePortDistance = 3300
+const nodePortOffset = 3300
 /** The start of Linux's ephemeral port range, where any port may be in use. */
 const firstEphemeralPort = 32_768
-const firstNodeWithinMs = 30_000
-const tryEveryMs = 100
+const firstNodeTimeoutMs = 30_000
+const pollIntervalMs = 100
 const defaultPort = 9092
 
 const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
@@ -94,15 +94,15 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
  * concurrently wait for that node.
  */
 async function peersOf(zookeeper: string, ownId: string): Promise<readonly RunningNode[]> {
-  const deadlineMs = performance.now() + firstNodeWithinMs
+  const deadlineMs = performance.now() + firstNodeTimeoutMs
   for (;;) {
     const peers = nodesOf(zookeeper).filter(({ nodeId }) => String(nodeId) !== ownId)
-    if (peers.length > 0 || isFirst(zookeeper)) return peers
+    if (peers.length > 0 || tryBootstrapLock(zookeeper)) return peers
     if (performance.now() > deadlineMs)
       throw new CliError(
         `Another node with zookeeper.connect=${zookeeper} is still starting. Start this node once that one is ready.`,
       )
-    await sleep(tryEveryMs)
+    await sleep(pollIntervalMs)
   }
 }
 
@@ -110,8 +110,8 @@ async function peersOf(zookeeper: string, ownId: string): Promise<readonly Runni
 export function nodePortOf(given: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? given.get('port') ?? defaultPort)
-  const above = port + nodePortDistance
-  return above < firstEphemeralPort ? above : port - nodePortDistance
+  const above = port + nodePortOffset
+  return above < firstEphemeralPort ? above : port - nodePortOffset
 }
 
 /**
