@@ -65,7 +65,9 @@ export function pairOperations(
     throw new UsageError('Specify a resource: --topic, --group, --transactional-id or --cluster.')
   const operations = [...new Set(operationList.split(',').map(operationOf))]
   const pairs = resources.flatMap(resource => {
-    const supported = operations.filter(operation => isOperationOf(resource.resourceType, operation))
+    const supported = operations.filter(operation =>
+      isOperationOf(resource.resourceType, operation),
+    )
     if (supported.length > 0) return supported.map(operation => ({ ...resource, operation }))
     const known = operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
     throw new UsageError(

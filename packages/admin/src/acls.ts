@@ -20,7 +20,9 @@ const normalizeName = (name: string): string => name.replaceAll(/[-_\s]/g, '').t
 
 /** Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS`. */
 export function operationNamed(name: string): number | undefined {
-  const found = Object.entries(aclOperations).find(([key]) => normalizeName(key) === normalizeName(name))
+  const found = Object.entries(aclOperations).find(
+    ([key]) => normalizeName(key) === normalizeName(name),
+  )
   return found?.[1] === aclOperations.any ? undefined : found?.[1]
 }
 

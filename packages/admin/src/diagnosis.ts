@@ -39,11 +39,11 @@ export interface DiagnosisOptions extends RemedyContext {
   /** Events from other sources, such as the journal files of a node that is down. */
   readonly moreEvents?: readonly ClusterEvent[] | undefined
   /** A previous diagnosis from the same client. Its events are not fetched again. */
-  readonly earlier?: Diagnosis | undefined
+  readonly previous?: Diagnosis | undefined
   /** Also fetches the offsets of each replica, for `responses`. */
   readonly includeReplicas?: boolean
   /** How long to wait for a node before treating it as unresponsive. */
-  readonly patienceMs?: number | undefined
+  readonly timeoutMs?: number | undefined
 }
 
 /** The responses behind the snapshot, for callers that display more of the same sample. */
@@ -74,13 +74,17 @@ export async function diagnose(
   client: ClusterClient,
   options: DiagnosisOptions = {},
 ): Promise<Diagnosis> {
-  const { via = null, paused = [], eventsMax: limit = 2000, patienceMs: timeoutMs = nodeTimeoutMs } = options
+  const { via = null, paused = [], eventsMax: limit = 2000, timeoutMs = nodeTimeoutMs } = options
   const brokers = await registeredBrokers(client)
-  const nodeQuery = { nodes: brokers, patienceMs: timeoutMs }
+  const nodeQuery = { nodes: brokers, timeoutMs }
   const query = { topics: null, includeReplicas: options.includeReplicas === true }
   const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
     queryAllNodes(client, connection => describeNode(connection, query), nodeQuery),
-    fetchEvents(client, { ...nodeQuery, limit, search: lossEvidenceAt(Date.now()) }, options.earlier),
+    fetchEvents(
+      client,
+      { ...nodeQuery, limit, search: lossEvidenceAt(Date.now()) },
+      options.previous,
+    ),
   ])
   const [metadata, quorum] = await Promise.all([
     fetchMetadata(client, brokers, descriptions),
@@ -120,7 +124,7 @@ async function fetchEvents(
   client: ClusterClient,
   query: EventQuery & Required<Pick<EventQuery, 'limit' | 'search'>>,
   previous: Diagnosis | undefined,
-) {
+): Promise<DescribedEvents> {
   if (previous === undefined || previous.events.length > cachedLimitsMax * query.limit)
     return describeEvents(client, query)
   const recent = await describeEvents(client, {
@@ -128,7 +132,8 @@ async function fetchEvents(
     sinceMs: previous.view.nowMs - overlapMs,
   })
   // A node that has come back has older events that were never fetched.
-  if (recent.tellers.some(id => !previous.tellers.includes(id))) return describeEvents(client, query)
+  if (recent.tellers.some(id => !previous.tellers.includes(id)))
+    return describeEvents(client, query)
   return {
     ...recent,
     events: latestOfEach([...previous.events, ...recent.events]),
@@ -233,9 +238,9 @@ async function fetchMetadata(
   }
 }
 
-const reportedMinIsr = (told: Descriptions): Map<string, number> =>
+const reportedMinIsr = (nodes: Descriptions): Map<string, number> =>
   new Map(
-    [...told.values()]
+    [...nodes.values()]
       .flatMap(each => each?.topics ?? [])
       .filter(({ minInSyncReplicas }) => minInSyncReplicas > 0)
       .map(({ name, minInSyncReplicas }) => [name, minInSyncReplicas]),
@@ -271,19 +276,19 @@ async function fetchMinIsr(
 function topicSnapshots(
   { topics }: Metadata,
   minIsrByTopic: ReadonlyMap<string, number>,
-  told: Descriptions,
+  nodes: Descriptions,
 ): TopicSnapshot[] {
   // Without permission to describe configs, only the leaders' reports show which partitions are
   // below min.insync.replicas.
   const underMinIsrKeys = new Set(
-    [...told].flatMap(([id, each]) =>
+    [...nodes].flatMap(([id, each]) =>
       (each?.topics ?? []).flatMap(({ name, underMinIsr }) =>
         underMinIsr.map(partition => `${id} ${partition} ${name}`),
       ),
     ),
   )
   const blockers = Map.groupBy(
-    [...told.values()]
+    [...nodes.values()]
       .flatMap(each => each?.topics ?? [])
       .flatMap(({ name, electionBlockers }) => electionBlockers.map(each => ({ ...each, name }))),
     ({ name, partition }) => `${partition} ${name}`,

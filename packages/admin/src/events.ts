@@ -33,7 +33,7 @@ export interface EventQuery {
   /** Defaults to all brokers, including fenced ones. */
   readonly nodes?: readonly NodeAddress[]
   /** The timeout for each node's first pages. */
-  readonly patienceMs?: number
+  readonly timeoutMs?: number
 }
 
 export interface DescribedEvents {
@@ -44,7 +44,7 @@ export interface DescribedEvents {
   /** Nodes that were unreachable or timed out. */
   readonly silent: readonly NodeId[]
   /** Nodes that respond but have no journal: Kafka brokers and older Trimaran releases. */
-  readonly unable: readonly NodeId[]
+  readonly unsupported: readonly NodeId[]
   /**
    * True if older events were omitted, because of the limit or because a node stopped responding.
    */
@@ -121,7 +121,9 @@ export async function describeEvents(
   const readFirstPages = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
     if (connection.versionOf(privateApis.describeEvents) === null) return null
     const requestedStreams = query.streams ?? streams
-    return Promise.all(requestedStreams.map(stream => new StreamReader(connection, stream, query).readPage()))
+    return Promise.all(
+      requestedStreams.map(stream => new StreamReader(connection, stream, query).readPage()),
+    )
   }
   const { answers, silent } = await queryAllNodes(client, readFirstPages, query)
   const readers = [...answers.values()].flatMap(each => each ?? [])
@@ -133,7 +135,7 @@ export async function describeEvents(
     ),
     tellers: nodeIds.filter(nodeId => answers.get(nodeId) !== null),
     silent,
-    unable: nodeIds.filter(nodeId => answers.get(nodeId) === null),
+    unsupported: nodeIds.filter(nodeId => answers.get(nodeId) === null),
     isCut: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
     searchGaps: [...answers].flatMap(([nodeId, nodeReaders]) =>
       (nodeReaders ?? [])

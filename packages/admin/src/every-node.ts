@@ -61,14 +61,14 @@ const byId = (a: NodeAddress, b: NodeAddress): number => a.nodeId - b.nodeId
 export async function queryAllNodes<T>(
   client: ClusterClient,
   request: (connection: KafkaConnection, nodeId: NodeId) => Promise<T>,
-  options: { readonly nodes?: readonly NodeAddress[]; readonly patienceMs?: number } = {},
+  options: { readonly nodes?: readonly NodeAddress[]; readonly timeoutMs?: number } = {},
 ): Promise<NodeResponses<T>> {
   const nodes = options.nodes ?? (await registeredBrokers(client))
   const securityErrors = new Map<NodeId, Error>()
   const query = async (node: NodeAddress): Promise<readonly [NodeId, T] | null> => {
     const response = client.nodeAt(node).then(connection => request(connection, node.nodeId))
     try {
-      const result = await awaitNode(client, node, response, options.patienceMs ?? nodeTimeoutMs)
+      const result = await awaitNode(client, node, response, options.timeoutMs ?? nodeTimeoutMs)
       return result.kind === 'response' ? [node.nodeId, result.value] : null
     } catch (error) {
       if (!isSecurityError(error)) throw error

@@ -48,7 +48,9 @@ export interface Membership {
 }
 
 type ResponseOf<Name extends keyof typeof apis> = IncomingResponseOf<(typeof apis)[Name]>
-type ConsumerOrShareGroup = ResponseOf<'consumerGroupDescribe' | 'shareGroupDescribe'>['groups'][number]
+type ConsumerOrShareGroup = ResponseOf<
+  'consumerGroupDescribe' | 'shareGroupDescribe'
+>['groups'][number]
 
 /**
  * Includes groups that only store offsets. Excludes Connect, Schema Registry and other groups that

@@ -9,7 +9,12 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
 import { requestGroups, type ListedGroup } from './groups.ts'
 import { chunksOf, type NodeRound } from './node-round.ts'
-import { distinct, ledPartitionsOf, logBounds, type PartitionWithLeader } from './partition-survey.ts'
+import {
+  distinct,
+  ledPartitionsOf,
+  logBounds,
+  type PartitionWithLeader,
+} from './partition-survey.ts'
 import { byPartition } from './partitions.ts'
 import { describeShareOffsets } from './share-offsets.ts'
 
@@ -72,14 +77,21 @@ interface CoordinatorGroup extends Omit<SurveyedGroup, 'partitions'> {
 /** Describes all groups, or only `groupId`. */
 export async function surveyGroups(round: NodeRound, groupId?: string): Promise<GroupSurvey> {
   const { brokers, topics } = await round.metadata(null)
-  const lists = await Promise.all(brokers.map(({ nodeId }) => describeCoordinatorGroups(round, nodeId, groupId)))
+  const lists = await Promise.all(
+    brokers.map(({ nodeId }) => describeCoordinatorGroups(round, nodeId, groupId)),
+  )
   // During a coordinator failover, two nodes may list the same group.
   const reported = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
   const known = ledPartitionsOf(topics)
-  const withPartitions = Array.from(reported.values(), group => ({ group, places: groupPartitions(group, known) }))
+  const withPartitions = Array.from(reported.values(), group => ({
+    group,
+    places: groupPartitions(group, known),
+  }))
   const groupOffsets = withPartitions.flatMap(each => each.places ?? [])
   const ends = await logBounds(round, distinct(groupOffsets), 'end')
-  const lagging = distinct(groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)))
+  const lagging = distinct(
+    groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)),
+  )
   const [starts, stableOffsets] = await Promise.all([
     logBounds(round, lagging, 'start'),
     logBounds(round, lagging, 'stable'),
@@ -89,8 +101,8 @@ export async function surveyGroups(round: NodeRound, groupId?: string): Promise<
     partitions:
       own?.map(position => {
         const name = nameOf(position)
-        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(bounds =>
-          bounds.get(name),
+        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
+          bounds => bounds.get(name),
         )
         return { ...position, end, start, stable }
       }) ?? null,
@@ -115,7 +127,9 @@ function groupPartitions(
     .flatMap(name => {
       const position = known.get(name)
       const member = owners.get(name) ?? null
-      return position === undefined ? [] : [{ ...position, offset: null, ...offsets.get(name), member }]
+      return position === undefined
+        ? []
+        : [{ ...position, offset: null, ...offsets.get(name), member }]
     })
     .toSorted(byPartition)
 }
@@ -129,7 +143,9 @@ async function describeCoordinatorGroups(
   const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
-  const wanted = listed.groups.filter(({ groupId }) => onlyGroupId === undefined || groupId === onlyGroupId)
+  const wanted = listed.groups.filter(
+    ({ groupId }) => onlyGroupId === undefined || groupId === onlyGroupId,
+  )
   const reported: CoordinatorGroup[] = []
   for (const chunk of chunksOf(wanted, groupsPerRequest)) {
     const byType = Map.groupBy(chunk, ({ type }) => typeOf(type))
@@ -211,7 +227,9 @@ async function fetchOffsets(
       })
     if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstVersionWithGroups)
       return (await requestOffsets('', ids)).groups
-    return Promise.all(ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })))
+    return Promise.all(
+      ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })),
+    )
   })
   return new Map(
     groups?.map(({ groupId, errorCode, topics }) => {

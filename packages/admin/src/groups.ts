@@ -85,8 +85,12 @@ export async function deleteOffsets(
   })
   if (errorCode !== errorCodes.NONE)
     return { errorCode, outcomes: partitions.map(each => ({ ...each, errorCode })) }
-  const outcomes = topics.flatMap(({ name, partitions: told }) =>
-    told.map(each => ({ topic: name, partition: each.partitionIndex, errorCode: each.errorCode })),
+  const outcomes = topics.flatMap(({ name, partitions: partitionResults }) =>
+    partitionResults.map(each => ({
+      topic: name,
+      partition: each.partitionIndex,
+      errorCode: each.errorCode,
+    })),
   )
   return { errorCode, outcomes }
 }

@@ -51,15 +51,15 @@ export async function describeNode(
   }: NodeQuery = {},
 ): Promise<NodeDescription | null> {
   if (connection.versionOf(privateApis.describeNode) === null) return null
-  const ask = async (cursor: Page['nextCursor']): Promise<Page> => {
+  const fetchPage = async (cursor: Page['nextCursor']): Promise<Page> => {
     const request = { topics, range, includeReplicas, includeRates, includeClients, cursor }
     const page = await connection.request(privateApis.describeNode, request, 5 * nodeTimeoutMs)
     requireSuccess(page)
     return page
   }
-  const merged = await ask(null)
+  const merged = await fetchPage(null)
   for (let cursor = merged.nextCursor; cursor !== null;) {
-    const page = await ask(cursor)
+    const page = await fetchPage(cursor)
     for (const topic of page.topics) append(merged.topics, topic)
     cursor = page.nextCursor
   }
@@ -93,8 +93,8 @@ export async function describeNodes(
   query: NodeQuery = {},
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
-  const ask = (connection: KafkaConnection) => describeNode(connection, query)
-  const { answers, silent } = await queryAllNodes(client, ask, { nodes: brokers })
+  const fetchPage = (connection: KafkaConnection) => describeNode(connection, query)
+  const { answers, silent } = await queryAllNodes(client, fetchPage, { nodes: brokers })
   const nodes = new Map<NodeId, NodeDescription>()
   for (const [nodeId, response] of answers) if (response !== null) nodes.set(nodeId, response)
   return {

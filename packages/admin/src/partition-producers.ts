@@ -71,7 +71,9 @@ export function describeProducers(
     for (const [brokerId, wanted] of await partitionsByBroker(client, scope)) {
       const broker = await client.broker(brokerId)
       requireVersion(broker, apis.describeProducers)
-      const response = await broker.request(apis.describeProducers, { topics: toRequestTopics(wanted) })
+      const response = await broker.request(apis.describeProducers, {
+        topics: toRequestTopics(wanted),
+      })
       const outcomes = response.topics.flatMap(({ name, partitions }) =>
         partitions.map(each => ({ ...each, topic: name })),
       )
@@ -117,7 +119,10 @@ export async function openTransactions(
   if (open.length === 0) return []
   const ids = await fetchTransactionalIds(client, [...new Set(open.map(each => each.producerId))])
   const starts = new Map(
-    (await describeProducers(client, scope)).map(each => [producerPartitionKey(each), each.startOffset]),
+    (await describeProducers(client, scope)).map(each => [
+      producerPartitionKey(each),
+      each.startOffset,
+    ]),
   )
   return open
     .filter(each => starts.get(producerPartitionKey(each)) === each.startOffset)
@@ -126,8 +131,9 @@ export async function openTransactions(
 
 export const hangs = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
 
-export const producerPartitionKey = (place: AssignedPartition & { readonly producerId: number }): string =>
-  `${place.producerId} ${nameOf(place)}`
+export const producerPartitionKey = (
+  entry: AssignedPartition & { readonly producerId: number },
+): string => `${entry.producerId} ${nameOf(entry)}`
 
 /** Returns the transactional id of each producer and partition with a pending marker. */
 async function fetchTransactionalIds(

@@ -38,7 +38,8 @@ export async function queryLeaders<P extends PartitionWithLeader>(
     Array.from(
       Map.groupBy(online, each => each.leaderId),
       async ([leaderId, leaderPartitions]) => {
-        for (const chunk of chunksOf(leaderPartitions, partitionsPerRequest)) await query(leaderId, chunk)
+        for (const chunk of chunksOf(leaderPartitions, partitionsPerRequest))
+          await query(leaderId, chunk)
       },
     ),
   )
@@ -125,11 +126,17 @@ async function fetchOneBatch(round: NodeRound, target: PartitionWithLeader, fetc
   return response?.responses[0]?.partitions[0]
 }
 
-function recordTimestamp(records: Uint8Array, header: BatchHeader, at: number, offset: number): RecordTime {
+function recordTimestamp(
+  records: Uint8Array,
+  header: BatchHeader,
+  at: number,
+  offset: number,
+): RecordTime {
   const orUnknown = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
   if (header.timestampType === 'logAppendTime') return orUnknown(header.maxTimestampMs)
   const firstMs = header.hasDeleteHorizon ? header.maxTimestampMs : header.baseTimestampMs
-  if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax) return orUnknown(firstMs)
+  if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax)
+    return orUnknown(firstMs)
   try {
     const batch = decodeBatch(records, at, { maxDecompressedBytes: decompressedBytesMax })
     return orUnknown(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)

@@ -73,7 +73,11 @@ export function parseTopicsToMove(text: string, file: string): string[] {
 }
 
 /** Returns the list under `key` of one of the JSON files of Kafka's tools. */
-export function parseJsonList(text: string, key: string, invalidFile: (reason: string) => Error): unknown[] {
+export function parseJsonList(
+  text: string,
+  key: string,
+  invalidFile: (reason: string) => Error,
+): unknown[] {
   let document: Readonly<Record<string, unknown>> | null
   try {
     document = JSON.parse(text)

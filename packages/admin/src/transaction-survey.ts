@@ -6,8 +6,17 @@ import type { Metadata } from '@trimaran/client'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { chunksOf, type NodeRound } from './node-round.ts'
-import { producerPartitionKey, toPartitionProducer, type PartitionProducer } from './partition-producers.ts'
-import { queryLeaders, ledPartitionsOf, logBounds, type PartitionWithLeader } from './partition-survey.ts'
+import {
+  producerPartitionKey,
+  toPartitionProducer,
+  type PartitionProducer,
+} from './partition-producers.ts'
+import {
+  queryLeaders,
+  ledPartitionsOf,
+  logBounds,
+  type PartitionWithLeader,
+} from './partition-survey.ts'
 import { byPartition, byTopic } from './partitions.ts'
 import {
   toDescribedTransaction,
@@ -40,7 +49,10 @@ export async function surveyTransactions(round: NodeRound): Promise<Transactions
   }
 }
 
-async function coordinatorTransactions(round: NodeRound, coordinator: number): Promise<TransactionsSnapshot> {
+async function coordinatorTransactions(
+  round: NodeRound,
+  coordinator: number,
+): Promise<TransactionsSnapshot> {
   const response = await round.ask(coordinator, async node =>
     node.versionOf(apis.listTransactions) === null ? null : requestTransactions(node, coordinator),
   )
@@ -58,13 +70,17 @@ async function coordinatorTransactions(round: NodeRound, coordinator: number): P
     const found = described?.transactionStates.filter(each => each.errorCode === errorCodes.NONE)
     describedCount += found?.length ?? 0
     for (const each of found ?? [])
-      if (openStates.includes(each.transactionState)) open.push(toDescribedTransaction(each, coordinator))
+      if (openStates.includes(each.transactionState))
+        open.push(toDescribedTransaction(each, coordinator))
   }
   return { listed, open, isComplete: describedCount === openIds.length }
 }
 
 /** Returns the producers known to the leaders, and the topics that were denied for lack of READ. */
-export async function surveyProducers(round: NodeRound, partitions: readonly PartitionWithLeader[]) {
+export async function surveyProducers(
+  round: NodeRound,
+  partitions: readonly PartitionWithLeader[],
+) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
   await queryLeaders(partitions, async (leaderId, own) => {
@@ -80,7 +96,8 @@ export async function surveyProducers(round: NodeRound, partitions: readonly Par
     for (const { name, partitions: results } of response?.topics ?? []) {
       for (const { partitionIndex: partition, errorCode, activeProducers } of results) {
         if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) deniedTopics.add(name)
-        for (const each of activeProducers) producers.push(toPartitionProducer(name, partition, each))
+        for (const each of activeProducers)
+          producers.push(toPartitionProducer(name, partition, each))
       }
     }
   })
@@ -135,7 +152,9 @@ export async function surveyHolds(
   const before = await surveyProducers(round, blocked)
   const snapshot = await surveyTransactions(round)
   const after = await surveyProducers(round, blocked)
-  const stillOpen = new Set(after.producers.map(each => `${producerPartitionKey(each)} ${each.startOffset}`))
+  const stillOpen = new Set(
+    after.producers.map(each => `${producerPartitionKey(each)} ${each.startOffset}`),
+  )
   const ids = new Map(
     snapshot.open.flatMap(({ producerId, transactionalId, partitions: own }) =>
       own.map(each => [producerPartitionKey({ ...each, producerId }), transactionalId]),
@@ -151,7 +170,8 @@ export async function surveyHolds(
   }
   const known = before.producers.flatMap((producer): BlockingTransaction[] => {
     const { topic, partition, startOffset } = producer
-    if (startOffset === null || !stillOpen.has(`${producerPartitionKey(producer)} ${startOffset}`)) return []
+    if (startOffset === null || !stillOpen.has(`${producerPartitionKey(producer)} ${startOffset}`))
+      return []
     const transactionalId = ids.get(producerPartitionKey(producer)) ?? null
     const hangs = transactionalId === null && hasAllIds
     return [{ ...blockedRange(topic, partition, startOffset), producer, transactionalId, hangs }]

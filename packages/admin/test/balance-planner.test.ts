@@ -16,7 +16,7 @@ const upTo = (length: number) => Array.from({ length }, (_, at) => at)
 /** Stripes the partitions over the first `used` brokers. */
 function layout(brokers: number, used: number, sizes: number[], { factor = 3, racks = 1 } = {}) {
   return {
-    targets: upTo(brokers).map(id => ({ id, rack: `r${id % racks}`, roomBytes: Infinity })),
+    targets: upTo(brokers).map(id => ({ id, rack: `r${id % racks}`, availableBytes: Infinity })),
     otherRacks: new Map(),
     partitions: sizes.map((sizeBytes, at) => ({
       topic: `t${Math.floor(at / 50)}`,
@@ -51,7 +51,7 @@ const layouts = fc.array(fc.constantFrom('a', 'b', 'c', null), { minLength: 2 })
       { maxLength: 40, size: 'max' },
     )
     .map(partitions => ({
-      targets: racks.map((rack, id) => ({ id, rack, roomBytes: Infinity })),
+      targets: racks.map((rack, id) => ({ id, rack, availableBytes: Infinity })),
       otherRacks: new Map(),
       partitions: partitions.map((each, at) => ({ ...each, topic: `t${at % 3}`, partition: at })),
     })),
@@ -75,13 +75,13 @@ test('a rebalance keeps the number of replicas, uses all the racks that it can, 
 
 test('a rebalance respects free space, and leaves brokers alone that are not targets', () => {
   fc.assert(
-    fc.property(layouts, fc.integer({ min: -1, max: 2e9 }), (input, roomBytes) => {
-      const targets = input.targets.slice(1).map(each => ({ ...each, roomBytes }))
+    fc.property(layouts, fc.integer({ min: -1, max: 2e9 }), (input, availableBytes) => {
+      const targets = input.targets.slice(1).map(each => ({ ...each, availableBytes }))
       const moves = planRebalance({ ...input, targets })
       for (const { id } of targets) {
         const coming = moves.filter(move => addedReplicas(move).includes(id))
         const bytes = coming.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
-        expect(coming.length === 0 || bytes <= roomBytes).toBe(true)
+        expect(coming.length === 0 || bytes <= availableBytes).toBe(true)
       }
       for (const { from, replicas } of moves) expect(replicas.includes(0)).toBe(from.includes(0))
     }),
@@ -125,7 +125,7 @@ test('a drain keeps racks apart, and rejects fewer replicas, a full disk and the
   expect(new Set(planDrain(input, [0], false).flatMap(addedReplicas))).toEqual(new Set([3]))
   expect(() => planDrain(input, [0, 1, 2, 3], false)).toThrow('--fewer-copies')
   expect(() => planDrain(input, upTo(6), true)).toThrow('No other node can host')
-  const targets = input.targets.map(each => ({ ...each, roomBytes: 99 }))
+  const targets = input.targets.map(each => ({ ...each, availableBytes: 99 }))
   expect(() => planDrain({ ...input, targets }, [0], true)).toThrow(
     'There is not enough free space for',
   )

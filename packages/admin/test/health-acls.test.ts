@@ -36,7 +36,7 @@ test.each([
   const cluster = await start({ nodes: 1, config })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   onTestFinished(() => client.close())
-  const verdict = async () => (await diagnose(client, { patienceMs: 20_000 })).verdict
+  const verdict = async () => (await diagnose(client, { timeoutMs: 20_000 })).verdict
   const expectVerdict = expected =>
     expect.poll(verdict, { timeout: 10_000 }).toMatchObject(expected)
   await cluster.createTopic({ name: 'orders' })

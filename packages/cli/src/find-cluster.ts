@@ -33,7 +33,7 @@ export interface Search {
    * A warning if containers could not be listed. Null if Docker responded or is not available on
    * this machine.
    */
-  readonly doubt: string | null
+  readonly warning: string | null
 }
 
 /** Docker normally responds in 100 ms, but can take seconds on an overloaded machine. */
@@ -50,25 +50,25 @@ export const isRunning = (cluster: FoundCluster): boolean =>
  */
 export async function searchCluster(directory: string | undefined): Promise<Search> {
   if (directory !== undefined)
-    return { cluster: new LocalNodes(directory, requireState(directory)), doubt: null }
+    return { cluster: new LocalNodes(directory, requireState(directory)), warning: null }
   const state = readState(defaultDirectory)
   const local = state === null ? null : new LocalNodes(defaultDirectory, state)
-  if (local !== null && isRunning(local)) return { cluster: local, doubt: null }
-  const { cluster: containers, doubt: warning } = await searchContainers()
+  if (local !== null && isRunning(local)) return { cluster: local, warning: null }
+  const { cluster: containers, warning: warning } = await searchContainers()
   const areContainersRunning = containers !== null && isRunning(containers)
-  return { cluster: areContainersRunning ? containers : (local ?? containers), doubt: warning }
+  return { cluster: areContainersRunning ? containers : (local ?? containers), warning: warning }
 }
 
 export async function searchContainers(): Promise<Search & { cluster: ComposeCluster | null }> {
   const directory = composeDirectory()
-  if (directory === null) return { cluster: null, doubt: null }
+  if (directory === null) return { cluster: null, warning: null }
   try {
     const nodes = await findNodeContainers(directory, dockerTimeoutMs)
-    return { cluster: nodes.length === 0 ? null : new ComposeCluster(nodes), doubt: null }
+    return { cluster: nodes.length === 0 ? null : new ComposeCluster(nodes), warning: null }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
     const warning = `Could not list containers: ${error.message}`
-    return { cluster: null, doubt: error.reason === 'absent' ? null : warning }
+    return { cluster: null, warning: error.reason === 'absent' ? null : warning }
   }
 }
 
@@ -91,7 +91,7 @@ export async function securityFor(
 }
 
 export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {
-  const { cluster, doubt: warning } = await searchCluster(directory)
+  const { cluster, warning: warning } = await searchCluster(directory)
   if (warning !== null) process.stderr.write(`${warning}\n`)
   if (cluster !== null) return cluster
   throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
@@ -114,7 +114,7 @@ export async function requireAnyCluster(
   const { commandLineProperties } = await import('./program/typed-properties.ts')
   const isListed = dir === undefined && commandLineProperties(options).has('bootstrap.servers')
   if ((bootstrapServer ?? context) === undefined && !isListed) {
-    const { cluster, doubt: warning } = await searchCluster(dir)
+    const { cluster, warning: warning } = await searchCluster(dir)
     if (warning !== null) process.stderr.write(`${warning}\n`)
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {
@@ -138,7 +138,7 @@ export async function requireAnyCluster(
 export const howToStart = (): string =>
   `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up'}`
 
-/** For commands that do not support containers. `instead` returns the alternative to suggest. */
+/** For commands that do not support containers. `alternative` returns what to suggest instead. */
 export async function requireLocalNodes(
   directory: string | undefined,
   alternative: (compose: string) => string,

@@ -35,7 +35,7 @@ test("surviving nodes report a killed node, and the stopped cluster's files repo
   await cluster.kill(3)
   const gone = await told(cluster, 1, 'peer.gone')
   const live = await describeEvents(connect(cluster))
-  expect(live).toMatchObject({ tellers: [1, 2], silent: [3], unable: [], isCut: false })
+  expect(live).toMatchObject({ tellers: [1, 2], silent: [3], unsupported: [], isCut: false })
   expect(live.events).toContainEqual(gone)
   await cluster.restart(3)
   expect((await told(cluster, 1, 'peer.back')).cause).toBe(gone.id)

@@ -259,7 +259,7 @@ test.each([false, true])(
         onRecord: () => {},
         recordsPerPass,
       })
-      return Array.from(verdict.lackingRecords(), textOf)
+      return Array.from(verdict.missingRecords(), textOf)
     }
     expect(await lackingWith(1000)).toEqual(texts.slice(150))
     expect(await lackingWith(30)).toEqual(texts.slice(150))

@@ -70,7 +70,7 @@ describe('a mounted config file', () => {
     file('root/opt/kafka/config/server.properties', sampleFiles['server.properties'] ?? '')
     expect(mountedConfig(root)).toBe(null)
     const bitnami = file('root/bitnami/kafka/config/server.properties', 'node.id=4')
-    expect(mountedConfig(root)).toEqual({ file: bitnami, isAbove: true })
+    expect(mountedConfig(root)).toEqual({ file: bitnami, overridesEnvironment: true })
   })
 
   test('that is a directory is reported as a missing mount source', () => {
@@ -96,7 +96,10 @@ describe('variables', () => {
       KAFKA_CONTROLLER_QUORUM_VOTERS: '7@a:1',
     })
     expect(filled['KAFKA_ADVERTISED_HOST_NAME']).toBeUndefined()
-    const alone = preprocessEnvironment({ PATH: process.env['PATH'], HOSTNAME_COMMAND: 'echo outside' })
+    const alone = preprocessEnvironment({
+      PATH: process.env['PATH'],
+      HOSTNAME_COMMAND: 'echo outside',
+    })
     expect(alone['KAFKA_ADVERTISED_HOST_NAME']).toBe('outside')
   })
 
@@ -233,9 +236,9 @@ describe('TLS keystores', () => {
 
   test('keep their configured location if the FILENAME variable names a missing secret', () => {
     const located = { KAFKA_SSL_KEYSTORE_LOCATION: '/certs/store.jks' }
-    expect(preprocessEnvironment({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch)).toEqual(
-      located,
-    )
+    expect(
+      preprocessEnvironment({ ...located, KAFKA_SSL_KEYSTORE_FILENAME: 'store.jks' }, scratch),
+    ).toEqual(located)
   })
 
   test.runIf(isRoot)('that only root can read remain usable after privileges are dropped', () => {

@@ -80,7 +80,7 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
     if (run.isDone) return
     if (next !== undefined && baseOffsetOf(next) <= fromOffset) continue
     await continueOnError(segment, run, () =>
-      (run.isAboutIndexes ? dumpIndexesOf : dumpSegment)(segment, run),
+      (run.checksIndexes ? dumpIndexesOf : dumpSegment)(segment, run),
     )
   }
 }
@@ -124,7 +124,7 @@ async function dumpIndexesOf(segment: string, run: DumpRun): Promise<void> {
 async function dumpFile(path: string, run: DumpRun): Promise<void> {
   if (indexSuffix.test(path)) return dumpIndex(path, run)
   if (/\.(log|checkpoint)(\.\w+)?$/.test(path)) {
-    return run.isAboutIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
+    return run.checksIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
   }
   if (!dumpSmallFile(path, run)) {
     throw new UsageError(`${path} is not a log file: its name matches no known file type.`)
@@ -145,11 +145,11 @@ async function checkPartition(directory: string, run: DumpRun): Promise<void> {
   }
   for (const segment of segments) {
     await continueOnError(segment, run, async () => addSegment(segment, sum, run))
-    if (run.isAhead) await run.catchUp()
+    if (run.needsFlush) await run.flush()
   }
   const problemCount = run.problemCount - problemsBefore
   run.put({ kind: 'partition', directory, segmentCount: segments.length, ...sum, problemCount })
-  await run.catchUp()
+  await run.flush()
 }
 
 interface SegmentSum {

@@ -30,7 +30,7 @@ export class DumpRun {
     this.#line = options.json === true ? item => printableJson(JSON.stringify(item)) : itemLine
   }
 
-  get isAboutIndexes(): boolean {
+  get checksIndexes(): boolean {
     return this.options.verifyIndexOnly === true || this.options.indexSanityCheck === true
   }
 
@@ -54,11 +54,11 @@ export class DumpRun {
   }
 
   /** True if the caller must wait for the output to drain, to keep memory use bounded. */
-  get isAhead(): boolean {
+  get needsFlush(): boolean {
     return this.#output.isFull
   }
 
-  async catchUp(): Promise<void> {
+  async flush(): Promise<void> {
     await this.#output.flush()
   }
 }

@@ -33,7 +33,7 @@ async function dumpOffsets(path: string, run: DumpRun): Promise<void> {
         `offset ${offset} should be at byte ${position} of the log, but ${found}`,
       )
     }
-    if (run.isAhead) await run.catchUp()
+    if (run.needsFlush) await run.flush()
   }
 }
 
@@ -48,6 +48,6 @@ async function dumpTimes(path: string, run: DumpRun): Promise<void> {
       const indexed = `the index has timestamp ${entry.timestampMs} for offset ${offset}`
       run.problem(path, null, `${indexed}, but the batch has ${batchTimestampMs}`)
     }
-    if (run.isAhead) await run.catchUp()
+    if (run.needsFlush) await run.flush()
   }
 }

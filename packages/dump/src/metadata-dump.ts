@@ -20,11 +20,16 @@ export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
       const { endOffset, epoch } = item.id
       const snapshot = { kind: 'snapshot', endOffset }
       run.put({ kind: 'metadata', offset: null, epoch, record: snapshot })
-      run.put({ kind: 'metadata', offset: null, epoch, record: controlRecord('voters', item.voters) })
+      run.put({
+        kind: 'metadata',
+        offset: null,
+        epoch,
+        record: controlRecord('voters', item.voters),
+      })
       await putRecords(directory, { offset: null, epoch }, item.records, run)
     } else if (item.kind === 'entry') await putEntry(directory, item, run)
     if (run.isDone) return
-    if (run.isAhead) await run.catchUp()
+    if (run.needsFlush) await run.flush()
   }
 }
 
@@ -61,7 +66,7 @@ async function putRecords(
   }
   for (const record of records) {
     run.put({ kind: 'metadata', ...position, record: withoutSecrets(record) })
-    if (run.isAhead) await run.catchUp()
+    if (run.needsFlush) await run.flush()
   }
 }
 

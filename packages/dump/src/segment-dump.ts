@@ -31,7 +31,7 @@ export async function dumpSegment(path: string, run: DumpRun): Promise<void> {
         run.put(batchItem(step))
         if (isDeep) await dumpRecords(path, step, decoder, run)
       }
-      if (run.isAhead) await run.catchUp()
+      if (run.needsFlush) await run.flush()
     }
   } finally {
     file.close()
@@ -51,7 +51,7 @@ async function dumpRecords(
       const offset = header.baseOffset + cursor.offsetDelta
       if (offset < (run.options.fromOffset ?? 0)) continue
       run.put(recordItem(cursor, header, decoder, run))
-      if (run.isAhead) await run.catchUp()
+      if (run.needsFlush) await run.flush()
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error

@@ -8,13 +8,13 @@ import type { Script } from './script.ts'
  * lists are common to all.
  */
 export interface Action {
-  readonly needs?: readonly string[]
-  readonly takes?: readonly string[]
+  readonly required?: readonly string[]
+  readonly optional?: readonly string[]
   /**
    * Options that Kafka's tool accepts with this action but ignores. They are removed, with a
    * notice.
    */
-  readonly ignores?: readonly string[]
+  readonly ignored?: readonly string[]
 }
 
 export type ActionTable = Readonly<Record<string, Action>>
@@ -68,7 +68,7 @@ export function checkedOptions(script: Script, given: ScriptOptions): ScriptOpti
   }
   for (const name of options.names) {
     const { arity, help, hasNoEffect } = script.options[name] ?? {}
-    if (arity !== 'many' && script.lastValueWins !== true && options.all(name).length > 1)
+    if (arity !== 'repeatable' && script.lastValueWins !== true && options.all(name).length > 1)
       throw new UsageError(
         `Found multiple arguments for option ${name}, but you asked for only one`,
       )
@@ -82,8 +82,8 @@ export function checkedOptions(script: Script, given: ScriptOptions): ScriptOpti
   return options
 }
 
-const usedBy = ({ needs = [], takes = [] }: Action): string[] => [...needs, ...takes]
-const namedBy = (action: Action): string[] => [...usedBy(action), ...(action.ignores ?? [])]
+const usedBy = ({ required = [], optional = [] }: Action): string[] => [...required, ...optional]
+const namedBy = (action: Action): string[] => [...usedBy(action), ...(action.ignored ?? [])]
 const dashed = (names: readonly string[]): string => names.map(name => `--${name}`).join(', ')
 
 function optionsOfAction(
@@ -103,8 +103,8 @@ function optionsOfAction(
       `Option "[${rejected}]" can't be used with option "[${name}]". ${title} takes ${accepted}.`,
     )
   }
-  for (const each of action.needs ?? []) options.need(each)
-  const ignored = options.names.filter(each => action.ignores?.includes(each))
+  for (const each of action.required ?? []) options.require(each)
+  const ignored = options.names.filter(each => action.ignored?.includes(each))
   for (const each of ignored) printNotice(`--${each} has no effect with ${title}.`)
   return options.without(ignored)
 }
@@ -112,8 +112,10 @@ function optionsOfAction(
 /** Lists the options of each action, for --help. */
 export function actionsHelp({ actions, commands }: Script): string[] {
   const prefix = actions === undefined ? '' : '--'
-  return Object.entries(actions ?? commands ?? {}).map(([name, { needs = [], takes = [] }]) => {
-    const words = [...needs.map(each => `--${each}`), ...takes.map(each => `[--${each}]`)]
-    return [`  ${prefix}${name}`, ...words].join(' ')
-  })
+  return Object.entries(actions ?? commands ?? {}).map(
+    ([name, { required = [], optional = [] }]) => {
+      const words = [...required.map(each => `--${each}`), ...optional.map(each => `[--${each}]`)]
+      return [`  ${prefix}${name}`, ...words].join(' ')
+    },
+  )
 }

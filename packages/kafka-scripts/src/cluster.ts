@@ -64,7 +64,7 @@ export interface ScriptCluster {
 export async function clusterFor(
   options: ScriptOptions,
   context: ScriptContext,
-  settings = clientSettings(options.one('command-config')),
+  settings = clientSettings(options.value('command-config')),
 ): Promise<ScriptCluster> {
   const named = namedBrokers(options) ?? settings.get('bootstrap.servers')
   if (named !== undefined) return clusterAt(named, settings)
@@ -100,14 +100,14 @@ export const clusterAt = async (
 })
 
 function namedBrokers(options: ScriptOptions): string | undefined {
-  if (options.knows('bootstrap-controller'))
+  if (options.isDeclared('bootstrap-controller'))
     atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
-  const brokerList = options.one('broker-list')
+  const brokerList = options.value('broker-list')
   // For some scripts, --broker-list is a list of broker ids.
   return (
-    options.one('bootstrap-server') ??
+    options.value('bootstrap-server') ??
     (brokerList?.includes(':') === true ? brokerList : undefined) ??
-    (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
+    (options.isDeclared('bootstrap-controller') ? options.value('bootstrap-controller') : undefined)
   )
 }
 
@@ -160,7 +160,7 @@ export async function withCluster<T>(
 
 /** With these options Kafka's tools write to ZooKeeper, bypassing the brokers' authentication. */
 const expectsZookeeper = (options: ScriptOptions): boolean =>
-  ['zookeeper', 'authorizer-properties'].some(name => options.knows(name) && options.has(name))
+  ['zookeeper', 'authorizer-properties'].some(name => options.isDeclared(name) && options.has(name))
 
 const zookeeperAdvice =
   'Trimaran stores no metadata in ZooKeeper, so this command needs a running broker, and credentials in --command-config. ' +

@@ -1,7 +1,7 @@
 import { UsageError } from '@trimaran/common/tool'
 
 /** Whether an option takes a value and may be repeated. */
-type Arity = 'flag' | 'one' | 'many' | 'optional'
+type Arity = 'flag' | 'single' | 'repeatable' | 'optional'
 
 /** One option of a Kafka script. */
 export interface ScriptOption {
@@ -24,13 +24,13 @@ export type OptionTable = Readonly<Record<string, ScriptOption>>
 
 export const flag = (help: string): ScriptOption => ({ arity: 'flag', help })
 /** An option with one value. Repeating it is an error unless the script sets `lastValueWins`. */
-export const single = (help: string): ScriptOption => ({ arity: 'one', help })
-export const repeatable = (help: string): ScriptOption => ({ arity: 'many', help })
+export const single = (help: string): ScriptOption => ({ arity: 'single', help })
+export const repeatable = (help: string): ScriptOption => ({ arity: 'repeatable', help })
 /** An option whose value may be omitted. */
 export const optional = (help: string): ScriptOption => ({ arity: 'optional', help })
-export const hosts = (help: string): ScriptOption => ({ arity: 'one', help, isHosts: true })
+export const hosts = (help: string): ScriptOption => ({ arity: 'single', help, isHosts: true })
 /**
- * Marks an option that is accepted only for compatibility: `noEffect(one('There is one thread.'))`.
+ * Marks an option that is accepted only for compatibility: `noEffect(single('There is one thread.'))`.
  */
 export const noEffect = (option: ScriptOption): ScriptOption => ({ ...option, hasNoEffect: true })
 
@@ -66,7 +66,7 @@ export class ScriptOptions {
     return new ScriptOptions(this.#table, new Map(kept), this.rest)
   }
 
-  knows(name: string): boolean {
+  isDeclared(name: string): boolean {
     return Object.hasOwn(this.#table, name)
   }
 
@@ -74,7 +74,7 @@ export class ScriptOptions {
     return this.#valuesOf(name) !== undefined
   }
 
-  one(name: string): string | undefined {
+  value(name: string): string | undefined {
     return this.#valuesOf(name)?.at(-1)
   }
 
@@ -83,14 +83,14 @@ export class ScriptOptions {
   }
 
   /** Returns the value of a required option. */
-  need(name: string): string {
-    const value = this.one(name)
+  require(name: string): string {
+    const value = this.value(name)
     if (value === undefined) throw new UsageError(`Missing required argument "[${name}]"`)
     return value
   }
 
   wholeNumber(name: string): number | undefined {
-    const text = this.one(name)
+    const text = this.value(name)
     if (text === undefined) return undefined
     const value = Number(text)
     if (/^\s*[-+]?\d+\s*$/.test(text) && Number.isSafeInteger(value)) return value
@@ -107,7 +107,7 @@ export class ScriptOptions {
    * Reads one of `choices`, case-insensitively. Rejects any other value, including an empty one.
    */
   choice<const T extends string>(name: string, choices: readonly T[]): T | undefined {
-    const text = this.one(name)
+    const text = this.value(name)
     if (text === undefined) return undefined
     const found = choices.find(each => each.toLowerCase() === text.toLowerCase())
     if (found !== undefined) return found
@@ -126,7 +126,7 @@ export class ScriptOptions {
   }
 
   #valuesOf(name: string): readonly string[] | undefined {
-    if (!this.knows(name)) throw new Error(`the script has no option --${name}`)
+    if (!this.isDeclared(name)) throw new Error(`the script has no option --${name}`)
     return this.#values.get(name)
   }
 }
@@ -207,7 +207,9 @@ function nameOf(table: OptionTable, word: string): string {
 
 export function optionsHelp(table: OptionTable): string {
   const rows = Object.entries(table).map(([name, { arity, help, hasNoEffect }]) => {
-    const value = { flag: '', one: ' <value>', many: ' <value>', optional: ' [value]' }[arity]
+    const value = { flag: '', single: ' <value>', repeatable: ' <value>', optional: ' [value]' }[
+      arity
+    ]
     return [`--${name}${value}`, hasNoEffect === true ? `No effect. ${help}` : help] as const
   })
   const width = Math.max(...rows.map(([left]) => left.length))

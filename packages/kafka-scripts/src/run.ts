@@ -27,7 +27,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
     version: flag('Print the version.'),
   }
   try {
-    const options = parseOptions(table, script.takesAnything === true ? [] : args)
+    const options = parseOptions(table, script.skipsParsing === true ? [] : args)
     if (options.has('help')) {
       const parts = [script.purpose, actionsHelp(script).join('\n'), optionsHelp(table)]
       process.stdout.write(`${parts.filter(part => part !== '').join('\n\n')}\n`)

@@ -20,7 +20,7 @@ export interface Script {
   /**
    * True if the arguments are not parsed, because they are passed to another program or ignored.
    */
-  readonly takesAnything?: boolean
+  readonly skipsParsing?: boolean
   /**
    * Resolves to the exit code; undefined means 0. Kafka's tools exit with 1 on every kind of
    * failure.

@@ -31,7 +31,7 @@ describe('options of scripts', () => {
     '--list=true --topic orders --list',
   ])('are read in every spelling: %s', line => {
     const options = parse(line)
-    expect(options.one('topic')).toBe('orders')
+    expect(options.value('topic')).toBe('orders')
     expect(options.has('list')).toBe(true)
     expect(options.has('config')).toBe(false)
   })
@@ -40,13 +40,13 @@ describe('options of scripts', () => {
     const options = parse('--time -1 --config a=b=c -f x=1,2 --broker-list a:1, b:2, c:3 rest')
     expect(options.wholeNumber('time')).toBe(-1)
     expect(options.all('config')).toEqual(['a=b=c', 'x=1,2'])
-    expect(options.one('broker-list')).toBe('a:1,b:2,c:3')
+    expect(options.value('broker-list')).toBe('a:1,b:2,c:3')
     expect(options.rest).toEqual(['rest'])
   })
 
   test('may omit their value where Kafka allows it', () => {
     expect(parse('--compression-codec --list').all('compression-codec')).toEqual([])
-    expect(parse('--compression-codec lz4').one('compression-codec')).toBe('lz4')
+    expect(parse('--compression-codec lz4').value('compression-codec')).toBe('lz4')
   })
 
   test.each([
@@ -67,7 +67,7 @@ describe('options of scripts', () => {
           ...configs.flatMap(config => ['--config', config]),
         ]
         const options = parseOptions(table, args)
-        expect(options.one('topic')).toBe(topic)
+        expect(options.value('topic')).toBe(topic)
         expect(options.all('config')).toEqual(configs)
         expect(options.rest).toEqual([])
       }),

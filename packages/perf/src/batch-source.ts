@@ -47,7 +47,8 @@ export class PreparedSource implements BatchSource {
   take(): LoadBatch | null {
     if (this.#recordsLeft <= 0) return null
     let batch = this.#batches[this.#next] as LoadBatch
-    if (batch.recordCount > this.#recordsLeft) batch = loadBatch(this.#finalBatch(this.#recordsLeft))
+    if (batch.recordCount > this.#recordsLeft)
+      batch = loadBatch(this.#finalBatch(this.#recordsLeft))
     this.#next = this.#next + 1 === this.#batches.length ? 0 : this.#next + 1
     this.#recordsLeft -= batch.recordCount
     return batch

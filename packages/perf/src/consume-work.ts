@@ -30,7 +30,11 @@ export class ConsumeWork implements Work {
   /** The end offsets at the start of the run, by topic and partition. */
   #ends: Map<string, number> | null = null
 
-  constructor(options: CheckedConsume, share: WorkShare, onJoined: (membership: Membership) => void) {
+  constructor(
+    options: CheckedConsume,
+    share: WorkShare,
+    onJoined: (membership: Membership) => void,
+  ) {
     this.#options = options
     this.#share = share
     this.#onJoined = onJoined
@@ -166,9 +170,9 @@ export class ConsumeWork implements Work {
     this.#consumer?.start()
   }
 
-  formed(): void {
+  onGroupFormed(): void {
     this.#startMeasurement()
-    for (const member of this.#members) member.formed()
+    for (const member of this.#members) member.onGroupFormed()
   }
 
   /** Starts the measurement window. */
@@ -190,12 +194,12 @@ export class ConsumeWork implements Work {
   tick(nowMs: number): void {
     this.#consumer?.checkTimeouts(nowMs)
     for (const member of this.#members) member.checkTimeouts(nowMs)
-    // Idle members and empty partitions never trigger the end check in `#read`.
+    // Idle members and empty partitions never trigger the end check in `#onRead`.
     if (this.#members.length > 0 && this.#isAtEnd()) this.#completion.resolve()
   }
 
-  beat(): ProgressSample {
-    return this.#tally.beat()
+  sample(): ProgressSample {
+    return this.#tally.sample()
   }
 
   async close(): Promise<void> {

@@ -32,7 +32,7 @@ export class EndToEndWork implements Work {
     this.#options = options
     this.#produce = new ProduceWork(options, share, {
       recordOf: dueMs => this.#value(dueMs),
-      isQuiet: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
+      isIdle: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
     })
     this.#completion = Promise.withResolvers<void>()
     this.done = this.#completion.promise
@@ -75,7 +75,9 @@ export class EndToEndWork implements Work {
         onThrottled: ms => (this.#tally.throttledMs += ms),
         onError: name => this.#tally.error(name),
         reader: events =>
-          new RecordReader(version, events, (bytes, at, length) => this.#onValue(bytes, at, length)),
+          new RecordReader(version, events, (bytes, at, length) =>
+            this.#onValue(bytes, at, length),
+          ),
       },
       partitions.map(partition => ({
         topic: cluster.topic(topic),
@@ -127,15 +129,15 @@ export class EndToEndWork implements Work {
     this.#produce.stop()
   }
 
-  formed(): void {}
+  onGroupFormed(): void {}
 
   tick(nowMs: number): void {
     this.#produce.tick(nowMs)
     this.#consumer?.checkTimeouts(nowMs)
   }
 
-  beat(): ProgressSample {
-    return this.#tally.beat()
+  sample(): ProgressSample {
+    return this.#tally.sample()
   }
 
   async close(): Promise<void> {

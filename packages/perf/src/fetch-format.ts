@@ -101,7 +101,7 @@ export class FetchRequest {
    * Call only after the previous response has arrived: until then the socket may still use the
    * buffer.
    */
-  renew(correlationId: number): Buffer {
+  prepare(correlationId: number): Buffer {
     setInt32(this.bytes, correlationIdAt, correlationId)
     this.#positions.forEach((position, index) =>
       setInt64(this.bytes, this.#offsetsAt[index] as number, position.nextOffset),

@@ -52,7 +52,7 @@ export class GroupReader {
     this.#advance()
   }
 
-  formed(): void {
+  onGroupFormed(): void {
     this.#isFormed = true
     this.#advance()
   }

@@ -2,7 +2,7 @@ export interface MetadataRefresherOptions {
   readonly backoffMs: number
   readonly refresh: () => Promise<void>
   /** Connects to the current leaders and resumes the load. */
-  readonly refreshed: () => Promise<void>
+  readonly onRefreshed: () => Promise<void>
   readonly onFatal: (error: Error) => void
 }
 
@@ -21,7 +21,7 @@ export class MetadataRefresher {
   }
 
   /** True during the backoff before a refresh. */
-  get isPausing(): boolean {
+  get isBackingOff(): boolean {
     return this.#backoffTimer !== null
   }
 
@@ -47,7 +47,7 @@ export class MetadataRefresher {
     try {
       await this.#options.refresh()
       this.#isRefreshing = false
-      if (!this.#isClosed) await this.#options.refreshed()
+      if (!this.#isClosed) await this.#options.onRefreshed()
     } catch (error) {
       this.#isRefreshing = false
       this.#options.onFatal(error as Error)

@@ -68,7 +68,7 @@ export class LoadConsumer {
     this.#refresher = new MetadataRefresher({
       backoffMs: retryBackoffMs,
       refresh: host.refresh,
-      refreshed: async () => {
+      onRefreshed: async () => {
         await this.#resetOffsets()
         this.#assignToLeaders()
         await this.#connectAll()
@@ -147,7 +147,8 @@ export class LoadConsumer {
   }
 
   async #connect(connection: BrokerConnection): Promise<void> {
-    if (connection.isOpening || connection.socket !== null || connection.positions.length === 0) return
+    if (connection.isOpening || connection.socket !== null || connection.positions.length === 0)
+      return
     connection.isOpening = true
     try {
       const [first] = connection.positions as [FetchPosition]
@@ -173,17 +174,23 @@ export class LoadConsumer {
 
   #fetch(connection: BrokerConnection): void {
     const { socket, positions } = connection
-    if (this.#refresher.isClosed || socket === null || connection.sentMs !== null || positions.length === 0)
+    if (
+      this.#refresher.isClosed ||
+      socket === null ||
+      connection.sentMs !== null ||
+      positions.length === 0
+    )
       return
     if (!socket.mayWrite(true)) return
-    const exceedsMaxBytes = positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
+    const exceedsMaxBytes =
+      positions.length * this.#settings.partitionMaxBytes > this.#settings.maxBytes
     // Rotate the partitions, so that those that do not fit in one response are not starved.
     if (exceedsMaxBytes) positions.push(...positions.splice(0, Math.ceil(positions.length / 2)))
     if (connection.request === null || exceedsMaxBytes)
       connection.request = new FetchRequest(this.#settings, positions)
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fffffff
     connection.sentMs = performance.now()
-    socket.write([connection.request.renew(this.#nextCorrelationId)])
+    socket.write([connection.request.prepare(this.#nextCorrelationId)])
   }
 
   #events(connection: BrokerConnection): FetchEvents {
@@ -214,7 +221,7 @@ export class LoadConsumer {
         connection.socket?.throttle(throttleMs)
         if (errorCode !== errorCodes.NONE) this.#onError(undefined, errorCode)
         this.#reportRead(connection)
-        if (errorCode === errorCodes.NONE && !this.#refresher.isPausing) this.#fetch(connection)
+        if (errorCode === errorCodes.NONE && !this.#refresher.isBackingOff) this.#fetch(connection)
       },
     }
   }

@@ -49,15 +49,15 @@ interface PartitionState {
    * Batches to retry, in sequence order. They are sent one at a time and before new batches, to
    * preserve order.
    */
-  readonly again: PendingBatch[]
+  readonly retryQueue: PendingBatch[]
 }
 
 interface PendingBatch {
-  readonly lane: PartitionState
+  readonly state: PartitionState
   readonly batch: LoadBatch
   readonly sequence: number
   /** When the batch was first sent. */
-  readonly sinceMs: number
+  readonly firstSentMs: number
 }
 
 /** An in-flight request. Its header buffer is not reused until the response arrives. */
@@ -65,17 +65,17 @@ interface RequestSlot {
   readonly head: Buffer
   correlationId: number
   sentMs: number
-  sendings: readonly PendingBatch[]
+  batches: readonly PendingBatch[]
 }
 
 interface BrokerConnection {
   readonly nodeId: number
-  lanes: PartitionState[]
+  partitions: PartitionState[]
   /** The partition index at which the next request starts collecting batches. */
   cursor: number
   socket: Channel | null
   isOpening: boolean
-  free: RequestSlot[]
+  freeSlots: RequestSlot[]
   readonly inFlightSlots: RequestSlot[]
 }
 
@@ -108,10 +108,10 @@ export class LoadProducer {
     this.#refresher = new MetadataRefresher({
       backoffMs: options.retryBackoffMs,
       refresh: host.refresh,
-      refreshed: async () => {
+      onRefreshed: async () => {
         this.#assignToLeaders()
         await this.#connectAll()
-        if (!this.#refresher.isClosed) this.fillAll()
+        if (!this.#refresher.isClosed) this.sendAvailable()
       },
       onFatal: host.onFatal,
     })
@@ -126,7 +126,8 @@ export class LoadProducer {
   }
 
   get hasInFlight(): boolean {
-    for (const state of this.#partitions) if (state.inFlight > 0 || state.again.length > 0) return true
+    for (const state of this.#partitions)
+      if (state.inFlight > 0 || state.retryQueue.length > 0) return true
     return false
   }
 
@@ -148,14 +149,14 @@ export class LoadProducer {
   /** Assigns each partition to the connection of its leader. */
   #assignToLeaders(): void {
     const { leaders } = this.#host.layout()
-    for (const connection of this.#connections.values()) connection.lanes = []
+    for (const connection of this.#connections.values()) connection.partitions = []
     for (const state of this.#partitions) {
       const leader = leaders.get(state.partition) ?? -1
       if (leader < 0) {
         this.#refresher.request()
         continue
       }
-      this.#connectionTo(leader).lanes.push(state)
+      this.#connectionTo(leader).partitions.push(state)
     }
   }
 
@@ -164,11 +165,11 @@ export class LoadProducer {
     if (connection === undefined) {
       connection = {
         nodeId,
-        lanes: [],
+        partitions: [],
         cursor: 0,
         socket: null,
         isOpening: false,
-        free: [],
+        freeSlots: [],
         inFlightSlots: [],
       }
       this.#connections.set(nodeId, connection)
@@ -177,19 +178,22 @@ export class LoadProducer {
   }
 
   async #connect(connection: BrokerConnection): Promise<void> {
-    if (connection.isOpening || connection.socket !== null || connection.lanes.length === 0) return
+    if (connection.isOpening || connection.socket !== null || connection.partitions.length === 0)
+      return
     connection.isOpening = true
     try {
       const address = this.#host.layout().addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
-      const frames = new FrameAssembler((bytes, at, end) => this.#onResponse(connection, bytes, at, end))
+      const frames = new FrameAssembler((bytes, at, end) =>
+        this.#onResponse(connection, bytes, at, end),
+      )
       const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
           frames.push(bytes, end)
-          this.fillAll()
+          this.sendAvailable()
         },
-        onWritable: () => this.fillAll(),
+        onWritable: () => this.sendAvailable(),
         onBroken: error => this.#onDisconnect(connection, error),
       })
       if (this.#refresher.isClosed) {
@@ -198,7 +202,7 @@ export class LoadProducer {
       }
       connection.socket = socket
       // Allocate new header buffers, since the previous socket may still reference the old ones.
-      connection.free = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
+      connection.freeSlots = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       this.#host.tally.error('disconnected')
@@ -211,18 +215,18 @@ export class LoadProducer {
   #slot(): RequestSlot {
     const partitions = Math.min(this.#options.partitionsPerRequest, this.#partitions.length)
     const bytes = this.#options.format.headBytesMax(partitions, BATCH_OVERHEAD)
-    return { head: Buffer.allocUnsafeSlow(bytes), correlationId: 0, sentMs: 0, sendings: [] }
+    return { head: Buffer.allocUnsafeSlow(bytes), correlationId: 0, sentMs: 0, batches: [] }
   }
 
   /** Sends the available batches on every connection that has a free request slot. */
-  fillAll(): void {
+  sendAvailable(): void {
     for (const connection of this.#connections.values()) this.#sendOn(connection)
     this.#finishIfDone()
   }
 
   #sendOn(connection: BrokerConnection): void {
     while (
-      connection.free.length > 0 &&
+      connection.freeSlots.length > 0 &&
       connection.socket?.mayWrite(connection.inFlightSlots.length === 0) === true
     ) {
       const nowMs = performance.now()
@@ -234,13 +238,13 @@ export class LoadProducer {
 
   /** Collects at most one batch per partition, round-robin. */
   #collect(connection: BrokerConnection, nowMs: number): PendingBatch[] {
-    const { lanes } = connection
+    const { partitions } = connection
     const batches: PendingBatch[] = []
-    const countMax = Math.min(lanes.length, this.#options.partitionsPerRequest)
+    const countMax = Math.min(partitions.length, this.#options.partitionsPerRequest)
     let bytes = 0
-    for (let step = 0; step < lanes.length && batches.length < countMax; step++) {
+    for (let step = 0; step < partitions.length && batches.length < countMax; step++) {
       if (bytes > 0 && bytes + this.#options.batchBytes > requestBytesMax) break
-      const state = lanes[(connection.cursor + step) % lanes.length] as PartitionState
+      const state = partitions[(connection.cursor + step) % partitions.length] as PartitionState
       if (state.inFlight > 0 && state.nodeId !== connection.nodeId) continue
       const pending = this.#next(state, nowMs)
       if (pending === null) continue
@@ -248,32 +252,39 @@ export class LoadProducer {
       bytes += pending.batch.sizeBytes
     }
     const last = batches.at(-1)
-    if (last !== undefined) connection.cursor = (lanes.indexOf(last.lane) + 1) % lanes.length
+    if (last !== undefined)
+      connection.cursor = (partitions.indexOf(last.state) + 1) % partitions.length
     return batches
   }
 
   #next(state: PartitionState, nowMs: number): PendingBatch | null {
-    if (state.again.length > 0) return state.inFlight > 0 ? null : (state.again.shift() ?? null)
+    if (state.retryQueue.length > 0)
+      return state.inFlight > 0 ? null : (state.retryQueue.shift() ?? null)
     const batch = this.#source.take(state.at, state.nextSequence, nowMs)
     if (batch === null) return null
     const sequence = state.nextSequence
     state.nextSequence = sequenceAfter(sequence, batch.recordCount)
-    return { lane: state, batch, sequence, sinceMs: nowMs }
+    return { state: state, batch, sequence, firstSentMs: nowMs }
   }
 
-  #send(connection: BrokerConnection, socket: Channel, batches: readonly PendingBatch[], nowMs: number): void {
-    const slot = connection.free.pop() as RequestSlot
+  #send(
+    connection: BrokerConnection,
+    socket: Channel,
+    batches: readonly PendingBatch[],
+    nowMs: number,
+  ): void {
+    const slot = connection.freeSlots.pop() as RequestSlot
     const { format, acks } = this.#options
     const { head } = slot
     slot.correlationId = this.#nextCorrelationId
     this.#nextCorrelationId = (this.#nextCorrelationId + 1) & 0x7fffffff
-    slot.sendings = batches
+    slot.batches = batches
     slot.sentMs = nowMs
     const parts: Buffer[] = []
     let bodyBytes = 0
     let from = 0
     let at = format.begin(head, slot.correlationId, batches.length)
-    for (const { lane: state, batch, sequence } of batches) {
+    for (const { state: state, batch, sequence } of batches) {
       state.inFlight++
       state.nodeId = connection.nodeId
       at = format.beginPartition(head, at, state.partition, batch.sizeBytes)
@@ -297,14 +308,14 @@ export class LoadProducer {
     if (at < 0) return
     connection.inFlightSlots.splice(at, 1)
     const nowMs = performance.now()
-    for (const pending of slot.sendings) this.#onBatchResult(pending, 0, null, nowMs)
+    for (const pending of slot.batches) this.#onBatchResult(pending, 0, null, nowMs)
     this.#release(connection, slot)
-    this.fillAll()
+    this.sendAvailable()
   }
 
   #release(connection: BrokerConnection, slot: RequestSlot): void {
-    slot.sendings = []
-    connection.free.push(slot)
+    slot.batches = []
+    connection.freeSlots.push(slot)
   }
 
   #onResponse(connection: BrokerConnection, bytes: Buffer, at: number, end: number): void {
@@ -312,7 +323,7 @@ export class LoadProducer {
     if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
       throw new ConnectionError('received a response with an unexpected correlation id')
     connection.inFlightSlots.shift()
-    const { sendings: batches } = slot
+    const { batches: batches } = slot
     const nowMs = performance.now()
     let resultCount = 0
     const throttleMs = this.#options.format.readResponse(
@@ -320,7 +331,7 @@ export class LoadProducer {
       at,
       end,
       (partition, code, message) => {
-        const pending = batches.find(each => each.lane.partition === partition)
+        const pending = batches.find(each => each.state.partition === partition)
         if (pending === undefined) return
         resultCount++
         this.#onBatchResult(pending, code, message, nowMs)
@@ -335,13 +346,13 @@ export class LoadProducer {
   }
 
   #onBatchResult(pending: PendingBatch, code: number, message: string | null, nowMs: number): void {
-    const { lane: state, batch } = pending
+    const { state: state, batch } = pending
     state.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
       const { tally } = this.#host
       if (batch.dueMs === null) {
         tally.count(batch.recordCount, batch.payloadBytes, nowMs)
-        tally.recordLatency(nowMs - pending.sinceMs, batch.recordCount, nowMs)
+        tally.recordLatency(nowMs - pending.firstSentMs, batch.recordCount, nowMs)
       } else {
         const recordBytes = batch.payloadBytes / batch.recordCount
         for (const dueMs of batch.dueMs) {
@@ -356,7 +367,7 @@ export class LoadProducer {
     // This error is expected if an earlier batch is waiting to be retried.
     const followsRetriedBatch =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
-      state.again.some(other => isBefore(other.sequence, pending.sequence))
+      state.retryQueue.some(other => isBefore(other.sequence, pending.sequence))
     if (!errorInfo(code).retriable && !followsRetriedBatch) {
       const text = outcomeText(code, message, { topic: this.#options.topic })
       this.#host.onFatal(new ClientError(`Partition ${state.partition}: ${text}`))
@@ -366,19 +377,19 @@ export class LoadProducer {
   }
 
   #retry(pending: PendingBatch, reason: string, nowMs: number): void {
-    const { again } = pending.lane
-    if (nowMs - pending.sinceMs > this.#options.deliveryTimeoutMs) {
+    const { retryQueue } = pending.state
+    if (nowMs - pending.firstSentMs > this.#options.deliveryTimeoutMs) {
       this.#host.onFatal(
         new ClientError(
-          `Partition ${pending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${reason}`,
+          `Partition ${pending.state.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${reason}`,
         ),
       )
       return
     }
     this.#host.tally.retries++
-    let at = again.length
-    while (at > 0 && isBefore(pending.sequence, (again[at - 1] as PendingBatch).sequence)) at--
-    again.splice(at, 0, pending)
+    let at = retryQueue.length
+    while (at > 0 && isBefore(pending.sequence, (retryQueue[at - 1] as PendingBatch).sequence)) at--
+    retryQueue.splice(at, 0, pending)
     this.#refresher.request()
   }
 
@@ -388,8 +399,8 @@ export class LoadProducer {
     this.#host.tally.error('disconnected')
     const nowMs = performance.now()
     for (const slot of connection.inFlightSlots.splice(0)) {
-      for (const pending of slot.sendings) {
-        pending.lane.inFlight--
+      for (const pending of slot.batches) {
+        pending.state.inFlight--
         this.#retry(pending, error.message, nowMs)
       }
     }
@@ -405,10 +416,10 @@ export class LoadProducer {
       if (nowMs - sinceMs < this.#options.requestTimeoutMs) continue
       this.#onDisconnect(connection, new ConnectionError('request timed out'))
     }
-    for (const { again } of this.#partitions) {
-      const first = again[0]
-      if (first !== undefined && nowMs - first.sinceMs > this.#options.deliveryTimeoutMs) {
-        again.shift()
+    for (const { retryQueue } of this.#partitions) {
+      const first = retryQueue[0]
+      if (first !== undefined && nowMs - first.firstSentMs > this.#options.deliveryTimeoutMs) {
+        retryQueue.shift()
         this.#retry(first, 'its partition has no leader', nowMs)
       }
     }

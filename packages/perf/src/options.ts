@@ -223,7 +223,10 @@ function checkTransactions({ transactions, idempotence, producers }: CheckedProd
   if (producers > 1) fail(`A transactional id requires a single producer, not ${producers}.`)
 }
 
-function requireStopCondition(optionNames: string, ...ends: readonly (number | boolean | undefined)[]): void {
+function requireStopCondition(
+  optionNames: string,
+  ...ends: readonly (number | boolean | undefined)[]
+): void {
   if (ends.every(end => end === undefined || end === false))
     fail(`The test needs a stop condition: set ${optionNames}.`)
 }

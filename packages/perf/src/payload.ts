@@ -66,7 +66,11 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
 }
 
 /** Returns as many values, starting at index `from`, as fit in one batch, and at least one. */
-export function valuesForBatch(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
+export function valuesForBatch(
+  values: readonly Buffer[],
+  from: number,
+  bytesMax: number,
+): Buffer[] {
   const taken: Buffer[] = []
   let bytes = BATCH_OVERHEAD
   for (let at = from; ; at++) {

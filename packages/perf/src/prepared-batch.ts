@@ -76,7 +76,7 @@ export class PreparedBatch {
   }
 
   /** Returns this batch with another producer id and epoch. The body is shared. */
-  by(identity: ProducerIdentity): PreparedBatch {
+  withIdentity(identity: ProducerIdentity): PreparedBatch {
     const bytes = new Uint8Array(this.sizeBytes)
     bytes.set(this.#head)
     bytes.set(this.body, BATCH_OVERHEAD)

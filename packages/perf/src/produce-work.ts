@@ -15,7 +15,7 @@ const replicationTimeoutMs = 30_000
 export interface ProduceExtras {
   readonly recordOf?: (dueMs: number) => Buffer
   /** Returns true if this thread expects no other I/O, so that it may block. */
-  readonly isQuiet?: () => boolean
+  readonly isIdle?: () => boolean
 }
 
 /** The producers of one worker thread, at a fixed or unlimited rate. */
@@ -89,9 +89,9 @@ export class ProduceWork implements Work {
     batches: readonly PreparedBatch[],
   ): BatchSource {
     return new PreparedSource(
-      batches.map(batch => batch.by(identity)),
+      batches.map(batch => batch.withIdentity(identity)),
       this.#recordsOf(producer),
-      count => prepareFinalBatch(values, count, this.#options.compression).by(identity),
+      count => prepareFinalBatch(values, count, this.#options.compression).withIdentity(identity),
     )
   }
 
@@ -152,7 +152,7 @@ export class ProduceWork implements Work {
     }
     for (const source of this.#scheduled) source.begin(nowMs)
     if (this.#scheduled.length > 0) this.#advance()
-    else for (const producer of this.#producers) producer.fillAll()
+    else for (const producer of this.#producers) producer.sendAvailable()
   }
 
   #advance(): void {
@@ -161,7 +161,7 @@ export class ProduceWork implements Work {
     const nowMs = performance.now()
     let nextMs = Infinity
     for (const source of this.#scheduled) nextMs = Math.min(nextMs, source.advance(nowMs))
-    for (const producer of this.#producers) producer.fillAll()
+    for (const producer of this.#producers) producer.sendAvailable()
     if (nextMs < Infinity) this.#sleepUntil(nextMs)
   }
 
@@ -172,11 +172,15 @@ export class ProduceWork implements Work {
   #sleepUntil(nextMs: number): void {
     const leftMs = nextMs - performance.now()
     const isIdle =
-      this.#producers.every(producer => !producer.hasInFlight) && this.#extras.isQuiet?.() !== false
+      this.#producers.every(producer => !producer.hasInFlight) && this.#extras.isIdle?.() !== false
     if (leftMs > 0 && leftMs < blockingWaitMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
     const timerMs = nextMs - performance.now()
     if (timerMs <= 0) setImmediate(() => this.#advance())
-    else this.#scheduleTimer = setTimeout(() => this.#advance(), Math.max(1, timerMs - (blockingWaitMs - 0.5)))
+    else
+      this.#scheduleTimer = setTimeout(
+        () => this.#advance(),
+        Math.max(1, timerMs - (blockingWaitMs - 0.5)),
+      )
   }
 
   stop(): void {
@@ -186,17 +190,17 @@ export class ProduceWork implements Work {
     if (this.#scheduleTimer !== null) clearTimeout(this.#scheduleTimer)
     // Send the records that are still waiting for a request slot or for their linger time.
     if (this.#scheduled.length > 0) this.#advance()
-    else for (const producer of this.#producers) producer.fillAll()
+    else for (const producer of this.#producers) producer.sendAvailable()
   }
 
-  formed(): void {}
+  onGroupFormed(): void {}
 
   tick(nowMs: number): void {
     for (const producer of this.#producers) producer.checkTimeouts(nowMs)
   }
 
-  beat(): ProgressSample {
-    return this.tally.beat()
+  sample(): ProgressSample {
+    return this.tally.sample()
   }
 
   async close(): Promise<void> {

@@ -29,7 +29,8 @@ function parseInteger(key: string, value: string): number {
 }
 
 function oneOf<T>(key: string, value: string, values: Readonly<Record<string, T>>): T {
-  if (!Object.hasOwn(values, value)) throw invalidValue(key, value, Object.keys(values).join(' or '))
+  if (!Object.hasOwn(values, value))
+    throw invalidValue(key, value, Object.keys(values).join(' or '))
   return values[value] as T
 }
 
@@ -47,7 +48,9 @@ const properties: Readonly<Record<string, (key: string, value: string) => Proper
   'enable.idempotence': (key, value) => ({
     idempotence: oneOf(key, value, { true: true, false: false }),
   }),
-  'max.in.flight.requests.per.connection': (key, value) => ({ maxInFlight: parseInteger(key, value) }),
+  'max.in.flight.requests.per.connection': (key, value) => ({
+    maxInFlight: parseInteger(key, value),
+  }),
   'client.id': (_key, value) => ({ clientId: value }),
   'bootstrap.servers': (_key, value) => ({ bootstrapServers: value }),
   'request.timeout.ms': (key, value) => ({ requestTimeoutMs: parseInteger(key, value) }),

@@ -62,7 +62,7 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
     shares(checked.workers, readTotal).map(share => ({ kind: 'consume', share, options: checked })),
     {
       members: checked.group === undefined ? 0 : checked.members,
-      endsTogether: checked.numRecords !== undefined,
+      stopsTogether: checked.numRecords !== undefined,
     },
   ).run()
   const tallies = result.outcomes.map(({ tally }) => tally)

@@ -48,8 +48,8 @@ export async function serve(port: MessagePort, assignment: Assignment): Promise<
   const started = Promise.withResolvers<void>()
   port.on('message', (command: WorkCommand) => {
     if (command === 'start') started.resolve()
-    else if (command === 'beat') post({ type: 'beat', beat: work.beat() })
-    else if (command === 'formed') work.formed()
+    else if (command === 'sample') post({ type: 'sample', sample: work.sample() })
+    else if (command === 'formed') work.onGroupFormed()
     else if (command === 'stop') work.stop()
     else aborted.resolve()
   })
@@ -65,7 +65,7 @@ export async function serve(port: MessagePort, assignment: Assignment): Promise<
     post({
       type: 'done',
       outcome: work.outcome(),
-      beat: work.beat(),
+      sample: work.sample(),
       cpuMs: cpuMs() - fromCpuMs,
     })
   } catch (error) {

@@ -9,7 +9,7 @@ export interface ProgressSample {
   readonly bytes: number
   readonly latencySumMs: number
   readonly latencyCount: number
-  readonly intervalMsMax: number
+  readonly maxLatencyMs: number
 }
 
 /** A worker thread's counters. The measurement window is `[fromMs, untilMs)`. */
@@ -55,7 +55,7 @@ export class Tally {
     this.errors[name] = (this.errors[name] ?? 0) + 1
   }
 
-  beat(): ProgressSample {
+  sample(): ProgressSample {
     const maxLatencyMs = this.#maxLatencyMs
     this.#maxLatencyMs = 0
     return {
@@ -63,7 +63,7 @@ export class Tally {
       bytes: this.totalBytes,
       latencySumMs: this.#latencySumMs,
       latencyCount: this.#latencyCount,
-      intervalMsMax: maxLatencyMs,
+      maxLatencyMs: maxLatencyMs,
     }
   }
 

@@ -88,7 +88,10 @@ export class TransactionWork implements Work {
         continue
       }
       const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
-      const values = valuesForBatch(this.#values, this.#taken, batchBytes).slice(0, Math.min(due, left))
+      const values = valuesForBatch(this.#values, this.#taken, batchBytes).slice(
+        0,
+        Math.min(due, left),
+      )
       this.#taken += values.length
       this.#tally.requests++
       await producer.send(
@@ -108,12 +111,12 @@ export class TransactionWork implements Work {
     this.#isStopped = true
   }
 
-  formed(): void {}
+  onGroupFormed(): void {}
 
   tick(): void {}
 
-  beat(): ProgressSample {
-    return this.#tally.beat()
+  sample(): ProgressSample {
+    return this.#tally.sample()
   }
 
   /**

@@ -8,10 +8,10 @@ export interface Work {
   /** Stops sending new requests. */
   stop(): void
   /** Called when every group member has its assignment. */
-  formed(): void
+  onGroupFormed(): void
   /** Called once a second to check for request timeouts. */
   tick(nowMs: number): void
-  beat(): ProgressSample
+  sample(): ProgressSample
   /** Resolves when the work is complete, and rejects on a fatal error. */
   readonly done: Promise<void>
   close(): Promise<void>
@@ -34,17 +34,17 @@ export interface Membership {
 
 export type WorkMessage =
   | { readonly type: 'ready' }
-  | { readonly type: 'beat'; readonly beat: ProgressSample }
+  | { readonly type: 'sample'; readonly sample: ProgressSample }
   | { readonly type: 'joined'; readonly membership: Membership }
   | { readonly type: 'failed'; readonly message: string; readonly problem: ClientProblem | null }
   | {
       readonly type: 'done'
       readonly outcome: WorkOutcome
-      readonly beat: ProgressSample
+      readonly sample: ProgressSample
       readonly cpuMs: number
     }
 
-export type WorkCommand = 'start' | 'beat' | 'formed' | 'stop' | 'abort'
+export type WorkCommand = 'start' | 'sample' | 'formed' | 'stop' | 'abort'
 
 /** Identifies a thread's share of the work: `index` out of `count`. */
 export interface WorkShare {

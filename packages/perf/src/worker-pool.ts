@@ -23,7 +23,7 @@ interface Thread {
   readonly ready: PromiseWithResolvers<void>
   readonly done: PromiseWithResolvers<void>
   readonly exited: Promise<void>
-  beat: ProgressSample | null
+  sample: ProgressSample | null
   /** True while a progress request to this thread is outstanding. */
   isSamplePending: boolean
   isDone: boolean
@@ -48,14 +48,14 @@ export class WorkerPool {
   constructor(
     options: LoadOptions,
     assignments: readonly Assignment[],
-    group: { readonly members: number; readonly endsTogether: boolean } = {
+    group: { readonly members: number; readonly stopsTogether: boolean } = {
       members: 0,
-      endsTogether: false,
+      stopsTogether: false,
     },
   ) {
     this.#options = options
     this.#members = group.members
-    this.#stopsTogether = group.endsTogether
+    this.#stopsTogether = group.stopsTogether
     this.#threads = assignments.map(assignment => this.#thread(assignment))
   }
 
@@ -69,7 +69,7 @@ export class WorkerPool {
       ready: Promise.withResolvers<void>(),
       done: Promise.withResolvers<void>(),
       exited: new Promise(settle => worker.once('exit', () => settle())),
-      beat: null,
+      sample: null,
       isSamplePending: false,
       isDone: false,
     }
@@ -91,8 +91,8 @@ export class WorkerPool {
       case 'ready':
         thread.ready.resolve()
         return
-      case 'beat':
-        this.#onSample(thread, message.beat)
+      case 'sample':
+        this.#onSample(thread, message.sample)
         return
       case 'joined':
         this.#onJoined(message.membership)
@@ -108,7 +108,7 @@ export class WorkerPool {
         this.#outcomes.push(message.outcome)
         this.#cpuMs += message.cpuMs
         thread.isDone = true
-        this.#onSample(thread, message.beat)
+        this.#onSample(thread, message.sample)
         thread.done.resolve()
         if (this.#stopsTogether) this.#notifyAll('stop')
     }
@@ -117,7 +117,7 @@ export class WorkerPool {
   /** Reports progress once every thread has responded. */
   #onSample(thread: Thread, sample: ProgressSample): void {
     const isAwaited = thread.isSamplePending
-    thread.beat = sample
+    thread.sample = sample
     thread.isSamplePending = false
     if (isAwaited && this.#threads.every(({ isSamplePending: isPending }) => !isPending))
       this.#onAllSamples?.()
@@ -168,13 +168,16 @@ export class WorkerPool {
     const startMs = performance.now()
     let last = { atMs: startMs, ...totals([]) }
     this.#onAllSamples = () => {
-      const now = { atMs: performance.now(), ...totals(this.#threads.map(({ beat: sample }) => sample)) }
+      const now = {
+        atMs: performance.now(),
+        ...totals(this.#threads.map(({ sample: sample }) => sample)),
+      }
       const latencyCount = now.latencyCount - last.latencyCount
       onProgress({
         ...throughputOf(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
         elapsedMs: now.atMs - startMs,
         averageMs: latencyCount === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / latencyCount,
-        maxMs: now.intervalMsMax,
+        maxMs: now.maxLatencyMs,
       })
       last = now
     }
@@ -182,7 +185,7 @@ export class WorkerPool {
       for (const thread of this.#threads) {
         if (thread.isDone || thread.isSamplePending) continue
         thread.isSamplePending = true
-        thread.worker.postMessage('beat' satisfies WorkCommand)
+        thread.worker.postMessage('sample' satisfies WorkCommand)
       }
     }, progressMs)
   }
@@ -198,14 +201,14 @@ export class WorkerPool {
 }
 
 function totals(samples: readonly (ProgressSample | null)[]): ProgressSample {
-  const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, intervalMsMax: 0 }
+  const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, maxLatencyMs: 0 }
   for (const sample of samples) {
     if (sample === null) continue
     total.records += sample.records
     total.bytes += sample.bytes
     total.latencySumMs += sample.latencySumMs
     total.latencyCount += sample.latencyCount
-    total.intervalMsMax = Math.max(total.intervalMsMax, sample.intervalMsMax)
+    total.maxLatencyMs = Math.max(total.maxLatencyMs, sample.maxLatencyMs)
   }
   return total
 }

@@ -39,7 +39,7 @@ test('the incrementally computed checksum equals that of the full batch', () => 
         Buffer.from(Array.from({ length: valueBytes }, () => Math.floor(next() * 256))),
       )
       const producerId = Math.floor(next() * 1e9)
-      const batch = PreparedBatch.of(values, 1_700_000_000_000, compression).by({
+      const batch = PreparedBatch.of(values, 1_700_000_000_000, compression).withIdentity({
         producerId,
         producerEpoch: 3,
       })
@@ -61,7 +61,7 @@ test('the incrementally computed checksum equals that of the full batch', () => 
 })
 
 test('a batch without a producer id has no sequence and a valid checksum', () => {
-  const batch = PreparedBatch.of([Buffer.from('a')], 1).by(notIdempotent)
+  const batch = PreparedBatch.of([Buffer.from('a')], 1).withIdentity(notIdempotent)
   const bytes = whole(batch, 77)
   expect(verifyBatchCrc(bytes, 0, bytes.length)).toBe(true)
   expect(decodeBatch(bytes).header).toMatchObject({ producerId: -1, baseSequence: -1 })

@@ -7,7 +7,7 @@ export interface StopSignal {
   readonly exitCode: number
   readonly isStopped: boolean
   /** Resolves with the result of the work, or `stopped` if the signal arrives first. */
-  orDone<T>(work: Promise<T>): Promise<T | 'stopped'>
+  race<T>(work: Promise<T>): Promise<T | 'stopped'>
 }
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const
@@ -40,7 +40,7 @@ export function stopSignal(): StopSignal {
     get isStopped() {
       return state.isStopped
     },
-    orDone: work =>
+    race: work =>
       new Promise((settle, fail) => {
         resolveStopped = () => settle('stopped')
         work.then(settle, fail)
@@ -56,7 +56,7 @@ export async function* untilStopped(
 ): AsyncGenerator<Uint8Array> {
   const chunks = input[Symbol.asyncIterator]()
   for (;;) {
-    const next = await stop.orDone(chunks.next())
+    const next = await stop.race(chunks.next())
     if (next === 'stopped' || next.done === true) return
     yield next.value
   }

@@ -15,7 +15,7 @@ export interface BrokerLayout extends Target {
 /** During a reassignment, `replicas` is the target assignment. Otherwise it equals `from`. */
 export interface PartitionLayout extends PlannedMove {
   /** All current replicas, including those being added or removed. */
-  readonly holders: readonly number[]
+  readonly currentReplicas: readonly number[]
   readonly leader: number
   readonly isMoving: boolean
 }
@@ -46,10 +46,15 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   // Metadata omits topics that the user may not describe, so a node that hosts only such topics
   // would appear empty.
   const visibleTopics = new Set(partitions.map(({ topic }) => topic))
-  const hiddenTopics = new Set(stored.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)))
+  const hiddenTopics = new Set(
+    stored.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)),
+  )
   if (hiddenTopics.size > 0) await permittedTopics(client, [...hiddenTopics])
   const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
-  const ids = new Set([...racks.keys(), ...partitions.flatMap(({ holders: currentReplicas }) => currentReplicas)])
+  const ids = new Set([
+    ...racks.keys(),
+    ...partitions.flatMap(({ currentReplicas: currentReplicas }) => currentReplicas),
+  ])
   const brokers = [...ids]
     .toSorted((a, b) => a - b)
     .map(id => ({
@@ -57,7 +62,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
       rack: racks.get(id) ?? null,
       isUp: directories.has(id),
       isCordoned: isCordoned(directories.get(id) ?? []),
-      roomBytes: availableBytesOf(directories.get(id) ?? []),
+      availableBytes: availableBytesOf(directories.get(id) ?? []),
     }))
   return { brokers, partitions }
 }
@@ -104,7 +109,7 @@ export async function readPartitions(
       return {
         topic,
         partition,
-        holders: currentReplicas,
+        currentReplicas,
         from: move === undefined ? currentReplicas : originalReplicas(move),
         replicas: move === undefined ? currentReplicas : targetReplicas(move),
         sizeBytes: sizes.get(key) ?? 0,
@@ -118,15 +123,16 @@ export async function readPartitions(
 export function toPlanInput({ brokers, partitions }: Layout): PlanInput {
   const incomingBytes = new Map<number, number>()
   for (const each of partitions)
-    for (const id of addedReplicas(each)) incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + each.sizeBytes)
+    for (const id of addedReplicas(each))
+      incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + each.sizeBytes)
   return {
     partitions,
     targets: brokers
       .filter(broker => broker.isUp && !broker.isCordoned)
-      .map(({ id, rack, roomBytes }) => ({
+      .map(({ id, rack, availableBytes }) => ({
         id,
         rack,
-        roomBytes: roomBytes - (incomingBytes.get(id) ?? 0),
+        availableBytes: availableBytes - (incomingBytes.get(id) ?? 0),
       })),
     otherRacks: new Map(brokers.map(({ id, rack }) => [id, rack])),
   }

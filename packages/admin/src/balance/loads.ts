@@ -28,7 +28,7 @@ export interface TransferRules<T> {
    * The brokers that may accept the item, if there are only a few. Enables transfers through a
    * third broker.
    */
-  takersOf?(item: T): readonly number[]
+  candidateBrokers?(item: T): readonly number[]
 }
 
 /** An imbalance below this fraction of the mean bytes per broker is not worth copying data for. */
@@ -83,13 +83,13 @@ export class Loads<T extends Item> {
   }
 
   /** Scores how much imbalance the item would add on this broker. Only useful for comparisons. */
-  burden(id: number, item: T): number {
+  placementCost(id: number, item: T): number {
     const load = this.#loads.get(id) as Load<T>
     const topicItemCount = load.countByTopic.get(item.topic) ?? 0
     return item.sizeBytes * load.bytes + (load.items.length + topicItemCount) * this.#itemBytes ** 2
   }
 
-  even(rules: TransferRules<T>): void {
+  balance(rules: TransferRules<T>): void {
     while (this.#sweep(rules) || this.#relay(rules));
   }
 
@@ -116,12 +116,16 @@ export class Loads<T extends Item> {
   #relay(rules: TransferRules<T>): boolean {
     const transfersFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
       (load.items.length > choicesMax ? [] : load.items).flatMap(item =>
-        (rules.takersOf?.(item) ?? []).flatMap(id => {
+        (rules.candidateBrokers?.(item) ?? []).flatMap(id => {
           const destination = this.#loads.get(id)
-          return destination === undefined || destination === load ? [] : [[item, destination] as const]
+          return destination === undefined || destination === load
+            ? []
+            : [[item, destination] as const]
         }),
       )
-    const transfersByBroker = new Map([...this.#loads.values()].map(load => [load, transfersFrom(load)]))
+    const transfersByBroker = new Map(
+      [...this.#loads.values()].map(load => [load, transfersFrom(load)]),
+    )
     for (const [from, firstTransfers] of transfersByBroker) {
       for (const [first, via] of firstTransfers) {
         const gain = this.#gain(first, from.bytes - via.bytes, from.items.length - via.items.length)

@@ -15,7 +15,12 @@ import {
   startReassignments,
 } from '../reassignment-control.ts'
 import { listReassignments } from '../reassignments.ts'
-import { endThrottle, setThrottleRates, setThrottledReplicas, topicsOf } from '../replication-throttles.ts'
+import {
+  endThrottle,
+  setThrottleRates,
+  setThrottledReplicas,
+  topicsOf,
+} from '../replication-throttles.ts'
 import { describeBrokerLogDirs, readPartitions, type PartitionLayout } from './layout.ts'
 import { addedReplicas, bytesToCopy, type PlannedMove } from './planner.ts'
 
@@ -120,7 +125,10 @@ export async function electPreferred(
 }
 
 /** An unknown topic is not an error, because a topic may be deleted at any time. */
-const ignoredErrorCodes: readonly number[] = [errorCodes.NONE, errorCodes.UNKNOWN_TOPIC_OR_PARTITION]
+const ignoredErrorCodes: readonly number[] = [
+  errorCodes.NONE,
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+]
 
 function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): void {
   const rejected = outcomes.find(({ errorCode }) => !ignoredErrorCodes.includes(errorCode))
@@ -151,7 +159,9 @@ class PlanExecutor {
     while (this.#waiting.length + this.#running.size > 0) {
       await this.#start(this.#nextMoves())
       await sleep(pollIntervalMs)
-      pollIntervalMs = (await this.#collectCompleted()) ? pollIntervalMsMin : Math.min(pollIntervalMsMax, 2 * pollIntervalMs)
+      pollIntervalMs = (await this.#collectCompleted())
+        ? pollIntervalMsMin
+        : Math.min(pollIntervalMsMax, 2 * pollIntervalMs)
       this.#options.onProgress(await this.#progress())
     }
   }
@@ -171,7 +181,8 @@ class PlanExecutor {
     for (const move of this.#running.keys()) addFetchLoad(move)
     const next: PlannedMove[] = []
     this.#waiting = this.#waiting.filter(move => {
-      if (this.#running.size + next.length >= movesMax || !addedReplicas(move).every(hasCapacity)) return true
+      if (this.#running.size + next.length >= movesMax || !addedReplicas(move).every(hasCapacity))
+        return true
       addFetchLoad(move)
       next.push(move)
       return false
@@ -183,7 +194,9 @@ class PlanExecutor {
     if (planned.length === 0) return
     const current = await this.#readPartitions(planned)
     // Skip a partition that has changed since planning: its topic may have been recreated.
-    const moves = planned.filter(move => isSameSet(current.get(nameOf(move))?.from ?? [], move.from))
+    const moves = planned.filter(move =>
+      isSameSet(current.get(nameOf(move))?.from ?? [], move.from),
+    )
     const { throttle } = this.#options
     if (throttle !== null && bytesToCopy(moves) > 0) {
       await setThrottledReplicas(this.#client, moves)
@@ -261,10 +274,18 @@ class PlanExecutor {
    * Returns sizes keyed by `broker topic-partition`. They are only used to show progress, so
    * connection errors are ignored.
    */
-  async #fetchReplicaSizes(ids: number[], moves: PlannedMove[]): Promise<ReadonlyMap<string, number>> {
+  async #fetchReplicaSizes(
+    ids: number[],
+    moves: PlannedMove[],
+  ): Promise<ReadonlyMap<string, number>> {
     const sizes = new Map<string, number>()
     try {
-      for (const [id, directories] of await describeBrokerLogDirs(this.#client, ids, moves, sizesTimeoutMs))
+      for (const [id, directories] of await describeBrokerLogDirs(
+        this.#client,
+        ids,
+        moves,
+        sizesTimeoutMs,
+      ))
         for (const each of directories.flatMap(({ replicas }) => replicas))
           sizes.set(`${id} ${nameOf(each)}`, each.sizeBytes)
     } catch (error) {

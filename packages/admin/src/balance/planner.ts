@@ -10,7 +10,7 @@ export interface Target {
   readonly id: number
   readonly rack: string | null
   /** Free space available for new replicas. If it is negative, the broker accepts no replicas. */
-  readonly roomBytes: number
+  readonly availableBytes: number
 }
 
 export interface SizedPartition extends Move {
@@ -39,8 +39,8 @@ interface PlanEntry extends Item, PlannedMove {
 export function planRebalance(input: PlanInput): PlannedMove[] {
   const plan = new Plan(input, [])
   plan.spreadOverRacks()
-  plan.evenReplicas()
-  plan.evenLeaders(() => true)
+  plan.balanceReplicas()
+  plan.balanceLeaders(() => true)
   return plan.moves()
 }
 
@@ -56,7 +56,7 @@ export function planDrain(
 ): PlannedMove[] {
   const plan = new Plan(input, leaving)
   plan.drain(mayShrink)
-  plan.evenLeaders(({ from }) => from.some(id => leaving.includes(id)))
+  plan.balanceLeaders(({ from }) => from.some(id => leaving.includes(id)))
   return plan.moves()
 }
 
@@ -91,7 +91,7 @@ class Plan {
     this.#leaving = leaving
     this.#targets = staying.map(({ id }) => id).toSorted((a, b) => a - b)
     this.#racks = new Map([...otherRacks, ...targets.map(({ id, rack }) => [id, rack] as const)])
-    this.#freeBytes = new Map(staying.map(({ id, roomBytes }) => [id, roomBytes]))
+    this.#freeBytes = new Map(staying.map(({ id, availableBytes }) => [id, availableBytes]))
     this.#loads = this.#buildLoads(({ replicas }) => replicas)
   }
 
@@ -146,10 +146,13 @@ class Plan {
   #moveToOtherRack(entry: PlanEntry, racks: readonly (string | null)[]): boolean {
     const movable = entry.replicas.filter(id => {
       const sameRackCount = this.#countReplicasInRack(this.#rackOf(id), entry, id)
-      const hasFewerReplicas = (rack: string | null): boolean => this.#countReplicasInRack(rack, entry, id) < sameRackCount
+      const hasFewerReplicas = (rack: string | null): boolean =>
+        this.#countReplicasInRack(rack, entry, id) < sameRackCount
       return sameRackCount > 0 && this.#freeBytes.has(id) && racks.some(hasFewerReplicas)
     })
-    movable.sort((a, b) => this.#loads.burden(b, entry) - this.#loads.burden(a, entry))
+    movable.sort(
+      (a, b) => this.#loads.placementCost(b, entry) - this.#loads.placementCost(a, entry),
+    )
     for (const from of movable) {
       const to = this.#bestTarget(entry, from)
       if (to === null || this.#rackOverlapChange(entry, from, to) >= 0) continue
@@ -159,19 +162,20 @@ class Plan {
     return false
   }
 
-  evenReplicas(): void {
-    this.#loads.even({
-      allows: (entry, from, to) => this.#rackOverlapChange(entry, from, to) <= 0 && this.#fits(entry, to),
+  balanceReplicas(): void {
+    this.#loads.balance({
+      allows: (entry, from, to) =>
+        this.#rackOverlapChange(entry, from, to) <= 0 && this.#fits(entry, to),
       isFree: (entry, from, to) => !entry.from.includes(from) || entry.from.includes(to),
       transfer: (entry, from, to) => this.#replace(entry, from, to),
     })
   }
 
   /** Only reorders replicas, which copies no data. */
-  evenLeaders(mayChange: (entry: PlanEntry) => boolean): void {
-    this.#buildLoads(({ replicas }) => replicas.slice(0, 1)).even({
+  balanceLeaders(mayChange: (entry: PlanEntry) => boolean): void {
+    this.#buildLoads(({ replicas }) => replicas.slice(0, 1)).balance({
       allows: (entry, _, to) => entry.replicas.includes(to) && mayChange(entry),
-      takersOf: entry => (mayChange(entry) ? entry.replicas : []),
+      candidateBrokers: entry => (mayChange(entry) ? entry.replicas : []),
       isFree: (entry, from, to) => entry.from[0] !== from || entry.from[0] === to,
       transfer: ({ replicas }, from, to) => {
         replicas[replicas.indexOf(to)] = from
@@ -191,13 +195,13 @@ class Plan {
    * Picks the rack with the fewest replicas of the partition, then the least loaded target in it.
    */
   #bestTarget(entry: PlanEntry, from: number): number | null {
-    let best: { id: number; beside: number; burden: number } | null = null
+    let best: { id: number; sameRackCount: number; cost: number } | null = null
     for (const id of this.#targets) {
       if (!this.#fits(entry, id)) continue
       const sameRackCount = this.#countReplicasInRack(this.#rackOf(id), entry, from)
-      const cost = this.#loads.burden(id, entry)
-      if (best === null || (sameRackCount - best.beside || cost - best.burden) < 0)
-        best = { id, beside: sameRackCount, burden: cost }
+      const cost = this.#loads.placementCost(id, entry)
+      if (best === null || (sameRackCount - best.sameRackCount || cost - best.cost) < 0)
+        best = { id, sameRackCount: sameRackCount, cost: cost }
     }
     return best?.id ?? null
   }
@@ -226,7 +230,9 @@ class Plan {
   #rackOverlapChange(entry: PlanEntry, from: number, to: number): number {
     const [left, entered] = [this.#rackOf(from), this.#rackOf(to)]
     if (left === entered) return 0
-    return this.#countReplicasInRack(entered, entry, from) - this.#countReplicasInRack(left, entry, from)
+    return (
+      this.#countReplicasInRack(entered, entry, from) - this.#countReplicasInRack(left, entry, from)
+    )
   }
 
   #relocate(entry: PlanEntry, from: number, to: number): void {

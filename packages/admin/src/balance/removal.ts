@@ -29,14 +29,16 @@ export function planDecommission(
   mayShrink: boolean,
   connectionFlags: string,
 ): PlannedMove[] {
-  const partitions = layout.partitions.filter(({ holders }) => holders.some(id => ids.includes(id)))
+  const partitions = layout.partitions.filter(({ currentReplicas }) =>
+    currentReplicas.some(id => ids.includes(id)),
+  )
   const leaderless = partitions.filter(({ leader }) => leader < 0)
   const [first] = leaderless
   if (first !== undefined) {
     const others =
       leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
-      `${nameOf(first)} has no leader to copy from${others}, and its only data may be on node ${first.holders.join(' or ')}. ` +
+      `${nameOf(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
         'Start that node and repeat this command. To lose the records stored only there instead, first run:' +
         leaderless
           .slice(0, remediesMax)
@@ -62,7 +64,7 @@ export function planDecommission(
  * replicas.
  */
 function uncleanElectionCommands(
-  { topic, partition, holders, replicas }: PartitionLayout,
+  { topic, partition, currentReplicas, replicas }: PartitionLayout,
   { brokers }: Layout,
   leaving: readonly number[],
 ): string[] {
@@ -73,7 +75,7 @@ function uncleanElectionCommands(
   const targets = live
     .filter(({ id, isCordoned }) => !isCordoned && !leaving.includes(id))
     .map(({ id }) => id)
-    .toSorted((a, b) => Number(holders.includes(b)) - Number(holders.includes(a)))
+    .toSorted((a, b) => Number(currentReplicas.includes(b)) - Number(currentReplicas.includes(a)))
     .slice(0, replicas.length)
   const ids = targets.join(',') || 'UNCORDONED_NODE'
   return [`trimaran reassign ${name} --replicas ${ids} --no-wait`, elect]
@@ -97,10 +99,15 @@ export async function setCordon(
   const responses = await alterBrokerConfigs(client, ids, [
     ['cordoned.log.dirs', shouldCordon ? '*' : null],
   ])
-  const unsupportedCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
+  const unsupportedCodes: readonly number[] = [
+    errorCodes.INVALID_REQUEST,
+    errorCodes.INVALID_CONFIG,
+  ]
   for (const each of responses) if (!unsupportedCodes.includes(each.errorCode)) requireSuccess(each)
   const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
-  return rejected === undefined ? null : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
+  return rejected === undefined
+    ? null
+    : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
 }
 
 /** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
@@ -134,9 +141,13 @@ export async function removeVoters(
  */
 export async function unregister(client: ClusterClient, ids: readonly number[]): Promise<void> {
   const { partitions } = await readLayout(client)
-  const newlyAssigned = partitions.find(({ holders }) => holders.some(id => ids.includes(id)))
+  const newlyAssigned = partitions.find(({ currentReplicas }) =>
+    currentReplicas.some(id => ids.includes(id)),
+  )
   if (newlyAssigned !== undefined)
-    throw new CliError(`${nameOf(newlyAssigned)} was assigned to a drained node. Run the command again.`)
+    throw new CliError(
+      `${nameOf(newlyAssigned)} was assigned to a drained node. Run the command again.`,
+    )
   // A later broker with the same id would inherit the cordon.
   await setCordon(client, ids, false)
   if ((await client.anyBroker()).versionOf(apis.unregisterBroker) === null) return

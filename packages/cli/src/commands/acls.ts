@@ -106,7 +106,10 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
 }
 
 /** Deleting even an ALLOW can grant access: a resource without ACLs may be open to everybody. */
-async function warnAboutOpenResources(client: ClusterClient, deleted: readonly Acl[]): Promise<void> {
+async function warnAboutOpenResources(
+  client: ClusterClient,
+  deleted: readonly Acl[],
+): Promise<void> {
   const settings = await describeAuthorizer(client)
   if (!settings.allowsIfNoAclFound) return
   const keyOf = (acl: Acl): string => JSON.stringify(aclJson(acl))

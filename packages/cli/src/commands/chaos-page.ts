@@ -48,11 +48,11 @@ async function fetchJournal({
 }: CompletedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
   const { bootstrapServers: bootstrapServer, security } = stage
   try {
-    const { events, silent, unable, isCut } = await withClient(
+    const { events, silent, unsupported, isCut } = await withClient(
       { bootstrapServer, security, retryTimeoutMs: 5000 },
-      client => describeEvents(client, { sinceMs, patienceMs: 5000 }),
+      client => describeEvents(client, { sinceMs, timeoutMs: 5000 }),
     )
-    const missing = [...silent, ...unable]
+    const missing = [...silent, ...unsupported]
     const notes = [
       ...(missing.length === 0 ? [] : [`No journal was received from ${nodes(missing)}.`]),
       ...(isCut ? ['The oldest events are omitted.'] : []),

@@ -23,7 +23,12 @@ import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { type CompletedRun, writeReport } from './chaos-page.ts'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
-import { selectCluster, type RunOutcome, type ChaosCluster, type ChaosClusterOptions } from './chaos-stage.ts'
+import {
+  selectCluster,
+  type RunOutcome,
+  type ChaosCluster,
+  type ChaosClusterOptions,
+} from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -79,13 +84,19 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
     scenario.topicConfigs ?? {},
   )
   const names = topics.map(({ name }) => name)
-  let outcome: RunOutcome = 'unstarted'
+  let outcome: RunOutcome = 'notStarted'
   let stage: ChaosCluster | null = null
   let result: RunResult | null = null
   let notes: readonly string[] = []
   try {
     try {
-      stage = await selectCluster(options, { scenario, seed, topics: names, progress, say: print })
+      stage = await selectCluster(options, {
+        scenario,
+        seed,
+        topics: names,
+        progress,
+        print: print,
+      })
       requireFaults(scenario, stage)
       print(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
       print(`          ${dim(scenario.words)}`)
@@ -93,7 +104,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
       await stage.prepare?.()
       const cluster = stage
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
-      outcome = 'evidence'
+      outcome = 'failed'
       result = await executeRunWithGroups(options, print, {
         scenario,
         seconds,
@@ -104,9 +115,9 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
         interrupt,
         progress,
       })
-      if (result.verdict.kept) outcome = 'kept'
+      if (result.verdict.kept) outcome = 'passed'
     } finally {
-      notes = (await stage?.leave(outcome)) ?? []
+      notes = (await stage?.cleanUp(outcome)) ?? []
     }
   } finally {
     progress.close()
@@ -139,16 +150,18 @@ function validateOptions(
 
 function requireFaults(
   { name, needs, nodesMin = 1 }: Scenario,
-  { target, diskAdvice }: ChaosCluster,
+  { target, diskFaultsHint }: ChaosCluster,
 ): void {
   if (target.nodes.length < nodesMin)
     throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
   const missing = needs.filter(capability => !target.can.has(capability))
   if (missing.length === 0) return
-  const needsDiskFaults = missing.every(capability => isFault(capability) && meansOf(capability) === 'route')
+  const needsDiskFaults = missing.every(
+    capability => isFault(capability) && meansOf(capability) === 'route',
+  )
   const advice =
-    needsDiskFaults && diskAdvice !== undefined
-      ? `If its data is disposable, enable disk faults by starting it with: ${diskAdvice}`
+    needsDiskFaults && diskFaultsHint !== undefined
+      ? `If its data is disposable, enable disk faults by starting it with: ${diskFaultsHint}`
       : 'A temporary cluster (omit --here, --dir and -b) supports all faults.'
   throw new UsageError(
     `Scenario ${name} requires support for ${missing.join(' and ')}, but this cluster supports ${[...target.can].join(', ') || 'no faults'}. ${advice}`,
@@ -288,9 +301,9 @@ async function loadScenario(name: string): Promise<Scenario> {
   const known = scenarios.find(scenario => scenario.name === name)
   if (known !== undefined) return known
   if (existsSync(name)) {
-    const exported = Object.values((await import(pathToFileURL(resolve(name)).href)) as object).find(
-      isScenario,
-    )
+    const exported = Object.values(
+      (await import(pathToFileURL(resolve(name)).href)) as object,
+    ).find(isScenario)
     if (exported !== undefined) return exported
     throw new UsageError(`${name} does not export a scenario.`)
   }

@@ -55,7 +55,7 @@ export interface ChaosCluster {
   readonly security?: ClientSecurity
   readonly target: Target
   /** The command that enables disk faults, if only a setting is missing. */
-  readonly diskAdvice?: string
+  readonly diskFaultsHint?: string
   /** Starts or resumes nodes that were down or paused before the run. */
   readonly prepare?: () => Promise<void>
   /** Restores a node synchronously, for use when the process must exit immediately. */
@@ -63,13 +63,13 @@ export interface ChaosCluster {
   /**
    * Deletes the run's data, or keeps it after a failure and returns lines that give its location.
    */
-  readonly leave: (outcome: RunOutcome) => Promise<readonly string[]>
+  readonly cleanUp: (outcome: RunOutcome) => Promise<readonly string[]>
 }
 
 /**
  * `notStarted`: the run has not created its topics yet. `failed`: the data is kept for debugging.
  */
-export type RunOutcome = 'unstarted' | 'kept' | 'evidence'
+export type RunOutcome = 'notStarted' | 'passed' | 'failed'
 
 export interface RunContext {
   readonly scenario: Scenario
@@ -77,7 +77,7 @@ export interface RunContext {
   /** The topics that the run will create. */
   readonly topics: readonly string[]
   readonly progress: Progress
-  readonly say: (line: string) => void
+  readonly print: (line: string) => void
 }
 
 const temporaryDefaults = { nodes: 3, port: 29_092 }
@@ -87,13 +87,16 @@ const temporaryDefaults = { nodes: 3, port: 29_092 }
  * scripts rely on it being harmless. Without options it uses the local cluster, which is what
  * someone who has just started one expects.
  */
-export async function selectCluster(options: ChaosClusterOptions, context: RunContext): Promise<ChaosCluster> {
+export async function selectCluster(
+  options: ChaosClusterOptions,
+  context: RunContext,
+): Promise<ChaosCluster> {
   requireOneCluster(options)
   rejectDestructiveScenario(options, context.scenario)
   const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
   const hasTopologyOptions = (nodes ?? port) !== undefined || override.length > 0
   if (hasTopologyOptions && (dir ?? bootstrapServer) !== undefined)
-    context.say('--nodes and --port apply only to a temporary cluster and are ignored.')
+    context.print('--nodes and --port apply only to a temporary cluster and are ignored.')
   if (bootstrapServer !== undefined) return hookCluster(bootstrapServer, options, context)
   if (dir === undefined && !here && (scenario !== undefined || hasTopologyOptions)) {
     const advice = hasTopologyOptions
@@ -101,8 +104,8 @@ export async function selectCluster(options: ChaosClusterOptions, context: RunCo
       : 'Use --here to test the cluster running in this directory instead.'
     return temporaryCluster(options, context, advice)
   }
-  const { cluster, doubt } = await searchCluster(dir ?? process.env[clusterVariable])
-  if (doubt !== null) context.say(doubt)
+  const { cluster, warning } = await searchCluster(dir ?? process.env[clusterVariable])
+  if (warning !== null) context.print(warning)
   if (cluster !== null && isRunning(cluster)) {
     const security = await securityFor(cluster, options)
     return cluster instanceof LocalNodes
@@ -150,9 +153,9 @@ function rejectDestructiveScenario(
   }
 }
 
-function announce({ say }: RunContext, description: string, bootstrapServers: string): void {
-  say(`${bold('Cluster')}   ${description}`)
-  say(`          ${dim(bootstrapServers)}`)
+function announce({ print }: RunContext, description: string, bootstrapServers: string): void {
+  print(`${bold('Cluster')}   ${description}`)
+  print(`          ${dim(bootstrapServers)}`)
 }
 
 async function hookCluster(
@@ -197,11 +200,10 @@ async function composeCluster(
   return {
     kind: 'compose',
     ...(await remoteCluster(composeInjector(cluster), security, context)),
-    diskAdvice: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
+    diskFaultsHint: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
     // This also waits for containers that are still starting.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
-    rescue: (node, isKilled) =>
-      isKilled ? cluster.restartSync(node) : cluster.wakeSync(node),
+    rescue: (node, isKilled) => (isKilled ? cluster.restartSync(node) : cluster.wakeSync(node)),
   }
 }
 
@@ -216,14 +218,18 @@ async function remoteCluster(
     bootstrapServers,
     security,
     target,
-    leave: async outcome => {
+    cleanUp: async outcome => {
       await target.close()
       return cleanUpTopics(bootstrapServers, security, outcome, context)
     },
   }
 }
 
-function localCluster(nodes: LocalNodes, security: ClientSecurity, context: RunContext): ChaosCluster {
+function localCluster(
+  nodes: LocalNodes,
+  security: ClientSecurity,
+  context: RunContext,
+): ChaosCluster {
   const { directory, state, bootstrapServers } = nodes
   const cluster = new ProcessCluster(directory, state)
   const target = new LocalTarget(cluster, context.topics, null)
@@ -237,7 +243,7 @@ function localCluster(nodes: LocalNodes, security: ClientSecurity, context: RunC
     bootstrapServers,
     security,
     target,
-    diskAdvice: 'trimaran cluster up --override test.faults=true',
+    diskFaultsHint: 'trimaran cluster up --override test.faults=true',
     prepare: () => {
       cluster.signalAll('SIGCONT')
       return startAll(nodes, context, id => target.act('start', id))
@@ -246,20 +252,20 @@ function localCluster(nodes: LocalNodes, security: ClientSecurity, context: RunC
       cluster.signalAll('SIGCONT')
       if (isKilled) respawnSync(directory, state, node)
     },
-    leave: outcome => cleanUpTopics(bootstrapServers, security, outcome, context),
+    cleanUp: outcome => cleanUpTopics(bootstrapServers, security, outcome, context),
   }
 }
 
 /** Starts all nodes concurrently, because none becomes ready without a quorum. */
 async function startAll(
   cluster: FoundCluster,
-  { progress, say }: RunContext,
+  { progress, print }: RunContext,
   start: (id: number) => Promise<void>,
 ): Promise<void> {
   await Promise.all(
     cluster.nodes.map(async ({ id }) => {
       const { state } = await cluster.stateOf(id)
-      if (state !== 'running') say(`Node ${id} is ${state}; restoring it before the run.`)
+      if (state !== 'running') print(`Node ${id} is ${state}; restoring it before the run.`)
       await progress.waitFor(`node ${id} to start`, () => start(id))
     }),
   )
@@ -271,10 +277,10 @@ async function temporaryCluster(
   context: RunContext,
   hint: string | null,
 ): Promise<ChaosCluster> {
-  const { scenario, seed, topics, progress, say } = context
+  const { scenario, seed, topics, progress, print } = context
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
-    say('--command-config and -X have no effect on a temporary cluster, which is not secured.')
+    print('--command-config and -X have no effect on a temporary cluster, which is not secured.')
   const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
   const settings = [
     ...Object.entries(mechanisms.includes('route') ? { 'test.faults': 'true' } : {}),
@@ -293,7 +299,7 @@ async function temporaryCluster(
     progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
     announce(context, `temporary, ${count(nodes, 'node')} in ${directory}`, bootstrapServers)
-    if (hint !== null) say(`          ${dim(hint)}`)
+    if (hint !== null) print(`          ${dim(hint)}`)
     await progress.waitFor('the nodes to start', () => cluster.start(settings))
   } catch (error) {
     await stop(false)
@@ -303,9 +309,9 @@ async function temporaryCluster(
     kind: 'temporary',
     bootstrapServers,
     target: new LocalTarget(processes, topics, network, files),
-    leave: async outcome => {
-      await stop(outcome === 'evidence')
-      return outcome === 'evidence' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []
+    cleanUp: async outcome => {
+      await stop(outcome === 'failed')
+      return outcome === 'failed' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []
     },
   }
 }
@@ -316,11 +322,11 @@ async function cleanUpTopics(
   outcome: RunOutcome,
   { topics, progress }: RunContext,
 ): Promise<readonly string[]> {
-  if (outcome === 'evidence') {
+  if (outcome === 'failed') {
     const where = topics.length === 1 ? 'topic' : `${topics.length} topics with the prefix`
     return [dim(`The test records are kept in the ${where} ${topics[0]}.`)]
   }
-  if (outcome === 'kept') {
+  if (outcome === 'passed') {
     await progress.waitFor("the run's topics to be deleted", () =>
       withClient({ bootstrapServer, security }, client => deleteTopics(client, topics)),
     )

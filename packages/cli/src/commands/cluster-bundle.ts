@@ -34,7 +34,11 @@ export async function bundle(
   try {
     const { clusterId, nodes } = state
     const settings = await shownSettings(state.settings)
-    writeJson(join(directory, 'cluster.json'), { clusterId, settings, nodes: await redactNodes(nodes) })
+    writeJson(join(directory, 'cluster.json'), {
+      clusterId,
+      settings,
+      nodes: await redactNodes(nodes),
+    })
     writeJson(join(directory, 'machine.json'), {
       node: process.version,
       system: `${platform()} ${release()} ${arch()}`,

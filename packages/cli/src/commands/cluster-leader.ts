@@ -60,8 +60,10 @@ function parsePartitionSelector(text: string): PartitionSelector {
 }
 
 /** Counts offsets, so the result includes compacted records and transaction markers. */
-const recordCount = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
-  (end ?? 0) - (logStartOffset ?? 0)
+const recordCount = (
+  { logStartOffset, highWatermark }: PartitionView,
+  end = highWatermark,
+): number => (end ?? 0) - (logStartOffset ?? 0)
 
 function choosePartition(
   view: ClusterView,

@@ -54,8 +54,8 @@ interface Removal {
   readonly ids: readonly number[]
   readonly options: RemoveOptions
   /** The options that suggested commands need to connect to this cluster. */
-  readonly reach: string
-  readonly say: (text: string) => void
+  readonly connectionFlags: string
+  readonly print: (text: string) => void
 }
 
 const pollEveryMs = 250
@@ -64,7 +64,8 @@ const mayReduceReplicas = (options: RemoveOptions): boolean =>
   options.reduceReplicationFactor === true || options.fewerCopies === true
 
 const nodesText = (ids: readonly number[]): string => capitalize(formatNodes(ids, null))
-const nodesAre = (ids: readonly number[]): string => `${nodesText(ids)} ${ids.length === 1 ? 'is' : 'are'}`
+const nodesAre = (ids: readonly number[]): string =>
+  `${nodesText(ids)} ${ids.length === 1 ? 'is' : 'are'}`
 
 /**
  * Decommissions nodes: reassigns their partitions, removes them from the voters, then unregisters
@@ -100,8 +101,8 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
       client,
       ids,
       options,
-      reach: connectionFlags,
-      say: options.json === true ? () => {} : printLine,
+      connectionFlags,
+      print: options.json === true ? () => {} : printLine,
     }
     if (options.cancel) return cancel(removal, layout)
     const report = await planRemoval(removal, layout)
@@ -112,7 +113,11 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
 }
 
 /** Omits `--command-property`, which may contain a password. */
-function connectionFlagsFor(options: RemoveOptions, local: LocalNodes | null, servers: string): string {
+function connectionFlagsFor(
+  options: RemoveOptions,
+  local: LocalNodes | null,
+  servers: string,
+): string {
   const { context, commandConfig } = options
   const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`
   if (local !== null) return dirOption(local.directory) + config
@@ -120,13 +125,13 @@ function connectionFlagsFor(options: RemoveOptions, local: LocalNodes | null, se
   return options.bootstrapServer === undefined ? config : ` -b ${shellWord(servers)}${config}`
 }
 
-function showQuarantined({ ids, say }: Removal, { directory }: LocalNodes): void {
+function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
   const folders = ids.flatMap(id => unrestoredFoldersOf(nodeDirectory(directory, id)))
   if (folders.length === 0) return
-  say(
+  print(
     'These quarantined records are not reassigned. Their files are kept when the node is removed:',
   )
-  say(foldersTable(folders))
+  print(foldersTable(folders))
 }
 
 function requireRemainingNode({ directory, state }: LocalNodes, ids: readonly number[]): void {
@@ -136,7 +141,10 @@ function requireRemainingNode({ directory, state }: LocalNodes, ids: readonly nu
   )
 }
 
-async function cancel({ client, ids, options, say }: Removal, { brokers }: Layout): Promise<void> {
+async function cancel(
+  { client, ids, options, print }: Removal,
+  { brokers }: Layout,
+): Promise<void> {
   const canCordon = (await setCordon(client, ids, false)) === null
   // A running node that is not cordoned is not being removed, so its reassignments belong to a
   // rebalance.
@@ -146,11 +154,14 @@ async function cancel({ client, ids, options, say }: Removal, { brokers }: Layou
   const cancelledPartitions = await cancelMoves(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
   const uncordonedText = ids.length === 0 ? '' : ` ${nodesAre(ids)} not cordoned.`
-  say(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
+  print(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
 }
 
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
-async function planRemoval({ client, ids, options, reach: connectionFlags, say }: Removal, layout: Layout) {
+async function planRemoval(
+  { client, ids, options, connectionFlags: connectionFlags, print }: Removal,
+  layout: Layout,
+) {
   const voters = (await fetchVoters(client)).map(({ id }) => id)
   if (voters.length > 0 && voters.every(id => ids.includes(id))) {
     throw new CliError(
@@ -161,32 +172,34 @@ async function planRemoval({ client, ids, options, reach: connectionFlags, say }
     throw new CliError('The removal would leave no running broker.')
   const moves = planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
   const report = planReport(layout, moves)
-  if (report.partitions.length > 0) say(planText(report, options))
+  if (report.partitions.length > 0) print(planText(report, options))
   const shrinking = moves.filter(({ from, replicas }) => replicas.length < from.length).map(nameOf)
   if (shrinking.length > 0)
-    say(`The replication factor drops for ${countedNames(shrinking, 'partition')}.`)
+    print(`The replication factor drops for ${countedNames(shrinking, 'partition')}.`)
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
 }
 
 function reportDryRun(
-  { options, say }: Removal,
+  { options, print }: Removal,
   { partitions, leavingVoters }: Awaited<ReturnType<typeof planRemoval>>,
 ): { readonly isDrained: boolean } {
   const isDrained = partitions.length + leavingVoters.length === 0
-  if (leavingVoters.length > 0) say(`${nodesText(leavingVoters)} would be removed from the voters.`)
-  say(isDrained ? 'The nodes have no replicas and are not voters.' : 'Nothing was changed.')
+  if (leavingVoters.length > 0)
+    print(`${nodesText(leavingVoters)} would be removed from the voters.`)
+  print(isDrained ? 'The nodes have no replicas and are not voters.' : 'Nothing was changed.')
   if (options.check && !isDrained) process.exitCode = exitCodes.partly
   return { isDrained }
 }
 
 async function remove(removal: Removal, layout: Layout, local: LocalNodes | null) {
-  const { client, ids, options, say } = removal
+  const { client, ids, options, print } = removal
   const movedPartitions = await drain(removal, layout)
-  say(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
+  print(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
   const voters = await removeVoters(client, ids)
-  if (voters.length > 0) say(`${ids.length === 1 ? 'It is' : nodesAre(voters)} removed from the voters.`)
+  if (voters.length > 0)
+    print(`${ids.length === 1 ? 'It is' : nodesAre(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
-    say(
+    print(
       'Quarantined records are not reassigned. Before you discard a disk, run: trimaran strays list DATA_DIRECTORY',
     )
   }
@@ -206,7 +219,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
  * node.
  */
 async function drain(
-  { client, ids, options, reach: connectionFlags }: Removal,
+  { client, ids, options, connectionFlags: connectionFlags }: Removal,
   { brokers }: Layout,
 ): Promise<number> {
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
@@ -216,7 +229,12 @@ async function drain(
       `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${rejection}`,
     )
   for (let moved = 0; ;) {
-    const moves = planDecommission(await readLayout(client), ids, mayReduceReplicas(options), connectionFlags)
+    const moves = planDecommission(
+      await readLayout(client),
+      ids,
+      mayReduceReplicas(options),
+      connectionFlags,
+    )
     await reassignWithProgress(client, moves, options)
     if (moves.length === 0) return moved
     moved += moves.length
@@ -224,7 +242,7 @@ async function drain(
 }
 
 /** Unregisters the stopped nodes. A running node would register again, so it stays cordoned. */
-async function unregisterStopped({ client, ids, options, say }: Removal): Promise<number[]> {
+async function unregisterStopped({ client, ids, options, print }: Removal): Promise<number[]> {
   const deadlineMs = performance.now() + 1000 * (options.wait ?? 0)
   const fetchRunning = async (): Promise<number[]> =>
     (await registeredBrokers(client))
@@ -238,11 +256,11 @@ async function unregisterStopped({ client, ids, options, say }: Removal): Promis
   const unregistered = ids.filter(id => !running.includes(id))
   if (unregistered.length > 0) {
     await unregister(client, unregistered)
-    say(bold(`${nodesAre(unregistered)} removed from the cluster.`))
+    print(bold(`${nodesAre(unregistered)} removed from the cluster.`))
   }
   if (running.length > 0) {
     const them = running.length === 1 ? 'it' : 'them'
-    say(
+    print(
       `${nodesAre(running)} drained but still running. Stop ${them}, then rerun this command to unregister ${them}.`,
     )
     if (options.wait !== undefined) process.exitCode = exitCodes.partly
@@ -252,14 +270,14 @@ async function unregisterStopped({ client, ids, options, say }: Removal): Promis
 
 /** Returns the directories that were kept because they may hold the only copy of some records. */
 async function deleteLocal(
-  { client, ids, say }: Removal,
+  { client, ids, print }: Removal,
   { brokers }: Layout,
   local: LocalNodes,
 ): Promise<string[]> {
   const { directory, state } = local
   const others = state.nodes.filter(({ id }) => !ids.includes(id))
   await stopNodes(directory, ids)
-  say(ids.length === 1 ? 'It is stopped.' : 'They are stopped.')
+  print(ids.length === 1 ? 'It is stopped.' : 'They are stopped.')
   const staying = { bootstrapServer: bootstrapServersOf(others), security: client.security }
   await withClient(staying, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
@@ -267,9 +285,9 @@ async function deleteLocal(
   const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
   const left = others.map(({ id }) => id).join(', ')
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
-  say(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
+  print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
   for (const path of kept) {
-    say(foldersTable(unrestoredFoldersOf(path)))
+    print(foldersTable(unrestoredFoldersOf(path)))
     printWarning(
       `${path} is kept because it may hold the only copy of quarantined records. ` +
         `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,

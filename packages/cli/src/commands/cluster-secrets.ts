@@ -33,7 +33,11 @@ export function secrets(directory: string, options: SecretsOptions): void {
   else printLine(`Created certificates in ${directory}, with credentials for ${users.join(', ')}.`)
 }
 
-function createInEmptyDirectory(directory: string, users: readonly string[], hosts: readonly string[]): void {
+function createInEmptyDirectory(
+  directory: string,
+  users: readonly string[],
+  hosts: readonly string[],
+): void {
   try {
     if (existsSync(directory) && readdirSync(directory).length > 0)
       throw new Error('it is not empty; specify a new directory')
@@ -44,7 +48,11 @@ function createInEmptyDirectory(directory: string, users: readonly string[], hos
   }
 }
 
-function warnAboutMissing(directory: string, users: readonly string[], hosts: readonly string[]): void {
+function warnAboutMissing(
+  directory: string,
+  users: readonly string[],
+  hosts: readonly string[],
+): void {
   const node = new X509Certificate(readFileSync(join(directory, secretFiles.node)))
   const missing = [
     ...users.filter(name => !existsSync(join(directory, `${name}.properties`))),

@@ -51,7 +51,8 @@ const partitionRowsMax = 40
 
 export async function status(options: StatusOptions): Promise<void> {
   const cluster = await requireAnyCluster(options)
-  const includesTopic = (topic: string): boolean => options.excludeInternal !== true || !isInternal(topic)
+  const includesTopic = (topic: string): boolean =>
+    options.excludeInternal !== true || !isInternal(topic)
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
@@ -60,7 +61,11 @@ export async function status(options: StatusOptions): Promise<void> {
   const { withClient } = await import('@trimaran/client')
   const { describeRemoteCluster } = await import('./remote-view.ts')
   await withClient(cluster, client =>
-    show(() => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic), cluster, options),
+    show(
+      () => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic),
+      cluster,
+      options,
+    ),
   )
 }
 
@@ -166,7 +171,8 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
   )
   const partitions = topics.flatMap(topic => topic.partitions)
   const hasLostQuorum = view.health.conditions.some(({ rule }) => rule === 'noQuorum')
-  const controller = view.controller >= 0 ? view.controller : hasLostQuorum ? red('none') : 'unknown'
+  const controller =
+    view.controller >= 0 ? view.controller : hasLostQuorum ? red('none') : 'unknown'
   const body =
     partitions.length > partitionRowsMax
       ? drawTopics({ ...view, topics })
@@ -234,6 +240,8 @@ function drawTopics(view: ClusterView): string {
   const unhealthy = view.topics.flatMap(topic => topic.partitions).filter(isUnhealthy)
   if (unhealthy.length === 0) return topics
   const more =
-    unhealthy.length > partitionRowsMax ? dim(`\n… and ${unhealthy.length - partitionRowsMax} more`) : ''
+    unhealthy.length > partitionRowsMax
+      ? dim(`\n… and ${unhealthy.length - partitionRowsMax} more`)
+      : ''
   return `${topics}\n\n${drawPartitions(unhealthy.slice(0, partitionRowsMax))}${more}`
 }

@@ -43,7 +43,7 @@ async function summarizeData(nodeDirectories: readonly string[]) {
     const stored = survivorOf((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }
-  const strays = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ note: stray }) => stray)
+  const strays = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ metadata: stray }) => stray)
   return {
     topics: image === emptyImage ? null : [...image.topicsByName.keys()].toSorted(),
     users: [...image.scramCredentials.keys()].toSorted(),

@@ -115,8 +115,11 @@ async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<Lo
  * Returns the connection option for a suggested command. A secured cluster needs `--dir`, because
  * `-b` supplies no credentials.
  */
-const connectionOption = (state: LocalCluster, directory: string, port: number | undefined): string =>
-  state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`
+const connectionOption = (
+  state: LocalCluster,
+  directory: string,
+  port: number | undefined,
+): string => (state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`)
 
 /** Warns that `--nodes` and `--port` apply only to a new cluster. */
 function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
@@ -125,7 +128,8 @@ function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, comma
   const initialNodes = nodes.filter(({ joined }) => joined !== true)
   const acceptedValues = { nodes: [nodes.length, initialNodes.length], port: [port] }
   for (const key of ['nodes', 'port'] as const) {
-    if (command.getOptionValueSource(key) !== 'cli' || acceptedValues[key].includes(options[key])) continue
+    if (command.getOptionValueSource(key) !== 'cli' || acceptedValues[key].includes(options[key]))
+      continue
     printWarning(
       `--${key} has no effect: the cluster in ${options.dir} already exists, with ${count(nodes.length, 'node')} starting at port ${port}. Use another --dir to create a new cluster.`,
     )
@@ -177,7 +181,9 @@ export async function add(
     printLine(dim(`To move partitions to it: trimaran rebalance${connectionFlag}`))
     if (state.nodes.length === 2) {
       printLine('Adding nodes does not raise min.insync.replicas. Once topics have three replicas:')
-      printLine(`  trimaran configs alter broker default --set min.insync.replicas=2${connectionFlag}`)
+      printLine(
+        `  trimaran configs alter broker default --set min.insync.replicas=2${connectionFlag}`,
+      )
     }
   }
 }
@@ -331,5 +337,7 @@ export async function down(
   if (options.dir !== undefined || running.length > 0) return
   const { cluster } = await searchContainers()
   if (cluster !== null && isRunning(cluster))
-    process.stderr.write(`The containers are still running. ${composeHint(composeCommand(cluster))}\n`)
+    process.stderr.write(
+      `The containers are still running. ${composeHint(composeCommand(cluster))}\n`,
+    )
 }

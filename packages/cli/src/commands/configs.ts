@@ -152,7 +152,8 @@ function printChanges(
     printNotice(printable(`  ${key}: ${textOf(old)} → ${textOf(now)}`))
     if (old?.configSource !== ownSource) revertFlags.push(`--delete ${printableWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
-    else if (!old.isSensitive) revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
+    else if (!old.isSensitive)
+      revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
   if (revertFlags.length > 0)
     printNotice(

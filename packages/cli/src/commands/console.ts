@@ -51,7 +51,8 @@ export async function openConsole(options: Options, command: Command): Promise<v
       )
     return printLink(await linkByConfig(options.config, url), options)
   }
-  const isForLink = serverOptions.length === 0 && (options.dir !== undefined || !targetsRemoteCluster())
+  const isForLink =
+    serverOptions.length === 0 && (options.dir !== undefined || !targetsRemoteCluster())
   const found = isForLink ? await findLink(options.dir ?? process.env[clusterVariable], url) : null
   return found === null
     ? serve(options, url, isOnCommandLine('bootstrapServer') || isOnCommandLine('context'))
@@ -169,7 +170,7 @@ async function serve(
     url,
     account,
   )
-  await stop.orDone(new Promise(() => {}))
+  await stop.race(new Promise(() => {}))
   stopPrompt()
   await served.close()
 }

@@ -60,20 +60,20 @@ export async function consume(
   await withClient(options, async client => {
     const source =
       options.group === undefined
-        ? await stop.orDone(assignedSource(client, topics, options, start))
+        ? await stop.race(assignedSource(client, topics, options, start))
         : options.groupProtocol === 'share'
-          ? await stop.orDone(shareGroupSource(client, topics, options, options.group))
+          ? await stop.race(shareGroupSource(client, topics, options, options.group))
           : groupSource(client, topics, options, options.group)
     if (source === 'stopped') return
     let printed = 0
     let lastRecordMs = performance.now()
     try {
       for (;;) {
-        const records = await stop.orDone(source.poll())
+        const records = await stop.race(source.poll())
         if (records === 'stopped') return
         for (const record of records) {
           if (!(await writeOut(format(record)))) return
-          source.printed(record)
+          source.markPrinted(record)
           lastRecordMs = performance.now()
           if (++printed === options.maxMessages) return
         }
@@ -123,7 +123,7 @@ function checkShareGroupOptions(options: ConsumeOptions, group: string, command:
 
 interface Source {
   poll(): Promise<readonly ConsumedRecord[]>
-  printed(record: ConsumedRecord): void
+  markPrinted(record: ConsumedRecord): void
   isAtEnd(): boolean | Promise<boolean>
   close(): Promise<void>
 }
@@ -151,7 +151,10 @@ async function assignedSource(
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
   // An explicit offset that is out of range is an error. Otherwise reset to the nearest available
   // offset.
-  const whenGone = { to: start.kind === 'latest' ? latest : earliest, tell: printOffsetReset } as const
+  const whenGone = {
+    to: start.kind === 'latest' ? latest : earliest,
+    tell: printOffsetReset,
+  } as const
   const reader = new PartitionReader(client, {
     readCommitted,
     ...(start.kind !== 'offset' && { whenGone }),
@@ -159,18 +162,18 @@ async function assignedSource(
   reader.assign(positions)
   return {
     poll: async () => unread.pop() ?? reader.poll(),
-    printed: () => {},
+    markPrinted: () => {},
     isAtEnd: () => count !== undefined || reader.isAtEnd,
     close: async () => {},
   }
 }
 
 function printOffsetReset({ topic, partition, nextOffset }: Position, to: number): void {
-  const what =
+  const problem =
     to > nextOffset
       ? `offsets ${nextOffset} to ${to - 1} were deleted before they were read`
       : `offset ${nextOffset} is beyond the log end offset; the topic may have been recreated`
-  printNotice(`${topic}-${partition}: ${what}. Resuming at ${to}.`)
+  printNotice(`${topic}-${partition}: ${problem}. Resuming at ${to}.`)
 }
 
 /**
@@ -193,7 +196,7 @@ function groupSource(
   })
   return {
     poll: () => subscription.poll(),
-    printed: record => subscription.done(record),
+    markPrinted: record => subscription.done(record),
     isAtEnd: () => subscription.hasConsumedAssignment(),
     close: () => subscription.close(),
   }
@@ -223,7 +226,7 @@ async function shareGroupSource(
       warnAboutFailures(await consumer.commit())
       return consumer.poll()
     },
-    printed: record => consumer.acknowledge(record as AcquiredRecord),
+    markPrinted: record => consumer.acknowledge(record as AcquiredRecord),
     isAtEnd: () => false,
     close: async () => warnAboutFailures(await consumer.close()),
   }

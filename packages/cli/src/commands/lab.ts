@@ -58,7 +58,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
     )
     const lines = createInterface({ input: process.stdin }).on('line', () => printLine(page.link()))
     closers.push(() => lines.close())
-    await stop.orDone(new Promise(() => {}))
+    await stop.race(new Promise(() => {}))
     const { acknowledged, lost, duplicated } = lab.state.tally
     printLine(
       `${count(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} duplicated.`,

@@ -50,7 +50,9 @@ export async function findLeaderless(
   const [described, ...storedReplicas] = await Promise.all([
     nullIfUnavailable(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
     ...brokerIds.map(id =>
-      nullIfUnavailable(async () => fetchReplicasWithBlockers(await client.broker(id), id, leaderless)),
+      nullIfUnavailable(async () =>
+        fetchReplicasWithBlockers(await client.broker(id), id, leaderless),
+      ),
     ),
   ])
   return leaderless.map(each => {
@@ -81,10 +83,13 @@ export async function findCorruptLeaders(
   )
   const reports = await Promise.all(
     [...Map.groupBy(singleIsr, ({ leader }) => leader)].map(async ([leader, ledPartitions]) => {
-      const storedReplicas = await nullIfUnavailable(async () => fetchReplicas(await client.broker(leader), leader, ledPartitions))
+      const storedReplicas = await nullIfUnavailable(async () =>
+        fetchReplicas(await client.broker(leader), leader, ledPartitions),
+      )
       return ledPartitions
         .filter(
-          each => (storedReplicas?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
+          each =>
+            (storedReplicas?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
         )
         .map(each => explainCorruptLeader(each, bootstrapServers))
     }),
@@ -114,7 +119,8 @@ async function fetchReplicasWithBlockers(
     for (const { partition, ...blocker } of electionBlockers) {
       const key = partitionName(name, partition)
       const replica = storedReplicas.get(key)
-      if (replica) storedReplicas.set(key, { ...replica, electionBlocker: blocker as ElectionBlocker })
+      if (replica)
+        storedReplicas.set(key, { ...replica, electionBlocker: blocker as ElectionBlocker })
     }
   }
   return storedReplicas

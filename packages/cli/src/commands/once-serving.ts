@@ -41,7 +41,9 @@ export async function waitUntilServing<T extends PartitionOutcome>(
   const unavailable = new Set(waiting)
   const errorMessage = `A leader was elected but is not serving records after ${waitMs / 1000} s. It may still be scanning a corrupt log. Check the node's log, then run \`trimaran topics describe\`.`
   return outcomes.map(each =>
-    unavailable.has(each) ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage } : each,
+    unavailable.has(each)
+      ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage }
+      : each,
   )
 }
 

@@ -70,8 +70,7 @@ export async function recover(
     return
   }
   const question = `This creates a new quorum with node ${nodeId} as its only voter.`
-  if (options.yes !== true && !(await confirm(question)))
-    throw new CliError('Nothing was changed.')
+  if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was changed.')
   if (local !== null) {
     await stopNodes(local.directory, [nodeId])
     // The node may have fetched more metadata since the plan was made.
@@ -117,7 +116,10 @@ const localCluster = ({ dir }: RecoverOptions): Promise<LocalNodes> =>
       `Stop the surviving node, such as trimaran-1, and run: ${compose} run --rm trimaran-1 trimaran quorum recover /var/lib/trimaran`,
   )
 
-function planForNode(directory: string | undefined, options: RecoverOptions): Promise<RecoveryPlan> {
+function planForNode(
+  directory: string | undefined,
+  options: RecoverOptions,
+): Promise<RecoveryPlan> {
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const config = loadConfig({
     ...(options.config !== undefined && { file: readConfigFile(options.config) }),

@@ -301,7 +301,8 @@ async function verify(
   }
   const done = progress.filter(({ state }) => state === 'done').length
   const hasActiveOrDone = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
-  if (done < progress.length) process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
+  if (done < progress.length)
+    process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
   await finishThrottle(client, moves, options)
 }
 

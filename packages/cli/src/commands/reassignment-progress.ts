@@ -56,7 +56,14 @@ export function planText(report: ReturnType<typeof planReport>, options: Throttl
     const change = (key: keyof BrokerLoad, text: (amount: number) => string = String): string =>
       before[key] === after[key] ? text(before[key]) : `${text(before[key])} → ${text(after[key])}`
     const state = isCordoned ? 'cordoned' : isUp ? '' : 'down'
-    return [id, rack ?? '-', change('replicas'), change('leaders'), change('bytes', sizeText), state]
+    return [
+      id,
+      rack ?? '-',
+      change('replicas'),
+      change('leaders'),
+      change('bytes', sizeText),
+      state,
+    ]
   })
   const loads = table(['NODE', 'RACK', 'REPLICAS', 'LEADERS', 'SIZE', ''], rows)
   const moves = report.partitions
@@ -110,7 +117,9 @@ function exitOnSignal(signal: keyof typeof signals): void {
 }
 
 /** Returns a progress formatter that tracks earlier updates to estimate the remaining time. */
-export function progressFormatter(startMs: number): (progress: MoveProgress, nowMs: number) => string {
+export function progressFormatter(
+  startMs: number,
+): (progress: MoveProgress, nowMs: number) => string {
   let firstLeft: number | undefined
   let best = { left: Infinity, doneCount: 0, atMs: startMs }
   return ({ doneCount, totalCount, copiedBytes, totalBytes, down }, nowMs) => {

@@ -57,7 +57,7 @@ async function runRebalance(client: ClusterClient, options: RebalanceOptions): P
 
 function checkBrokers({ brokers, partitions }: Layout): void {
   const hostingBrokers = new Set(partitions.flatMap(({ replicas }) => replicas))
-  for (const { id, isUp, isCordoned, roomBytes } of brokers) {
+  for (const { id, isUp, isCordoned, availableBytes } of brokers) {
     if (!isUp && hostingBrokers.has(id)) {
       throw new CliError(
         `Node ${id} is down, so its partitions cannot be rebalanced. Start it, or decommission it with: trimaran cluster remove ${id}`,
@@ -68,7 +68,7 @@ function checkBrokers({ brokers, partitions }: Layout): void {
       printWarning(
         `Node ${id} is cordoned and excluded from the rebalance. To uncordon it: trimaran cluster remove ${id} --cancel`,
       )
-    else if (roomBytes < 0)
+    else if (availableBytes < 0)
       printWarning(`Node ${id} has a full disk and will not receive replicas.`)
   }
 }

@@ -138,7 +138,7 @@ async function topicViews(
       highWatermark: leaderReplica?.highWatermark ?? null,
       logStartOffset: leaderReplica?.logStartOffset ?? null,
       logEndOffset: leaderReplica?.logEndOffset ?? null,
-      logEndOffsets: Object.fromEntries(hosted.map(copy => [copy.nodeId, copy.logEndOffset])),
+      logEndOffsets: Object.fromEntries(hosted.map(each => [each.nodeId, each.logEndOffset])),
       minInSyncReplicas,
       refusesWrites: isUnderMinIsr(
         { leader, isr: isrNodes, replicas: replicaNodes },

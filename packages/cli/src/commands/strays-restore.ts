@@ -58,18 +58,19 @@ export async function restore(
   const chosen = quarantinedLogsOf(found.folders).filter(({ folders }) =>
     folders.some(each => isSelected(each, options)),
   )
-  const isInternal = ({ note }: QuarantinedLog): boolean =>
-    coordinatorTopics.has(options.to ?? note.topic)
+  const isInternal = ({ metadata }: QuarantinedLog): boolean =>
+    coordinatorTopics.has(options.to ?? metadata.topic)
   const ofUnknownOrigin = chosen
     .flatMap(({ folders }) => folders)
-    .filter(({ note }) => options.to === undefined && hasUnknownOrigin(note))
+    .filter(({ metadata }) => options.to === undefined && hasUnknownOrigin(metadata))
   for (const folder of ofUnknownOrigin) printWarning(originWarning(folder))
   const isSkipped = ({ folders }: QuarantinedLog): boolean =>
     folders.some(each => !each.isNamed && ofUnknownOrigin.includes(each))
   const logs = chosen.filter(log => !isInternal(log) && !isSkipped(log))
-  if (options.to !== undefined && new Set(logs.map(({ note }) => note.topic)).size > 1)
+  if (options.to !== undefined && new Set(logs.map(({ metadata }) => metadata.topic)).size > 1)
     throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
-  if (chosen.length === 0) print(found.folders.length === 0 ? noStraysMessage : nothingSelectedMessage)
+  if (chosen.length === 0)
+    print(found.folders.length === 0 ? noStraysMessage : nothingSelectedMessage)
   const done: Folder[] = []
   if (logs.length === 0 && options.json === true) printJson([])
   if (logs.length > 0) {
@@ -80,7 +81,7 @@ export async function restore(
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
-      const question = `This writes ${count(totalCounts(plans).lacking, 'record')}.`
+      const question = `This writes ${count(totalCounts(plans).missing, 'record')}.`
       if (options.yes !== true && !(await confirm(question)))
         throw new CliError('Nothing was restored.')
       const restoredCount = await executePlans(client, plans, options, done)
@@ -92,7 +93,7 @@ export async function restore(
     print(
       `Marked ${count(done.length, 'folder')} as restored. The nodes delete restored folders within a week.`,
     )
-  for (const topic of new Set(chosen.filter(isInternal).map(({ note }) => note.topic)))
+  for (const topic of new Set(chosen.filter(isInternal).map(({ metadata }) => metadata.topic)))
     process.stderr.write(`${internalAdvice(topic)}\n`)
   const selected = new Set(chosen.flatMap(({ folders }) => folders))
   const warning = skippedTailsWarning(found.folders.filter(each => !selected.has(each)))
@@ -109,19 +110,19 @@ export async function restore(
 const nothingSelectedMessage =
   'No folder is marked as data loss. To restore other folders (see trimaran strays list), specify their paths or use --all.'
 
-const originWarning = ({ path, note, isNamed }: Folder): string =>
-  `${path} existed before ${note.topic}-${note.partition} was created on its node, so its records may belong to another partition or topic.` +
+const originWarning = ({ path, metadata, isNamed }: Folder): string =>
+  `${path} existed before ${metadata.topic}-${metadata.partition} was created on its node, so its records may belong to another partition or topic.` +
   (isNamed ? '' : ' It is skipped. To restore it, specify its path or use --to.')
 
 const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log FOLDER --print-data. ` +
   coordinatorTopics.get(topic)
 
-function isSelected({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
+function isSelected({ metadata, isNamed }: Folder, { all }: RestoreOptions): boolean {
   if (isNamed) return true
   // The only extra records in an outdated replica are keys that have since been deleted.
-  if (note.restoredAtMs !== null || note.reason === 'outdated') return false
-  return all === true || isLoss(note) || note.reason === 'unidentified'
+  if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
+  return all === true || isLoss(metadata) || metadata.reason === 'unidentified'
 }
 
 /**
@@ -149,12 +150,12 @@ async function plansFor(
 ): Promise<Plan[]> {
   const plans: Plan[] = []
   const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
-  for (const [name, ofTopic] of Map.groupBy(logs, ({ note }) => options.to ?? note.topic)) {
+  for (const [name, ofTopic] of Map.groupBy(logs, ({ metadata }) => options.to ?? metadata.topic)) {
     const reader = new TargetReader(client, await targetOf(client, name))
-    const byPartition = Map.groupBy(ofTopic, ({ note }) => note.partition)
+    const byPartition = Map.groupBy(ofTopic, ({ metadata }) => metadata.partition)
     const rangeOf = await reader.ranges([...byPartition.keys()])
     for (const [partition, partitionLogs] of [...byPartition].sort(([a], [b]) => a - b)) {
-      const input = { partition, range: rangeOf(partition), copies: partitionLogs }
+      const input = { partition, range: rangeOf(partition), logs: partitionLogs }
       plans.push(await planFor(reader, input, options, onRecord))
     }
   }
@@ -171,7 +172,7 @@ async function executePlans(
   options: RestoreOptions,
   done: Folder[],
 ): Promise<number> {
-  const total = totalCounts(plans).lacking
+  const total = totalCounts(plans).missing
   const onRecord = progress(
     written => `Writing: ${count(written, 'record')} of ${total.toLocaleString('en-US')}`,
   )
@@ -181,11 +182,13 @@ async function executePlans(
     for (const planned of ofTopic) {
       const plan = await refreshPlan(client, planned, options)
       await writer.write(plan, onRecord)
-      restoredCount += totalCounts([plan]).lacking
+      restoredCount += totalCounts([plan]).missing
       // A record is counted only in the first log that contains it, so keep all folders if any
       // record is past retention.
       if (totalCounts([plan]).pastRetention > 0) continue
-      for (const folder of plan.verdicts.filter(isComplete).flatMap(({ copy: log }) => log.folders)) {
+      for (const folder of plan.comparisons
+        .filter(isComplete)
+        .flatMap(({ log: log }) => log.folders)) {
         markRestored(folder)
         done.push(folder)
       }
@@ -198,7 +201,7 @@ async function executePlans(
  * Records below the log start offset were not necessarily deleted on purpose: the offset also
  * advances when the only replica loses its files.
  */
-const isComplete = ({ tally }: LogComparison): boolean => tally.open === 0 && tally.deleted === 0
+const isComplete = ({ counts }: LogComparison): boolean => counts.open === 0 && counts.deleted === 0
 
 /**
  * Repeats the comparison if a compacted partition received records while the user was reading the
@@ -209,13 +212,13 @@ async function refreshPlan(
   plan: Plan,
   options: RestoreOptions,
 ): Promise<Plan> {
-  const { target, partition, verdicts } = plan
-  if (!target.isCompacted || totalCounts([plan]).lacking === 0) return plan
+  const { target, partition, comparisons } = plan
+  if (!target.isCompacted || totalCounts([plan]).missing === 0) return plan
   const reader = new TargetReader(client, target)
   const range = (await reader.ranges([partition]))(partition)
   if (range.endOffset === plan.range.endOffset) return plan
-  const logs = verdicts.map(({ copy: log }) => log)
-  return planFor(reader, { partition, range, copies: logs }, options, () => {})
+  const logs = comparisons.map(({ log: log }) => log)
+  return planFor(reader, { partition, range, logs: logs }, options, () => {})
 }
 
 const progressIntervalMs = 2000

@@ -43,12 +43,14 @@ export async function remove(
   const { folders } = found
   if (options.all !== true && options.topic === undefined && folders.some(each => !each.isNamed))
     throw new UsageError('Specify the folders to delete, or use --topic or --all.')
-  const losses = folders.filter(({ note }) => isLoss(note)).length
+  const losses = folders.filter(({ metadata }) => isLoss(metadata)).length
   const warning = `${count(losses, 'folder has', 'folders have')} committed records that may not exist anywhere else.`
   if (options.json === true) printJson(folders.map(jsonOf))
   else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
-  const unverified = folders.filter(({ note }) => !isLoss(note) && !expires(note)).length
+  const unverified = folders.filter(
+    ({ metadata }) => !isLoss(metadata) && !expires(metadata),
+  ).length
   if (unverified > 0) {
     printWarning(
       `${count(unverified, 'folder')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
@@ -56,39 +58,38 @@ export async function remove(
   }
   if (options.dryRun === true || folders.length === 0) return
   const question = `This permanently deletes ${count(folders.length, 'folder')}.`
-  if (options.yes !== true && !(await confirm(question)))
-    throw new CliError('Nothing was deleted.')
+  if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
   for (const { path } of folders) rmSync(path, { recursive: true, force: true })
   await waitUntilUnreported(found, folders)
   if (options.json !== true) printLine(`Deleted ${count(folders.length, 'folder')}.`)
 }
 
-const jsonOf = ({ path, note }: Folder) => ({
+const jsonOf = ({ path, metadata }: Folder) => ({
   path,
-  ...note,
-  ...(hasUnknownOrigin(note) && { firstOffset: null, endOffset: null }),
-  isLoss: isLoss(note),
-  expires: expires(note),
+  ...metadata,
+  ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
+  isLoss: isLoss(metadata),
+  expires: expires(metadata),
 })
 
-function stateOf(note: StrayNote): Cell {
-  if (note.restoredAtMs !== null) return 'restored'
-  if (isLoss(note)) return painted(red, 'LOSS')
-  return expires(note) ? 'expires' : 'kept'
+function stateOf(metadata: StrayNote): Cell {
+  if (metadata.restoredAtMs !== null) return 'restored'
+  if (isLoss(metadata)) return painted(red, 'LOSS')
+  return expires(metadata) ? 'expires' : 'kept'
 }
 
 export function foldersTable(folders: readonly Folder[]): string {
   const nowMs = Date.now()
   return table(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'FOLDER'],
-    folders.map(({ path, note }) => [
-      note.topic,
-      note.partition,
-      note.endOffset === note.firstOffset ? '-' : (offsetsText(note) ?? '-'),
-      sizeText(note.sizeBytes ?? 0),
-      ago(note.setAsideAtMs ?? -1, nowMs),
-      stateOf(note),
-      strayReasonTexts[note.reason],
+    folders.map(({ path, metadata }) => [
+      metadata.topic,
+      metadata.partition,
+      metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
+      sizeText(metadata.sizeBytes ?? 0),
+      ago(metadata.setAsideAtMs ?? -1, nowMs),
+      stateOf(metadata),
+      strayReasonTexts[metadata.reason],
       path,
     ]),
   )

@@ -48,7 +48,10 @@ export async function truncate(named: readonly string[], options: TruncateOption
       const offsets = new Map(own.map(truncation => [truncation.partition, truncation.toOffset]))
       const results = await deleteRecordsBefore(client, topic, offsets)
       outcomes.push(
-        ...own.map(truncation => ({ ...truncation, error: errorOf(results.get(truncation.partition)?.errorCode) })),
+        ...own.map(truncation => ({
+          ...truncation,
+          error: errorOf(results.get(truncation.partition)?.errorCode),
+        })),
       )
     }
     report(outcomes, options)
@@ -73,7 +76,10 @@ async function truncationsOf(client: ClusterClient, topic: string, named: readon
 
 /** Counts offsets, so the result includes compacted records and transaction markers. */
 function truncationSummary(truncations: readonly Truncation[]): string {
-  const records = truncations.reduce((sum, truncation) => sum + truncation.toOffset - truncation.fromOffset, 0)
+  const records = truncations.reduce(
+    (sum, truncation) => sum + truncation.toOffset - truncation.fromOffset,
+    0,
+  )
   const topics = [...new Set(truncations.map(({ topic }) => topic))].join(', ')
   return `${count(records, 'record')} in ${count(truncations.length, 'partition')} of ${topics}`
 }

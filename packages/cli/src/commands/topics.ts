@@ -42,7 +42,9 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const created = await withClient(options, client => createTopics(client, wanted))
   const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
   reportOutcomes(options.json, 'Created topic', created, tolerated)
-  const alreadyExists = created.some(({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+  const alreadyExists = created.some(
+    ({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS,
+  )
   if (alreadyExists && tolerated === null && performance.now() - startedMs > unretriedMsMax) {
     printWarning(
       'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',

@@ -52,7 +52,7 @@ const watchEveryMs = 1000
 const retryTimeoutMs = 2000
 
 interface WhyQuery {
-  readonly words: readonly string[]
+  readonly args: readonly string[]
   readonly sinceMs: number | undefined
   readonly event: string | undefined
 }
@@ -64,14 +64,16 @@ export async function why(args: string[], options: WhyOptions, command: Command)
   if (event !== undefined && args.length > 0)
     throw new UsageError(`Specify only one of --event and "${named(args.join(' '))}".`)
   const query = {
-    words: args,
+    args,
     event,
     sinceMs: since === undefined ? undefined : parseTime(since, Date.now()),
   }
-  const isOnCommandLine = (option: string): boolean => command.getOptionValueSource(option) === 'cli'
+  const isOnCommandLine = (option: string): boolean =>
+    command.getOptionValueSource(option) === 'cli'
   const context = isOnCommandLine('context') ? options.context : undefined
-  const isNamed = isOnCommandLine('bootstrapServer') && (options.dir ?? context) === undefined
-  const sources = new Sources({ ...options, context, isNamed })
+  const hasExplicitBootstrap =
+    isOnCommandLine('bootstrapServer') && (options.dir ?? context) === undefined
+  const sources = new Sources({ ...options, context, hasExplicitBootstrap })
   const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'present' : 'past']
   await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
@@ -90,16 +92,17 @@ export async function why(args: string[], options: WhyOptions, command: Command)
 
 const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.stringify(value)))
 
+/** In the JSON, `tellers` are the reporting nodes, and `silent` the unresponsive ones. */
 const jsonDocument = (
-  { verdict, view, tellers, silent, isCut }: ClusterReport,
+  { verdict, view, reportingNodes, unresponsive, isTruncated }: ClusterReport,
   incidents: readonly Incident[],
 ) => ({
   source: view === null ? 'files' : 'cluster',
   verdict,
   incidents,
-  tellers: ascending(tellers),
-  silent,
-  isCut,
+  tellers: ascending(reportingNodes),
+  silent: unresponsive,
+  isCut: isTruncated,
 })
 
 function parseSubject(
@@ -126,7 +129,7 @@ function parseSubject(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(reading: ClusterReport, { words: args, sinceMs, event }: WhyQuery) {
+function incidentsFor(reading: ClusterReport, { args: args, sinceMs, event }: WhyQuery) {
   const { story, verdict } = reading
   const about = parseSubject(args, reading)
   if (event !== undefined && story.find(event) === undefined)
@@ -134,22 +137,22 @@ function incidentsFor(reading: ClusterReport, { words: args, sinceMs, event }: W
       `Event "${named(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
-    return { about, shown: incidentsOf(story, { about, sinceMs, event }), leftCount: 0 }
+    return { about, shown: incidentsOf(story, { about, sinceMs, event }), omittedCount: 0 }
   if (about === undefined && verdict.incidentId !== null) {
     const own = incidentsOf(story, { event: verdict.chain.at(-1)?.event.id })
     const ongoing = incidentsOf(story, { sinceMs: Infinity }).filter(
       ({ id, startMs }) => id !== verdict.incidentId && startMs < verdict.atMs,
     )
-    return { about, shown: [...own, ...ongoing.slice(-incidentsMax.cluster)], leftCount: 0 }
+    return { about, shown: [...own, ...ongoing.slice(-incidentsMax.cluster)], omittedCount: 0 }
   }
   const all = incidentsOf(story, { about })
   const shown = all.slice(-incidentsMax[about === undefined ? 'cluster' : 'subject'])
-  return { about, shown, leftCount: all.length - shown.length }
+  return { about, shown, omittedCount: all.length - shown.length }
 }
 
 function linesOf(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
   const { verdict, story, view } = reading
-  const { about, shown, leftCount: omittedCount } = incidentsFor(reading, query)
+  const { about, shown, omittedCount } = incidentsFor(reading, query)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
   const event = story.find(query.event ?? null)
   if (event !== undefined) {
@@ -157,23 +160,26 @@ function linesOf(reading: ClusterReport, query: WhyQuery, sources: Sources): str
     return blocks(eventLines(event, story, { isOngoing }), trees)
   }
   const down = view === null ? stoppedClusterSummary(reading, sources) : null
-  const none = `The journal has no event${about === undefined ? '' : ` about ${named(query.words.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
+  const none = `The journal has no event${about === undefined ? '' : ` about ${named(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return blocks(
     paragraph(down?.heading ?? ''),
     verdictLines(verdict),
     stateLines(reading, about),
-    shown.length === 0 && reading.tellers.length > 0 ? paragraph(none, 'faint') : trees,
+    shown.length === 0 && reading.reportingNodes.length > 0 ? paragraph(none, 'faint') : trees,
     remedyLines([...verdict.remedies, ...(down?.remedies ?? [])]),
     footnotes(reading, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
   )
 }
 
 /** Describes the state of the node processes when only the cluster's files could be read. */
-function stoppedClusterSummary({ verdict, story, tellers }: ClusterReport, sources: Sources) {
+function stoppedClusterSummary(
+  { verdict, story, reportingNodes }: ClusterReport,
+  sources: Sources,
+) {
   const heading = `Last recorded state, from ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
   if (!sources.isLocal) return { heading, remedies: [] }
   const dir = dirOption(sources.directory ?? undefined)
-  if (sources.runsHere) {
+  if (sources.hasRunningNode) {
     const { paused } = sources
     const state =
       paused.length === 0
@@ -188,8 +194,9 @@ function stoppedClusterSummary({ verdict, story, tellers }: ClusterReport, sourc
     }
   }
   const stopped = new Set(openOf(story, 'away').map(({ node }) => node))
-  const withoutShutdown = tellers.filter(id => !stopped.has(id))
-  const end = withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`
+  const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
+  const end =
+    withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`
   return {
     heading: `No node is running${end}. ${heading}`,
     remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],
@@ -217,18 +224,20 @@ function stateLines({ view }: ClusterReport, about: Subject | undefined): string
 }
 
 function footnotes(
-  { tellers, silent, isCut }: ClusterReport,
+  { reportingNodes, unresponsive, isTruncated }: ClusterReport,
   { sinceMs }: WhyQuery,
   omittedCount: number,
 ): string[] {
-  if (tellers.length === 0)
+  if (reportingNodes.length === 0)
     return ['No responding node has an event journal, so causes cannot be determined.']
   return [
-    ...(omittedCount > 0 ? [`Use --since to show ${counted(omittedCount, 'earlier incident')}.`] : []),
-    ...(isCut && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
-    ...(silent.length > 0
+    ...(omittedCount > 0
+      ? [`Use --since to show ${counted(omittedCount, 'earlier incident')}.`]
+      : []),
+    ...(isTruncated && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
+    ...(unresponsive.length > 0
       ? [
-          `Reported by ${nodes(tellers)}; the ${silent.length === 1 ? 'journal' : 'journals'} of ${nodes(silent)} could not be read.`,
+          `Reported by ${nodes(reportingNodes)}; the ${unresponsive.length === 1 ? 'journal' : 'journals'} of ${nodes(unresponsive)} could not be read.`,
         ]
       : []),
   ]
@@ -242,12 +251,12 @@ async function watch(
   isJson: boolean,
 ): Promise<void> {
   const stop = stopSignal()
-  const about = parseSubject(query.words, first)
+  const about = parseSubject(query.args, first)
   const keyOf = ({ verdict, view }: ClusterReport): string =>
     `${verdict.rule} ${verdict.incidentId} ${view === null}`
   let last = first
   let failure = ''
-  while ((await stop.orDone(sleep(watchEveryMs))) !== 'stopped') {
+  while ((await stop.race(sleep(watchEveryMs))) !== 'stopped') {
     const reading = await read().catch((error: unknown) => {
       if (
         !(

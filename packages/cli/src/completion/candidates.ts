@@ -5,7 +5,7 @@ import { leadingOptions, sortWords } from '../program/word-order.ts'
 
 export interface Candidate {
   readonly word: string
-  readonly meaning?: string
+  readonly description?: string
 }
 
 export type NameKind = 'topic' | 'group' | 'context'
@@ -23,7 +23,7 @@ export async function candidatesFor(
   const isGroup = command.commands.length > 0
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
-  const { typed: explicit, operands, pending } = read(options, [...leading, ...rest])
+  const { explicit, operands, pending } = read(options, [...leading, ...rest])
   const valuesOf = async (declared: Option | Argument | undefined, prefix = '') => {
     const values = await valuesFor(declared, operands, kind => namesOf(kind, explicit))
     return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
@@ -53,7 +53,9 @@ function read(options: readonly Option[], words: readonly string[]) {
   const explicit: Record<string, string | readonly string[]> = {}
   const set = (option: Option, value: string): void => {
     const name = option.attributeName()
-    explicit[name] = Array.isArray(option.defaultValue) ? [explicit[name] ?? [], value].flat() : value
+    explicit[name] = Array.isArray(option.defaultValue)
+      ? [explicit[name] ?? [], value].flat()
+      : value
   }
   const operands: string[] = []
   let pending: Option | undefined
@@ -67,18 +69,18 @@ function read(options: readonly Option[], words: readonly string[]) {
     else if (option?.required === true && value === undefined) pending = option
     else if (option?.required === true) set(option, value ?? '')
   }
-  return { typed: explicit, operands, pending }
+  return { explicit, operands, pending }
 }
 
 const commandCandidate = (command: Command): Candidate => ({
   word: command.name(),
-  meaning: command.summary() || command.description(),
+  description: command.summary() || command.description(),
 })
 
 const flagsOf = (options: readonly Option[], { parent }: Command): Candidate[] => [
-  ...options.map(({ long = '', description }) => ({ word: long, meaning: description })),
-  { word: '--help', meaning: 'show options and examples' },
-  ...(parent === null ? [{ word: '--version', meaning: 'show the version' }] : []),
+  ...options.map(({ long = '', description }) => ({ word: long, description })),
+  { word: '--help', description: 'show options and examples' },
+  ...(parent === null ? [{ word: '--version', description: 'show the version' }] : []),
 ]
 
 function argumentAt({ registeredArguments: all }: Command, at: number): Argument | undefined {

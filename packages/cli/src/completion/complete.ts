@@ -20,7 +20,7 @@ export async function complete(
   const kept = shell === 'bash' ? (/^.*[:=]/.exec(words.at(-1) ?? '')?.[0].length ?? 0) : 0
   const lines = candidates
     .filter(({ word }) => printable(word) === word)
-    .map(({ word, meaning = '' }) => `${word.slice(kept)}\t${meaning}\n`)
+    .map(({ word, description = '' }) => `${word.slice(kept)}\t${description}\n`)
   process.stdout.write(lines.join(''))
   return exitCodes.done
 }

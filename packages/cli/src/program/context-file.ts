@@ -48,7 +48,8 @@ export function readContexts(): ContextFile {
     // The parser's message may quote file contents, including secrets, so use only the position.
     const { message } = error as Error
     const position = /\(line \d+ column \d+\)$/.exec(message)?.[0] ?? ''
-    const reason = error instanceof SyntaxError ? `it is not valid JSON ${position}`.trim() : message
+    const reason =
+      error instanceof SyntaxError ? `it is not valid JSON ${position}`.trim() : message
     throw new UsageError(`${path} cannot be read: ${reason}`)
   }
   if (isContextFile(file)) return file

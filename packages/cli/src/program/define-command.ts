@@ -194,7 +194,11 @@ const explicitOptions = (command: Command): ExplicitOptions =>
     Object.entries(command.opts()).filter(([key]) => command.getOptionValueSource(key) === 'cli'),
   )
 
-const ignoredTexts = (command: Command, explicit: ExplicitOptions, ignored: ExplicitOptions): string[] =>
+const ignoredTexts = (
+  command: Command,
+  explicit: ExplicitOptions,
+  ignored: ExplicitOptions,
+): string[] =>
   command.options.flatMap(option => {
     const when = ignored[option.attributeName()]
     const isIgnored = typeof when === 'string' && option.attributeName() in explicit
@@ -225,7 +229,10 @@ function watchRepetitions(command: Command): () => string[] {
 const specOf = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
   typeof spec === 'string' ? { help: spec } : spec
 
-function withRequiredValue<T>(spec: string | OptionSpec<T>, finish: (option: Option) => Option): Present<T> {
+function withRequiredValue<T>(
+  spec: string | OptionSpec<T>,
+  finish: (option: Option) => Option,
+): Present<T> {
   const { help, configure } = specOf(spec)
   return { help, isPresent: true, configure: option => finish(configure?.(option) ?? option) }
 }

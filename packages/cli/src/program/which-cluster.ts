@@ -61,7 +61,8 @@ export async function chooseBrokers(
 
 async function propertiesOf(explicit: ExplicitOptions): Promise<ReadonlyMap<string, string>> {
   if (
-    (explicit['commandConfig'] ?? explicit['commandProperty'] ?? explicit['producerProperty']) === undefined
+    (explicit['commandConfig'] ?? explicit['commandProperty'] ?? explicit['producerProperty']) ===
+    undefined
   )
     return new Map()
   const { commandLineProperties } = await import('./typed-properties.ts')
@@ -69,11 +70,19 @@ async function propertiesOf(explicit: ExplicitOptions): Promise<ReadonlyMap<stri
   const { commandProperty = [], producerProperty = [] } = explicit as Readonly<
     Record<string, readonly string[] | undefined>
   >
-  const producerLines = producerProperty.filter(line => isConnectionProperty(line.split('=')[0] ?? ''))
-  return commandLineProperties({ ...explicit, commandProperty: [commandProperty, producerLines].flat() })
+  const producerLines = producerProperty.filter(line =>
+    isConnectionProperty(line.split('=')[0] ?? ''),
+  )
+  return commandLineProperties({
+    ...explicit,
+    commandProperty: [commandProperty, producerLines].flat(),
+  })
 }
 
-async function findBrokers(explicit: ExplicitOptions, hasFiles: boolean): Promise<DiscoveredCluster> {
+async function findBrokers(
+  explicit: ExplicitOptions,
+  hasFiles: boolean,
+): Promise<DiscoveredCluster> {
   const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
   if (bootstrapServer !== undefined) return { source: 'cli' }
   if (context !== undefined) return { ...fromContext(readContexts(), context), source: 'cli' }
@@ -112,7 +121,10 @@ async function defaultBrokers(): Promise<DiscoveredCluster> {
   if (shellContext !== '') return fromContext(readContexts(), shellContext)
   const directory = env[clusterVariable]
   const runsHere = runningBootstrapOf(directory) !== null
-  const local: DiscoveredCluster = { source, properties: runsHere ? clientPropertiesIn(directory) : null }
+  const local: DiscoveredCluster = {
+    source,
+    properties: runsHere ? clientPropertiesIn(directory) : null,
+  }
   if (directory !== undefined) return local
   const file = readContexts()
   const compose = runsHere ? null : composeDirectory()

@@ -58,7 +58,10 @@ async function readLastRecords(
   return found
 }
 
-function mergeByTimestamp(a: readonly ConsumedRecord[], b: readonly ConsumedRecord[]): ConsumedRecord[] {
+function mergeByTimestamp(
+  a: readonly ConsumedRecord[],
+  b: readonly ConsumedRecord[],
+): ConsumedRecord[] {
   const all: ConsumedRecord[] = []
   let at = 0
   for (const record of b) {

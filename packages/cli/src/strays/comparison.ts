@@ -29,7 +29,7 @@ export interface ComparisonOptions {
  * aborted, open or deleted.
  */
 export interface RecordCounts {
-  lacking: number
+  missing: number
   present: number
   aborted: number
   open: number
@@ -41,7 +41,7 @@ export interface RecordCounts {
 }
 
 export const emptyCounts = (): RecordCounts => ({
-  lacking: 0,
+  missing: 0,
   present: 0,
   aborted: 0,
   open: 0,
@@ -58,26 +58,26 @@ const recordsPerPass = 4_000_000
 
 /** The comparison result for one quarantined log: which of its records to restore. */
 export class LogComparison {
-  readonly copy: QuarantinedLog
-  readonly tally = emptyCounts()
+  readonly log: QuarantinedLog
+  readonly counts = emptyCounts()
   /** One bit per record, in the order of `QuarantinedLog.records`. */
   readonly #missing: Uint8Array
 
   constructor(log: QuarantinedLog) {
-    this.copy = log
-    this.#missing = new Uint8Array(Math.ceil(log.survey.recordCount / 8))
+    this.log = log
+    this.#missing = new Uint8Array(Math.ceil(log.summary.recordCount / 8))
   }
 
-  markLacking(index: number): void {
+  markMissing(index: number): void {
     const at = Math.floor(index / 8)
     this.#missing[at] = (this.#missing[at] as number) | (1 << (index % 8))
-    this.tally.lacking++
+    this.counts.missing++
   }
 
-  *lackingRecords(): Generator<DecodedRecord> {
-    if (this.tally.lacking === 0) return
+  *missingRecords(): Generator<DecodedRecord> {
+    if (this.counts.missing === 0) return
     let index = 0
-    for (const [record] of this.copy.records()) {
+    for (const [record] of this.log.records()) {
       if (((this.#missing[Math.floor(index / 8)] as number) >> (index % 8)) & 1) yield record
       index++
     }
@@ -89,7 +89,7 @@ export async function compare(
   options: ComparisonOptions,
 ): Promise<LogComparison[]> {
   const comparisons = logs.map(log => new LogComparison(log))
-  const recordCount = logs.reduce((sum, { survey }) => sum + survey.recordCount, 0)
+  const recordCount = logs.reduce((sum, { summary }) => sum + summary.recordCount, 0)
   const passCount = Math.ceil(recordCount / (options.recordsPerPass ?? recordsPerPass))
   for (let pass = 0; pass < passCount; pass++)
     await new Pass(comparisons, options, { pass, passCount }).run()
@@ -103,10 +103,10 @@ interface RecordDigests {
 }
 
 interface Candidate extends RecordDigests {
-  readonly verdict: LogComparison
-  readonly number: number
+  readonly comparison: LogComparison
+  readonly index: number
   readonly timestampMs: number
-  readonly standing: TransactionOutcome | 'deleted'
+  readonly status: TransactionOutcome | 'deleted'
 }
 
 /**
@@ -145,9 +145,9 @@ class Pass {
       for (const record of records) {
         const digests = this.#digest(record)
         if (digests === null) continue
-        const index = this.#contents.numberOf(digests.content)
+        const index = this.#contents.indexOf(digests.content)
         if (index >= 0) stored[index] = (stored[index] as number) + 1
-        newest.noteStored(digests, index >= 0)
+        newest.addStored(digests, index >= 0)
       }
     }
     this.#classify(stored, newest)
@@ -159,43 +159,49 @@ class Pass {
     const counted = new Uint32Array(stored.length)
     let current: LogComparison | null = null
     for (const candidate of this.#candidates()) {
-      const { verdict: comparison, standing } = candidate
+      const { comparison: comparison, status } = candidate
       if (comparison !== current) seen.fill(0)
       current = comparison
-      const index = this.#contents.numberOf(candidate.content)
+      const index = this.#contents.indexOf(candidate.content)
       // A producer may have resent the same record after an abort, and the resent one is counted
       // separately.
-      if (standing === 'aborted') {
-        comparison.tally.aborted++
+      if (status === 'aborted') {
+        comparison.counts.aborted++
         continue
       }
       const occurrence = (seen[index] = (seen[index] as number) + 1)
       const isPresent = occurrence <= (stored[index] as number)
-      if (standing !== 'committed' && !isPresent) {
-        comparison.tally[standing]++
+      if (status !== 'committed' && !isPresent) {
+        comparison.counts[status]++
         continue
       }
       if (occurrence <= (counted[index] as number)) continue
       counted[index] = occurrence
       if (this.#options.isCompacted ? newest.take(candidate) : !isPresent) {
-        comparison.markLacking(candidate.number)
-        if (candidate.timestampMs < this.#options.retainedSinceMs) comparison.tally.pastRetention++
-      } else comparison.tally[isPresent ? 'present' : 'superseded']++
+        comparison.markMissing(candidate.index)
+        if (candidate.timestampMs < this.#options.retainedSinceMs) comparison.counts.pastRetention++
+      } else comparison.counts[isPresent ? 'present' : 'superseded']++
     }
   }
 
   *#candidates(): Generator<Candidate> {
     const { withOpenTransactions, deletedBelow } = this.#options
     for (const comparison of this.#comparisons) {
-      const startOffset = deletedBelow(comparison.copy)
+      const startOffset = deletedBelow(comparison.log)
       let index = -1
-      for (const [record, outcome] of comparison.copy.records()) {
+      for (const [record, outcome] of comparison.log.records()) {
         index++
         const digests = this.#digest(record)
         if (digests === null) continue
         const decided = outcome === 'open' && withOpenTransactions ? 'committed' : outcome
-        const standing = record.offset < startOffset ? 'deleted' : decided
-        yield { ...digests, verdict: comparison, number: index, timestampMs: record.timestampMs, standing }
+        const status = record.offset < startOffset ? 'deleted' : decided
+        yield {
+          ...digests,
+          comparison: comparison,
+          index: index,
+          timestampMs: record.timestampMs,
+          status,
+        }
       }
     }
   }
@@ -228,9 +234,9 @@ class NewestValues {
   }
 
   /** Within one log, the later record is newer. Across logs, timestamps decide. */
-  offer({ key, content, timestampMs, standing, verdict: comparison }: Candidate): void {
-    if (key === null || standing !== 'committed') return
-    const index = this.#keys.numberOf(key)
+  offer({ key, content, timestampMs, status, comparison: comparison }: Candidate): void {
+    if (key === null || status !== 'committed') return
+    const index = this.#keys.indexOf(key)
     const isOlder = timestampMs < (this.#timestampsMs[index] as number)
     if (isOlder && this.#comparisons[index] !== comparison) return
     this.#contents[index] = content
@@ -242,15 +248,15 @@ class NewestValues {
    * Records a value found in the partition. If it is in none of the quarantined logs, it was
    * written after them.
    */
-  noteStored({ key, content }: RecordDigests, isQuarantined: boolean): void {
-    const index = key === null ? -1 : this.#keys.numberOf(key)
+  addStored({ key, content }: RecordDigests, isQuarantined: boolean): void {
+    const index = key === null ? -1 : this.#keys.indexOf(key)
     if (index >= 0)
       this.#isUpToDate[index] = Number(!isQuarantined || content === this.#contents[index])
   }
 
   /** Returns true once for each key whose newest record is missing from the partition. */
   take({ key, content }: Candidate): boolean {
-    const index = key === null ? -1 : this.#keys.numberOf(key)
+    const index = key === null ? -1 : this.#keys.indexOf(key)
     if (index < 0 || this.#isUpToDate[index] === 1 || content !== this.#contents[index])
       return false
     this.#isUpToDate[index] = 1

@@ -40,7 +40,7 @@ export class Digests {
   }
 
   /** Returns −1 for a digest that was not added. */
-  numberOf(digest: bigint): number {
+  indexOf(digest: bigint): number {
     const digests = this.#digests
     if (!this.#isSorted) digests.subarray(0, this.#size).sort()
     this.#isSorted = true

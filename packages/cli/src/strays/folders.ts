@@ -20,7 +20,7 @@ import type { ClusterCommandOptions } from '../program/options.ts'
 
 export interface Folder {
   readonly path: string
-  readonly note: StrayNote
+  readonly metadata: StrayNote
   /** The segment paths, in offset order. */
   readonly segments: readonly string[]
   /** True if the user specified this folder itself rather than its data directory. */
@@ -44,7 +44,10 @@ export interface FoundFolders {
   readonly cluster: LocalNodes | null
 }
 
-export async function findFolders(paths: readonly string[], options: FindOptions): Promise<FoundFolders> {
+export async function findFolders(
+  paths: readonly string[],
+  options: FindOptions,
+): Promise<FoundFolders> {
   const containerHint = (): string =>
     'Run the command in a container, on its data directory: docker exec -it trimaran-1 trimaran strays list /var/lib/trimaran'
   const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, containerHint)
@@ -57,7 +60,9 @@ export async function findFolders(paths: readonly string[], options: FindOptions
         ].flatMap(foldersOfNode)
   const byPath = new Map(found.map(each => [resolve(each.path), each]))
   const { topic } = options
-  const folders = [...byPath.values()].filter(({ note }) => (topic ?? note.topic) === note.topic)
+  const folders = [...byPath.values()].filter(
+    ({ metadata }) => (topic ?? metadata.topic) === metadata.topic,
+  )
   return { folders, cluster }
 }
 
@@ -102,7 +107,7 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
   if (sizeBytes === 0 || names.includes(draftNoteFileName)) return []
   const notePath = join(path, strayNoteFileName)
   const bytes = existsSync(notePath) ? attempt(notePath, () => readFileSync(notePath)) : null
-  return [{ path, segments, isNamed, note: parseStrayNote(bytes, { ...named, sizeBytes }) }]
+  return [{ path, segments, isNamed, metadata: parseStrayNote(bytes, { ...named, sizeBytes }) }]
 }
 
 /**
@@ -118,9 +123,9 @@ export function clusterIdOf({ path }: Folder): string | null {
  * The node stops reporting a restored folder and deletes it later. Until then, a faulty restore can
  * be repeated.
  */
-export function markRestored({ path, note }: Folder): void {
+export function markRestored({ path, metadata }: Folder): void {
   const file = join(path, strayNoteFileName)
-  writeFileSync(`${file}.new`, formatStrayNote({ ...note, restoredAtMs: Date.now() }))
+  writeFileSync(`${file}.new`, formatStrayNote({ ...metadata, restoredAtMs: Date.now() }))
   renameSync(`${file}.new`, file)
 }
 
@@ -134,7 +139,10 @@ const recentTailMs = 3_600_000
  * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
  * accurate.
  */
-export async function waitUntilUnreported({ cluster }: FoundFolders, folders: readonly Folder[]): Promise<void> {
+export async function waitUntilUnreported(
+  { cluster }: FoundFolders,
+  folders: readonly Folder[],
+): Promise<void> {
   if (cluster === null) return
   const paths = new Set(folders.map(({ path }) => resolve(path)))
   const deadlineMs = performance.now() + unreportedTimeoutMs

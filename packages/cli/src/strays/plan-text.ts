@@ -3,31 +3,36 @@ import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
 import { type Plan, totalCounts } from './plan.ts'
 
-const foldersOf = ({ verdicts }: Plan): string[] =>
-  verdicts.flatMap(({ copy }) => copy.folders.map(({ path }) => path))
+const foldersOf = ({ comparisons }: Plan): string[] =>
+  comparisons.flatMap(({ log }) => log.folders.map(({ path }) => path))
 
-const corruptRangesOf = ({ verdicts }: Plan): number =>
-  verdicts.reduce((sum, { copy }) => sum + copy.survey.damagedPlaceCount, 0)
+const corruptRangesOf = ({ comparisons }: Plan): number =>
+  comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
 
-export const planJson = (plan: Plan) => ({
-  topic: plan.target.name,
-  partition: plan.partition,
-  folders: foldersOf(plan),
-  ...totalCounts([plan]),
-  damagedPlaces: corruptRangesOf(plan),
-})
+/** In the JSON output, `lacking` counts missing records and `damagedPlaces` corrupt ranges. */
+export function planJson(plan: Plan) {
+  const { missing, ...otherCounts } = totalCounts([plan])
+  return {
+    topic: plan.target.name,
+    partition: plan.partition,
+    folders: foldersOf(plan),
+    lacking: missing,
+    ...otherCounts,
+    damagedPlaces: corruptRangesOf(plan),
+  }
+}
 
 export function planLines(plans: readonly Plan[]): string[] {
   const rows = plans.map(plan => {
-    const { lacking, present } = totalCounts([plan])
-    return [plan.target.name, plan.partition, foldersOf(plan).length, lacking, present]
+    const { missing, present } = totalCounts([plan])
+    return [plan.target.name, plan.partition, foldersOf(plan).length, missing, present]
   })
-  const { lacking, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
+  const { missing, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
   const corruptRanges = plans.reduce((sum, plan) => sum + corruptRangesOf(plan), 0)
   const records = (amount: number): string => count(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [
-      lacking,
+      missing,
       'The records are appended with their original keys, headers and timestamps, but get new offsets:\n' +
         'consumers see them after newer records, and receive duplicates if they read them before.',
     ],
@@ -62,7 +67,7 @@ export function planLines(plans: readonly Plan[]): string[] {
 }
 
 function topicLines(plans: readonly Plan[]): string[] {
-  const last = plans.findLast(plan => totalCounts([plan]).lacking > 0)
+  const last = plans.findLast(plan => totalCounts([plan]).missing > 0)
   if (last === undefined) return []
   const { name, topicId, partitionCount, isCompacted, keepsTimestamps } = last.target
   const partitions = count(last.partition + 1, 'partition')

@@ -12,7 +12,7 @@ export interface Plan {
   readonly target: Target
   readonly partition: number
   readonly range: Range
-  readonly verdicts: readonly LogComparison[]
+  readonly comparisons: readonly LogComparison[]
 }
 
 /** Called once per processed record. */
@@ -23,28 +23,31 @@ export async function planFor(
   {
     partition,
     range,
-    copies: logs,
-  }: { partition: number; range: Range; copies: readonly QuarantinedLog[] },
+    logs: logs,
+  }: { partition: number; range: Range; logs: readonly QuarantinedLog[] },
   options: PlanOptions,
   onRecord: Progress,
 ): Promise<Plan> {
   const { target } = reader
   // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
-  const isFromTarget = ({ note }: QuarantinedLog): boolean =>
-    note.topic === target.name && (note.topicId ?? target.topicId) === target.topicId
+  const isFromTarget = ({ metadata }: QuarantinedLog): boolean =>
+    metadata.topic === target.name && (metadata.topicId ?? target.topicId) === target.topicId
   // Skip records below the truncation point: they were never lost, and could match quarantined ones
   // by coincidence.
   const truncationOffsets = logs.map(log =>
-    isFromTarget(log) && log.isCut ? (log.note.cutToOffset ?? 0) : 0,
+    isFromTarget(log) && log.isTruncated ? (log.metadata.cutToOffset ?? 0) : 0,
   )
   const truncationOffset = Math.min(...truncationOffsets)
   // If the partition now ends below the truncation point, it has lost more data, and an earlier
   // restore may have written below that point.
-  const startOffset = Math.max(range.startOffset, truncationOffset <= range.endOffset ? truncationOffset : 0)
+  const startOffset = Math.max(
+    range.startOffset,
+    truncationOffset <= range.endOffset ? truncationOffset : 0,
+  )
   const inOrder = logs.toSorted(
     (a, b) =>
-      (a.note.firstOffset ?? 0) - (b.note.firstOffset ?? 0) ||
-      (a.note.endOffset ?? 0) - (b.note.endOffset ?? 0),
+      (a.metadata.firstOffset ?? 0) - (b.metadata.firstOffset ?? 0) ||
+      (a.metadata.endOffset ?? 0) - (b.metadata.endOffset ?? 0),
   )
   const comparisons = await compare(inOrder, {
     isCompacted: target.isCompacted,
@@ -55,18 +58,18 @@ export async function planFor(
         : Date.now() - target.retentionMs,
     withOpenTransactions: options.withOpenTransactions === true,
     deletedBelow: log =>
-      isFromTarget(log) && !log.isCut && options.withDeleted !== true ? range.startOffset : 0,
+      isFromTarget(log) && !log.isTruncated && options.withDeleted !== true ? range.startOffset : 0,
     readPartition: () => reader.read(partition, { ...range, startOffset }),
     onRecord,
   })
-  return { target, partition, range, verdicts: comparisons }
+  return { target, partition, range, comparisons: comparisons }
 }
 
 export function totalCounts(plans: readonly Plan[]): RecordCounts {
   const sum = emptyCounts()
-  for (const { verdicts: comparisons } of plans) {
+  for (const { comparisons: comparisons } of plans) {
     for (const key of Object.keys(sum) as (keyof RecordCounts)[]) {
-      const perLog = comparisons.map(({ tally }) => tally[key])
+      const perLog = comparisons.map(({ counts }) => counts[key])
       const isPerLog = key === 'aborted' || key === 'open' || key === 'deleted'
       sum[key] += isPerLog ? Math.max(...perLog) : perLog.reduce((a, b) => a + b)
     }

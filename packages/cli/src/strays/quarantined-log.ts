@@ -17,7 +17,7 @@ export type TransactionOutcome = 'committed' | 'aborted' | 'open'
 
 export interface LogSummary {
   readonly recordCount: number
-  readonly damagedPlaceCount: number
+  readonly corruptRangeCount: number
   readonly batchBytesMax: number
   readonly compression: Compression
   /** Aborted and open transactions, keyed by producer id and first offset. */
@@ -28,29 +28,29 @@ export interface LogSummary {
 export class QuarantinedLog {
   readonly folders: readonly Folder[]
   /** The `stray.json` metadata of the first folder. */
-  readonly note: StrayNote
+  readonly metadata: StrayNote
   #summary: LogSummary | null = null
 
   constructor(folders: readonly [Folder, ...Folder[]]) {
     this.folders = folders
-    this.note = folders[0].note
+    this.metadata = folders[0].metadata
   }
 
   /** True if these records were truncated, so that the partition has reused their offsets. */
-  get isCut(): boolean {
-    return wasTruncated(this.note)
+  get isTruncated(): boolean {
+    return wasTruncated(this.metadata)
   }
 
   /** The first access reads all segment files. */
-  get survey(): LogSummary {
+  get summary(): LogSummary {
     return (this.#summary ??= summarize(this.#steps()))
   }
 
   /** Yields the records of intact batches. Each record is valid only until the next iteration. */
   *records(): Generator<readonly [DecodedRecord, TransactionOutcome]> {
-    const { outcomes } = this.survey
+    const { outcomes } = this.summary
     const open = new Map<number, TransactionOutcome>()
-    const firstOffset = this.note.firstOffset ?? 0
+    const firstOffset = this.metadata.firstOffset ?? 0
     for (const step of this.#steps()) {
       if (step.kind === 'damage') open.clear()
       else if (step.header.isControl) open.delete(step.header.producerId)
@@ -86,11 +86,11 @@ const transactionKey = ({ producerId, baseOffset }: BatchHeader): string =>
 function summarize(steps: Iterable<WalkStep>): LogSummary {
   const outcomes = new Map<string, TransactionOutcome>()
   const open = new Map<number, string>()
-  const sum = { recordCount: 0, damagedPlaceCount: 0, batchBytesMax: 0 }
+  const sum = { recordCount: 0, corruptRangeCount: 0, batchBytesMax: 0 }
   let compression: Compression = 'none'
   for (const step of steps) {
     if (step.kind === 'damage') {
-      sum.damagedPlaceCount++
+      sum.corruptRangeCount++
       // The corrupt range may hide an abort marker, so a later marker cannot be applied to earlier
       // records.
       open.clear()
@@ -127,19 +127,19 @@ export function quarantinedLogsOf(folders: readonly Folder[]): QuarantinedLog[] 
   const chains: [Folder, ...Folder[]][] = []
   const byStart = new Map<string, [Folder, ...Folder[]]>()
   const oldestFirst = folders.toSorted(
-    (a, b) => (a.note.setAsideAtMs ?? 0) - (b.note.setAsideAtMs ?? 0),
+    (a, b) => (a.metadata.setAsideAtMs ?? 0) - (b.metadata.setAsideAtMs ?? 0),
   )
   for (const folder of oldestFirst) {
-    const { path, note } = folder
+    const { path, metadata } = folder
     const keyAt = (offset: number | null): string =>
-      `${dirname(resolve(path))}/${note.topicId}/${note.partition}/${offset}`
-    let chain = wasTruncated(note) ? byStart.get(keyAt(note.endOffset)) : undefined
+      `${dirname(resolve(path))}/${metadata.topicId}/${metadata.partition}/${offset}`
+    let chain = wasTruncated(metadata) ? byStart.get(keyAt(metadata.endOffset)) : undefined
     if (chain === undefined) chains.push((chain = [folder]))
     else {
-      byStart.delete(keyAt(note.endOffset))
+      byStart.delete(keyAt(metadata.endOffset))
       chain.unshift(folder)
     }
-    if (wasTruncated(note)) byStart.set(keyAt(note.firstOffset), chain)
+    if (wasTruncated(metadata)) byStart.set(keyAt(metadata.firstOffset), chain)
   }
   return chains.map(chain => new QuarantinedLog(chain))
 }

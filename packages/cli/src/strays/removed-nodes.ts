@@ -15,7 +15,7 @@ import {
 import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
 
 export const unrestoredFoldersOf = (ownDirectory: string): Folder[] =>
-  foldersOfNode(ownDirectory).filter(({ note }) => note.restoredAtMs === null)
+  foldersOfNode(ownDirectory).filter(({ metadata }) => metadata.restoredAtMs === null)
 
 /**
  * Deletes the directory of a stopped node, or returns the path where it is kept. A node that was

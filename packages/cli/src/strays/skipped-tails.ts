@@ -12,8 +12,8 @@ const retentionMs = 7 * 24 * 3_600_000
  */
 export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   const tails = skipped
-    .filter(({ note }) => note.reason === 'tail' && note.restoredAtMs === null)
-    .map(folder => ({ folder, recordCount: new QuarantinedLog([folder]).survey.recordCount }))
+    .filter(({ metadata }) => metadata.reason === 'tail' && metadata.restoredAtMs === null)
+    .map(folder => ({ folder, recordCount: new QuarantinedLog([folder]).summary.recordCount }))
     .filter(({ recordCount }) => recordCount > 0)
   if (tails.length === 0) return null
   const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)
@@ -29,7 +29,7 @@ export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   ].join('\n')
 }
 
-function expiryOf({ note: { setAsideAtMs } }: Folder): string {
+function expiryOf({ metadata: { setAsideAtMs } }: Folder): string {
   const date = new Date((setAsideAtMs ?? Number.NaN) + retentionMs)
   return Number.isNaN(date.getTime()) ? 'at any time' : date.toISOString().replace(/\.\d+Z$/, 'Z')
 }

@@ -25,12 +25,12 @@ export class TargetWriter {
   ): Promise<TargetWriter> {
     const needed = { partitionCount: 0, batchBytesMax: 0 }
     let compression: Compression = 'none'
-    for (const { partition, verdicts } of plans) {
-      for (const { copy } of verdicts.filter(({ tally }) => tally.lacking > 0)) {
+    for (const { partition, comparisons } of plans) {
+      for (const { log } of comparisons.filter(({ counts }) => counts.missing > 0)) {
         needed.partitionCount = Math.max(needed.partitionCount, partition + 1)
-        needed.batchBytesMax = Math.max(needed.batchBytesMax, copy.survey.batchBytesMax)
+        needed.batchBytesMax = Math.max(needed.batchBytesMax, log.summary.batchBytesMax)
         // A large record may fit max.message.bytes only with its original compression.
-        if (compression === 'none') compression = copy.survey.compression
+        if (compression === 'none') compression = log.summary.compression
       }
     }
     await ensurePartitions(client, target, needed)
@@ -52,10 +52,15 @@ export class TargetWriter {
   /** Produces the missing records in their original order. */
   async write(plan: Plan, onRecord: Progress): Promise<void> {
     let unflushedBytes = 0
-    for (const comparison of plan.verdicts) {
-      for (const { key, value, headers, timestampMs } of comparison.lackingRecords()) {
+    for (const comparison of plan.comparisons) {
+      for (const { key, value, headers, timestampMs } of comparison.missingRecords()) {
         const ownHeaders = headers.map(each => ({ key: each.key, value: copyBytes(each.value) }))
-        const record = { key: copyBytes(key), value: copyBytes(value), headers: ownHeaders, timestampMs }
+        const record = {
+          key: copyBytes(key),
+          value: copyBytes(value),
+          headers: ownHeaders,
+          timestampMs,
+        }
         await this.#producer.send(record, plan.partition)
         onRecord()
         unflushedBytes += (key?.length ?? 0) + (value?.length ?? 0) + recordBytesMin

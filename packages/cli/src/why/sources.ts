@@ -33,9 +33,9 @@ export interface ClusterReport {
   /** Null if only files were read. */
   readonly view: HealthSnapshot | null
   /** The nodes whose journals were read. */
-  readonly tellers: readonly NodeId[]
-  readonly silent: readonly NodeId[]
-  readonly isCut: boolean
+  readonly reportingNodes: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
+  readonly isTruncated: boolean
 }
 
 export interface SourceOptions {
@@ -44,7 +44,7 @@ export interface SourceOptions {
   readonly commandConfig?: string
   readonly dir?: string
   /** True if `--bootstrap-server` was passed on the command line. */
-  readonly isNamed: boolean
+  readonly hasExplicitBootstrap: boolean
 }
 
 const kafkaDefault = 'localhost:9092'
@@ -57,10 +57,12 @@ export class Sources {
 
   constructor(options: SourceOptions) {
     this.#options = options
-    const { dir, isNamed, context, bootstrapServer } = options
+    const { dir, hasExplicitBootstrap, context, bootstrapServer } = options
     const localDirectory = process.env[clusterVariable] ?? defaultDirectory
     const nodes =
-      isNamed || context !== undefined || dir !== undefined ? undefined : readState(localDirectory)?.nodes
+      hasExplicitBootstrap || context !== undefined || dir !== undefined
+        ? undefined
+        : readState(localDirectory)?.nodes
     const isLocalCluster =
       nodes !== undefined && [bootstrapServersOf(nodes), kafkaDefault].includes(bootstrapServer)
     this.directory = dir ?? (isLocalCluster ? localDirectory : null)
@@ -76,7 +78,7 @@ export class Sources {
     }))
   }
 
-  get runsHere(): boolean {
+  get hasRunningNode(): boolean {
     return this.#processes().some(({ state }) => state !== 'down')
   }
 
@@ -89,8 +91,8 @@ export class Sources {
   }
 
   #remedyContext(isOwn: boolean): RemedyContext {
-    const { isNamed, bootstrapServer, context, commandConfig, dir } = this.#options
-    const cluster = isNamed
+    const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options
+    const cluster = hasExplicitBootstrap
       ? ['-b', bootstrapServer]
       : context !== undefined
         ? ['--context', context]
@@ -113,7 +115,7 @@ export class Sources {
 
   /** Queries the cluster, falling back to its journal files if no node responds. */
   async read(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
-    if (this.#options.dir !== undefined && !this.runsHere) return this.#readFiles()
+    if (this.#options.dir !== undefined && !this.hasRunningNode) return this.#readFiles()
     try {
       return await this.#queryCluster(client, eventsMax)
     } catch (error) {
@@ -127,7 +129,7 @@ export class Sources {
   }
 
   async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
-    const processes = this.runsHere ? this.#processes() : []
+    const processes = this.hasRunningNode ? this.#processes() : []
     const idsOf = (wanted: string): NodeId[] =>
       processes.filter(({ state }) => state === wanted).map(({ id }) => id)
     const stoppedJournals = await Promise.all(
@@ -138,14 +140,17 @@ export class Sources {
       paused: this.paused,
       moreEvents: stoppedJournals.flat(),
       eventsMax,
-      earlier: this.#previous,
+      previous: this.#previous,
     })
     this.#previous = found
     const read = idsOf('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
     return {
-      ...found,
-      tellers: [...found.tellers, ...read],
-      silent: found.silent.filter(id => !read.includes(id)),
+      verdict: found.verdict,
+      story: found.story,
+      view: found.view,
+      isTruncated: found.isCut,
+      reportingNodes: [...found.tellers, ...read],
+      unresponsive: found.silent.filter(id => !read.includes(id)),
     }
   }
 
@@ -177,18 +182,20 @@ export class Sources {
     }
     const nodesOf = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
       new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
-    const reportingNodes = new Set(events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node))
+    const reportingNodes = new Set(
+      events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node),
+    )
     const unregistered = nodesOf(({ kind }) => kind === 'broker.unregistered')
     const { paused } = this
     return {
       verdict: lastVerdictOf(events, this.#remedyContext(processes.length > 0), paused),
       story: new Story(events, { paused }),
       view: null,
-      tellers: [...reportingNodes],
-      silent: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(
+      reportingNodes: [...reportingNodes],
+      unresponsive: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(
         id => !reportingNodes.has(id) && !unregistered.has(id),
       ),
-      isCut: false,
+      isTruncated: false,
     }
   }
 }

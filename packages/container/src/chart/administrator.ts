@@ -84,9 +84,17 @@ export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
  * Returns the credentials that the cluster accepts: the configured ones, or those with the previous
  * password.
  */
-export const findValidCredentials = (plan: Plan, wanted: Login, knownPassword: string | undefined): Promise<Login> =>
+export const findValidCredentials = (
+  plan: Plan,
+  wanted: Login,
+  knownPassword: string | undefined,
+): Promise<Login> =>
   withRetries(async () => {
-    if (knownPassword !== undefined && wanted.password !== undefined && knownPassword !== wanted.password) {
+    if (
+      knownPassword !== undefined &&
+      wanted.password !== undefined &&
+      knownPassword !== wanted.password
+    ) {
       const previous = { ...wanted, password: knownPassword }
       if (await isAccepted(plan, previous)) return previous
     }

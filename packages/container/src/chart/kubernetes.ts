@@ -60,7 +60,7 @@ async function send(method: string, path: string, body: object | undefined) {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request(options, resolve).on('error', reject).end(JSON.stringify(body))
   })
-  return { status: response.statusCode ?? 0, answer: await text(response) }
+  return { status: response.statusCode ?? 0, responseBody: await text(response) }
 }
 
 /** Returns null if the path does not exist. */
@@ -68,10 +68,12 @@ async function call<T = Item>(method: string, path: string, body?: object): Prom
   if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
     throw new CliError("This command is part of Trimaran's Helm chart and runs only in its pods.")
   for (let attempt = 1; ; attempt++) {
-    const { status, answer: responseBody } = await send(method, path, body).catch((error: Error) => ({
-      status: 0,
-      answer: error.message,
-    }))
+    const { status, responseBody: responseBody } = await send(method, path, body).catch(
+      (error: Error) => ({
+        status: 0,
+        responseBody: error.message,
+      }),
+    )
     if (status >= 200 && status < 300) return JSON.parse(responseBody) as T
     if (status === 404 && method !== 'POST') return null
     const isTransient = [0, 401, 403, 429].includes(status) || status >= 500

@@ -6,7 +6,14 @@ import { CliError } from '@trimaran/common/tool'
 import type { RunCommand } from '../image/command-line.ts'
 import { clusterRemove, findValidCredentials } from './administrator.ts'
 import type { ListedObject, Namespace } from './kubernetes.ts'
-import { nothingManaged, readState, releaseParameters, writeState, type Plan, type State } from './plan.ts'
+import {
+  nothingManaged,
+  readState,
+  releaseParameters,
+  writeState,
+  type Plan,
+  type State,
+} from './plan.ts'
 import { managedResources } from './reconcile.ts'
 import { unreadyDuringRollout, upgradeErrorOf } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
@@ -35,14 +42,17 @@ export async function prepare(
   const secrets = new ReleaseSecrets(namespace, plan)
   const knownPassword = hasData ? await secrets.knownPassword() : undefined
   const hadCredentials = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
-  if (hadCredentials && (knownPassword ?? (await secrets.passwordOf(administrator))) === undefined) {
+  if (
+    hadCredentials &&
+    (knownPassword ?? (await secrets.passwordOf(administrator))) === undefined
+  ) {
     throw new CliError(
       `The PVCs data-${plan.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${plan.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,
     )
   }
-  await secrets.keepNodeSecrets()
-  await secrets.keepCertificate()
-  const [admin] = await secrets.keepLogins()
+  await secrets.ensureNodeSecrets()
+  await secrets.ensureCertificate()
+  const [admin] = await secrets.ensureCredentials()
   if (knownPassword === undefined && admin.password !== undefined)
     await secrets.setKnownPassword(admin.password)
 
@@ -72,7 +82,10 @@ export async function prepare(
   )
 }
 
-async function requireSafeRollout(pods: () => Promise<ListedObject[]>, timeoutMs: number): Promise<void> {
+async function requireSafeRollout(
+  pods: () => Promise<ListedObject[]>,
+  timeoutMs: number,
+): Promise<void> {
   for (const deadlineMs = performance.now() + timeoutMs; ; await sleep(1000)) {
     const missing = unreadyDuringRollout(await pods()).map(({ name }) => name)
     if (missing.length === 0) return

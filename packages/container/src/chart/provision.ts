@@ -10,11 +10,23 @@ import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
-import { withAdminClient, clusterRemove, isAccepted, findValidCredentials, withRetries } from './administrator.ts'
+import {
+  withAdminClient,
+  clusterRemove,
+  isAccepted,
+  findValidCredentials,
+  withRetries,
+} from './administrator.ts'
 import type { Namespace } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
 import { readState, releaseParameters, writeState, type Plan, type State } from './plan.ts'
-import { removedResources, managedResources, reconcileAccess, reconcileTopics, mergeManaged } from './reconcile.ts'
+import {
+  removedResources,
+  managedResources,
+  reconcileAccess,
+  reconcileTopics,
+  mergeManaged,
+} from './reconcile.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /**
@@ -40,7 +52,7 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
       throw new RetriableError(`the secret ${plan.tlsSecret} has no tls.crt`, true)
   })
   const secrets = new ReleaseSecrets(namespace, plan)
-  const [admin, ...users] = await secrets.keepLogins()
+  const [admin, ...users] = await secrets.ensureCredentials()
   const accepted = await findValidCredentials(plan, admin, await secrets.knownPassword())
   if (accepted !== admin)
     await withRetries(() => withAdminClient(plan, accepted, client => setPassword(client, admin)))
@@ -52,7 +64,8 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
         await reconcileAccess(client, plan, dropped)
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
         for (const credentials of users) {
-          const isSet = existing.has(credentials.username ?? '') && (await isAccepted(plan, credentials))
+          const isSet =
+            existing.has(credentials.username ?? '') && (await isAccepted(plan, credentials))
           if (!isSet) await setPassword(client, credentials)
         }
       }

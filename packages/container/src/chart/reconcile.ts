@@ -47,11 +47,13 @@ function aclsOf(user: string, rule: DesiredAcl): Acl[] {
     return (['allow', 'deny'] as const)
       .filter(permission => rule[permission] !== undefined)
       .flatMap(permission =>
-        pairOperations(parseAclResources(names, true), listOf(rule[permission]).join(',')).map(each => ({
-          ...each,
-          ...entry,
-          permissionType: aclPermissions[permission],
-        })),
+        pairOperations(parseAclResources(names, true), listOf(rule[permission]).join(',')).map(
+          each => ({
+            ...each,
+            ...entry,
+            permissionType: aclPermissions[permission],
+          }),
+        ),
       )
   } catch (error) {
     throw new CliError(`users.${user}.acls: ${messageOf(error)}`)

@@ -32,7 +32,10 @@ export class ReleaseSecrets {
    * Creates or updates a secret with the keys that `wanted` derives from its current contents, and
    * returns all its keys.
    */
-  async #ensureSecret(suffix: string, wanted: (present: StringMap) => StringMap): Promise<StringMap> {
+  async #ensureSecret(
+    suffix: string,
+    wanted: (present: StringMap) => StringMap,
+  ): Promise<StringMap> {
     const name = `${this.#plan.name}-${suffix}`
     const present = await this.#read(name)
     const changed = Object.entries(wanted(present)).filter(([key, text]) => present[key] !== text)
@@ -43,7 +46,7 @@ export class ReleaseSecrets {
     return { ...present, ...Object.fromEntries(changed) }
   }
 
-  async keepNodeSecrets(): Promise<void> {
+  async ensureNodeSecrets(): Promise<void> {
     if (this.#plan.protocol === 'PLAINTEXT') return
     await this.#ensureSecret('nodes', present => ({ 'link-secret': randomPassword(), ...present }))
     await this.#ensureSecret('metrics', present => ({ token: randomPassword(), ...present }))
@@ -53,7 +56,7 @@ export class ReleaseSecrets {
    * If a hostname is missing from the certificate, it is reissued by the same CA, so clients need
    * no change.
    */
-  async keepCertificate(): Promise<void> {
+  async ensureCertificate(): Promise<void> {
     const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#plan
     if (!usesTls(protocol) || hosts === null) return
     const present = (await this.#read(tlsSecret))['tls.crt']
@@ -91,7 +94,7 @@ export class ReleaseSecrets {
    * Creates a secret with the client configuration for each user. The admin's credentials are
    * returned first.
    */
-  async keepLogins(): Promise<[Login, ...Login[]]> {
+  async ensureCredentials(): Promise<[Login, ...Login[]]> {
     const { protocol, tlsSecret, users, bootstrapServer } = this.#plan
     if (protocol === 'PLAINTEXT') return [{ protocol }]
     // The CA may be absent: cert-manager writes its secret only after the first hook, and public
@@ -114,7 +117,8 @@ export class ReleaseSecrets {
       return credentials
     }
     const allCredentials: [Login, ...Login[]] = [await ensureUser(administrator)]
-    for (const user of Object.keys(users)) if (user !== administrator) allCredentials.push(await ensureUser(user))
+    for (const user of Object.keys(users))
+      if (user !== administrator) allCredentials.push(await ensureUser(user))
     return allCredentials
   }
 

@@ -2,7 +2,11 @@
 import type { ListedObject } from './kubernetes.ts'
 import type { Plan, State } from './plan.ts'
 
-export function upgradeErrorOf(plan: Plan, state: State, pods: readonly ListedObject[]): string | null {
+export function upgradeErrorOf(
+  plan: Plan,
+  state: State,
+  pods: readonly ListedObject[],
+): string | null {
   const newClusterHint = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
   if (plan.controllers !== state.controllers)
     return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${newClusterHint}`
@@ -35,6 +39,8 @@ export const unreadyDuringRollout = (pods: readonly ListedObject[]): ListedObjec
       !pod.isReady &&
       pods.some(
         other =>
-          other.isReady && statefulSetOf(other) === statefulSetOf(pod) && ordinalOf(other) > ordinalOf(pod),
+          other.isReady &&
+          statefulSetOf(other) === statefulSetOf(pod) &&
+          ordinalOf(other) > ordinalOf(pod),
       ),
   )

@@ -21,7 +21,10 @@ export const readVariables = (args: readonly string[], pattern: RegExp): Variabl
   )
 
 /** Preprocesses the environment as the entry scripts of common Kafka images do. */
-export function preprocessEnvironment(given: Variables, secretsDirectory = '/etc/kafka/secrets'): Variables {
+export function preprocessEnvironment(
+  given: Variables,
+  secretsDirectory = '/etc/kafka/secrets',
+): Variables {
   const variables: Record<string, string | undefined> = { ...given }
   readFiles(variables)
   readCredentials(variables, secretsDirectory)
@@ -52,7 +55,8 @@ export function findBitnamiJaasFile(
 }
 
 /** Bitnami's image reads the value of NAME from the file in NAME_FILE, typically for secrets. */
-const fileVariable = /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
+const fileVariable =
+  /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
 
 function readFiles(variables: Record<string, string | undefined>): void {
   for (const [name, path = ''] of Object.entries(variables)) {

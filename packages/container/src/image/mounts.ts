@@ -10,17 +10,17 @@ export interface ConfigLocation {
    * True if the file overrides the environment, as in Bitnami's image. In other images the
    * environment wins.
    */
-  readonly isAbove: boolean
+  readonly overridesEnvironment: boolean
 }
 
 const configLocations: readonly ConfigLocation[] = [
-  { file: '/mnt/shared/config/server.properties', isAbove: false },
-  { file: '/bitnami/kafka/config/server.properties', isAbove: true },
-  { file: '/opt/bitnami/kafka/config/server.properties', isAbove: true },
-  { file: '/opt/bitnami/kafka/conf/server.properties', isAbove: true },
-  { file: '/opt/kafka/config/server.properties', isAbove: false },
-  { file: '/etc/kafka/server.properties', isAbove: false },
-  { file: '/etc/kafka/kafka.properties', isAbove: false },
+  { file: '/mnt/shared/config/server.properties', overridesEnvironment: false },
+  { file: '/bitnami/kafka/config/server.properties', overridesEnvironment: true },
+  { file: '/opt/bitnami/kafka/config/server.properties', overridesEnvironment: true },
+  { file: '/opt/bitnami/kafka/conf/server.properties', overridesEnvironment: true },
+  { file: '/opt/kafka/config/server.properties', overridesEnvironment: false },
+  { file: '/etc/kafka/server.properties', overridesEnvironment: false },
+  { file: '/etc/kafka/kafka.properties', overridesEnvironment: false },
 ]
 
 /**
@@ -28,7 +28,10 @@ const configLocations: readonly ConfigLocation[] = [
  * count.
  */
 export const mountedConfig = (root = '/'): ConfigLocation | null => {
-  const locations = configLocations.map(location => ({ ...location, file: join(root, location.file) }))
+  const locations = configLocations.map(location => ({
+    ...location,
+    file: join(root, location.file),
+  }))
   const found = locations.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
   if (found !== null && statSync(found.file).isDirectory()) {
     throw new CliError(

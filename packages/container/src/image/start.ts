@@ -43,7 +43,9 @@ export async function startContainer(
   const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
   const stores = new Map(config.properties)
   if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
-  const storeNotices = isRoot ? await withCachedStores(stores, () => dropPrivileges(directories)) : []
+  const storeNotices = isRoot
+    ? await withCachedStores(stores, () => dropPrivileges(directories))
+    : []
   requireWriteAccess(directories)
   runInitScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
@@ -113,7 +115,8 @@ export async function configure(
     import('@trimaran/config/properties-file'),
     import('@trimaran/server/run-node'),
   ])
-  const location = configFile === null ? mountedConfig() : { file: configFile, isAbove: false }
+  const location =
+    configFile === null ? mountedConfig() : { file: configFile, overridesEnvironment: false }
   const file = location === null ? '' : readConfigFile(location.file)
   const config = loadConfig({
     defaults: {
@@ -123,7 +126,7 @@ export async function configure(
     },
     environment,
     constrainedBytes: process.constrainedMemory(),
-    ...(location?.isAbove === true
+    ...(location?.overridesEnvironment === true
       ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
       : { file, overrides }),
   })

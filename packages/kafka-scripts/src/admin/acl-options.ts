@@ -115,7 +115,8 @@ function checkRoles(options: ScriptOptions): void {
   if (options.has('idempotent') && !options.has('producer'))
     throw new UsageError('The --idempotent option is only available if --producer is set')
   const isOnlyConsumer = options.has('consumer') && !options.has('producer')
-  const isResourceMissing = options.has('consumer') && !(options.has('topic') && options.has('group'))
+  const isResourceMissing =
+    options.has('consumer') && !(options.has('topic') && options.has('group'))
   if (
     isResourceMissing ||
     (isOnlyConsumer && (options.has('cluster') || options.has('transactional-id')))
@@ -138,7 +139,12 @@ function roleOperations(options: ScriptOptions, resourceType: number): number[] 
   }
   const operationsFor = (role: string, table: Record<number, number[]>): number[] =>
     options.has(role) ? (table[resourceType] ?? []) : []
-  return [...new Set([...operationsFor('producer', producerOperations), ...operationsFor('consumer', consumerOperations)])]
+  return [
+    ...new Set([
+      ...operationsFor('producer', producerOperations),
+      ...operationsFor('consumer', consumerOperations),
+    ]),
+  ]
 }
 
 function namedOperations(options: ScriptOptions): number[] {

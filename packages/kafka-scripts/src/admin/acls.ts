@@ -43,9 +43,9 @@ const changeOptions = [
 export const acls: Script = {
   purpose: 'Lists, adds and removes ACLs.',
   actions: {
-    list: { takes: [...resourceOptions, 'principal'], ignores: ['operation', 'force'] },
-    add: { takes: changeOptions, ignores: ['force'] },
-    remove: { takes: [...changeOptions, 'force'] },
+    list: { optional: [...resourceOptions, 'principal'], ignored: ['operation', 'force'] },
+    add: { optional: changeOptions, ignored: ['force'] },
+    remove: { optional: [...changeOptions, 'force'] },
   },
   options: {
     ...clusterOptions,
@@ -57,14 +57,18 @@ export const acls: Script = {
     group: repeatable("A group, or '*' for all."),
     'transactional-id': repeatable("A transactional id, or '*' for all."),
     'delegation-token': repeatable("A delegation token id, or '*' for all."),
-    'user-principal': repeatable('A user principal as the resource, for delegation token operations.'),
+    'user-principal': repeatable(
+      'A user principal as the resource, for delegation token operations.',
+    ),
     cluster: flag('The cluster resource.'),
     'resource-pattern-type': single(
       'literal or prefixed. --list and --remove also accept any and match.',
     ),
     'allow-principal': repeatable("A principal to allow: User:alice, or User:'*'."),
     'allow-host': repeatable('A host address to allow (default: any).'),
-    'deny-principal': repeatable('A principal to deny. Deny rules take precedence over allow rules.'),
+    'deny-principal': repeatable(
+      'A principal to deny. Deny rules take precedence over allow rules.',
+    ),
     'deny-host': repeatable('A host address to deny (default: any).'),
     operation: repeatable('Read, Write, Create, Delete, Alter, Describe, … (default: All).'),
     producer: flag('The operations that a producer needs.'),
@@ -73,7 +77,9 @@ export const acls: Script = {
     principal: repeatable('With --list: only the ACLs of this principal.'),
     force: flag('Remove without confirmation.'),
     authorizer: noEffect(single('ACLs are managed through the brokers.')),
-    'authorizer-properties': noEffect(repeatable('ACLs are managed through the brokers, not ZooKeeper.')),
+    'authorizer-properties': noEffect(
+      repeatable('ACLs are managed through the brokers, not ZooKeeper.'),
+    ),
     'zk-tls-config-file': noEffect(single('ZooKeeper is not used.')),
   },
   run: async (options, context) => {

@@ -23,7 +23,9 @@ export const brokerApiVersions: Script = {
         async client => {
           const { brokers } = await client.metadata([])
           const blocks = await Promise.all(
-            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(broker => describeBroker(broker, cluster)),
+            brokers
+              .toSorted((a, b) => a.nodeId - b.nodeId)
+              .map(broker => describeBroker(broker, cluster)),
           )
           printLine(blocks.join('\n'))
         },

@@ -11,8 +11,8 @@ import { throwIfError } from '../errors.ts'
 
 const commands = {
   'cluster-id': {},
-  unregister: { needs: ['id'] },
-  'list-endpoints': { takes: ['include-fenced-brokers'] },
+  unregister: { required: ['id'] },
+  'list-endpoints': { optional: ['include-fenced-brokers'] },
 }
 
 /** kafka-cluster.sh shows the cluster id and brokers, and unregisters decommissioned brokers. */
@@ -24,7 +24,11 @@ export const clusterTool: Script = {
     ...clusterOptions,
     ...controllerOption,
     'bootstrap-server': { ...hosts('The brokers to connect to.'), letter: 'b' },
-    'command-config': { ...single('A properties file for the client.'), alias: 'config', letter: 'c' },
+    'command-config': {
+      ...single('A properties file for the client.'),
+      alias: 'config',
+      letter: 'c',
+    },
     id: { ...single('With unregister: the broker id.'), letter: 'i' },
     'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },

@@ -30,10 +30,10 @@ import {
 export const configs: Script = {
   purpose: 'Describes and alters topic, broker and group configs, quotas and SCRAM credentials.',
   actions: {
-    describe: { takes: [...entityOptions, 'all'], ignores: ['add-config-file'] },
+    describe: { optional: [...entityOptions, 'all'], ignored: ['add-config-file'] },
     alter: {
-      takes: [...entityOptions, 'add-config', 'add-config-file', 'delete-config'],
-      ignores: ['all'],
+      optional: [...entityOptions, 'add-config', 'add-config-file', 'delete-config'],
+      ignored: ['all'],
     },
   },
   options: {
@@ -116,10 +116,10 @@ function checkSupported({ type }: Entity): void {
 
 function changesOf(options: ScriptOptions): ConfigChange[] {
   atMostOneOf(options, ['add-config', 'add-config-file'])
-  const file = options.one('add-config-file')
+  const file = options.value('add-config-file')
   const settings = [
     ...(file === undefined ? [] : parseProperties(readText(file))),
-    ...settingsOf(options.one('add-config')),
+    ...settingsOf(options.value('add-config')),
   ]
   const removed = options.all('delete-config').flatMap(text => text.split(','))
   const changes = [...settings, ...removed.map(key => toDefault(key.trim()))]

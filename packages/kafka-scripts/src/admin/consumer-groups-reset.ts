@@ -38,7 +38,7 @@ export function resetStrategy(options: ScriptOptions): ResetStrategy {
   const strategy = parseResetStrategy(options, scenario)
   if (strategy.kind === 'file' && strategy.lines[0]?.groupId === null && !hasSingleGroup(options))
     throw new UsageError(
-      `${options.need('from-file')} has no group column. For multiple groups, each line must be group,topic,partition,offset.`,
+      `${options.require('from-file')} has no group column. For multiple groups, each line must be group,topic,partition,offset.`,
     )
   return strategy
 }
@@ -47,7 +47,10 @@ export function resetStrategy(options: ScriptOptions): ResetStrategy {
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
-  { options, choice: strategy }: { readonly options: ScriptOptions; readonly choice: ResetStrategy },
+  {
+    options,
+    strategy: strategy,
+  }: { readonly options: ScriptOptions; readonly strategy: ResetStrategy },
 ): Promise<void> {
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(
@@ -68,7 +71,9 @@ export async function resetOffsets(
       continue
     }
     const committed = await fetchCommitted(client, groupId, null)
-    const partitions = options.has('all-topics') ? [...committed.keys()].map(parsePartitionName) : named
+    const partitions = options.has('all-topics')
+      ? [...committed.keys()].map(parsePartitionName)
+      : named
     const reset =
       strategy.kind === 'file'
         ? resetFromLines(strategy.lines, groupId)

@@ -23,15 +23,22 @@ const resetOptions = ['all-topics', ...scenarios, 'execute', 'export']
 
 /** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
-  list: { takes: ['state', 'type', 'timeout'], ignores: ['all-groups', 'dry-run', ...resetOptions] },
-  describe: {
-    takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
-    ignores: ['dry-run', ...resetOptions],
+  list: {
+    optional: ['state', 'type', 'timeout'],
+    ignored: ['all-groups', 'dry-run', ...resetOptions],
   },
-  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: resetOptions },
-  'reset-offsets': { takes: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
-  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: resetOptions },
-  'validate-regex': { ignores: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
+  describe: {
+    optional: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
+    ignored: ['dry-run', ...resetOptions],
+  },
+  delete: { optional: [...groupScope, 'timeout', 'dry-run'], ignored: resetOptions },
+  'reset-offsets': { optional: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
+  'delete-offsets': {
+    required: ['group', 'topic'],
+    optional: ['dry-run', 'timeout'],
+    ignored: resetOptions,
+  },
+  'validate-regex': { ignored: [...groupScope, 'timeout', 'topic', 'dry-run', ...resetOptions] },
 }
 type Action = keyof typeof actions
 
@@ -67,7 +74,7 @@ export const consumerGroups: Script = {
   },
   run: async (options, context) => {
     const action = actionOf(options, actions)
-    if (action === 'validate-regex') return printLine(validateRegex(options.need(action)))
+    if (action === 'validate-regex') return printLine(validateRegex(options.require(action)))
     const work = parseOperation(action, options)
     const timeoutMs = options.wholeNumber('timeout')
     try {
@@ -85,7 +92,7 @@ export const consumerGroups: Script = {
       printLine(`\nError: Executing consumer group command failed due to ${printable(reason)}`)
       if (error instanceof KafkaApiError && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
         process.stderr.write(
-          `Consumer group '${printable(options.one('group') ?? '')}' does not exist.\n`,
+          `Consumer group '${printable(options.value('group') ?? '')}' does not exist.\n`,
         )
     }
     return 0
@@ -107,19 +114,19 @@ function parseOperation(
   switch (action) {
     case 'describe':
       atMostOneOf(options, ['members', 'offsets', 'state'])
-      if (options.one('state'))
+      if (options.value('state'))
         throw new UsageError('Option [describe] does not take a value for [state]')
       return async client => describeGroups(client, await groupIds(client), options)
     case 'delete':
       return async client => remove(client, await groupIds(client), options)
     case 'reset-offsets': {
-      const choice = resetStrategy(options)
-      return async client => resetOffsets(client, await groupIds(client), { options, choice })
+      const strategy = resetStrategy(options)
+      return async client => resetOffsets(client, await groupIds(client), { options, strategy })
     }
     case 'delete-offsets':
       if (options.all('group').length > 1)
         throw new UsageError('--delete-offsets takes only one --group.')
-      return client => removeOffsets(client, options.need('group'), options)
+      return client => removeOffsets(client, options.require('group'), options)
   }
 }
 

@@ -14,10 +14,13 @@ import { principalsOf } from './principals.ts'
 export const delegationTokens: Script = {
   purpose: 'Creates, renews, expires and describes delegation tokens.',
   actions: {
-    create: { needs: ['max-life-time-period'], takes: ['owner-principal', 'renewer-principal'] },
-    renew: { needs: ['hmac', 'renew-time-period'] },
-    expire: { needs: ['hmac', 'expiry-time-period'], ignores: ['renewer-principal'] },
-    describe: { takes: ['owner-principal'], ignores: ['renewer-principal'] },
+    create: {
+      required: ['max-life-time-period'],
+      optional: ['owner-principal', 'renewer-principal'],
+    },
+    renew: { required: ['hmac', 'renew-time-period'] },
+    expire: { required: ['hmac', 'expiry-time-period'], ignored: ['renewer-principal'] },
+    describe: { optional: ['owner-principal'], ignored: ['renewer-principal'] },
   },
   options: {
     ...clusterOptions,
@@ -25,10 +28,16 @@ export const delegationTokens: Script = {
     renew: flag('Renew a token.'),
     expire: flag('Expire a token.'),
     describe: flag('Show the tokens that this user may see.'),
-    'owner-principal': repeatable('The token owner, such as User:alice (default: the current user).'),
+    'owner-principal': repeatable(
+      'The token owner, such as User:alice (default: the current user).',
+    ),
     'renewer-principal': repeatable('Another principal that may renew the token.'),
-    'max-life-time-period': single('The maximum lifetime in milliseconds; -1 for the broker default.'),
-    'renew-time-period': single('The new expiry in milliseconds from now; -1 for the broker default.'),
+    'max-life-time-period': single(
+      'The maximum lifetime in milliseconds; -1 for the broker default.',
+    ),
+    'renew-time-period': single(
+      'The new expiry in milliseconds from now; -1 for the broker default.',
+    ),
     'expiry-time-period': single('The expiry in milliseconds from now; -1 to expire immediately.'),
     hmac: single('The HMAC of the token, in base64.'),
   },
@@ -108,7 +117,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
 }
 
 function hmacOf(options: ScriptOptions): Uint8Array {
-  const text = options.need('hmac')
+  const text = options.require('hmac')
   if (/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return Buffer.from(text, 'base64')
   throw new UsageError('--hmac is not base64. Use the value in the HMAC column of --describe.')
 }
@@ -117,7 +126,7 @@ async function renew(client: ClusterClient, options: ScriptOptions): Promise<voi
   const renewPeriodMs = options.wholeNumber('renew-time-period') ?? -1
   const request = { hmac: hmacOf(options), renewPeriodMs }
   printLine(
-    `Calling renew token operation with hmac :${options.need('hmac')} , renew-time-period :${renewPeriodMs}`,
+    `Calling renew token operation with hmac :${options.require('hmac')} , renew-time-period :${renewPeriodMs}`,
   )
   const response = await client.request(apis.renewDelegationToken, request)
   requireSuccess(response)
@@ -130,7 +139,7 @@ async function expire(client: ClusterClient, options: ScriptOptions): Promise<vo
   const expiryTimePeriodMs = options.wholeNumber('expiry-time-period') ?? -1
   const request = { hmac: hmacOf(options), expiryTimePeriodMs }
   printLine(
-    `Calling expire token operation with hmac :${options.need('hmac')} , expire-time-period :${expiryTimePeriodMs}`,
+    `Calling expire token operation with hmac :${options.require('hmac')} , expire-time-period :${expiryTimePeriodMs}`,
   )
   const response = await client.request(apis.expireDelegationToken, request)
   requireSuccess(response)

@@ -20,7 +20,7 @@ export const deleteRecords: Script = {
     ),
   },
   run: async (options, context) => {
-    const requested = partitionsIn(options.need('offset-json-file'), ['offset'])
+    const requested = partitionsIn(options.require('offset-json-file'), ['offset'])
     await withCluster(options, context, async client => {
       printLine('Executing records delete operation')
       const outcomes = await Promise.all(

@@ -31,14 +31,19 @@ interface KafkaFeature {
   /** From this release on, the highest level is the default. */
   readonly since: string
   /** The minimum metadata.version for levels above 0. */
-  readonly needs?: string
+  readonly minMetadataVersion?: string
 }
 
 export const kafkaFeatures: readonly KafkaFeature[] = [
   { name: 'kraft.version', maxLevel: 1, since: '3.9-IV0' },
   { name: 'transaction.version', maxLevel: 2, since: '4.0-IV2' },
   { name: 'group.version', maxLevel: 1, since: '4.0-IV0' },
-  { name: 'eligible.leader.replicas.version', maxLevel: 1, since: '4.1-IV0', needs: '4.0-IV1' },
+  {
+    name: 'eligible.leader.replicas.version',
+    maxLevel: 1,
+    since: '4.1-IV0',
+    minMetadataVersion: '4.0-IV1',
+  },
   { name: 'share.version', maxLevel: 1, since: '4.2-IV0' },
   { name: 'streams.version', maxLevel: 1, since: '4.2-IV1' },
 ]

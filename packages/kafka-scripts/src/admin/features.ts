@@ -20,12 +20,12 @@ import {
 
 const levelOptions = ['feature', 'metadata', 'release-version']
 const commands = {
-  describe: { takes: ['node-id'] },
-  upgrade: { takes: [...levelOptions, 'dry-run'] },
-  downgrade: { takes: [...levelOptions, 'unsafe', 'dry-run'] },
-  disable: { takes: ['feature', 'unsafe', 'dry-run'] },
-  'version-mapping': { takes: ['release-version'] },
-  'feature-dependencies': { takes: ['feature'] },
+  describe: { optional: ['node-id'] },
+  upgrade: { optional: [...levelOptions, 'dry-run'] },
+  downgrade: { optional: [...levelOptions, 'unsafe', 'dry-run'] },
+  disable: { optional: ['feature', 'unsafe', 'dry-run'] },
+  'version-mapping': { optional: ['release-version'] },
+  'feature-dependencies': { optional: ['feature'] },
 }
 
 type Change = 'upgrade' | 'downgrade' | 'disable'
@@ -57,7 +57,7 @@ export const features: Script = {
   run: async (options, context) => {
     const command = commandOf(options, commands)
     if (command === 'version-mapping')
-      return printMapping(options.one('release-version') ?? newestRelease)
+      return printMapping(options.value('release-version') ?? newestRelease)
     if (command === 'feature-dependencies') return printDependencies(options.all('feature'))
     if (command === 'describe') {
       const nodeId = options.wholeNumber('node-id')
@@ -89,8 +89,8 @@ async function describe(client: ClusterClient, nodeId: number | undefined): Prom
 }
 
 function requestedLevels(command: Change, options: ScriptOptions): Map<string, number> {
-  const release = options.one('release-version')
-  const metadata = options.one('metadata')
+  const release = options.value('release-version')
+  const metadata = options.value('metadata')
   const named = options.all('feature')
   if (release !== undefined) {
     if (metadata !== undefined || named.length > 0)
@@ -178,7 +178,7 @@ function printDependencies(named: readonly string[]): void {
     if (feature === undefined) throw new CliError(`Unknown feature: ${name}`)
     if (level < 0 || level > feature.maxLevel)
       throw new CliError(`No feature:${name} with feature level ${level}`)
-    const minMetadataVersion = level > 0 ? feature.needs : undefined
+    const minMetadataVersion = level > 0 ? feature.minMetadataVersion : undefined
     printLine(
       minMetadataVersion === undefined
         ? `${name}=${level} has no dependencies.`

@@ -32,7 +32,7 @@ export const getOffsets: Script = {
   run: async (options, context) => {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
       throw toolError('--topic-partitions cannot be used with --topic or --partitions')
-    const timestamp = timestampOf(options.one('time') ?? 'latest')
+    const timestamp = timestampOf(options.value('time') ?? 'latest')
     const isWanted = filterOf(options)
     await withCluster(options, context, async client => {
       const found = await partitionsOf(client, options, isWanted)
@@ -81,13 +81,13 @@ function timestampOf(text: string): number {
 type Filter = (partition: AssignedPartition) => boolean
 
 function filterOf(options: ScriptOptions): Filter {
-  const rules = options.one('topic-partitions')
+  const rules = options.value('topic-partitions')
   if (rules !== undefined) {
     const filters = rules.split(',').map(ruleOf)
     return partition => filters.some(filter => filter(partition))
   }
-  const pattern = topicPattern(options.one('topic') ?? '.*')
-  const text = options.one('partitions') ?? ''
+  const pattern = topicPattern(options.value('topic') ?? '.*')
+  const text = options.value('partitions') ?? ''
   const partitions = text === '' ? null : options.list('partitions').map(Number)
   if (partitions !== null && !/^\s*\d+\s*(?:,\s*\d+\s*)*,?$/.test(text))
     throw toolError(

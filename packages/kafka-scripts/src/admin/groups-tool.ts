@@ -13,7 +13,7 @@ const types = ['Classic', 'Consumer', 'Share', 'Streams']
 /** kafka-groups.sh lists groups of all types. */
 export const groupsTool: Script = {
   purpose: 'Lists groups of all types.',
-  actions: { list: { takes: ['group-type', 'protocol', ...kinds] } },
+  actions: { list: { optional: ['group-type', 'protocol', ...kinds] } },
   options: {
     ...clusterOptions,
     list: flag('List the groups.'),
@@ -44,7 +44,7 @@ export const groupsTool: Script = {
 
 function isWanted({ type, protocolType }: ListedGroup, options: ScriptOptions): boolean {
   return (
-    (options.one('protocol') ?? protocolType) === protocolType &&
+    (options.value('protocol') ?? protocolType) === protocolType &&
     (!options.has('consumer') || protocolType === 'consumer' || protocolType === '') &&
     (!options.has('share') || type === 'Share') &&
     (!options.has('streams') || type === 'Streams')

@@ -71,7 +71,7 @@ export function filterOf(
   name: string,
   known: string,
 ): readonly string[] | null {
-  const text = options.one(name)
+  const text = options.value(name)
   if (text === undefined || text === '') return null
   return text.split(',').map(word => {
     const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())

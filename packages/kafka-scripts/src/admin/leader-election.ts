@@ -13,7 +13,9 @@ import { electLeaders, type PartitionOutcome } from '@trimaran/admin/partitions'
 
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
 const configOption = { ...single('A properties file for the client.'), alias: 'admin.config' }
-const fileOption = single('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
+const fileOption = single(
+  'A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}',
+)
 
 /** kafka-leader-election.sh triggers preferred or unclean leader elections. */
 export const leaderElection: Script = {
@@ -21,14 +23,16 @@ export const leaderElection: Script = {
   options: {
     ...clusterOptions,
     'command-config': configOption,
-    'election-type': single('preferred, or unclean for partitions with no in-sync replica available.'),
+    'election-type': single(
+      'preferred, or unclean for partitions with no in-sync replica available.',
+    ),
     'path-to-json-file': fileOption,
     topic: single('One topic, with --partition.'),
     partition: single('One partition, with --topic.'),
     'all-topic-partitions': flag('All eligible partitions.'),
   },
   run: async (options, context) => {
-    const text = options.need('election-type')
+    const text = options.require('election-type')
     const type = electionTypes.find(each => each === text.toUpperCase())
     if (type === undefined)
       throw new UsageError(
@@ -54,7 +58,7 @@ export const preferredReplicaElection: Script = {
     'path-to-json-file': fileOption,
   },
   run: async (options, context) => {
-    const file = options.one('path-to-json-file')
+    const file = options.value('path-to-json-file')
     const partitions = file === undefined ? null : partitionsIn(file)
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, 'PREFERRED', partitions)
@@ -78,8 +82,8 @@ function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] 
   if ((scope === 'topic') !== options.has('partition'))
     throw new UsageError('Missing required option(s): topic and partition go together')
   if (scope === 'all-topic-partitions') return null
-  if (scope === 'path-to-json-file') return partitionsIn(options.need(scope))
-  return [{ topic: options.need('topic'), partition: options.wholeNumber('partition') ?? 0 }]
+  if (scope === 'path-to-json-file') return partitionsIn(options.require(scope))
+  return [{ topic: options.require('topic'), partition: options.wholeNumber('partition') ?? 0 }]
 }
 
 const isFailure = (errorCode: number): boolean =>

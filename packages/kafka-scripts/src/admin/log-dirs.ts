@@ -11,7 +11,7 @@ import type { Script } from '../script.ts'
 /** kafka-log-dirs.sh prints partition sizes as JSON on the last line. */
 export const logDirs: Script = {
   purpose: "Shows the disk usage of partitions in the brokers' log directories.",
-  actions: { describe: { takes: ['topic-list', 'broker-list'] } },
+  actions: { describe: { optional: ['topic-list', 'broker-list'] } },
   options: {
     ...clusterOptions,
     describe: flag('Show the directories.'),

@@ -10,9 +10,12 @@ import { tabbedTable } from './columns.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
 
 const commands = {
-  describe: { takes: ['status', 'replication', 'human-readable'] },
-  'add-controller': { takes: ['controller-id', 'dry-run'] },
-  'remove-controller': { needs: ['controller-id'], takes: ['controller-directory-id', 'dry-run'] },
+  describe: { optional: ['status', 'replication', 'human-readable'] },
+  'add-controller': { optional: ['controller-id', 'dry-run'] },
+  'remove-controller': {
+    required: ['controller-id'],
+    optional: ['controller-directory-id', 'dry-run'],
+  },
 }
 
 /**

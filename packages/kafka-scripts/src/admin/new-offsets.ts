@@ -49,11 +49,11 @@ export function parseResetStrategy(options: ScriptOptions, scenario: Scenario): 
     case 'shift-by':
       return { kind: 'shift', by: options.wholeNumber(scenario) ?? 0 }
     case 'to-datetime':
-      return since(parseDateTimeMs(options.need(scenario)))
+      return since(parseDateTimeMs(options.require(scenario)))
     case 'by-duration':
-      return since(Date.now() - durationMs(options.need(scenario)))
+      return since(Date.now() - durationMs(options.require(scenario)))
     case 'from-file': {
-      const file = options.need(scenario)
+      const file = options.require(scenario)
       return { kind: 'file', lines: parseOffsetsFile(readText(file), file) }
     }
   }

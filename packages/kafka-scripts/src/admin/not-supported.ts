@@ -21,21 +21,21 @@ interface UnsupportedTool {
    * If the cluster supports this API, it has the feature, and only Kafka's own tool can list it.
    */
   readonly apiKey: number
-  readonly why: string
+  readonly reason: string
 }
 
 /** A change must fail even if it is combined with a list option. */
 const isChange = (arg: string): boolean =>
   /^--(?:add|remove|create|renew|expire|alter|delete|delete-offsets|reset-offsets)$/.test(arg)
 
-const unsupportedScript = ({ purpose, lists, apiKey, why }: UnsupportedTool): Script => ({
+const unsupportedScript = ({ purpose, lists, apiKey, reason }: UnsupportedTool): Script => ({
   purpose,
-  takesAnything: true,
+  skipsParsing: true,
   options: clusterOptions,
   run: async (_, context) => {
     const { args } = context
     if (!args.some(arg => lists.includes(arg)) || args.some(isChange))
-      throw new CliError(args.includes('--help') ? `${purpose} ${why}` : why)
+      throw new CliError(args.includes('--help') ? `${purpose} ${reason}` : reason)
     await withCluster(connectionOptionsIn(args), context, async client => {
       const { apiKeys } = await client.request(apis.apiVersions, softwareOf(context.name))
       if (apiKeys.some(each => each.apiKey === apiKey))
@@ -61,13 +61,13 @@ export const clientMetrics = unsupportedScript({
   purpose: 'Describes and alters client metrics subscriptions.',
   lists: ['--list', '--describe'],
   apiKey: 71,
-  why: 'Client metrics are not collected. Each node serves its own metrics at /metrics.',
+  reason: 'Client metrics are not collected. Each node serves its own metrics at /metrics.',
 })
 
 /** Trimaran has no streams groups, but listing them works against any Kafka cluster. */
 export const streamsGroups: Script = {
   purpose: 'Lists streams groups.',
-  takesAnything: true,
+  skipsParsing: true,
   options: clusterOptions,
   run: async (_, context) => {
     const { args } = context

@@ -37,7 +37,8 @@ export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] 
   const hasGroups = first?.fields.length === 4
   const lines = new Map<string, number>()
   return rows.map(({ line, fields }) => {
-    const invalidLine = (reason: string): Error => new UsageError(`${file}, line ${line}: ${reason}.`)
+    const invalidLine = (reason: string): Error =>
+      new UsageError(`${file}, line ${line}: ${reason}.`)
     if (fields.length !== (hasGroups ? 4 : 3)) {
       const form = `${hasGroups ? 'group,' : ''}topic,partition,offset`
       const like = line === first?.line ? '' : ` (the format of line ${first?.line})`

@@ -14,7 +14,7 @@ export async function changeVoters(
   const isDryRun = options.has('dry-run')
   if (command === 'add-controller') return add(client, newVoterId(options), isDryRun)
   const id = options.wholeNumber('controller-id') ?? -1
-  const named = options.one('controller-directory-id')
+  const named = options.value('controller-directory-id')
   if (named !== undefined && !/^[\w-]{22}$/.test(named))
     throw new UsageError(
       `Failed to parse --controller-directory-id: "${named}" is not an id. Run describe --replication to list the directory ids.`,
@@ -30,8 +30,8 @@ export async function changeVoters(
 
 /** Kafka's tool takes the id from the configuration file of the new controller. */
 function newVoterId(options: ScriptOptions): number {
-  const file = options.one('command-config')
-  const text = options.one('controller-id') ?? clientSettings(file).get('node.id')
+  const file = options.value('command-config')
+  const text = options.value('controller-id') ?? clientSettings(file).get('node.id')
   if (text !== undefined && /^\s*\d+\s*$/.test(text)) return Number(text)
   throw new UsageError(
     'You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.',

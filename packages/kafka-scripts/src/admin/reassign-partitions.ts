@@ -27,13 +27,16 @@ import { permittedTopics } from '@trimaran/admin/client'
 const planOption = 'reassignment-json-file'
 const numbers = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
 const actions = {
-  generate: { needs: ['topics-to-move-json-file', 'broker-list'], takes: ['disable-rack-aware'] },
-  execute: {
-    needs: [planOption],
-    takes: ['additional', 'disallow-replication-factor-change', ...numbers],
+  generate: {
+    required: ['topics-to-move-json-file', 'broker-list'],
+    optional: ['disable-rack-aware'],
   },
-  verify: { needs: [planOption], takes: ['preserve-throttles'] },
-  cancel: { needs: [planOption], takes: ['preserve-throttles', 'timeout'] },
+  execute: {
+    required: [planOption],
+    optional: ['additional', 'disallow-replication-factor-change', ...numbers],
+  },
+  verify: { required: [planOption], optional: ['preserve-throttles'] },
+  cancel: { required: [planOption], optional: ['preserve-throttles', 'timeout'] },
   list: {},
 }
 type Action = keyof typeof actions
@@ -88,7 +91,7 @@ function executeAction(
 ): Promise<void> {
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
-  const file = options.need(planOption)
+  const file = options.require(planOption)
   const text = readText(file)
   const plan = parsePlan(text, file).toSorted(byPartition)
   if (action === 'execute' && namesDirectories(text))
@@ -117,11 +120,11 @@ const planText = (moves: readonly Move[]): string =>
   })
 
 async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const file = options.need('topics-to-move-json-file')
+  const file = options.require('topics-to-move-json-file')
   const wanted = parseTopicsToMove(readText(file), file)
   const topics = await Promise.all(wanted.map(name => topicOf(client, name)))
   const current = currentMoves(topics)
-  const brokers = parseBrokers('--broker-list', options.need('broker-list'))
+  const brokers = parseBrokers('--broker-list', options.require('broker-list'))
   const live = (await client.metadata([])).brokers
   const targetBrokers = options.has('disable-rack-aware')
     ? live.map(each => ({ ...each, rack: null }))
@@ -212,7 +215,8 @@ async function verify(
       )
   }
   printLine('')
-  if (inProgress.size === 0 && !options.has('preserve-throttles')) await removeThrottles(client, plan)
+  if (inProgress.size === 0 && !options.has('preserve-throttles'))
+    await removeThrottles(client, plan)
 }
 
 async function cancel(

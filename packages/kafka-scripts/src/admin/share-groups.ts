@@ -22,14 +22,21 @@ const resetOptions = ['all-topics', ...scenarios, 'execute']
 
 /** Kafka's tool ignores --dry-run when deleting. This script honors it. */
 const actions = {
-  list: { takes: ['state', 'timeout'], ignores: ['all-groups', 'dry-run', ...resetOptions] },
+  list: { optional: ['state', 'timeout'], ignored: ['all-groups', 'dry-run', ...resetOptions] },
   describe: {
-    takes: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
-    ignores: ['dry-run', ...resetOptions],
+    optional: [...groupScope, 'timeout', 'members', 'offsets', 'state', 'verbose'],
+    ignored: ['dry-run', ...resetOptions],
   },
-  delete: { takes: [...groupScope, 'timeout', 'dry-run'], ignores: resetOptions },
-  'reset-offsets': { needs: ['group'], takes: ['timeout', 'topic', 'dry-run', ...resetOptions] },
-  'delete-offsets': { needs: ['group', 'topic'], takes: ['dry-run', 'timeout'], ignores: resetOptions },
+  delete: { optional: [...groupScope, 'timeout', 'dry-run'], ignored: resetOptions },
+  'reset-offsets': {
+    required: ['group'],
+    optional: ['timeout', 'topic', 'dry-run', ...resetOptions],
+  },
+  'delete-offsets': {
+    required: ['group', 'topic'],
+    optional: ['dry-run', 'timeout'],
+    ignored: resetOptions,
+  },
 }
 type Work = (client: ClusterClient) => Promise<void>
 
@@ -82,7 +89,7 @@ function parseOperation(action: keyof typeof actions, options: ScriptOptions): W
   if (action === 'list') return listOperation(options)
   if (action === 'reset-offsets' || action === 'delete-offsets') {
     if (options.all('group').length > 1) throw new UsageError(`--${action} takes only one --group.`)
-    const groupId = options.need('group')
+    const groupId = options.require('group')
     return action === 'reset-offsets'
       ? resetOperation(groupId, options)
       : client => removeOffsets(client, groupId, options)
@@ -95,7 +102,7 @@ function parseOperation(action: keyof typeof actions, options: ScriptOptions): W
       : [...new Set(options.all('group'))]
   if (action === 'delete') return async client => remove(client, await groupIds(client), options)
   atMostOneOf(options, ['members', 'offsets', 'state'])
-  if (options.one('state'))
+  if (options.value('state'))
     throw new UsageError('Option [describe] does not take a value for [state]')
   return async client => describe(client, await groupIds(client), options)
 }
@@ -142,7 +149,10 @@ async function describe(
         process.stderr.write(`\nShare group '${printable(groupId)}' has no offset information.\n`)
       continue
     }
-    const [minWidths = [], ...shown] = without([widths, head, ...rows], ...(isVerbose ? [] : verbose))
+    const [minWidths = [], ...shown] = without(
+      [widths, head, ...rows],
+      ...(isVerbose ? [] : verbose),
+    )
     printLine(`\n${paddedTable(minWidths.map(Number), shown).join('\n')}`)
   }
 }
@@ -190,7 +200,16 @@ function stateTable(group: DescribedGroup): Table {
     head: 'GROUP,COORDINATOR (ID),STATE,GROUP-EPOCH,ASSIGNMENT-EPOCH,#MEMBERS'.split(','),
     widths: [15, 25, 15, 12, 17, 0],
     verbose: [3, 4],
-    rows: [[groupId, coordinatorText, state, epoch ?? missing, assignmentEpoch ?? missing, members.length]],
+    rows: [
+      [
+        groupId,
+        coordinatorText,
+        state,
+        epoch ?? missing,
+        assignmentEpoch ?? missing,
+        members.length,
+      ],
+    ],
   }
 }
 

@@ -42,7 +42,9 @@ export const streamsReset: Script = {
     ),
     'application-id': single('The application.id.'),
     'input-topics': repeatable('The input topics, whose offsets are reset: a,b.'),
-    'intermediate-topics': repeatable('The intermediate topics, whose offsets are moved to the end.'),
+    'intermediate-topics': repeatable(
+      'The intermediate topics, whose offsets are moved to the end.',
+    ),
     'internal-topics': repeatable('Delete only these internal topics.'),
     ...scenarioOptions,
     'to-earliest': flag('Reset to the earliest offset (default).'),
@@ -51,10 +53,10 @@ export const streamsReset: Script = {
     force: flag('Remove remaining members from the consumer group.'),
   },
   run: async (options, context) => {
-    const groupId = options.need('application-id')
+    const groupId = options.require('application-id')
     if (groupId === '') throw new UsageError('--application-id is empty.')
     const scenario = atMostOneOf(options, scenarios)
-    const choice = parseResetStrategy(options, scenario ?? 'to-earliest')
+    const strategy = parseResetStrategy(options, scenario ?? 'to-earliest')
     if (scenario !== undefined && !options.has('input-topics'))
       printNotice(`--${scenario} has no effect without --input-topics.`)
     // An empty --internal-topics, as from an unset shell variable, must not select all topics.
@@ -71,7 +73,7 @@ export const streamsReset: Script = {
         printLine(
           '----Dry run displays the actions which will be performed when running Streams Reset Tool----',
         )
-      const allFound = await resetTopics(client, application, choice)
+      const allFound = await resetTopics(client, application, strategy)
       const selection = options.has('internal-topics') ? 'specified' : 'inferred'
       printLine(`Deleting ${selection} internal topics [${internal.join(', ')}]`)
       if (!options.has('dry-run') && internal.length > 0)
@@ -110,8 +112,8 @@ async function resetTopics(
   inputStrategy: ResetStrategy,
 ): Promise<boolean> {
   const kinds = [
-    { kind: 'input', choice: inputStrategy, what: 'Reset-offsets' },
-    { kind: 'intermediate', choice: { kind: 'time', timestampMs: latest }, what: 'Seek-to-end' },
+    { kind: 'input', strategy: inputStrategy, label: 'Reset-offsets' },
+    { kind: 'intermediate', strategy: { kind: 'time', timestampMs: latest }, label: 'Seek-to-end' },
   ] as const
   const requested = kinds.map(each => ({ ...each, topics: options.list(`${each.kind}-topics`) }))
   if (requested.every(({ topics }) => topics.length === 0)) {
@@ -119,16 +121,16 @@ async function resetTopics(
     return true
   }
   let allFound = true
-  for (const { kind, choice, what, topics } of requested) {
+  for (const { kind, strategy, label, topics } of requested) {
     if (topics.length === 0) continue
-    printLine(`${what} for ${kind} topics [${topics.join(', ')}]`)
+    printLine(`${label} for ${kind} topics [${topics.join(', ')}]`)
     const absent = topics.filter(topic => !known.includes(topic))
     if (absent.length > 0) printLine(`Following ${kind} topics are not found, skipping them`)
     for (const topic of absent) printLine(`Topic: ${topic}`)
     allFound &&= absent.length === 0
     const existing = topics.filter(topic => known.includes(topic))
     if (existing.length === 0) continue
-    const offsets = await offsetsOfTopics(client, groupId, existing, choice)
+    const offsets = await offsetsOfTopics(client, groupId, existing, strategy)
     process.stdout.write(fallbackWarnings(offsets))
     const end = kind === 'input' ? 'to' : 'to end'
     printLine(
@@ -146,15 +148,15 @@ async function offsetsOfTopics(
   client: ClusterClient,
   groupId: string,
   topics: readonly string[],
-  choice: ResetStrategy,
+  strategy: ResetStrategy,
 ): Promise<NewOffset[]> {
   const committed = await fetchCommitted(client, groupId, null)
-  if (choice.kind !== 'file') {
+  if (strategy.kind !== 'file') {
     const partitions = await Promise.all(topics.map(topic => partitionsNamed(client, topic)))
-    return newOffsets(client, { partitions: partitions.flat(), committed, target: choice })
+    return newOffsets(client, { partitions: partitions.flat(), committed, target: strategy })
   }
-  const lines = choice.lines.filter(({ topic }) => topics.includes(topic))
-  if (lines.length < choice.lines.length)
+  const lines = strategy.lines.filter(({ topic }) => topics.includes(topic))
+  if (lines.length < strategy.lines.length)
     printNotice('Lines in --from-file for topics other than the input topics have no effect.')
   const reset = resetFromLines(lines, groupId)
   if (reset.partitions.length === 0)

@@ -132,7 +132,11 @@ function rowOf(
   return { topic, partition, replicationFactor, eligible, lastEligible, move }
 }
 
-function topicLine(topic: TopicMetadata, [first]: readonly Row[], overrides: readonly Config[]): string {
+function topicLine(
+  topic: TopicMetadata,
+  [first]: readonly Row[],
+  overrides: readonly Config[],
+): string {
   const fields = [
     `Topic: ${topic.name}`,
     ...(topic.topicId === zeroUuid ? [] : [`TopicId: ${topic.topicId}`]),

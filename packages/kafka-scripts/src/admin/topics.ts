@@ -15,9 +15,12 @@ import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin
 
 const pageSize = 'partition-size-limit-per-response'
 const actions = {
-  list: { takes: ['topic', 'exclude-internal'], ignores: ['topic-id', 'delete-config', pageSize] },
+  list: {
+    optional: ['topic', 'exclude-internal'],
+    ignored: ['topic-id', 'delete-config', pageSize],
+  },
   describe: {
-    takes: [
+    optional: [
       'topic',
       'topic-id',
       'if-exists',
@@ -26,22 +29,22 @@ const actions = {
       'topics-with-overrides',
       pageSize,
     ],
-    ignores: ['delete-config'],
+    ignored: ['delete-config'],
   },
   create: {
-    needs: ['topic'],
-    takes: ['partitions', 'replication-factor', 'replica-assignment', 'config', 'if-not-exists'],
-    ignores: ['topic-id', 'delete-config', pageSize],
+    required: ['topic'],
+    optional: ['partitions', 'replication-factor', 'replica-assignment', 'config', 'if-not-exists'],
+    ignored: ['topic-id', 'delete-config', pageSize],
   },
   alter: {
-    needs: ['topic'],
-    takes: ['partitions', 'replica-assignment', 'if-exists', 'config', 'delete-config'],
-    ignores: ['topic-id', pageSize],
+    required: ['topic'],
+    optional: ['partitions', 'replica-assignment', 'if-exists', 'config', 'delete-config'],
+    ignored: ['topic-id', pageSize],
   },
   delete: {
-    needs: ['topic'],
-    takes: ['if-exists'],
-    ignores: ['topic-id', 'delete-config', pageSize],
+    required: ['topic'],
+    optional: ['if-exists'],
+    ignored: ['topic-id', 'delete-config', pageSize],
   },
 }
 type Action = keyof typeof actions
@@ -100,7 +103,7 @@ export const topics: Script = {
 function checkDescribe(options: ScriptOptions): void {
   for (const filter of filters) atMostOneOf(options, [filter, 'topics-with-overrides'])
   options.wholeNumber(pageSize)
-  const id = options.one('topic-id')
+  const id = options.value('topic-id')
   if (id !== undefined && !/^[\w-]{22}$/.test(id))
     throw new UsageError(
       `--topic-id must be a 22-character id as shown by --describe, not "${id}".`,
@@ -118,7 +121,7 @@ function checkAlter(options: ScriptOptions): void {
       `Option combination "[[config], [bootstrap-server]]" can't be used with option "[alter]". To alter topic configurations: kafka-configs.sh --alter --topic NAME --add-config KEY=VALUE`,
     )
   const changesSettings = options.has('config') || options.has('delete-config')
-  if (!changesSettings || options.has('replica-assignment')) options.need('partitions')
+  if (!changesSettings || options.has('replica-assignment')) options.require('partitions')
 }
 
 async function execute(
@@ -132,7 +135,7 @@ async function execute(
     process.stdout.write(`${found.map(({ name }) => name).join('\n')}\n`)
     return undefined
   }
-  const wanted = options.one('topic-id') ?? options.one('topic')
+  const wanted = options.value('topic-id') ?? options.value('topic')
   if (wanted === '') printNotice('The empty name matches no topic.')
   else if (wanted !== undefined && found.length === 0 && !options.has('if-exists'))
     throw new Error(`Topic '${wanted}' does not exist as expected`)
@@ -150,8 +153,8 @@ async function matchingTopics(
   options: ScriptOptions,
 ): Promise<readonly TopicMetadata[]> {
   const { topics: all } = await client.metadata(null)
-  const id = options.one('topic-id')
-  const text = options.one('topic')
+  const id = options.value('topic-id')
+  const text = options.value('topic')
   const pattern = text === undefined || id !== undefined ? null : topicPattern(text)
   return all
     .filter(
@@ -164,8 +167,8 @@ async function matchingTopics(
 }
 
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const name = options.need('topic')
-  const assignments = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const name = options.require('topic')
+  const assignments = parseAssignment(options.value('replica-assignment')?.trim() || undefined)
   const partitions = countOf(options, 'partitions')
   const replicationFactor = countOf(options, 'replication-factor')
   atMostOneOf(options, ['replica-assignment', 'partitions'])
@@ -218,7 +221,7 @@ async function alter(
     ...options.all('delete-config').map(toDefault),
   ]
   const count = countOf(options, 'partitions')
-  const added = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const added = parseAssignment(options.value('replica-assignment')?.trim() || undefined)
   if (changes.length > 0) {
     const resources = found.map(({ name }) => topicResource(name ?? ''))
     const responses = await alterConfigs(client, resources, changes)

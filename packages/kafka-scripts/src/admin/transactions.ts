@@ -28,15 +28,18 @@ const partitionOptions = ['topic', 'partition']
 const producerOptions = ['producer-id', 'producer-epoch', 'coordinator-epoch']
 const commands = {
   // Kafka's tool accepts --transactional-id here as an abbreviation of --transactional-id-pattern.
-  list: { run: list, takes: ['duration-filter', 'transactional-id-pattern', 'transactional-id'] },
-  describe: { run: describe, needs: ['transactional-id'] },
-  'describe-producers': { run: producers, needs: partitionOptions, takes: ['broker-id'] },
-  abort: { run: abort, needs: partitionOptions, takes: ['start-offset', ...producerOptions] },
+  list: {
+    run: list,
+    optional: ['duration-filter', 'transactional-id-pattern', 'transactional-id'],
+  },
+  describe: { run: describe, required: ['transactional-id'] },
+  'describe-producers': { run: producers, required: partitionOptions, optional: ['broker-id'] },
+  abort: { run: abort, required: partitionOptions, optional: ['start-offset', ...producerOptions] },
   'find-hanging': {
     run: findHanging,
-    takes: [...partitionOptions, 'broker-id', 'max-transaction-timeout'],
+    optional: [...partitionOptions, 'broker-id', 'max-transaction-timeout'],
   },
-  forceTerminateTransaction: { run: terminate, needs: ['transactional-id'] },
+  forceTerminateTransaction: { run: terminate, required: ['transactional-id'] },
 }
 
 /**
@@ -63,7 +66,9 @@ export const transactions: Script = {
     'start-offset': single('Abort the transaction that starts at this offset.'),
     'producer-id': single('Instead of --start-offset: abort the transaction of this producer.'),
     'producer-epoch': single('The epoch of that producer.'),
-    'coordinator-epoch': single("The coordinator epoch of that producer's last transaction marker."),
+    'coordinator-epoch': single(
+      "The coordinator epoch of that producer's last transaction marker.",
+    ),
   },
   run: (options, context) => {
     const command = commands[commandOf(options, commands)]
@@ -81,7 +86,7 @@ function requireNumber(options: ScriptOptions, name: string): number {
 }
 
 const partitionIn = (options: ScriptOptions): AssignedPartition => ({
-  topic: options.need('topic'),
+  topic: options.require('topic'),
   partition: requireNumber(options, 'partition'),
 })
 
@@ -89,7 +94,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
   const listing = await listTransactions(client, {
     durationFilter: options.wholeNumber('duration-filter') ?? -1,
     transactionalIdPattern:
-      options.one('transactional-id-pattern') ?? options.one('transactional-id') ?? null,
+      options.value('transactional-id-pattern') ?? options.value('transactional-id') ?? null,
   })
   printTable(
     'TransactionalId Coordinator ProducerId TransactionState',
@@ -103,7 +108,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
 }
 
 async function describe(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const id = options.need('transactional-id')
+  const id = options.require('transactional-id')
   const { coordinator, producerId, producerEpoch, state, timeoutMs, startedMs, partitions } =
     await describeTransaction(client, id)
   const times = startedMs === null ? ['None', 'None'] : [startedMs, Date.now() - startedMs]
@@ -131,7 +136,7 @@ async function producers(client: ClusterClient, options: ScriptOptions): Promise
 }
 
 async function findHanging(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const topic = options.one('topic')
+  const topic = options.value('topic')
   const partition = options.wholeNumber('partition')
   const brokerId = options.wholeNumber('broker-id')
   if (topic === undefined && brokerId === undefined)
@@ -189,6 +194,6 @@ async function abort(client: ClusterClient, options: ScriptOptions): Promise<voi
 }
 
 function terminate(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const transactionalId = options.need('transactional-id')
+  const transactionalId = options.require('transactional-id')
   return fenceProducer(client, { transactionalId, timeoutMs: fenceTimeoutMs })
 }

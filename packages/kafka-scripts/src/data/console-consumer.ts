@@ -1,6 +1,13 @@
 import { ClusterClient, type ConsumedRecord } from '@trimaran/client'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
-import { flag, repeatable, noEffect, single, type OptionTable, type ScriptOptions } from '../options.ts'
+import {
+  flag,
+  repeatable,
+  noEffect,
+  single,
+  type OptionTable,
+  type ScriptOptions,
+} from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -23,7 +30,9 @@ export const formatterOptions: OptionTable = {
   property: repeatable('The name of --formatter-property before Kafka 4.x.'),
   'formatter-config': single('A properties file for the formatter.'),
   'key-deserializer': single("The class name of one of Kafka's built-in deserializers, for keys."),
-  'value-deserializer': single("The class name of one of Kafka's built-in deserializers, for values."),
+  'value-deserializer': single(
+    "The class name of one of Kafka's built-in deserializers, for values.",
+  ),
 }
 
 /** kafka-console-consumer.sh prints the records of topics. */
@@ -79,11 +88,11 @@ export function formatterOf(options: ScriptOptions): Promise<Formatter> {
     lines: ['property', 'formatter-property'],
   })
   for (const name of ['key', 'value']) {
-    const className = options.one(`${name}-deserializer`)
+    const className = options.value(`${name}-deserializer`)
     if (className !== undefined && !typed.has(`${name}.deserializer`))
       typed.set(`${name}.deserializer`, className)
   }
-  return formatterFor(options.one('formatter') ?? 'DefaultMessageFormatter', typed)
+  return formatterFor(options.value('formatter') ?? 'DefaultMessageFormatter', typed)
 }
 
 interface Work {
@@ -103,7 +112,7 @@ async function consume({ options, context, settings, printer, stop }: Work): Pro
   const client = new ClusterClient(clientOptions)
   const source = recordSource(client, clientOptions, options, settings)
   try {
-    if ((await stop.orDone(waitForBroker(client, timeoutMs))) === 'stopped') return
+    if ((await stop.race(waitForBroker(client, timeoutMs))) === 'stopped') return
     const limits = { messages: options.limit('max-messages'), timeoutMs }
     const print = (records: readonly ConsumedRecord[]): Promise<void> =>
       printer.print(records, record => source.done(record))

@@ -53,7 +53,7 @@ export const consoleProducer: Script = {
     'old-producer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
-    const topic = options.need('topic')
+    const topic = options.require('topic')
     const settings = producerSettings(options)
     const read = lineReader(readerSettings(options))
     const client = new ClusterClient({
@@ -101,16 +101,16 @@ function producerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
     lines: ['producer-property', 'command-property'],
   })
   for (const [option, name] of Object.entries(settingOptions)) {
-    const value = options.one(option)
+    const value = options.value(option)
     if (value !== undefined) settings.set(name, value)
   }
   if (options.has('compression-codec'))
-    settings.set('compression.type', options.one('compression-codec') || 'gzip')
+    settings.set('compression.type', options.value('compression-codec') || 'gzip')
   return settings
 }
 
 function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
-  const className = options.one('line-reader')
+  const className = options.value('line-reader')
   if (className !== undefined && !/(^|[.$])LineMessageReader$/.test(className)) {
     throw new UsageError(
       `The line reader ${className} is a Java class and cannot be loaded. Only LineMessageReader is supported.`,
@@ -133,7 +133,7 @@ async function sendLines(
       if (isTerminal) process.stdout.write('>')
       const next = await lines.next()
       if (next.done === true) return
-      if ((await stop.orDone(send(next.value, lineNumber))) === 'stopped') return
+      if ((await stop.race(send(next.value, lineNumber))) === 'stopped') return
     }
   } finally {
     // An open pipe would keep the process alive.

@@ -44,7 +44,7 @@ export const consoleShareConsumer: Script = {
     'enable-systest-events': flag('Print shutdown_complete when the consumer exits.'),
   },
   run: async (options, context) => {
-    const topic = options.need('topic')
+    const topic = options.require('topic')
     const settings = settingsOf(options, { files, lines })
     const groupId = groupOf(options, settings) ?? defaultName
     checkSettings(settings, groupId)
@@ -68,7 +68,7 @@ export const consoleShareConsumer: Script = {
       return consumer.poll(waitMs)
     }
     try {
-      if ((await stop.orDone(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
+      if ((await stop.race(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
         await printAll({ poll, print: records => printer.print(records, consumer) }, stop, limits)
     } finally {
       warnAboutFailures(await consumer.close())

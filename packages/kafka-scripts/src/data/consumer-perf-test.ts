@@ -92,16 +92,18 @@ async function topicsOf(
   cluster: ScriptCluster,
   options: ScriptOptions,
 ): Promise<readonly string[]> {
-  const expression = options.one('include')
+  const expression = options.value('include')
   const client = new ClusterClient(cluster)
   try {
     await waitForBroker(client)
     const find =
       expression === undefined
-        ? namedTopics(client, [options.need('topic')])
+        ? namedTopics(client, [options.require('topic')])
         : matchingTopics(client, expression, false)
     const found = (await find()).map(({ name }) => name ?? '')
-    return found.length > 0 ? found : [(await client.topic(options.need('topic'), true)).name ?? '']
+    return found.length > 0
+      ? found
+      : [(await client.topic(options.require('topic'), true)).name ?? '']
   } finally {
     await client.close()
   }
@@ -115,7 +117,7 @@ function consumerSettings(
   readonly partitionMaxBytes?: number
 } {
   warnUnsupported(settings, ['group.id', 'max.partition.fetch.bytes'])
-  const group = options.one('group') ?? settings.get('group.id')
+  const group = options.value('group') ?? settings.get('group.id')
   const partitionMaxBytes =
     options.wholeNumber('fetch-size') ?? integerSetting(settings, 'max.partition.fetch.bytes')
   return {
@@ -161,7 +163,7 @@ function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
     totals.megabytes += progress.bytes / 1024 / 1024
     totals.elapsedMs = progress.elapsedMs
     const rates = [progress.megabytesPerSecond, progress.recordsPerSecond].map(fixed)
-    const time = dateText(Date.now(), options.one('date-format'))
+    const time = dateText(Date.now(), options.value('date-format'))
     process.stdout.write(
       `${time}, 0, ${fixed(totals.megabytes)}, ${rates[0]}, ${totals.records}, ${rates[1]}, 0, ${windowMs}, ${rates.join(', ')}\n`,
     )
@@ -181,7 +183,7 @@ function printReport(options: ScriptOptions, report: ConsumeReport): void {
   const megabytes = report.bytes / 1024 / 1024
   const perSecond = (amount: number): string => fixed(seconds === 0 ? 0 : amount / seconds)
   const now = Date.now()
-  const times = [now - joinMs - fetchMs, now].map(at => dateText(at, options.one('date-format')))
+  const times = [now - joinMs - fetchMs, now].map(at => dateText(at, options.value('date-format')))
   process.stdout.write(
     `${times.join(', ')}, ${fixed(megabytes)}, ${perSecond(megabytes)}, ${report.records}, ${perSecond(report.records)}, ${joinMs}, ${fetchMs}, ${fixed(report.megabytesPerSecond)}, ${fixed(report.recordsPerSecond)}\n`,
   )

@@ -53,14 +53,14 @@ export function recordSource(
     throw new UsageError('The partition is required when offset is specified.')
   const findTopics = topicsOf(client, options, settings)
   const readCommitted = isReadCommitted(
-    options.one('isolation-level') ?? settings.get('isolation.level'),
+    options.value('isolation-level') ?? settings.get('isolation.level'),
   )
   if (partition !== undefined) {
     if (groupId !== null)
       throw new UsageError('Options group and partition cannot be specified together.')
     const start = startOf(options)
     return new OnePartition(client, {
-      topic: options.need('topic'),
+      topic: options.require('topic'),
       partition,
       start,
       readCommitted,
@@ -100,11 +100,11 @@ function topicsOf(
   options: ScriptOptions,
   settings: Settings,
 ): ReturnType<typeof namedTopics> {
-  const topic = options.one('topic')
-  const except = options.one('blacklist')
+  const topic = options.value('topic')
+  const except = options.value('blacklist')
   const expression =
-    options.one('include') ??
-    options.one('whitelist') ??
+    options.value('include') ??
+    options.value('whitelist') ??
     (except === undefined ? undefined : `(?!(?:${except})$).*`)
   if (['topic', 'include', 'whitelist', 'blacklist'].filter(name => options.has(name)).length !== 1)
     throw new UsageError('Exactly one of --include/--topic is required.')
@@ -115,7 +115,7 @@ function topicsOf(
 
 /** Returns null if the consumer reads without a group. */
 export function groupOf(options: ScriptOptions, settings: Settings): string | null {
-  const typed = options.one('group')
+  const typed = options.value('group')
   const configured = settings.get('group.id')
   if (typed !== undefined && configured !== undefined && typed !== configured) {
     throw new UsageError(
@@ -137,7 +137,7 @@ function resetOf(options: ScriptOptions, settings: Settings): StartAt {
 }
 
 function startOf(options: ScriptOptions): number {
-  const text = options.one('offset')
+  const text = options.value('offset')
   if (text !== undefined && options.has('from-beginning'))
     throw new UsageError('Options from-beginning and offset cannot be specified together.')
   const word = text?.toLowerCase() ?? (options.has('from-beginning') ? 'earliest' : 'latest')

@@ -72,7 +72,7 @@ type Arguments = Readonly<Record<(typeof names)[number], string>> & {
 /** Accepts positional arguments (until Kafka 4.1) or named options (later releases). */
 function argumentsOf(options: ScriptOptions): Arguments {
   const { rest } = options
-  const values = names.map((name, at) => options.one(name) ?? rest[at])
+  const values = names.map((name, at) => options.value(name) ?? rest[at])
   const missing = names.filter((_, at) => values[at] === undefined)
   if (missing.length > 0 || rest.length > names.length + 1) {
     throw new UsageError(
@@ -85,7 +85,7 @@ function argumentsOf(options: ScriptOptions): Arguments {
       'Latency testing requires synchronous acknowledgement. Please use 1 or all',
     )
   }
-  const file = options.one('command-config') ?? rest[names.length]
+  const file = options.value('command-config') ?? rest[names.length]
   return { ...(found as Omit<Arguments, 'settings'>), settings: clientSettings(file) }
 }
 
@@ -106,7 +106,7 @@ async function measure(
   reader.assign([{ topic, partition: 0, nextOffset, highWatermark: -1 }])
   const latencies: number[] = []
   while (latencies.length < count) {
-    const latencyMs = await stop.orDone(latencyOf(producer, reader, size))
+    const latencyMs = await stop.race(latencyOf(producer, reader, size))
     if (latencyMs === 'stopped') break
     if (latencies.length % reportEvery === 0)
       process.stdout.write(`${latencies.length}\t${latencyMs}\n`)

@@ -42,7 +42,7 @@ export async function untilSignal<T>(
 ): Promise<T> {
   const controller = new AbortController()
   const running = run(controller)
-  if ((await stop.orDone(running)) === 'stopped') controller.abort()
+  if ((await stop.race(running)) === 'stopped') controller.abort()
   return running
 }
 

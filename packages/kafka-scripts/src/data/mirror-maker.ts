@@ -55,7 +55,7 @@ export const mirrorMaker: Script = {
     })
     try {
       const connected = Promise.all([waitForBroker(source), waitForBroker(target)])
-      if ((await stop.orDone(connected)) !== 'stopped') {
+      if ((await stop.race(connected)) !== 'stopped') {
         await rejectSameCluster(source, target)
         warnAboutDefaults(from)
         await copyAll(subscription, new Target(target, to, options), stop)
@@ -80,7 +80,7 @@ function warnAboutDefaults(from: ReadonlyMap<string, string>): void {
 }
 
 function includedBy(options: ScriptOptions): string {
-  const expression = options.one('include') ?? options.one('whitelist')
+  const expression = options.value('include') ?? options.value('whitelist')
   if (expression === undefined)
     throw new UsageError('--include is required. Use .* to copy all topics.')
   return expression
@@ -137,7 +137,7 @@ class Target {
   ) {
     this.#client = client
     this.#settings = settings
-    this.#aborts = options.one('abort.on.send.failure')?.trim() !== 'false'
+    this.#aborts = options.value('abort.on.send.failure')?.trim() !== 'false'
   }
 
   /** Resolves when all records are stored. */

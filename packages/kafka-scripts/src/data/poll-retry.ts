@@ -16,7 +16,7 @@ export async function pollWithRetry<T>(
   stop: StopSignal,
 ): Promise<readonly T[] | 'stopped'> {
   try {
-    return await stop.orDone(poll())
+    return await stop.race(poll())
   } catch (error) {
     if (!isOutage(error)) throw error
     logLine('WARN', `${messageOf(error)} Retrying.`)

@@ -31,7 +31,9 @@ export const producerPerfTest: Script = {
     throughput: single('The maximum records per second; -1 for unlimited.'),
     'record-size': single('The record size in bytes.'),
     'payload-file': single('A file with a value on each line, instead of --record-size.'),
-    'payload-delimiter': single('The delimiter between values in --payload-file (default: newline).'),
+    'payload-delimiter': single(
+      'The delimiter between values in --payload-file (default: newline).',
+    ),
     'payload-monotonic': flag('Use increasing integers from 0 as values.'),
     'producer-props': repeatable('Producer properties: acks=1 batch.size=32768 …'),
     'command-property': repeatable('Same as --producer-props.'),
@@ -99,7 +101,7 @@ async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<P
     settings,
     known.map(([key]) => key),
   )
-  const rate = options.one('throughput') ?? '-1'
+  const rate = options.value('throughput') ?? '-1'
   const throughput = Number(rate)
   if (rate.trim() === '' || Number.isNaN(throughput))
     throw new UsageError(`--throughput must be a number, not "${rate}".`)
@@ -107,8 +109,8 @@ async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<P
     ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
     ...transactions,
     ...(await clusterFor(options, context, settings)),
-    topic: options.need('topic'),
-    numRecords: Number(options.need('num-records')),
+    topic: options.require('topic'),
+    numRecords: Number(options.require('num-records')),
     throughput: throughput <= 0 ? -1 : throughput,
   }
 }
@@ -121,7 +123,7 @@ function takeTransactions(
   options: ScriptOptions,
   settings: Map<string, string>,
 ): Pick<ProduceOptions, 'transactions'> {
-  const id = options.one('transactional-id') ?? settings.get('transactional.id')
+  const id = options.value('transactional-id') ?? settings.get('transactional.id')
   const durationMs = options.wholeNumber('transaction-duration-ms')
   if (id === undefined && durationMs === undefined) return {}
   if (durationMs !== undefined && durationMs <= 0)
@@ -156,7 +158,7 @@ interface Payload {
 
 function payloadOf(options: ScriptOptions): Payload {
   const recordSizeBytes = options.wholeNumber('record-size')
-  const file = options.one('payload-file')
+  const file = options.value('payload-file')
   const payloadOptions = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
   if (payloadOptions.filter(option => option !== undefined).length !== 1) {
     throw new UsageError(
@@ -165,7 +167,7 @@ function payloadOf(options: ScriptOptions): Payload {
   }
   if (recordSizeBytes !== undefined) return { options: { recordSizeBytes }, remove: () => {} }
   if (file !== undefined) {
-    const typed = options.one('payload-delimiter') ?? '\n'
+    const typed = options.value('payload-delimiter') ?? '\n'
     const payloadDelimiter = typed.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
     process.stdout.write(`Reading payloads from: ${resolve(file)}\n`)
     // The load generator leaves out empty values.
@@ -175,7 +177,7 @@ function payloadOf(options: ScriptOptions): Payload {
   }
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-payload-'))
   const payloadFile = join(directory, 'numbers')
-  const count = Math.min(Number(options.need('num-records')), monotonicMax)
+  const count = Math.min(Number(options.require('num-records')), monotonicMax)
   writeFileSync(payloadFile, Array.from({ length: count }, (_, at) => at).join('\n'))
   return { options: { payloadFile }, remove: () => rmSync(directory, { recursive: true }) }
 }

@@ -46,7 +46,8 @@ export class RecordSink {
 
   async send(record: OutgoingRecord): Promise<void> {
     this.#producer ??= await this.#open()
-    const partition = this.#partitionCount === null ? undefined : this.#sent++ % this.#partitionCount
+    const partition =
+      this.#partitionCount === null ? undefined : this.#sent++ % this.#partitionCount
     await this.#producer.send(record, partition)
     this.#linger ??= setTimeout(() => {
       this.#linger = null

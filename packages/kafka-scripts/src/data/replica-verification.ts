@@ -36,7 +36,8 @@ export const replicaVerification: Script = {
   },
   run: (options, context) =>
     withCluster(options, context, async client => {
-      const expression = options.one('topics-include') ?? options.one('topic-white-list') ?? '.*'
+      const expression =
+        options.value('topics-include') ?? options.value('topic-white-list') ?? '.*'
       const topics = await matchingTopics(client, expression, true)()
       if (topics.length === 0) throw new Error(`No topics found that match ${expression}.`)
       const partitions = await partitionsOf(client, topics, options.wholeNumber('time') ?? latest)
@@ -93,7 +94,7 @@ async function verify(
   const brokers = [...new Set(partitions.flatMap(({ replicas }) => replicas))]
   let reportMs = performance.now() + intervalMs
   while (!stop.isStopped) {
-    const fetched = await stop.orDone(
+    const fetched = await stop.race(
       Promise.all(brokers.map(broker => fetchReplicas(client, broker, partitions, maxBytes))),
     )
     if (fetched === 'stopped') return
@@ -114,7 +115,7 @@ async function verify(
         `${timeText()}: max lag is ${worst.lag} for partition ${worst.name} at offset ${worst.offset} among ${partitions.length} partitions\n`,
       )
     }
-    if (!hasAdvanced) await stop.orDone(sleep(Math.min(backoffMs, intervalMs)))
+    if (!hasAdvanced) await stop.race(sleep(Math.min(backoffMs, intervalMs)))
   }
 }
 

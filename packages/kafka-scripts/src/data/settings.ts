@@ -19,7 +19,7 @@ export function settingsOf(
   options: ScriptOptions,
   names: { readonly files: readonly string[]; readonly lines: readonly string[] },
 ): Map<string, string> {
-  const fromFiles = names.files.flatMap(name => [...clientSettings(options.one(name))])
+  const fromFiles = names.files.flatMap(name => [...clientSettings(options.value(name))])
   const typed = names.lines.flatMap(name => options.all(name).map(settingOf))
   return new Map([...fromFiles, ...typed])
 }

@@ -4,7 +4,7 @@ import type { Script } from '../script.ts'
 /** A stub for Kafka's share group test and performance tools. It fails without parsing options. */
 export const shareTestTool: Script = {
   purpose: "This tool is not supported. Apache Kafka's version works with Trimaran.",
-  takesAnything: true,
+  skipsParsing: true,
   options: {},
   run: async (_, { name }) => {
     throw new CliError(

@@ -28,10 +28,10 @@ export const simpleConsumerShell: Script = {
     'max-wait-ms': noEffect(single('It applies only to the Java client.')),
   },
   run: async (options, context) => {
-    const topic = options.need('topic')
+    const topic = options.require('topic')
     const partition = options.wholeNumber('partition') ?? 0
     const format = await formatterFor(
-      options.one('formatter') ?? 'DefaultMessageFormatter',
+      options.value('formatter') ?? 'DefaultMessageFormatter',
       settingsOf(options, { files: [], lines: ['property'] }),
     )
     let left = options.limit('max-messages')
@@ -50,7 +50,7 @@ export const simpleConsumerShell: Script = {
       reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
       const stop = stopSignal()
       while (left > 0) {
-        const polled = await stop.orDone(reader.poll())
+        const polled = await stop.race(reader.poll())
         if (polled === 'stopped') break
         const records = polled.slice(0, left)
         left -= records.length

@@ -46,14 +46,14 @@ export const verifiableConsumer: Script = {
     'assignment-strategy': single("The class name of one of Kafka's built-in assignors."),
   },
   run: async (options, context) => {
-    const topic = options.need('topic')
-    const groupId = options.need('group-id')
+    const topic = options.require('topic')
+    const groupId = options.require('group-id')
     const settings = settingsOf(options, {
       files: ['consumer.config', 'command-config'],
       lines: [],
     })
     for (const [option, name] of Object.entries(settingOptions)) {
-      const value = options.one(option)
+      const value = options.value(option)
       if (value !== undefined) settings.set(name, value)
     }
     warnUnsupported(settings, groupSettings)
@@ -76,7 +76,7 @@ export const verifiableConsumer: Script = {
     })
     try {
       printEvent('startup_complete')
-      await stop.orDone(waitForBroker(client, Infinity))
+      await stop.race(waitForBroker(client, Infinity))
       await consume(subscription, options, stop)
     } finally {
       await subscription.close()

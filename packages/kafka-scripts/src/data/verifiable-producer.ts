@@ -27,12 +27,12 @@ export const verifiableProducer: Script = {
     'repeating-keys': single('Use keys that cycle from 0 up to this number, exclusive.'),
   },
   run: async (options, context) => {
-    const topic = options.need('topic')
+    const topic = options.require('topic')
     const settings = settingsOf(options, {
       files: ['producer.config', 'command-config'],
       lines: [],
     })
-    const acks = options.one('acks')
+    const acks = options.value('acks')
     if (acks !== undefined) settings.set('acks', acks)
     const client = new ClusterClient({
       ...(await clusterFor(options, context, settings)),
@@ -51,7 +51,7 @@ export const verifiableProducer: Script = {
       printEvent('startup_complete')
       await sendNumbers(options, { throughput, stop }, async record => {
         counts.sent++
-        await stop.orDone(sink.send(record))
+        await stop.race(sink.send(record))
       })
     } finally {
       await sink.flush()
@@ -80,7 +80,7 @@ async function sendNumbers(
   const startMs = performance.now()
   for (let number = 0; number < limit && !stop.isStopped; number++) {
     const aheadMs = throughput <= 0 ? 0 : (number * 1000) / throughput - performance.now() + startMs
-    if (aheadMs > 1) await stop.orDone(sleep(aheadMs))
+    if (aheadMs > 1) await stop.race(sleep(aheadMs))
     else if (number % recordsPerYield === 0) await yieldToOthers()
     await send({
       key: keyCount === undefined ? null : Buffer.from(String(number % keyCount)),

@@ -65,7 +65,7 @@ function scriptOf(program: JavaProgram, purpose: string, usage: string): Script 
   return {
     purpose,
     options: {},
-    takesAnything: true,
+    skipsParsing: true,
     run: async (_, context) => {
       if (isHelpFlag(context.args[0])) return printHelp(purpose, `${context.name}.sh ${usage}`)
       const isDaemon = context.args[0] === '-daemon'
@@ -105,7 +105,7 @@ const trogdorUsage = `trogdor.sh ${[...trogdorActions.keys()].join('|')} [option
 export const trogdor: Script = {
   purpose: "Starts a part of Apache's Trogdor, which runs workloads against a cluster.",
   options: {},
-  takesAnything: true,
+  skipsParsing: true,
   run: async (_, context) => {
     const [action = 'help', ...args] = context.args
     if (isHelpFlag(action)) return printHelp(trogdor.purpose, trogdorUsage)

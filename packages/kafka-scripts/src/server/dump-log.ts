@@ -34,11 +34,11 @@ export const dumpLog: Script = {
       return value === undefined ? [] : [[key, value] as const]
     })
     const [keyDecoderClass, valueDecoderClass] = [
-      options.one('key-decoder-class'),
-      options.one('value-decoder-class'),
+      options.value('key-decoder-class'),
+      options.value('value-decoder-class'),
     ]
     return dumpLogScript({
-      files: options.need('files').split(','),
+      files: options.require('files').split(','),
       printDataLog: options.has('print-data-log'),
       deepIteration: options.has('deep-iteration'),
       verifyIndexOnly: options.has('verify-index-only'),

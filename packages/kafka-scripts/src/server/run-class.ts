@@ -93,7 +93,7 @@ function programOf(className: string, context: ScriptContext): JavaProgram {
  */
 export const runClass: Script = {
   purpose: 'Runs a Kafka tool by its class name: kafka-run-class.sh kafka.tools.GetOffsetShell …',
-  takesAnything: true,
+  skipsParsing: true,
   options: {},
   run: async (_, context) => {
     if (context.args[0] === '--help') {

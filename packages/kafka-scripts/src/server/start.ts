@@ -63,7 +63,7 @@ export const serverStart: Script = {
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, given, logs, hasMet: usesDiscovery })
+    await runInForeground({ file, overrides, given, logs, usesDiscovery: usesDiscovery })
     return 0
   },
 }
@@ -131,7 +131,7 @@ interface Foreground {
   readonly given: ReadonlyMap<string, string>
   readonly logs: string
   /** True if the node discovers its peers through a real ZooKeeper. */
-  readonly hasMet: boolean
+  readonly usesDiscovery: boolean
 }
 
 async function runInForeground({
@@ -139,14 +139,18 @@ async function runInForeground({
   overrides,
   given,
   logs,
-  hasMet: usesDiscovery,
+  usesDiscovery: usesDiscovery,
 }: Foreground): Promise<void> {
   const peerSettings = usesDiscovery ? {} : await localPeerSettings(given)
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
     // `localPeerSettings` has already used zookeeper.connect, so the node must not connect to it.
-    overrides: { ...peerSettings, ...overrides, ...(!usesDiscovery && { 'zookeeper.connect': '' }) },
+    overrides: {
+      ...peerSettings,
+      ...overrides,
+      ...(!usesDiscovery && { 'zookeeper.connect': '' }),
+    },
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),

@@ -18,7 +18,7 @@ export const serverStop: Script = {
     'process-role': single('Only nodes with this role: broker or controller.'),
   },
   run: async options => {
-    const role = options.one('process-role')
+    const role = options.value('process-role')
     const id = options.wholeNumber('node-id')
     const selected = runningNodes().filter(
       node =>

@@ -19,10 +19,10 @@ const quorumOptions = ['standalone', 'no-initial-controllers', 'initial-controll
 const commands = {
   'random-uuid': {},
   format: {
-    needs: ['config', 'cluster-id'],
-    takes: ['ignore-formatted', ...quorumOptions, 'release-version', 'feature', 'add-scram'],
+    required: ['config', 'cluster-id'],
+    optional: ['ignore-formatted', ...quorumOptions, 'release-version', 'feature', 'add-scram'],
   },
-  info: { needs: ['config'] },
+  info: { required: ['config'] },
 }
 
 /** kafka-storage.sh generates cluster ids and formats data directories. */
@@ -39,9 +39,15 @@ export const storage: Script = {
     },
     standalone: { ...flag('The node is the only voter of a new quorum.'), letter: 's' },
     'no-initial-controllers': { ...flag('The node joins a quorum.'), letter: 'N' },
-    'initial-controllers': { ...single('The initial voters: id@host:port:directory,…'), letter: 'I' },
+    'initial-controllers': {
+      ...single('The initial voters: id@host:port:directory,…'),
+      letter: 'I',
+    },
     'release-version': { ...noEffect(single('There is only one metadata version.')), letter: 'r' },
-    feature: { ...noEffect(repeatable('Features are finalized when the cluster starts.')), letter: 'f' },
+    feature: {
+      ...noEffect(repeatable('Features are finalized when the cluster starts.')),
+      letter: 'f',
+    },
     'add-scram': {
       ...repeatable('An initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…].'),
       letter: 'S',
@@ -58,7 +64,7 @@ export const storage: Script = {
 
 function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
   // An init container that formats the directory may not have the node's secrets.
-  return new StaticResolver(parseProperties(readText(options.need('config')))).properties(key =>
+  return new StaticResolver(parseProperties(readText(options.require('config')))).properties(key =>
     /^(?:log\.dirs?|(?:node|broker)\.id)$/.test(key),
   )
 }
@@ -66,7 +72,7 @@ function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
 function format(options: ScriptOptions): void {
   atMostOneOf(options, quorumOptions)
   const settings = settingsOf(options)
-  const clusterId = options.need('cluster-id')
+  const clusterId = options.require('cluster-id')
   const resolver = new StaticResolver(settings)
   const credentials = options
     .all('add-scram')
@@ -91,7 +97,7 @@ function format(options: ScriptOptions): void {
   mkdirSync(directory, { recursive: true })
   if (credentials.length > 0) saveCredentials(directory, credentials)
   claimDirectory(directory, { clusterId, nodeId }, systemRandom())
-  const controllers = options.one('initial-controllers')
+  const controllers = options.value('initial-controllers')
   if (controllers !== undefined)
     saveFormatArguments(directory, `--initial-controllers ${controllers}`)
   process.stdout.write(

@@ -6,7 +6,7 @@ import type { Script } from '../script.ts'
 const noOpScript = (purpose: string, text: string): Script => ({
   purpose,
   options: {},
-  takesAnything: true,
+  skipsParsing: true,
   run: async () => {
     process.stderr.write(`notice: ${text}\n`)
   },
@@ -26,7 +26,7 @@ export const zookeeperStop = noOpScript(
 const unsupportedScript = (name: string, advice: string): Script => ({
   purpose: `${name} is not part of Trimaran.`,
   options: {},
-  takesAnything: true,
+  skipsParsing: true,
   run: async () => {
     process.stderr.write(`${name} is a separate Java program and not part of Trimaran. ${advice}\n`)
     return 1

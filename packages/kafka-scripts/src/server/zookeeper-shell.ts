@@ -36,7 +36,7 @@ const readable = 'only ls and get of /brokers/ids, /brokers/topics and /controll
 export const zookeeperShell: Script = {
   purpose: `There is no ZooKeeper; ${readable}, using the cluster on this machine.`,
   options: {},
-  takesAnything: true,
+  skipsParsing: true,
   run: async (_, context) => {
     const at = context.args.findIndex(arg => !arg.startsWith('-') && !arg.includes(':'))
     const [command = '', path = '/'] = at < 0 ? [] : context.args.slice(at)
