@@ -54,9 +54,9 @@ export async function searchCluster(directory: string | undefined): Promise<Sear
   const state = readState(defaultDirectory)
   const local = state === null ? null : new LocalNodes(defaultDirectory, state)
   if (local !== null && isRunning(local)) return { cluster: local, warning: null }
-  const { cluster: containers, warning: warning } = await searchContainers()
+  const { cluster: containers, warning } = await searchContainers()
   const areContainersRunning = containers !== null && isRunning(containers)
-  return { cluster: areContainersRunning ? containers : (local ?? containers), warning: warning }
+  return { cluster: areContainersRunning ? containers : (local ?? containers), warning }
 }
 
 export async function searchContainers(): Promise<Search & { cluster: ComposeCluster | null }> {
@@ -91,7 +91,7 @@ export async function securityFor(
 }
 
 export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {
-  const { cluster, warning: warning } = await searchCluster(directory)
+  const { cluster, warning } = await searchCluster(directory)
   if (warning !== null) process.stderr.write(`${warning}\n`)
   if (cluster !== null) return cluster
   throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
@@ -114,7 +114,7 @@ export async function requireAnyCluster(
   const { commandLineProperties } = await import('./program/typed-properties.ts')
   const isListed = dir === undefined && commandLineProperties(options).has('bootstrap.servers')
   if ((bootstrapServer ?? context) === undefined && !isListed) {
-    const { cluster, warning: warning } = await searchCluster(dir)
+    const { cluster, warning } = await searchCluster(dir)
     if (warning !== null) process.stderr.write(`${warning}\n`)
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {

@@ -10,7 +10,7 @@ export type WalkStep =
       /** The complete batch, with a valid checksum. The buffer is reused by the next step. */
       readonly bytes: Buffer
     }
-  | { readonly kind: 'damage'; readonly position: number; readonly problem: string }
+  | { readonly kind: 'corrupt'; readonly position: number; readonly problem: string }
 
 /** Yields the valid batches and corrupt ranges of a segment, resuming after each corrupt range. */
 export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<WalkStep> {
@@ -34,7 +34,7 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
     const next = positionOfBatchAfter(file, { from: position, to: end, minOffset: 0 }) ?? end
     const problem = typeof header === 'string' ? header : mismatch(header)
     const invalidText = `${next - position} bytes are not a valid batch`
-    yield { kind: 'damage', position, problem: `${problem}; ${invalidText}` }
+    yield { kind: 'corrupt', position, problem: `${problem}; ${invalidText}` }
     position = next
   }
 }
@@ -49,7 +49,7 @@ function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
 }
 
 const outOfOrder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({
-  kind: 'damage',
+  kind: 'corrupt',
   position,
   problem: `the batch starts at offset ${header.baseOffset}, expected ${nextOffset} or higher`,
 })

@@ -165,7 +165,7 @@ function addSegment(path: string, sum: SegmentSum, run: DumpRun): void {
   try {
     sum.sizeBytes += file.sizeBytes
     for (const step of walkBatches(file, baseOffsetOf(path))) {
-      if (step.kind === 'damage') run.problem(path, step.position, step.problem)
+      if (step.kind === 'corrupt') run.problem(path, step.position, step.problem)
       else {
         sum.batchCount++
         sum.recordCount += step.header.recordCount

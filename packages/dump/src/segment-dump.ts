@@ -26,7 +26,7 @@ export async function dumpSegment(path: string, run: DumpRun): Promise<void> {
     run.put({ kind: 'file', path, sizeBytes: file.sizeBytes })
     for (const step of walkBatches(file, minOffsetOf(path))) {
       if (run.isDone) return
-      if (step.kind === 'damage') run.problem(path, step.position, step.problem)
+      if (step.kind === 'corrupt') run.problem(path, step.position, step.problem)
       else if (step.header.lastOffset >= fromOffset) {
         run.put(batchItem(step))
         if (isDeep) await dumpRecords(path, step, decoder, run)

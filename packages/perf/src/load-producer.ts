@@ -121,7 +121,7 @@ export class LoadProducer {
       nextSequence: 0,
       inFlight: 0,
       nodeId: -1,
-      again: [],
+      retryQueue: [],
     }))
   }
 
@@ -264,7 +264,7 @@ export class LoadProducer {
     if (batch === null) return null
     const sequence = state.nextSequence
     state.nextSequence = sequenceAfter(sequence, batch.recordCount)
-    return { state: state, batch, sequence, firstSentMs: nowMs }
+    return { state, batch, sequence, firstSentMs: nowMs }
   }
 
   #send(
@@ -284,7 +284,7 @@ export class LoadProducer {
     let bodyBytes = 0
     let from = 0
     let at = format.begin(head, slot.correlationId, batches.length)
-    for (const { state: state, batch, sequence } of batches) {
+    for (const { state, batch, sequence } of batches) {
       state.inFlight++
       state.nodeId = connection.nodeId
       at = format.beginPartition(head, at, state.partition, batch.sizeBytes)
@@ -323,7 +323,7 @@ export class LoadProducer {
     if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
       throw new ConnectionError('received a response with an unexpected correlation id')
     connection.inFlightSlots.shift()
-    const { batches: batches } = slot
+    const { batches } = slot
     const nowMs = performance.now()
     let resultCount = 0
     const throttleMs = this.#options.format.readResponse(
@@ -346,7 +346,7 @@ export class LoadProducer {
   }
 
   #onBatchResult(pending: PendingBatch, code: number, message: string | null, nowMs: number): void {
-    const { state: state, batch } = pending
+    const { state, batch } = pending
     state.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
       const { tally } = this.#host

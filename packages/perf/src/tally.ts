@@ -63,7 +63,7 @@ export class Tally {
       bytes: this.totalBytes,
       latencySumMs: this.#latencySumMs,
       latencyCount: this.#latencyCount,
-      maxLatencyMs: maxLatencyMs,
+      maxLatencyMs,
     }
   }
 

@@ -170,7 +170,7 @@ export class WorkerPool {
     this.#onAllSamples = () => {
       const now = {
         atMs: performance.now(),
-        ...totals(this.#threads.map(({ sample: sample }) => sample)),
+        ...totals(this.#threads.map(({ sample }) => sample)),
       }
       const latencyCount = now.latencyCount - last.latencyCount
       onProgress({

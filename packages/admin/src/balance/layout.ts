@@ -53,7 +53,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
   const ids = new Set([
     ...racks.keys(),
-    ...partitions.flatMap(({ currentReplicas: currentReplicas }) => currentReplicas),
+    ...partitions.flatMap(({ currentReplicas }) => currentReplicas),
   ])
   const brokers = [...ids]
     .toSorted((a, b) => a - b)

@@ -201,7 +201,7 @@ class Plan {
       const sameRackCount = this.#countReplicasInRack(this.#rackOf(id), entry, from)
       const cost = this.#loads.placementCost(id, entry)
       if (best === null || (sameRackCount - best.sameRackCount || cost - best.cost) < 0)
-        best = { id, sameRackCount: sameRackCount, cost: cost }
+        best = { id, sameRackCount, cost }
     }
     return best?.id ?? null
   }

@@ -95,7 +95,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
         seed,
         topics: names,
         progress,
-        print: print,
+        print,
       })
       requireFaults(scenario, stage)
       print(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)

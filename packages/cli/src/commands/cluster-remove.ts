@@ -159,7 +159,7 @@ async function cancel(
 
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
 async function planRemoval(
-  { client, ids, options, connectionFlags: connectionFlags, print }: Removal,
+  { client, ids, options, connectionFlags, print }: Removal,
   layout: Layout,
 ) {
   const voters = (await fetchVoters(client)).map(({ id }) => id)
@@ -219,7 +219,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
  * node.
  */
 async function drain(
-  { client, ids, options, connectionFlags: connectionFlags }: Removal,
+  { client, ids, options, connectionFlags }: Removal,
   { brokers }: Layout,
 ): Promise<number> {
   const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)

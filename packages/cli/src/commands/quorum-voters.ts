@@ -40,7 +40,7 @@ export async function add(options: AddOptions): Promise<void> {
         `The address of node ${options.id} is unknown. Specify its controller listener with --controller host:port.`,
       )
     }
-    await addVoter(client, { ...observer, address: address }, options.timeout)
+    await addVoter(client, { ...observer, address }, options.timeout)
     const voters = [...quorum.voters.map(({ id }) => id), options.id].toSorted((a, b) => a - b)
     printResult(options, observer.directoryId, voters, `Node ${options.id} is now a voter`)
   })

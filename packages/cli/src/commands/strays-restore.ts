@@ -186,9 +186,7 @@ async function executePlans(
       // A record is counted only in the first log that contains it, so keep all folders if any
       // record is past retention.
       if (totalCounts([plan]).pastRetention > 0) continue
-      for (const folder of plan.comparisons
-        .filter(isComplete)
-        .flatMap(({ log: log }) => log.folders)) {
+      for (const folder of plan.comparisons.filter(isComplete).flatMap(({ log }) => log.folders)) {
         markRestored(folder)
         done.push(folder)
       }
@@ -217,8 +215,8 @@ async function refreshPlan(
   const reader = new TargetReader(client, target)
   const range = (await reader.ranges([partition]))(partition)
   if (range.endOffset === plan.range.endOffset) return plan
-  const logs = comparisons.map(({ log: log }) => log)
-  return planFor(reader, { partition, range, logs: logs }, options, () => {})
+  const logs = comparisons.map(({ log }) => log)
+  return planFor(reader, { partition, range, logs }, options, () => {})
 }
 
 const progressIntervalMs = 2000

@@ -129,7 +129,7 @@ function parseSubject(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(reading: ClusterReport, { args: args, sinceMs, event }: WhyQuery) {
+function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery) {
   const { story, verdict } = reading
   const about = parseSubject(args, reading)
   if (event !== undefined && story.find(event) === undefined)

@@ -159,7 +159,7 @@ class Pass {
     const counted = new Uint32Array(stored.length)
     let current: LogComparison | null = null
     for (const candidate of this.#candidates()) {
-      const { comparison: comparison, status } = candidate
+      const { comparison, status } = candidate
       if (comparison !== current) seen.fill(0)
       current = comparison
       const index = this.#contents.indexOf(candidate.content)
@@ -197,8 +197,8 @@ class Pass {
         const status = record.offset < startOffset ? 'deleted' : decided
         yield {
           ...digests,
-          comparison: comparison,
-          index: index,
+          comparison,
+          index,
           timestampMs: record.timestampMs,
           status,
         }
@@ -234,7 +234,7 @@ class NewestValues {
   }
 
   /** Within one log, the later record is newer. Across logs, timestamps decide. */
-  offer({ key, content, timestampMs, status, comparison: comparison }: Candidate): void {
+  offer({ key, content, timestampMs, status, comparison }: Candidate): void {
     if (key === null || status !== 'committed') return
     const index = this.#keys.indexOf(key)
     const isOlder = timestampMs < (this.#timestampsMs[index] as number)

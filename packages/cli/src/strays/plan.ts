@@ -20,11 +20,7 @@ export type Progress = () => void
 
 export async function planFor(
   reader: TargetReader,
-  {
-    partition,
-    range,
-    logs: logs,
-  }: { partition: number; range: Range; logs: readonly QuarantinedLog[] },
+  { partition, range, logs }: { partition: number; range: Range; logs: readonly QuarantinedLog[] },
   options: PlanOptions,
   onRecord: Progress,
 ): Promise<Plan> {
@@ -62,12 +58,12 @@ export async function planFor(
     readPartition: () => reader.read(partition, { ...range, startOffset }),
     onRecord,
   })
-  return { target, partition, range, comparisons: comparisons }
+  return { target, partition, range, comparisons }
 }
 
 export function totalCounts(plans: readonly Plan[]): RecordCounts {
   const sum = emptyCounts()
-  for (const { comparisons: comparisons } of plans) {
+  for (const { comparisons } of plans) {
     for (const key of Object.keys(sum) as (keyof RecordCounts)[]) {
       const perLog = comparisons.map(({ counts }) => counts[key])
       const isPerLog = key === 'aborted' || key === 'open' || key === 'deleted'

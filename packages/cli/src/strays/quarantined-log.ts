@@ -52,7 +52,7 @@ export class QuarantinedLog {
     const open = new Map<number, TransactionOutcome>()
     const firstOffset = this.metadata.firstOffset ?? 0
     for (const step of this.#steps()) {
-      if (step.kind === 'damage') open.clear()
+      if (step.kind === 'corrupt') open.clear()
       else if (step.header.isControl) open.delete(step.header.producerId)
       else {
         const { producerId, isTransactional } = step.header
@@ -89,7 +89,7 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
   const sum = { recordCount: 0, corruptRangeCount: 0, batchBytesMax: 0 }
   let compression: Compression = 'none'
   for (const step of steps) {
-    if (step.kind === 'damage') {
+    if (step.kind === 'corrupt') {
       sum.corruptRangeCount++
       // The corrupt range may hide an abort marker, so a later marker cannot be applied to earlier
       // records.

@@ -68,12 +68,10 @@ async function call<T = Item>(method: string, path: string, body?: object): Prom
   if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
     throw new CliError("This command is part of Trimaran's Helm chart and runs only in its pods.")
   for (let attempt = 1; ; attempt++) {
-    const { status, responseBody: responseBody } = await send(method, path, body).catch(
-      (error: Error) => ({
-        status: 0,
-        responseBody: error.message,
-      }),
-    )
+    const { status, responseBody } = await send(method, path, body).catch((error: Error) => ({
+      status: 0,
+      responseBody: error.message,
+    }))
     if (status >= 200 && status < 300) return JSON.parse(responseBody) as T
     if (status === 404 && method !== 'POST') return null
     const isTransient = [0, 401, 403, 429].includes(status) || status >= 500

@@ -47,10 +47,7 @@ export function resetStrategy(options: ScriptOptions): ResetStrategy {
 export async function resetOffsets(
   client: ClusterClient,
   groupIds: readonly string[],
-  {
-    options,
-    strategy: strategy,
-  }: { readonly options: ScriptOptions; readonly strategy: ResetStrategy },
+  { options, strategy }: { readonly options: ScriptOptions; readonly strategy: ResetStrategy },
 ): Promise<void> {
   if (!options.has('execute') && !options.has('dry-run'))
     process.stderr.write(

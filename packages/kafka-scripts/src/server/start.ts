@@ -63,7 +63,7 @@ export const serverStart: Script = {
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, given, logs, usesDiscovery: usesDiscovery })
+    await runInForeground({ file, overrides, given, logs, usesDiscovery })
     return 0
   },
 }
@@ -139,7 +139,7 @@ async function runInForeground({
   overrides,
   given,
   logs,
-  usesDiscovery: usesDiscovery,
+  usesDiscovery,
 }: Foreground): Promise<void> {
   const peerSettings = usesDiscovery ? {} : await localPeerSettings(given)
   const { runNode } = await import('@trimaran/server/run-node')
