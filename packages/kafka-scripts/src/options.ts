@@ -30,7 +30,8 @@ export const repeatable = (help: string): ScriptOption => ({ arity: 'repeatable'
 export const optional = (help: string): ScriptOption => ({ arity: 'optional', help })
 export const hosts = (help: string): ScriptOption => ({ arity: 'single', help, isHosts: true })
 /**
- * Marks an option that is accepted only for compatibility: `noEffect(single('There is one thread.'))`.
+ * Marks an option that is accepted only for compatibility:
+ * `noEffect(single('There is one thread.'))`.
  */
 export const noEffect = (option: ScriptOption): ScriptOption => ({ ...option, hasNoEffect: true })
 
