@@ -244,9 +244,9 @@ describe('TLS keystores', () => {
   test.runIf(isRoot)('that only root can read remain usable after privileges are dropped', () => {
     const path = file('own/store.pem', 'bytes')
     const program = `
-      import { keepingStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'
+      import { withCachedStores } from '${new URL('../src/image/certificates.ts', import.meta.url)}'
       import { readStoreFile } from '${new URL('../../security/src/store-files.ts', import.meta.url)}'
-      const [notice] = await keepingStores(new Map([['ssl.keystore.location', '${path}']]), () => process.setuid(1001))
+      const [notice] = await withCachedStores(new Map([['ssl.keystore.location', '${path}']]), () => process.setuid(1001))
       console.log(notice.fields.files.length, String(await readStoreFile({ key: '', value: '${path}' })))`
     expect(
       execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' }),
