@@ -1,4 +1,7 @@
-/** Draft events. Records of one change that differ only by partition are merged into one event. */
+/**
+ * Events under construction. Metadata records of one controller decision that differ only by
+ * partition are merged into one event.
+ */
 import type {
   About,
   Asked,
@@ -23,7 +26,10 @@ const textLengthMax = 255
 export const cut = <T extends string | null>(text: T): T | string =>
   text === null || text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}…`
 
-/** A draft's cause: another draft of the same change, or the motive in the entry's stamp. */
+/**
+ * What caused a draft: another draft of the same change, or the cause that the controller recorded
+ * in the metadata entry.
+ */
 export type Origin = Draft | Motive
 
 export class Draft<K extends Kind = Kind> {
@@ -51,7 +57,9 @@ export class Draft<K extends Kind = Kind> {
     if (partition !== undefined) partitions.push(partition)
   }
 
-  /** Adds `nodes` to `about`, and returns their union with `list`. */
+  /**
+   * Adds `nodes` to the nodes that the event is about, and returns the union of `nodes` and `list`.
+   */
   withNodes(list: readonly NodeId[], nodes: readonly NodeId[]): readonly NodeId[] {
     this.nodes = union(this.nodes, nodes)
     return union(list, nodes)

@@ -132,7 +132,7 @@ function electionRule(
   if (isComplete && (record.isr ?? isr).length > 1) return 'isr'
   if (isComplete && isr.includes(leader)) return 'isr'
   if (elr?.includes(leader) === true) return 'elr'
-  // After a lost disk the partition is `recovering` already, and only an unclean election gives it
+  // After a lost disk the partition is already `recovering`, and only an unclean election gives it
   // a leader.
   if (recovering) return 'outOfSync'
   // A recovery election may also choose a replica that was out of sync.

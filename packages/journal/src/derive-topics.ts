@@ -18,8 +18,8 @@ import {
 import { cut, type Draft, type Drafts } from './derive-drafts.ts'
 
 /**
- * More than a topic has keys. A broker can have any number, because keys can include listener
- * names.
+ * The most config changes that one event lists. A topic has fewer config keys than this, but a
+ * broker can have any number, because keys can include listener names.
  */
 const changesMax = 100
 

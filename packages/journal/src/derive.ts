@@ -11,7 +11,10 @@ import { derivePartitionChange } from './derive-partitions.ts'
 import { deriveSecurity } from './derive-security.ts'
 import { TopicChanges } from './derive-topics.ts'
 
-/** The records of one decision of the controller, which may take several entries. */
+/**
+ * The records of one controller decision, which may span several metadata log entries. Each entry
+ * starts with a stamp, a header record with the entry's time, epoch and causes.
+ */
 interface Change {
   readonly stamp: Stamp
   readonly drafts: Drafts

@@ -1,20 +1,23 @@
 /**
- * Folds repeats of a local event into one, so that a flapping link or an unstable group cannot
- * flood the journal.
+ * Rules for merging repeats of a local event into one, so that a flapping link or an unstable group
+ * cannot flood the journal.
  */
 import type { About, ClusterEvent, Cost, EventKind, PartitionRange } from '@trimaran/common'
 
 export interface Folding {
   /** Events with the same key are repeats of each other. */
   readonly key: string
-  /** This many repeats per window are separate events. The last one absorbs the rest. */
+  /**
+   * This many repeats per window are recorded as separate events. Further repeats are merged into
+   * the last of them.
+   */
   readonly apartCount: number
   readonly windowMs: number
 }
 
 const minuteMs = 60_000
 const usual = { apartCount: 5, windowMs: minuteMs }
-/** One cause may affect thousands of partitions, which are folded into one event per topic. */
+/** One cause may affect thousands of partitions, which are merged into one event per topic. */
 const foldAll = { apartCount: 1, windowMs: minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
@@ -38,8 +41,8 @@ export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding 
 }
 
 /**
- * Each repeat rewrites the whole event, so thousands of scattered partitions are split into several
- * events.
+ * The most partition ranges in a merged event. Each repeat rewrites the whole event, so thousands
+ * of scattered partitions are split into several events.
  */
 const runsMax = 64
 

@@ -165,7 +165,9 @@ function topicOf(event: ClusterEvent, name: string): TopicPartitions | undefined
   return index.get(name)
 }
 
-/** True if the event is about the first partition that `wanted` names, or about its whole topic. */
+/**
+ * True if the event is about the first partition that `wanted` names, or about its entire topic.
+ */
 function hasPartition(event: ClusterEvent, wanted: About): boolean {
   const { name = '', partitions } = wanted.topics?.[0] ?? {}
   const partition = partitions?.[0]?.[0] ?? 0

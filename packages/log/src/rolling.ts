@@ -52,7 +52,8 @@ function isTooOld(
 }
 
 /**
- * Compaction skips the active segment, so a compacted log seals it within `max.compaction.lag.ms`.
+ * Returns the maximum age of the active segment. Compaction skips that segment, so a compacted log
+ * rolls it within `max.compaction.lag.ms`.
  */
 const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig): number =>
   cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs

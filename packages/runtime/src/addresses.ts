@@ -8,7 +8,10 @@ export interface BindAddress extends HostPort {
   readonly extraHost?: string
   /** `0.0.0.0` excludes IPv6, because another listener has this port on an IPv6 address. */
   readonly isIpv4Only?: boolean
-  /** The port is only a default, so the node still starts if it is in use. */
+  /**
+   * The port is only a default and not explicitly configured, so the node still starts if it is in
+   * use.
+   */
   readonly isSpare?: boolean
 }
 

@@ -539,8 +539,8 @@ export class ClusterNode {
   }
 
   /**
-   * Fails pending requests to the peer, then notifies Raft, and then the controller, which fences
-   * the broker.
+   * Handles a lost connection to a peer. Fails pending requests to it, then notifies Raft, and
+   * finally the controller, which fences the broker.
    */
   #peerGone(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)

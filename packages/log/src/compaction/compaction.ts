@@ -83,8 +83,8 @@ export function compactionLimits(
 }
 
 /**
- * The first `count` segments are compacted. The records below `dirtyFrom` have been compacted
- * before.
+ * The first `count` segments will be compacted. The records below `dirtyFrom` were compacted by an
+ * earlier pass.
  */
 interface CompactionPlan {
   readonly count: number

@@ -92,8 +92,8 @@ export interface NewLog extends LogIdentity {
 }
 
 /**
- * The view of a PartitionLog that its components get. The values change, so components must not
- * cache them.
+ * The part of a PartitionLog that its segments, flusher and other components can access. The values
+ * change, so components must not cache them.
  */
 export interface LogOwner extends NewLog {
   readonly isClosed: boolean

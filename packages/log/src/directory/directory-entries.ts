@@ -58,7 +58,7 @@ function hasRecords(disk: ServingDisk, directory: string): boolean {
   })
 }
 
-/** The Disk port has no stat call, but `open` fails on anything other than a file. */
+/** The Disk interface has no stat call, but `open` fails on anything other than a file. */
 function isFile(disk: ServingDisk, path: string): boolean {
   try {
     disk.open(path).close()

@@ -96,7 +96,7 @@ class TopicFolders {
     this.#listed = listed
   }
 
-  /** Returns the copies. */
+  /** Restores the names of renamed folders, and returns the folders that are copies. */
   resolve(knownCopies: ReadonlySet<string>): Folder[] {
     const missing = new Map(this.#listed.map(log => [usualName(log), log]))
     const originals: Folder[] = []
@@ -109,7 +109,8 @@ class TopicFolders {
     const topicNames = new Set<string | null>(this.#listed.map(log => log.topicName))
     if (topicNames.size === 0) topicNames.add(this.#likeliestTopicName(knownCopies))
     for (const log of missing.values()) this.#restoreName(log, unlisted)
-    // An unlisted partition of the right topic may have been brought from another node.
+    // An unlisted partition of the right topic may have been moved here from another node. It is a
+    // copy only if its records match those of a listed partition.
     const isOfSibling = (folder: Folder): boolean =>
       this.#previous.isInventoryComplete &&
       originals.some(original => this.#files(original).continues(this.#files(folder)))

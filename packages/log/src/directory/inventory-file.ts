@@ -34,7 +34,9 @@ export interface ListedLog extends ListedName {
   readonly loss?: KnownLoss | undefined
 }
 
-/** Which broker incarnation wrote the inventory, and whether it shut down cleanly. */
+/**
+ * The inventory header: which broker incarnation wrote the file, and whether it shut down cleanly.
+ */
 export interface Stamp {
   readonly brokerEpoch: BrokerEpoch
   readonly isClosed: boolean
@@ -89,7 +91,7 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
 }
 
 /**
- * Applies one line to `logs`. Returns the stamp if it is a stamp line. Unknown line types are
+ * Applies one line to `logs`. Returns the header if it is a header line. Unknown line types are
  * skipped.
  */
 function applyLine(line: string, logs: Map<string, ListedLog>): Stamp | null {

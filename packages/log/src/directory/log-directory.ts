@@ -132,8 +132,8 @@ export class LogDirectory {
       this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
     this.namedLosses = nameLosses(brokerEpoch, incomplete)
-    // Otherwise the next startup would trust an older release's incarnation marker and ignore the
-    // inventory.
+    // Remove the incarnation marker. Otherwise the next startup would trust an older release's
+    // marker and ignore the inventory.
     if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
     if (previous.possiblyWritten !== null) this.#inventory.resumeTracking(previous.possiblyWritten)
     this.#recordOpening(brokerEpoch)
@@ -197,7 +197,10 @@ export class LogDirectory {
     })
   }
 
-  /** Call it after a failed write, because the page cache may then differ from the device. */
+  /**
+   * Removes the incarnation marker, so that the next startup assumes data loss. Call this after a
+   * failed write, because the page cache may then differ from the device.
+   */
   distrustPageCache(): void {
     tryRemoveIncarnationMarker(this.#disk, this.directory)
   }

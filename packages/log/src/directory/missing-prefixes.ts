@@ -120,7 +120,8 @@ export class MissingPrefixes {
   dropDeleted(log: PartitionLog, toOffset: Offset): void {
     if (toOffset <= log.logStartOffset) return
     const fromOffset = this.of(log)?.fromOffset ?? log.logStartOffset
-    // Write the marker first, or after a crash the deletion would be mistaken for retention.
+    // Write the marker first. Otherwise, after a crash, the deletion would be mistaken for
+    // retention.
     this.#store(log, { fromOffset, toOffset, isNew: true })
     log.incrementLogStartOffset(toOffset)
     log.enforceRetention(toOffset, this.#context.clock.wallMs())

@@ -20,8 +20,8 @@ import type { ListedLog } from './inventory-file.ts'
  * name, and records that only the original has are reported as lost until `trimaran strays restore`
  * appends them.
  *
- * At that point the inventory has only the copy's name. The correct name remains in the
- * checkpoints.
+ * In a directory affected by that bug, the inventory has only the copy's name, and the checkpoints
+ * still have the correct name.
  */
 export function repairMistakenFolders(context: LogContext, previous: PreviousRun): void {
   const { disk } = context
@@ -64,7 +64,10 @@ const pathOf = (
   log: Pick<ListedLog, 'topicName' | 'partition'>,
 ): string => `${directory}/${partitionDirectoryName(log.topicName, log.partition)}`
 
-/** False for an outdated copy that merely has the name of a topic that was just deleted. */
+/**
+ * True if the folder at `path` is the original, already renamed back. False for an outdated copy
+ * that merely has the name of a topic that was just deleted.
+ */
 const isPutBack = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
   disk.exists(`${path}/${strayNoteFileName}`) ||
   new LogFiles(disk, path).endOffset() > served.endOffset()

@@ -19,7 +19,10 @@ export interface TruncationOptions {
   /** Records below this offset were deleted intentionally, so they need not be kept. */
   readonly leaderLogStartOffset: Offset
   readonly highWatermark: Offset
-  /** The first two become `tail` if none of the removed records is below the high watermark. */
+  /**
+   * Why the records are quarantined; see `StrayReason`. `cut` and `uncleanElection` are stored as
+   * `tail` if none of the removed records is below the high watermark.
+   */
   readonly reason: 'cut' | 'uncleanElection' | 'outdated'
   /**
    * The leader has lost some of these records, so they are never classified as `tail`, which
@@ -116,7 +119,7 @@ export class KeptTail {
     return isSame && this.#status !== 'over' && this.#isOfThisLog ? this.#status : 'outdated'
   }
 
-  /** Removes the folder, unless the truncation has already happened. */
+  /** Cancels the quarantine and removes its folder, unless the truncation has already happened. */
   abandon(): void {
     const wasCopying = this.#status === 'copying'
     if (this.#status === 'over') return

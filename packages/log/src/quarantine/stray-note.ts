@@ -40,13 +40,15 @@ const reasons = [
 ] as const
 
 /**
- * The content of `stray.json`, which describes the records in a stray folder. Null means unknown.
+ * The content of `stray.json`: metadata that describes the records in a stray folder. Null means
+ * unknown. The field names are a stored format.
  */
 export interface StrayNote {
   readonly reason: StrayReason
   readonly topic: string
   readonly topicId: TopicId | null
   readonly partition: number
+  /** When the records were quarantined. */
   readonly setAsideAtMs: number | null
   /**
    * The first segment may have records below this offset. Retention or DeleteRecords had deleted
@@ -55,7 +57,7 @@ export interface StrayNote {
   readonly firstOffset: Offset | null
   readonly endOffset: Offset | null
   /**
-   * The log end offset after the truncation. The partition has reused the later offsets for other
+   * The offset to which the log was truncated. The partition has reused the later offsets for other
    * records.
    */
   readonly cutToOffset: Offset | null

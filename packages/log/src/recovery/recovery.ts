@@ -47,7 +47,9 @@ export interface LogCheckpoints {
    * up.
    */
   readonly isAllWritten: boolean
-  /** True after a clean shutdown. Checkpoints and snapshots are then tried before a scan. */
+  /**
+   * True after a clean shutdown, in which case checkpoints and snapshots are tried before a scan.
+   */
   readonly isClean: boolean
   /** True if a complete inventory lists the log. */
   readonly isListed: boolean

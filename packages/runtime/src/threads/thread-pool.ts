@@ -8,7 +8,8 @@ export interface ThreadPoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly logEvent: LogEvent
   /**
-   * Called repeatedly, because the setting can change. With 0, every job runs on the event loop.
+   * Returns the maximum number of worker threads. It is called repeatedly, because the config is
+   * dynamic. If it returns 0, every job runs on the event loop.
    */
   readonly threadCountMax: () => number
   /** Lets tests supply their own jobs and a shorter idle timeout. */
@@ -24,8 +25,8 @@ const restartMs = 10_000
  */
 const messagesPerThread = 2
 /**
- * A message is full at this size, which is about 2 ms of work. Its first job has to wait for its
- * last.
+ * A message is full at this size, which is about 2 ms of work. Results are returned together, so a
+ * larger message would delay its first job.
  */
 const messageBytes = 256 * 1024
 
@@ -90,7 +91,7 @@ export class ThreadPool implements Threads {
     return this.#options.clock.monotonicMs()
   }
 
-  /** Starts a thread if one is missing. */
+  /** Returns the threads that should receive jobs, and starts another if there are too few. */
   #threadsInUse(wantedCount: number): readonly JobThread[] {
     if (wantedCount === 0) return []
     const count = Math.min(wantedCount, this.#options.threadCountMax())

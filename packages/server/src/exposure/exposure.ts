@@ -81,7 +81,8 @@ export function logExposure({ isSecured, sockets, findings }: Exposure, logEvent
     const where = { listener: name, address: addresses.join(', '), ...(note && { note }) }
     for (const service of services) logEvent('info', 'listener exposure', { ...where, ...service })
   }
-  // A node without security settings is open by intent, and the lines above already say so.
+  // A node without security settings is open intentionally, and the lines above already report
+  // that.
   if (!isSecured) return
   for (const { severity, message, details } of findings)
     logEvent(severity === 'info' ? 'info' : 'warn', message, details)

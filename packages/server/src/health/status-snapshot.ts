@@ -71,7 +71,8 @@ function nodeOf(
 }
 
 function topicsOf(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSnapshot[] {
-  // Each replica reports the minimum capped at its replication factor, and a stale node an old one.
+  // Each replica reports min.insync.replicas capped at its replication factor, and a node with
+  // stale metadata reports an outdated value.
   const minimums = new Map<string, number>()
   for (const { partitions } of statuses.toSorted((a, b) => a.metadataOffset - b.metadataOffset)) {
     const own = new Map<string, number>()

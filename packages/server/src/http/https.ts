@@ -1,6 +1,7 @@
 /**
  * TLS for the HTTP port. The port also accepts plaintext connections, so that health probes and
- * local tools need no trust store. The gate decides which requests those may carry.
+ * local tools need no trust store. `authorizeRequest` decides which requests are allowed in
+ * plaintext.
  */
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'

@@ -15,7 +15,9 @@ import { causeOf } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'
 
-/** The version and settings of a start, which the next start compares with its own. */
+/**
+ * The version and settings with which a node started. The next startup compares them with its own.
+ */
 export interface StartRecord {
   readonly version: string
   readonly settings: Readonly<Record<string, string>>

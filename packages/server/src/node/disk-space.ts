@@ -192,7 +192,9 @@ export class DiskSpace implements DiskCapacity {
     this.stop()
   }
 
-  /** Writes that are waiting for free space get one last attempt, because shutdown cannot wait. */
+  /**
+   * Gives writes that are waiting for free space one last attempt, because shutdown cannot wait.
+   */
   stop(): void {
     this.#isStopping = true
     for (const wake of this.#stopWaiters) wake()

@@ -12,8 +12,8 @@ interface RunningNode {
 
 /**
  * Sends the configured initial users and ACLs to the controller. The first controller of a new
- * cluster records its own. This covers existing clusters that add the settings later, and settings
- * that only some nodes have.
+ * cluster records those in its own configuration. This function covers existing clusters that add
+ * the settings later, and settings that only some nodes have.
  */
 export async function offerInitialSecurity(
   node: RunningNode,

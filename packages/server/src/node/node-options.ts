@@ -36,8 +36,8 @@ export interface NodeConfig {
   readonly voters: readonly PeerAddress[]
   readonly bootstrapServers?: readonly HostPort[]
   /**
-   * How long a new sole voter waits before bootstrapping a quorum, in case it belonged to one that
-   * has since grown.
+   * The bootstrap delay: how long a new sole voter waits before bootstrapping a quorum, in case it
+   * belonged to one that has since grown.
    */
   readonly foundingDelayMs?: number
   readonly endpoints: readonly Endpoint[]
@@ -74,6 +74,7 @@ export interface ClusterNodeOptions {
   readonly checkStores?: CheckStores | undefined
   /** The port of the node's console, so that other nodes' consoles can link to it. */
   readonly consolePort?: () => number | null
+  /** Returns the unmet readiness conditions. */
   readonly waits?: () => readonly Wait[]
   /** Health warnings about expired certificates and unusable SASL mechanisms. */
   readonly listenerWarnings?: () => readonly string[]
@@ -99,6 +100,7 @@ export interface ClusterNodeOptions {
   readonly indexBytesMax?: number
   /** Overrides the budgets derived from the properties. Simulations set them low. */
   readonly budgets?: Partial<MemoryBudgets> | undefined
+  /** How many new logs may create their files per event loop iteration. */
   readonly birthsPerTurn?: number
   /** The maximum number of open segment files. */
   readonly openFileCountMax?: number

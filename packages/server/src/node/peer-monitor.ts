@@ -114,7 +114,7 @@ export class PeerMonitor {
     return peers
   }
 
-  /** On a slow link one frame may take seconds. */
+  /** True if a frame from the peer is still arriving, which can take seconds on a slow link. */
   #isReceiving(nodeId: NodeId): boolean {
     const { links } = this.#options
     return lanes.some(lane => {

@@ -7,7 +7,10 @@ import { describeQuorum } from './node-status.ts'
 type QuorumView = ControllerRequests['describeQuorum']['response']
 
 const retryIntervalMs = 250
-/** The controller cannot suspect a node this soon after it has received a request from it. */
+/**
+ * The lease duration. The controller cannot suspect a node this soon after it has received a
+ * request from that node.
+ */
 const leaseMs = suspicionTimeoutMinMs - retryIntervalMs
 const renewAfterMs = leaseMs / 2
 /**
@@ -35,10 +38,10 @@ interface Round {
 }
 
 /**
- * Confirms a broker's metadata as Raft's ReadIndex does: a majority of the voters must name the
- * same controller, and this node must have applied that controller's whole log. A confirmation
- * dates from when its requests were sent, because responses can wait in a socket during a pause.
- * Rounds run only on demand.
+ * A leader lease that confirms that a broker's metadata is current, as Raft's ReadIndex does: a
+ * majority of the voters must report the same controller, and this node must have applied that
+ * controller's entire log. The lease starts when the requests of a round were sent, because
+ * responses can wait in a socket during a process pause. Rounds run only on demand.
  */
 export class QuorumLease implements LeaderLease {
   readonly #options: QuorumLeaseOptions
@@ -122,7 +125,10 @@ export class QuorumLease implements LeaderLease {
     return this.#confirmedMs >= sinceMs || this.#isQuorumLost()
   }
 
-  /** Without a quorum no other leader is elected, and Kafka's leaders keep serving. */
+  /**
+   * The lease is waived without a quorum, because no other leader can be elected. Kafka's partition
+   * leaders also keep serving in that case.
+   */
   #isQuorumLost(): boolean {
     if (this.#retriesWithoutController >= retriesUntilQuorumLoss) return true
     const voters = this.#voters

@@ -8,7 +8,7 @@ interface Ports {
   readonly random: Random
 }
 
-/** Returns a name in the format described at `HistoryName`. */
+/** Returns a new quorum history ID, in the format described at `HistoryName`. */
 export function newHistoryName({ clock, random }: Ports): HistoryName {
   const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:.]/g, '')
   return `${time}_${randomUuid(random).slice(0, 8)}`

@@ -48,7 +48,10 @@ function normalized(key: string, text: string): string {
   return def === undefined ? text : configText(def, text)
 }
 
-/** A key without a definition may hold a secret. */
+/**
+ * Returns the value for display. A key without a definition may hold a secret, so its value is
+ * hidden.
+ */
 const shown = (key: string, text: string): string =>
   settingDef(key)?.sensitive === false ? normalized(key, text) : '[hidden]'
 

@@ -48,7 +48,7 @@ export class IgnoredUpdates {
     this.#logEvent('warn', `dynamic broker configs have no effect${consequence}`, { keys })
   }
 
-  /** Names no key, because the health report does not require DESCRIBE_CONFIGS. */
+  /** The warning lists no keys, because the health report does not require DESCRIBE_CONFIGS. */
   warnings(): string[] {
     if (!this.#hasAccessUpdate) return []
     return [

@@ -1,4 +1,4 @@
-/** The conditions that keep a started node from being ready. */
+/** An unmet condition that keeps a started node from being ready. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
 import { count, figure } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'

@@ -124,7 +124,7 @@ const keptForever = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retenti
 export interface Recovery {
   /** The only voter after the recovery, with its directory ID. */
   readonly voter: Voter & { readonly directoryId: Uuid }
-  /** A new name, which becomes the last part of the history name. */
+  /** A new ID, which is appended to the quorum history ID. */
   readonly name: HistoryName
 }
 

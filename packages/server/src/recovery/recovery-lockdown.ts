@@ -1,8 +1,8 @@
 /**
- * A quorum recovery that is known to have lost metadata cannot tell which users and ACLs had been
- * revoked. So it denies everything to all but the super users, until one of them has reviewed the
- * rest. The lockdown consists of ordinary ACLs: every release with ACLs enforces it, it overrides
- * `allow.everyone.if.no.acl.found`, and any admin tool can lift it.
+ * A quorum recovery that is known to have lost metadata cannot determine which users and ACLs had
+ * been revoked. It therefore denies access to all but the super users, until one of them has
+ * reviewed the users and ACLs. The lockdown consists of ordinary ACLs: every release with ACLs
+ * enforces it, it overrides `allow.everyone.if.no.acl.found`, and any admin tool can lift it.
  */
 import { authorizerSettingsOf } from '@trimaran/broker'
 import { uuidFromBytes } from '@trimaran/common'
@@ -44,7 +44,10 @@ export function lockdownWarnings(image: Image, properties: ReadonlyMap<string, s
   ]
 }
 
-/** `properties` is uninformative if the recovery was given only a directory. */
+/**
+ * Returns false only if the cluster is known to be unsecured. `properties` is empty if the recovery
+ * was given only a directory.
+ */
 export function mayBeSecured(image: Image, properties: ReadonlyMap<string, string>): boolean {
   if (image.acls.size + image.scramCredentials.size > 0) return true
   const hasSasl = [...properties.keys()].some(key => key.includes('sasl.'))
@@ -56,7 +59,7 @@ export function mayBeSecured(image: Image, properties: ReadonlyMap<string, strin
   return !areOfBroker && !predatesSecurity
 }
 
-/** It also keeps `initial.acls` from being applied again. */
+/** Adds the lockdown ACLs, and keeps `initial.acls` from being applied again. */
 export function withLockdown(image: Image): Image {
   const delta = new Delta(image)
   if (image.formatVersion < securityFormatVersion)

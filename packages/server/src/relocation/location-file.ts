@@ -38,7 +38,10 @@ const isWellFormed = ({ address, location, state, lineage, peers }: LocationReco
   Number.isSafeInteger(lineage.startCount) &&
   [location, lineage.origin, ...lineage.startIds].every(each => typeof each === 'string')
 
-/** After a quorum recovery the other nodes must accept this one, even if it runs on a backup. */
+/**
+ * Starts a new lineage (the record of a data directory's restarts that detects stale copies). After
+ * a quorum recovery the other nodes must accept this one, even if it runs on a backup.
+ */
 export async function beginLineage(metadataDirectory: string, origin: string): Promise<void> {
   // The next start reports an unreadable file, and replaces it.
   const record = await readLocation(metadataDirectory).catch(() => null)

@@ -11,8 +11,8 @@ import { type FailureKind, ZookeeperFailure, ZookeeperSession } from './zookeepe
 export interface Unavailability {
   readonly reason: string
   /**
-   * `gone`: there is no sign of a ZooKeeper. `expected`: it may be starting. `present`: it responds
-   * with an error or unreadable data. `denied`: it requires authentication or TLS.
+   * `absent`: there is no sign of a ZooKeeper. `expected`: it may be starting. `present`: it
+   * responds with an error or unreadable data. `denied`: it requires authentication or TLS.
    */
   readonly zookeeper: 'gone' | 'expected' | 'present' | 'denied'
 }

@@ -18,7 +18,7 @@ import {
 const pollIntervalMs = 200
 /** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */
 const memberResponseMs = 3_000
-/** Members redial a missing broker every second. This allows two attempts. */
+/** Members redial a missing broker every second. This timeout allows two attempts. */
 const dialledWithinMs = 2_000
 const reportAfterMs = 5_000
 const reportEveryMs = 30_000

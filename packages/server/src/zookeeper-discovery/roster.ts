@@ -30,7 +30,7 @@ export interface Newcomer extends HostPort {
   readonly ticket: string
   /** Null if no ID is configured. */
   readonly nodeId: NodeId | null
-  /** Set if a running member has the same ID. */
+  /** Set if the newcomer was rejected because a running member has the same ID. */
   readonly isRefused?: boolean
 }
 

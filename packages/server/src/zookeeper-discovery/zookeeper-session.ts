@@ -20,8 +20,8 @@ const versionInStat = 32
 
 /**
  * `unreachable`: the connection failed. `closed`: the server disconnected, as a ZooKeeper without a
- * quorum does. `silent`: it timed out. `foreign`: it speaks another protocol. `denied`: it requires
- * authentication. `failed`: it responded with any other error.
+ * quorum does. `timeout`: it did not respond. `foreign`: it speaks another protocol. `denied`: it
+ * requires authentication. `failed`: it responded with any other error.
  */
 export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'denied' | 'failed'
 

@@ -227,8 +227,9 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   /**
-   * The ID need not change after a simulated power loss. That removes the last byte of every
-   * unsynced file, and so corrupts the marker that contains this ID (`incarnation-marker.ts`).
+   * The ID need not change after a simulated power loss. The simulation removes at least the last
+   * byte of every unsynced file, and so corrupts the marker that contains this ID
+   * (`incarnation-marker.ts`).
    */
   pageCacheId(path: string): string | null {
     return this.#disk.pageCacheId(path)

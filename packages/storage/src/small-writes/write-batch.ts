@@ -8,7 +8,7 @@ export const batchBytesMax = 256 * 1024
 export const turns = { loop: 0, thread: 1 } as const
 
 export interface WriteBatch {
-  /** One of `turns`, and the number of writes. */
+  /** Two values: the side that owns the batch (one of `owners`), and the number of writes. */
   readonly control: Int32Array
   readonly descriptors: Int32Array
   readonly positions: Float64Array

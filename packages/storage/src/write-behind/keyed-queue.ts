@@ -1,7 +1,7 @@
 /**
  * Runs work in order per key: a task waits for all earlier tasks that share one of its keys, and
  * for nothing else. After a failure no more work starts, and the promises of unfinished work never
- * settle. The stored state is unknown then, so no caller may assume that its work is done.
+ * settle, because the stored state is unknown and no caller may assume that its work is done.
  */
 export class KeyedQueue {
   readonly #last = new Map<string, Promise<void>>()

@@ -25,7 +25,7 @@ export class WriteBehindFile {
   useCount = 0
   /** The number of calls currently using `real`. */
   callsInFlight = 0
-  /** Only `Descriptors` sets this. */
+  /** The open file on the underlying disk. Only `Descriptors` sets this. */
   real: AsyncFile | null = null
   nextWrite: NextWrite | null = null
   /** Resolves when all appends have been written; null if none is pending. */

@@ -19,8 +19,8 @@ interface Target {
 }
 
 /**
- * A controller's console does not authenticate users, so it connects only to brokers that do not
- * either.
+ * Selects the listener to connect to. A controller's console does not authenticate users, so it
+ * connects only to brokers without authentication.
  */
 const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): Endpoint | undefined =>
   name !== null
