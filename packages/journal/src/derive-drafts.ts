@@ -15,7 +15,7 @@ import { type ChangeOrigin, type Motive, replicatedEventId, type Stamp } from '@
 import { rangesOf } from './partition-ranges.ts'
 
 type Kind = keyof ReplicatedFacts
-type Growing<T> = { -readonly [K in keyof T]: T[K] }
+type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
 /**
  * A client-chosen name can be 1 kB, and a list of throttled replicas several megabytes. Any topic
@@ -23,19 +23,19 @@ type Growing<T> = { -readonly [K in keyof T]: T[K] }
  */
 const textLengthMax = 255
 
-export const cut = <T extends string | null>(text: T): T | string =>
+export const truncateText = <T extends string | null>(text: T): T | string =>
   text === null || text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax)}…`
 
 /**
  * What caused a draft: another draft of the same change, or the cause that the controller recorded
  * in the metadata entry.
  */
-export type Origin = Draft | Motive
+export type DraftCause = EventDraft | Motive
 
-export class Draft<K extends Kind = Kind> {
+export class EventDraft<K extends Kind = Kind> {
   readonly kind: K
-  readonly facts: Growing<ReplicatedFacts[K]>
-  readonly origin: Origin
+  readonly facts: Mutable<ReplicatedFacts[K]>
+  readonly origin: DraftCause
   /** The index among the drafts of its change. */
   readonly number: number
   /** The partitions of each topic. An empty list means the whole topic. */
@@ -44,14 +44,14 @@ export class Draft<K extends Kind = Kind> {
   group: string | null = null
   pauseMs: number | null = null
 
-  constructor(kind: K, facts: ReplicatedFacts[K], origin: Origin, number: number) {
+  constructor(kind: K, facts: ReplicatedFacts[K], origin: DraftCause, number: number) {
     this.kind = kind
     this.facts = facts
     this.origin = origin
     this.number = number
   }
 
-  concern(topic: string, partition?: number): void {
+  addPartition(topic: string, partition?: number): void {
     let partitions = this.topics.get(topic)
     if (partitions === undefined) this.topics.set(topic, (partitions = []))
     if (partition !== undefined) partitions.push(partition)
@@ -60,7 +60,7 @@ export class Draft<K extends Kind = Kind> {
   /**
    * Adds `nodes` to the nodes that the event is about, and returns the union of `nodes` and `list`.
    */
-  withNodes(list: readonly NodeId[], nodes: readonly NodeId[]): readonly NodeId[] {
+  addNodes(list: readonly NodeId[], nodes: readonly NodeId[]): readonly NodeId[] {
     this.nodes = union(this.nodes, nodes)
     return union(list, nodes)
   }
@@ -82,52 +82,53 @@ const union = (list: readonly NodeId[], nodes: readonly NodeId[]): readonly Node
     ? list
     : [...new Set([...list, ...nodes])].sort((a, b) => a - b)
 
-export class Drafts {
-  readonly asker: ChangeOrigin | null
+export class EventDrafts {
+  readonly requester: ChangeOrigin | null
   /** The facts that identify the requesting client. */
-  readonly asked: Asked
-  readonly #drafts = new Map<string, Draft>()
+  readonly clientFacts: Asked
+  readonly #drafts = new Map<string, EventDraft>()
   /**
    * Caches the last draft of each kind. Thousands of consecutive records share a draft, and hashing
    * their keys would delay a failover.
    */
-  readonly #last = new Map<Kind, { origin: Origin; key: string; draft: Draft }>()
+  readonly #last = new Map<Kind, { origin: DraftCause; key: string; draft: EventDraft }>()
 
-  constructor(asker: ChangeOrigin | null) {
-    this.asker = asker
-    this.asked = asker === null ? {} : { client: { id: asker.clientId, host: asker.host } }
+  constructor(requester: ChangeOrigin | null) {
+    this.requester = requester
+    this.clientFacts =
+      requester === null ? {} : { client: { id: requester.clientId, host: requester.host } }
   }
 
   /** Returns the draft with this kind, origin and key. `facts` initializes a new one. */
-  of<K extends Kind>(
+  getOrCreate<K extends Kind>(
     kind: K,
-    origin: Origin,
+    origin: DraftCause,
     key: string,
     facts: () => NoInfer<ReplicatedFacts[K]>,
-  ): Draft<K> {
+  ): EventDraft<K> {
     const last = this.#last.get(kind)
-    if (last?.origin === origin && last.key === key) return last.draft as Draft<K>
-    const from = origin instanceof Draft ? origin.number : `${origin.reason} ${origin.cause}`
-    const whole = `${kind} ${from} ${key}`
-    let draft = this.#drafts.get(whole) as Draft<K> | undefined
+    if (last?.origin === origin && last.key === key) return last.draft as EventDraft<K>
+    const from = origin instanceof EventDraft ? origin.number : `${origin.reason} ${origin.cause}`
+    const fullKey = `${kind} ${from} ${key}`
+    let draft = this.#drafts.get(fullKey) as EventDraft<K> | undefined
     if (draft === undefined) {
-      draft = new Draft(kind, facts(), origin, this.#drafts.size)
-      this.#drafts.set(whole, draft)
+      draft = new EventDraft(kind, facts(), origin, this.#drafts.size)
+      this.#drafts.set(fullKey, draft)
     }
     this.#last.set(kind, { origin, key, draft })
     return draft
   }
 
   /** Appends the drafts to the events of the entry at `offset`, causes before their effects. */
-  end({ time, node }: Stamp, offset: Offset, events: ClusterEvent[]): void {
+  appendEvents({ time, node }: Stamp, offset: Offset, events: ClusterEvent[]): void {
     const drafts = [...this.#drafts.values()]
-    const settings = drafts.filter(({ kind }) => kind === 'config.changed')
-    const ids = new Map<Draft, EventId>()
-    const idOf = (draft: Draft): EventId => {
-      const known = ids.get(draft)
-      if (known !== undefined) return known
-      const origin = originOf(draft, settings)
-      const cause = origin instanceof Draft ? idOf(origin) : (origin.cause ?? null)
+    const configChanges = drafts.filter(({ kind }) => kind === 'config.changed')
+    const ids = new Map<EventDraft, EventId>()
+    const appendOnce = (draft: EventDraft): EventId => {
+      const existingId = ids.get(draft)
+      if (existingId !== undefined) return existingId
+      const origin = resolveCause(draft, configChanges)
+      const cause = origin instanceof EventDraft ? appendOnce(origin) : (origin.cause ?? null)
       const id = replicatedEventId(offset, events.length)
       ids.set(draft, id)
       events.push({
@@ -138,14 +139,14 @@ export class Drafts {
         kind: draft.kind,
         about: draft.about,
         cause,
-        certainty: origin instanceof Draft ? 'known' : (origin.certainty ?? 'known'),
-        by: 'client' in draft.facts ? (this.asker?.principal ?? null) : null,
+        certainty: origin instanceof EventDraft ? 'known' : (origin.certainty ?? 'known'),
+        by: 'client' in draft.facts ? (this.requester?.principal ?? null) : null,
         facts: draft.facts,
         cost: draft.pauseMs === null ? {} : { pauseMs: draft.pauseMs },
       } as ClusterEvent)
       return id
     }
-    for (const draft of drafts) idOf(draft)
+    for (const draft of drafts) appendOnce(draft)
   }
 }
 
@@ -153,8 +154,11 @@ export class Drafts {
  * Config events are drafted last, so an election enabled by a config change can only be linked to
  * it here.
  */
-function originOf({ origin, topics }: Draft, settings: readonly Draft[]): Origin {
-  if (origin instanceof Draft || origin.reason !== 'configChanged') return origin
+function resolveCause(
+  { origin, topics }: EventDraft,
+  configChanges: readonly EventDraft[],
+): DraftCause {
+  if (origin instanceof EventDraft || origin.reason !== 'configChanged') return origin
   const [topic = ''] = topics.keys()
-  return settings.find(each => each.topics.has(topic)) ?? settings[0] ?? origin
+  return configChanges.find(each => each.topics.has(topic)) ?? configChanges[0] ?? origin
 }

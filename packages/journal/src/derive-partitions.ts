@@ -7,17 +7,17 @@ import {
   type PartitionChangeRecord,
   type PartitionImage,
 } from '@trimaran/metadata'
-import type { Draft, Drafts, Origin } from './derive-drafts.ts'
+import type { EventDraft, EventDrafts, DraftCause } from './derive-drafts.ts'
 
-interface Changed {
-  readonly drafts: Drafts
+interface PartitionChange {
+  readonly drafts: EventDrafts
   readonly topic: string
   readonly before: PartitionImage
   readonly record: PartitionChangeRecord
 }
 
-interface Why {
-  readonly origin: Origin
+interface ChangeCause {
+  readonly origin: DraftCause
   readonly reason: PartitionReason
 }
 
@@ -26,80 +26,105 @@ const without = (ids: readonly NodeId[], others: readonly NodeId[]): readonly No
 
 /** `time` is the timestamp of the record's entry. */
 export function derivePartitionChange(
-  drafts: Drafts,
+  drafts: EventDrafts,
   record: PartitionChangeRecord,
   image: Image,
-  motive: Motive,
+  recordedCause: Motive,
   time: number,
 ): void {
   const topic = image.topicsById.get(record.topicId)
   const before = topic?.partitions[record.partition]
   if (topic === undefined || before === undefined) return
   const changed = { drafts, topic: topic.name, before, record }
-  const stamped: Why = { origin: motive, reason: motive.reason ?? 'unknown' }
-  const asked = motive.reason === 'reassignment' ? deriveReassignmentRequest(changed) : null
-  const why = asked === null ? stamped : { ...stamped, origin: asked }
+  const initialCause: ChangeCause = {
+    origin: recordedCause,
+    reason: recordedCause.reason ?? 'unknown',
+  }
+  const reassignmentRequest =
+    recordedCause.reason === 'reassignment' ? deriveReassignmentRequest(changed) : null
+  const cause =
+    reassignmentRequest === null ? initialCause : { ...initialCause, origin: reassignmentRequest }
   // A replica that catches up may complete a reassignment, which in turn moves leadership and
   // removes the old replicas.
   const isrAfter = record.isr ?? before.isr
-  if (why.reason === 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, why)
-  const ended = asked?.kind === 'reassign.cancelled' ? null : deriveReassignmentEnd(changed, why)
-  const isByMove = ended !== null && (asked !== null || why.reason === 'caughtUp')
-  const then: Why = isByMove ? { origin: ended, reason: 'reassignment' } : why
-  const elected = deriveLeader(changed, image, then)
-  if (elected !== null && motive.lostAt !== undefined && before.leader !== noLeader) {
-    elected.pauseMs = Math.max(0, time - motive.lostAt)
+  if (cause.reason === 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, cause)
+  const completion =
+    reassignmentRequest?.kind === 'reassign.cancelled'
+      ? null
+      : deriveReassignmentEnd(changed, cause)
+  const isByReassignment =
+    completion !== null && (reassignmentRequest !== null || cause.reason === 'caughtUp')
+  const finalCause: ChangeCause = isByReassignment
+    ? { origin: completion, reason: 'reassignment' }
+    : cause
+  const elected = deriveLeader(changed, image, finalCause)
+  if (elected !== null && recordedCause.lostAt !== undefined && before.leader !== noLeader) {
+    elected.pauseMs = Math.max(0, time - recordedCause.lostAt)
   }
-  deriveLoss(changed, elected ?? then.origin)
-  if (why.reason !== 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, then)
-  deriveIsr(changed, 'isr.shrunk', isrAfter, then)
+  deriveLoss(changed, elected ?? finalCause.origin)
+  if (cause.reason !== 'caughtUp') deriveIsr(changed, 'isr.expanded', isrAfter, finalCause)
+  deriveIsr(changed, 'isr.shrunk', isrAfter, finalCause)
 }
 
-function deriveReassignmentRequest({ drafts, topic, before, record }: Changed): Draft {
+function deriveReassignmentRequest({ drafts, topic, before, record }: PartitionChange): EventDraft {
   const { replicas = before.replicas, addingReplicas = before.addingReplicas } = record
   const { removingReplicas = before.removingReplicas } = record
   const original = without(before.replicas, before.addingReplicas)
   const isCancelled =
-    isMoving(before) &&
-    !isMoving({ addingReplicas, removingReplicas }) &&
+    isReassigning(before) &&
+    !isReassigning({ addingReplicas, removingReplicas }) &&
     replicas.length === original.length &&
     without(replicas, original).length === 0
-  const gone = without(before.replicas, replicas)
+  const droppedReplicas = without(before.replicas, replicas)
   if (isCancelled) {
-    const draft = drafts.of('reassign.cancelled', {}, '', () => ({ ...drafts.asked, removed: [] }))
-    draft.facts.removed = draft.withNodes(draft.facts.removed, gone)
-    draft.concern(topic, before.partition)
+    const draft = drafts.getOrCreate('reassign.cancelled', {}, '', () => ({
+      ...drafts.clientFacts,
+      removed: [],
+    }))
+    draft.facts.removed = draft.addNodes(draft.facts.removed, droppedReplicas)
+    draft.addPartition(topic, before.partition)
     return draft
   }
-  const draft = drafts.of('reassign.started', {}, '', () => ({
-    ...drafts.asked,
+  const draft = drafts.getOrCreate('reassign.started', {}, '', () => ({
+    ...drafts.clientFacts,
     adding: [],
     removing: [],
   }))
-  draft.facts.adding = draft.withNodes(draft.facts.adding, addingReplicas)
-  draft.facts.removing = draft.withNodes(draft.facts.removing, [...removingReplicas, ...gone])
-  draft.concern(topic, before.partition)
+  draft.facts.adding = draft.addNodes(draft.facts.adding, addingReplicas)
+  draft.facts.removing = draft.addNodes(draft.facts.removing, [
+    ...removingReplicas,
+    ...droppedReplicas,
+  ])
+  draft.addPartition(topic, before.partition)
   return draft
 }
 
-const isMoving = (replicas: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>): boolean =>
-  replicas.addingReplicas.length + replicas.removingReplicas.length > 0
+const isReassigning = (
+  replicas: Pick<PartitionImage, 'addingReplicas' | 'removingReplicas'>,
+): boolean => replicas.addingReplicas.length + replicas.removingReplicas.length > 0
 
-function deriveReassignmentEnd({ drafts, topic, before, record }: Changed, why: Why): Draft | null {
-  if (!isMoving(before) && why.reason !== 'reassignment') return null
+function deriveReassignmentEnd(
+  { drafts, topic, before, record }: PartitionChange,
+  cause: ChangeCause,
+): EventDraft | null {
+  if (!isReassigning(before) && cause.reason !== 'reassignment') return null
   const { addingReplicas = before.addingReplicas, replicas = before.replicas } = record
   const { removingReplicas = before.removingReplicas } = record
-  if (isMoving({ addingReplicas, removingReplicas })) return null
-  const draft = drafts.of('reassign.completed', why.origin, '', () => ({ removed: [] }))
-  draft.facts.removed = draft.withNodes(draft.facts.removed, without(before.replicas, replicas))
-  draft.concern(topic, before.partition)
+  if (isReassigning({ addingReplicas, removingReplicas })) return null
+  const draft = drafts.getOrCreate('reassign.completed', cause.origin, '', () => ({ removed: [] }))
+  draft.facts.removed = draft.addNodes(draft.facts.removed, without(before.replicas, replicas))
+  draft.addPartition(topic, before.partition)
   return draft
 }
 
 /**
  * Returns the draft of an election. A record that repeats the current leader only bumps the epoch.
  */
-function deriveLeader(changed: Changed, image: Image, { origin, reason }: Why): Draft | null {
+function deriveLeader(
+  changed: PartitionChange,
+  image: Image,
+  { origin, reason }: ChangeCause,
+): EventDraft | null {
   const { drafts, topic, before, record } = changed
   const { leader = before.leader } = record
   if (leader === before.leader) return null
@@ -109,16 +134,16 @@ function deriveLeader(changed: Changed, image: Image, { origin, reason }: Why): 
   }
   const rule = electionRule(before, leader, record)
   const state = before.leader === noLeader ? 'offline' : 'online'
-  const draft = drafts.of('partition.leader', origin, `${rule} ${state}`, () => ({
+  const draft = drafts.getOrCreate('partition.leader', origin, `${rule} ${state}`, () => ({
     from: [],
     to: [],
     reason,
     rule,
     partitionStates: [state, 'online'],
   }))
-  if (state === 'online') draft.facts.from = draft.withNodes(draft.facts.from, [before.leader])
-  draft.facts.to = draft.withNodes(draft.facts.to, [leader])
-  draft.concern(topic, before.partition)
+  if (state === 'online') draft.facts.from = draft.addNodes(draft.facts.from, [before.leader])
+  draft.facts.to = draft.addNodes(draft.facts.to, [leader])
+  draft.addPartition(topic, before.partition)
   return draft
 }
 
@@ -139,53 +164,63 @@ function electionRule(
   return isComplete && previous !== noLeader ? 'isr' : 'compared'
 }
 
-function deriveOffline({ drafts, topic, before, record }: Changed, image: Image, why: Why): void {
+function deriveOffline(
+  { drafts, topic, before, record }: PartitionChange,
+  image: Image,
+  cause: ChangeCause,
+): void {
   const { isr = before.isr, elr = before.elr ?? [], replicas = before.replicas } = record
   const { lastKnownElr = before.lastKnownElr ?? [] } = record
-  const whole = [...without(isr, lastKnownElr), ...elr]
-  const isSomeUp = replicas.some(
+  const completeReplicas = [...without(isr, lastKnownElr), ...elr]
+  const isAnyReplicaUp = replicas.some(
     id => id !== before.leader && isBrokerActive(image.brokers.get(id)),
   )
   const rule =
-    whole.length === 0 ? 'copiesInDoubt' : isSomeUp ? 'eligibleReplicasDown' : 'allReplicasDown'
-  const draft = drafts.of('partition.offline', why.origin, rule, () => ({
+    completeReplicas.length === 0
+      ? 'copiesInDoubt'
+      : isAnyReplicaUp
+        ? 'eligibleReplicasDown'
+        : 'allReplicasDown'
+  const draft = drafts.getOrCreate('partition.offline', cause.origin, rule, () => ({
     from: [],
     waitsFor: [],
-    reason: why.reason,
+    reason: cause.reason,
     rule,
     partitionStates: ['online', 'offline'],
   }))
-  draft.facts.from = draft.withNodes(draft.facts.from, [before.leader])
-  const awaited = whole.length === 0 ? lastKnownElr : whole
-  draft.facts.waitsFor = draft.withNodes(draft.facts.waitsFor, awaited)
-  draft.concern(topic, before.partition)
+  draft.facts.from = draft.addNodes(draft.facts.from, [before.leader])
+  const awaited = completeReplicas.length === 0 ? lastKnownElr : completeReplicas
+  draft.facts.waitsFor = draft.addNodes(draft.facts.waitsFor, awaited)
+  draft.addPartition(topic, before.partition)
 }
 
-function deriveLoss({ drafts, topic, before, record }: Changed, origin: Origin): void {
+function deriveLoss({ drafts, topic, before, record }: PartitionChange, origin: DraftCause): void {
   if (record.recovering !== true) return
   const reason = (record.leader ?? before.leader) === noLeader ? 'diskLost' : 'uncleanElection'
-  drafts.of('records.lost', origin, reason, () => ({ reason })).concern(topic, before.partition)
+  drafts
+    .getOrCreate('records.lost', origin, reason, () => ({ reason }))
+    .addPartition(topic, before.partition)
 }
 
 function deriveIsr(
-  { drafts, topic, before }: Changed,
+  { drafts, topic, before }: PartitionChange,
   kind: 'isr.shrunk' | 'isr.expanded',
   isr: readonly NodeId[],
-  { origin, reason }: Why,
+  { origin, reason }: ChangeCause,
 ): void {
   const nodes = kind === 'isr.shrunk' ? without(before.isr, isr) : without(isr, before.isr)
   if (nodes.length === 0) return
   const inSync = isr.length
-  let draft: Draft<'isr.shrunk'> | Draft<'isr.expanded'>
+  let draft: EventDraft<'isr.shrunk'> | EventDraft<'isr.expanded'>
   // Readers track each replica, so all partitions in an event must lose or gain the same nodes.
-  const same = nodes.toSorted((a, b) => a - b).join()
+  const nodesKey = nodes.toSorted((a, b) => a - b).join()
   if (kind === 'isr.shrunk') {
-    draft = drafts.of(kind, origin, same, () => ({ removed: [], reason, inSync }))
-    draft.facts.removed = draft.withNodes(draft.facts.removed, nodes)
+    draft = drafts.getOrCreate(kind, origin, nodesKey, () => ({ removed: [], reason, inSync }))
+    draft.facts.removed = draft.addNodes(draft.facts.removed, nodes)
   } else {
-    draft = drafts.of(kind, origin, same, () => ({ added: [], reason, inSync }))
-    draft.facts.added = draft.withNodes(draft.facts.added, nodes)
+    draft = drafts.getOrCreate(kind, origin, nodesKey, () => ({ added: [], reason, inSync }))
+    draft.facts.added = draft.addNodes(draft.facts.added, nodes)
   }
   draft.facts.inSync = Math.min(draft.facts.inSync, inSync)
-  draft.concern(topic, before.partition)
+  draft.addPartition(topic, before.partition)
 }

@@ -15,7 +15,7 @@ import {
   replicaPath,
   replicaStateOfDeletion,
 } from '@trimaran/metadata'
-import { cut, type Draft, type Drafts } from './derive-drafts.ts'
+import { truncateText, type EventDraft, type EventDrafts } from './derive-drafts.ts'
 
 /**
  * The most config changes that one event lists. A topic has fewer config keys than this, but a
@@ -23,7 +23,7 @@ import { cut, type Draft, type Drafts } from './derive-drafts.ts'
  */
 const changesMax = 100
 
-interface Settings {
+interface ResourceConfigChanges {
   readonly resource: ReplicatedFacts['config.changed']['resource']
   readonly name: string
   readonly changes: ConfigChangeFacts[]
@@ -34,64 +34,65 @@ interface Settings {
  * Identical changes are merged into one event.
  */
 export class TopicChanges {
-  readonly #drafts: Drafts
+  readonly #drafts: EventDrafts
   readonly #partitions = new Map<string, { from: number; to: number; replicationFactor: number }>()
   readonly #created = new Set<string>()
-  readonly #settings = new Map<string, Settings>()
-  readonly #deleted = new Map<string, Draft>()
+  readonly #configChanges = new Map<string, ResourceConfigChanges>()
+  readonly #deleted = new Map<string, EventDraft>()
 
-  constructor(drafts: Drafts) {
+  constructor(drafts: EventDrafts) {
     this.#drafts = drafts
   }
 
-  add(record: MetadataRecord, before: Image, motive: Motive): void {
+  add(record: MetadataRecord, before: Image, recordedCause: Motive): void {
     if (record.kind === 'topic') this.#created.add(record.name)
     else if (record.kind === 'partition') this.#addPartition(record, before)
     else if (record.kind === 'removeTopic') this.#remove(record.topicId, before)
-    else if (record.kind === 'replicaDeletion') this.#addDeletion(record, before, motive)
+    else if (record.kind === 'replicaDeletion') this.#addDeletion(record, before, recordedCause)
     else if (record.kind === 'config') {
       // Ignore the records in which a new controller only repeats its static configuration.
       const isOfNewTopic = record.resourceType === 'topic' && this.#created.has(record.resourceName)
-      if (isOfNewTopic || motive.reason === 'configChanged') this.#addSetting(record, before)
+      if (isOfNewTopic || recordedCause.reason === 'configChanged')
+        this.#addConfigChange(record, before)
     }
   }
 
-  end(): void {
+  finish(): void {
     const drafts = this.#drafts
-    const creations = new Map<string, Draft>()
+    const creations = new Map<string, EventDraft>()
     for (const [name, { from, to, replicationFactor }] of this.#partitions) {
       if (from > 0) {
-        const grown = drafts.of('topic.grown', {}, `${from} ${to}`, () => ({
-          ...drafts.asked,
+        const grown = drafts.getOrCreate('topic.grown', {}, `${from} ${to}`, () => ({
+          ...drafts.clientFacts,
           from,
           to,
         }))
-        for (let partition = from; partition < to; partition++) grown.concern(name, partition)
+        for (let partition = from; partition < to; partition++) grown.addPartition(name, partition)
         continue
       }
-      const created = drafts.of('topic.created', {}, `${to} ${replicationFactor}`, () => ({
-        ...drafts.asked,
+      const created = drafts.getOrCreate('topic.created', {}, `${to} ${replicationFactor}`, () => ({
+        ...drafts.clientFacts,
         partitions: to,
         replicationFactor,
-        isAutomatic: drafts.asker?.isImplicit ?? false,
+        isAutomatic: drafts.requester?.isImplicit ?? false,
         partitionStates: ['nonExistent', ...partitionPath('nonExistent', 'online')],
         replicaStates: ['nonExistent', ...replicaPath('nonExistent', 'online')],
       }))
-      created.concern(name)
+      created.addPartition(name)
       creations.set(name, created)
     }
-    for (const { resource, name, changes } of this.#settings.values()) {
+    for (const { resource, name, changes } of this.#configChanges.values()) {
       const origin = (resource === 'topic' ? creations.get(name) : undefined) ?? {}
       // An event can be about many topics or nodes, but only about one group.
       const key = JSON.stringify([resource, resource === 'group' ? name : '', changes])
-      const draft = drafts.of('config.changed', origin, key, () => ({
-        ...drafts.asked,
+      const draft = drafts.getOrCreate('config.changed', origin, key, () => ({
+        ...drafts.clientFacts,
         resource,
         changes,
       }))
-      if (resource === 'topic') draft.concern(name)
+      if (resource === 'topic') draft.addPartition(name)
       else if (resource === 'group') draft.group = name
-      else if (resource === 'broker') draft.withNodes([], [Number(name)])
+      else if (resource === 'broker') draft.addNodes([], [Number(name)])
     }
   }
 
@@ -101,18 +102,23 @@ export class TopicChanges {
     this.#partitions.set(name, { from, to: partition + 1, replicationFactor: replicas.length })
   }
 
-  #addSetting({ resourceType, resourceName: name, key, value }: ConfigRecord, before: Image): void {
-    const where = configKey(resourceType, name)
-    const from = before.configs.get(where)?.get(key) ?? null
+  #addConfigChange(
+    { resourceType, resourceName: name, key, value }: ConfigRecord,
+    before: Image,
+  ): void {
+    const resourceKey = configKey(resourceType, name)
+    const from = before.configs.get(resourceKey)?.get(key) ?? null
     if (from === value) return
     const def = configDefOf(resourceType, key)
     const isSecret = def?.sensitive !== false
     const resource = name === '' ? 'cluster' : resourceType
-    const settings = this.#settings.get(where) ?? { resource, name, changes: [] }
-    this.#settings.set(where, settings)
-    const values = isSecret ? { from: null, to: null } : { from: cut(from), to: cut(value) }
+    const settings = this.#configChanges.get(resourceKey) ?? { resource, name, changes: [] }
+    this.#configChanges.set(resourceKey, settings)
+    const values = isSecret
+      ? { from: null, to: null }
+      : { from: truncateText(from), to: truncateText(value) }
     if (settings.changes.length < changesMax)
-      settings.changes.push({ key: cut(key), ...values, isSecret })
+      settings.changes.push({ key: truncateText(key), ...values, isSecret })
   }
 
   #remove(topicId: string, before: Image): void {
@@ -120,24 +126,24 @@ export class TopicChanges {
     if (topic === undefined) return
     const isOnline = topic.partitions.some(partition => partitionStateOf(partition) === 'online')
     const state = isOnline ? 'online' : 'offline'
-    const draft = this.#drafts.of('topic.deleted', {}, state, () => ({
-      ...this.#drafts.asked,
+    const draft = this.#drafts.getOrCreate('topic.deleted', {}, state, () => ({
+      ...this.#drafts.clientFacts,
       partitionStates: [state, ...partitionPath(state, 'nonExistent')],
     }))
-    draft.concern(topic.name)
+    draft.addPartition(topic.name)
     this.#deleted.set(topicId, draft)
   }
 
-  #addDeletion(record: ReplicaDeletionRecord, before: Image, motive: Motive): void {
+  #addDeletion(record: ReplicaDeletionRecord, before: Image, recordedCause: Motive): void {
     const { topicId, topicName, brokerId, state } = record
     const known = before.deletions.get(deletionKey(topicId, brokerId))
     const from = known === undefined ? 'offline' : replicaStateOfDeletion(known)
     const to = state === 'nonExistent' ? state : replicaStateOfDeletion({ ...record, state })
-    const origin = this.#deleted.get(topicId) ?? motive
-    const draft = this.#drafts.of('replica.deletion', origin, `${from} ${to}`, () => ({
+    const origin = this.#deleted.get(topicId) ?? recordedCause
+    const draft = this.#drafts.getOrCreate('replica.deletion', origin, `${from} ${to}`, () => ({
       replicaStates: [from, ...replicaPath(from, to)],
     }))
-    draft.withNodes([], [brokerId])
-    draft.concern(topicName)
+    draft.addNodes([], [brokerId])
+    draft.addPartition(topicName)
   }
 }

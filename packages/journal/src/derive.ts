@@ -6,7 +6,7 @@ import {
   replicatedEventId,
   type Stamp,
 } from '@trimaran/metadata'
-import { Drafts } from './derive-drafts.ts'
+import { EventDrafts } from './derive-drafts.ts'
 import { derivePartitionChange } from './derive-partitions.ts'
 import { deriveSecurity } from './derive-security.ts'
 import { TopicChanges } from './derive-topics.ts'
@@ -17,7 +17,7 @@ import { TopicChanges } from './derive-topics.ts'
  */
 interface Change {
   readonly stamp: Stamp
-  readonly drafts: Drafts
+  readonly drafts: EventDrafts
   readonly topics: TopicChanges
 }
 
@@ -58,17 +58,17 @@ export class EventDeriver implements EntryObserver {
 
   onRecord(record: MetadataRecord, before: Image): void {
     if (record.kind === 'noOp') {
-      if (record.stamp !== undefined) this.#begin(record.stamp)
+      if (record.stamp !== undefined) this.#startEntry(record.stamp)
       return
     }
     if (this.#entry === null) return
     const { stamp, change } = this.#entry
     const index = this.#entry.index++
-    const motive = stamp.motives?.[stamp.motiveOf?.[index] ?? 0] ?? {}
+    const recordedCause = stamp.motives?.[stamp.motiveOf?.[index] ?? 0] ?? {}
     if (record.kind === 'partitionChange') {
-      derivePartitionChange(change.drafts, record, before, motive, stamp.time)
+      derivePartitionChange(change.drafts, record, before, recordedCause, stamp.time)
     } else {
-      change.topics.add(record, before, motive)
+      change.topics.add(record, before, recordedCause)
       deriveSecurity(change.drafts, record, before)
     }
   }
@@ -82,7 +82,7 @@ export class EventDeriver implements EntryObserver {
       this.#open.delete(first)
       ended.push(change)
     }
-    const events = entry === null ? [] : stampedEvents(entry.stamp, offset)
+    const events = entry === null ? [] : eventsInStamp(entry.stamp, offset)
     if (entry !== null) {
       const { first = offset, goesOn } = entry.stamp
       this.#open.delete(first)
@@ -90,23 +90,23 @@ export class EventDeriver implements EntryObserver {
       else ended.push(entry.change)
     }
     for (const { drafts, topics, stamp } of ended) {
-      topics.end()
-      drafts.end(stamp, offset, events)
+      topics.finish()
+      drafts.appendEvents(stamp, offset, events)
     }
     for (const event of events) this.#emit(event)
   }
 
-  #begin(stamp: Stamp): void {
+  #startEntry(stamp: Stamp): void {
     let change = stamp.first === undefined ? undefined : this.#open.get(stamp.first)
     if (change === undefined) {
-      const drafts = new Drafts(stamp.asker ?? null)
+      const drafts = new EventDrafts(stamp.asker ?? null)
       change = { stamp, drafts, topics: new TopicChanges(drafts) }
     }
     this.#entry = { stamp, change, index: 0 }
   }
 }
 
-const stampedEvents = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
+const eventsInStamp = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
   events.map(
     (event, index) =>
       ({

@@ -72,8 +72,8 @@ const isListOf =
   (isItem: (item: unknown) => boolean) =>
   (value: unknown): boolean =>
     Array.isArray(value) && value.every(isItem)
-const isAbsentOr = (value: unknown, holds: (value: unknown) => boolean): boolean =>
-  value === undefined || holds(value)
+const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean): boolean =>
+  value === undefined || isValid(value)
 const isNumbers = isListOf(Number.isSafeInteger)
 const isRanges = isListOf(range => isNumbers(range) && (range as unknown[]).length === 2)
 const isTopics = isListOf(

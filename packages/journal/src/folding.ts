@@ -4,50 +4,50 @@
  */
 import type { About, ClusterEvent, Cost, EventKind, PartitionRange } from '@trimaran/common'
 
-export interface Folding {
+export interface MergeRule {
   /** Events with the same key are repeats of each other. */
   readonly key: string
   /**
    * This many repeats per window are recorded as separate events. Further repeats are merged into
    * the last of them.
    */
-  readonly apartCount: number
+  readonly separateCount: number
   readonly windowMs: number
 }
 
 const minuteMs = 60_000
-const usual = { apartCount: 5, windowMs: minuteMs }
+const defaultRule = { separateCount: 5, windowMs: minuteMs }
 /** One cause may affect thousands of partitions, which are merged into one event per topic. */
-const foldAll = { apartCount: 1, windowMs: minuteMs }
+const mergeAll = { separateCount: 1, windowMs: minuteMs }
 
-const rules: { readonly [Kind in EventKind]?: Omit<Folding, 'key'> } = {
-  'log.truncated': foldAll,
-  'replica.damaged': foldAll,
-  'replica.readable': foldAll,
-  'replica.reset': foldAll,
-  'replica.salvaged': foldAll,
-  'segments.deleted': { apartCount: 1, windowMs: 60 * minuteMs },
+const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
+  'log.truncated': mergeAll,
+  'replica.damaged': mergeAll,
+  'replica.readable': mergeAll,
+  'replica.reset': mergeAll,
+  'replica.salvaged': mergeAll,
+  'segments.deleted': { separateCount: 1, windowMs: 60 * minuteMs },
 }
 
 /** These facts are summed. All others are taken from the last repeat. */
-const sums = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as const
+const summedFacts = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as const
 
-export function foldingOf({ kind, about, facts, cause }: ClusterEvent): Folding {
+export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): MergeRule {
   const rule = rules[kind]
   const { reason, state } = facts as { readonly reason?: unknown; readonly state?: unknown }
   const subject = [about.nodes, about.topics?.[0]?.name, about.group, about.transactionalId]
   const key = JSON.stringify([kind, subject, reason, state, rule === undefined ? null : cause])
-  return { key, ...(rule ?? usual) }
+  return { key, ...(rule ?? defaultRule) }
 }
 
 /**
  * The most partition ranges in a merged event. Each repeat rewrites the whole event, so thousands
  * of scattered partitions are split into several events.
  */
-const runsMax = 64
+const rangesMax = 64
 
 export const canAbsorbRepeats = ({ about }: ClusterEvent): boolean =>
-  (about.topics?.[0]?.partitions?.length ?? 0) < runsMax
+  (about.topics?.[0]?.partitions?.length ?? 0) < rangesMax
 
 /** Merges `later` into `earlier`, which keeps its id, time and cause. */
 export function amended(
@@ -57,28 +57,28 @@ export function amended(
 ): ClusterEvent {
   const before = earlier.facts as Readonly<Record<string, unknown>>
   const facts: Record<string, unknown> = { ...later.facts }
-  for (const name of sums) {
+  for (const name of summedFacts) {
     const [a, b] = [before[name], name in facts ? facts[name] : 0]
     if (typeof a === 'number' && typeof b === 'number') facts[name] = a + b
   }
   return {
     ...earlier,
-    about: united(earlier.about, later.about),
+    about: mergeSubjects(earlier.about, later.about),
     facts,
-    cost: added(earlier.cost, later.cost),
+    cost: sumCosts(earlier.cost, later.cost),
     // The wall clock may have been set back, and readers take the line with the latest time.
     lastTime: Math.max(later.time, earlier.lastTime ?? earlier.time),
     ...(isRepeat && { count: (earlier.count ?? 1) + 1 }),
   } as ClusterEvent
 }
 
-function added(a: Cost, b: Cost): Cost {
+function sumCosts(a: Cost, b: Cost): Cost {
   const sum: Record<string, number> = { ...a }
   for (const [name, value] of Object.entries(b)) sum[name] = (sum[name] ?? 0) + value
   return sum
 }
 
-function united(a: About, b: About): About {
+function mergeSubjects(a: About, b: About): About {
   if (a.topics === undefined || b.topics === undefined) return a
   const byName = new Map(a.topics.map(topic => [topic.name, topic]))
   for (const topic of b.topics) {

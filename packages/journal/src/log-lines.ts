@@ -10,7 +10,7 @@ import type {
 } from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
-type Words = readonly [level: LogLevel, phrase: string, more?: Fields]
+type LogTemplate = readonly [level: LogLevel, phrase: string, more?: Fields]
 
 export interface LogLine {
   readonly level: LogLevel
@@ -20,7 +20,7 @@ export interface LogLine {
 
 export const diskRemedy = 'delete topics or records, shorten their retention, or expand the volume'
 
-const corruptionPhrases = {
+const corruptionMessages = {
   corrupt: 'replica damaged',
   unreadable: 'replica is unreadable',
   offline: 'partition offline',
@@ -39,10 +39,10 @@ const levelOfLoss = (details: Fields): LogLevel =>
 /**
  * Kinds that are missing here are either not logged, or logged with more detail where they occur.
  */
-const wordsOf: {
+const logTemplates: {
   readonly [Kind in EventKind]?:
-    | Words
-    | ((facts: EventFacts[Kind], details: Fields) => Words | null)
+    | LogTemplate
+    | ((facts: EventFacts[Kind], details: Fields) => LogTemplate | null)
 } = {
   'node.lost': ['info', 'node lost'],
   'quorum.leader': ['info', 'quorum has a new leader'],
@@ -93,7 +93,7 @@ const wordsOf: {
   'writes.refused': ['warn', 'writes are rejected'],
   'writes.resumed': ['info', 'writes are accepted again'],
   'log.truncated': ['info', 'follower truncated its log'],
-  'replica.damaged': ({ reason }, details) => [levelOfLoss(details), corruptionPhrases[reason]],
+  'replica.damaged': ({ reason }, details) => [levelOfLoss(details), corruptionMessages[reason]],
   'replica.readable': ['info', 'replica is readable again'],
   'replica.reset': ['warn', 'rebuilding corrupt replica'],
   'replica.salvaged': ({ reason }, details) =>
@@ -124,18 +124,18 @@ const wordsOf: {
   'journal.gap': ['info', 'journal has a gap'],
 }
 
-type Logged = Pick<ClusterEvent, 'kind' | 'about' | 'facts'> &
+type LoggableEvent = Pick<ClusterEvent, 'kind' | 'about' | 'facts'> &
   Partial<Pick<ClusterEvent, 'id' | 'cause' | 'by' | 'cost'>>
 
 /** Returns null for an event that is not logged. Fields are flat, and `details` override facts. */
-export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
-  const entry = wordsOf[event.kind]
-  const words = typeof entry === 'function' ? entry(event.facts as never, details) : entry
-  if (words === undefined || words === null) return null
-  const [level, phrase, more] = words
+export function logLineOf(event: LoggableEvent, details: Fields = {}): LogLine | null {
+  const entry = logTemplates[event.kind]
+  const template = typeof entry === 'function' ? entry(event.facts as never, details) : entry
+  if (template === undefined || template === null) return null
+  const [level, phrase, more] = template
   const { id: eventId, cause: causeId, by } = event
   const { member, ...facts } = event.facts as Fields
-  const all = { ...subjectOf(event), ...facts, ...(member as Fields | null), ...event.cost, by }
+  const all = { ...subjectFields(event), ...facts, ...(member as Fields | null), ...event.cost, by }
   const known = Object.entries({ ...all, ...more, ...details, eventId, causeId }).filter(
     ([, value]) => value !== null && value !== undefined && !isNested(value),
   )
@@ -145,9 +145,9 @@ export function logLineOf(event: Logged, details: Fields = {}): LogLine | null {
 const isNested = (value: unknown): boolean => Array.isArray(value) && typeof value[0] === 'object'
 
 /** A line lists at most this many topics, and this many partition ranges per topic. */
-const namedMax = 10
+const listedMax = 10
 
-function subjectOf({ kind, about }: Logged): Fields {
+function subjectFields({ kind, about }: LoggableEvent): Fields {
   const { nodes: [nodeId] = [], topics = [], group: groupId, transactionalId } = about
   const peer = kind.startsWith('peer.') ? nodeId : null
   const isOfBroker = /^(broker\.|node\.lost|replica\.failing)/.test(kind)
@@ -156,24 +156,28 @@ function subjectOf({ kind, about }: Logged): Fields {
     brokerId: isOfBroker ? nodeId : null,
     groupId,
     transactionalId,
-    ...placeOf(topics),
+    ...partitionFields(topics),
   }
 }
 
-function placeOf(topics: readonly TopicPartitions[]): Fields {
+function partitionFields(topics: readonly TopicPartitions[]): Fields {
   const [first] = topics
   if (first === undefined) return {}
   if (topics.length > 1) {
-    const named = topics.slice(0, namedMax).map(each => `${each.name} ${runsOf(each)}`.trim())
+    const named = topics
+      .slice(0, listedMax)
+      .map(each => `${each.name} ${formatRanges(each)}`.trim())
     return { topicCount: topics.length, partitions: named.join('; ') }
   }
-  const runs = runsOf(first)
-  const place = /^\d+$/.test(runs) ? { partition: Number(runs) } : { partitions: runs || null }
-  return { topic: first.name, ...place }
+  const ranges = formatRanges(first)
+  const location = /^\d+$/.test(ranges)
+    ? { partition: Number(ranges) }
+    : { partitions: ranges || null }
+  return { topic: first.name, ...location }
 }
 
-function runsOf({ partitions = [] }: TopicPartitions): string {
-  const named = partitions.slice(0, namedMax)
-  const runs = named.map(([first, last]) => (first === last ? first : `${first}-${last}`))
-  return [...runs, ...(partitions.length > namedMax ? ['…'] : [])].join()
+function formatRanges({ partitions = [] }: TopicPartitions): string {
+  const named = partitions.slice(0, listedMax)
+  const ranges = named.map(([first, last]) => (first === last ? first : `${first}-${last}`))
+  return [...ranges, ...(partitions.length > listedMax ? ['…'] : [])].join()
 }

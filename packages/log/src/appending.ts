@@ -26,7 +26,7 @@ export type AppendResult =
     }
   | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
 
-interface MarkedBatch {
+interface BatchWithMarker {
   readonly header: BatchHeader
   readonly marker: StoredMarker | null
 }
@@ -36,7 +36,7 @@ export function appendAsLeader(
   state: LogState,
   batch: Uint8Array,
   leaderEpoch: LeaderEpoch,
-  terms?: AppendOptions,
+  options?: AppendOptions,
 ): AppendResult {
   const unstamped = readBatchHeader(batch, 0)
   assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
@@ -51,7 +51,7 @@ export function appendAsLeader(
   }
   const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
   if (unstamped.producerId >= 0) {
-    const check = state.producers.check(unstamped, marker, leaderEpoch, terms)
+    const check = state.producers.check(unstamped, marker, leaderEpoch, options)
     if (check.kind === 'rejected') {
       const { event, errorMessage } = check
       if (event)
@@ -78,7 +78,7 @@ export function appendAsLeader(
   }
   const header = readBatchHeader(batch, 0)
   writeBatches(state, batch, [{ header, marker }])
-  if (marker !== null) state.producers.recordMarker(header, terms?.markerVersion ?? 0)
+  if (marker !== null) state.producers.recordMarker(header, options?.markerVersion ?? 0)
   state.tail ??= new TailCache(state.context.tails)
   state.tail.append(header.baseOffset, state.logEndOffset, batch)
   return {
@@ -124,9 +124,9 @@ function abortOlderTransaction(
 export function writeBatches(
   state: LogState,
   bytes: Uint8Array,
-  batches: readonly MarkedBatch[],
+  batches: readonly BatchWithMarker[],
 ): void {
-  const { header: last } = batches.at(-1) as MarkedBatch
+  const { header: last } = batches.at(-1) as BatchWithMarker
   let maxTimestampMs = -1
   for (const { header } of batches) maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs)
   const nowWallMs = state.context.clock.wallMs()
@@ -157,6 +157,6 @@ export function writeBatches(
     applyBatch(state.producers, header, marker, indexes)
   }
   state.sizeBytes += bytes.length
-  state.written.grewTo(state.logEndOffset, segment.file.unwritten)
-  state.flusher.grewTo(state.logEndOffset)
+  state.written.onAppend(state.logEndOffset, segment.file.unwritten)
+  state.flusher.onAppend(state.logEndOffset)
 }

@@ -38,7 +38,7 @@ export function isInMemory(
   offset: Offset,
   reader: FetchLimits['reader'],
 ): boolean {
-  if (state.tail?.reaches(offset) !== true) return false
+  if (state.tail?.contains(offset) !== true) return false
   const { segments } = state
   if (reader !== 'readCommitted') return true
   for (let number = segments.floor(offset); number < segments.all.length - 1; number++)
@@ -54,9 +54,9 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   // records would stall them forever. Skip such batches unless nothing follows them.
   let next = endOfEmptied(records)
   for (; next !== null && next < limits.endOffset; next = endOfEmptied(records)) {
-    const more = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits))
-    if (more.length === 0) break
-    records = more
+    const nextRecords = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits))
+    if (nextRecords.length === 0) break
+    records = nextRecords
   }
   if (limits.reader === 'readUncommitted') return { records, abortedTransactions: null }
   // Many clients default to read_committed, so avoid the index lookup for non-transactional

@@ -35,7 +35,7 @@ export class Flusher {
    * The offset that each in-flight flush will make durable: its target, lowered by any truncation
    * since it started.
    */
-  #ends: readonly { end: Offset }[] = noFlushes
+  #inFlightFlushes: readonly { end: Offset }[] = noFlushes
   /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
   #directorySyncInFlight: Promise<void> | null = null
   /** Null until the first flush. */
@@ -56,16 +56,16 @@ export class Flusher {
     return this.#recoveryPoint
   }
 
-  grewTo(logEndOffset: Offset): void {
+  onAppend(logEndOffset: Offset): void {
     this.#logEndOffset = logEndOffset
     this.#unflushedSinceMs ??= this.#context.clock.monotonicMs()
-    this.#context.events.grew(this.#segments.log)
+    this.#context.events.appended(this.#segments.log)
   }
 
   truncatedTo(logEndOffset: Offset): void {
     this.#logEndOffset = logEndOffset
     this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)
-    for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)
+    for (const flush of this.#inFlightFlushes) flush.end = Math.min(flush.end, logEndOffset)
   }
 
   restartedAt(offset: Offset): void {
@@ -96,7 +96,7 @@ export class Flusher {
     if (this.#context.failed !== null) throw this.#context.failed
     if (!this.#segments.isOnDisk && this.#segments.unwritten === null) return
     const flush = { end: target }
-    this.#ends = [...this.#ends, flush]
+    this.#inFlightFlushes = [...this.#inFlightFlushes, flush]
     try {
       if (this.#segments.unwritten !== null) await this.#segments.unwritten
       if (this.#isAbandoned) return
@@ -115,7 +115,7 @@ export class Flusher {
       if (this.#isAbandoned) return
       throw this.#context.fail(error, this.#segments.directory)
     } finally {
-      this.#ends = this.#ends.filter(other => other !== flush)
+      this.#inFlightFlushes = this.#inFlightFlushes.filter(other => other !== flush)
     }
   }
 
@@ -142,7 +142,7 @@ export class Flusher {
     if (!this.#epochs.isDirty) return false
     const path = `${this.#segments.directory}/${epochsFileName}`
     this.#context.disk.replaceFile(path, formatEpochs(this.#epochs.starts))
-    this.#epochs.written()
+    this.#epochs.markClean()
     return true
   }
 

@@ -18,7 +18,7 @@ interface Expected {
   readonly nextOffset: Offset
   readonly latestEpoch: LeaderEpoch
   /** Allow the first batch to start below `nextOffset`, provided that it contains that offset. */
-  readonly startsAnywhereBefore: boolean
+  readonly allowsEarlierBaseOffset: boolean
 }
 
 /**
@@ -53,7 +53,7 @@ export function readFollowerBatches(records: Uint8Array, expected: Expected): Fo
 function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
   const header = plausibleHeader(records, at, {
-    nextOffset: at === 0 && expected.startsAnywhereBefore ? 0 : nextOffset,
+    nextOffset: at === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,
     roomBytes: records.length - at,
   })
   if (typeof header === 'string') return header
@@ -65,16 +65,19 @@ function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHe
 }
 
 /** Groups the batches into as few writes as the segment size allows. */
-export function runsOf(batches: readonly FollowerBatch[], segmentBytes: number): FollowerBatch[][] {
-  const runs: FollowerBatch[][] = []
+export function groupIntoWrites(
+  batches: readonly FollowerBatch[],
+  segmentBytes: number,
+): FollowerBatch[][] {
+  const groups: FollowerBatch[][] = []
   let sizeBytes = Infinity
   for (const batch of batches) {
     if (sizeBytes + batch.header.sizeBytes > segmentBytes) {
-      runs.push([])
+      groups.push([])
       sizeBytes = 0
     }
-    runs.at(-1)?.push(batch)
+    groups.at(-1)?.push(batch)
     sizeBytes += batch.header.sizeBytes
   }
-  return runs
+  return groups
 }

@@ -130,7 +130,7 @@ export class LeaderEpochs {
     this.#replace([])
   }
 
-  written(): void {
+  markClean(): void {
     this.#isDirty = false
   }
 

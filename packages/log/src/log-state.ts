@@ -93,10 +93,10 @@ export function newLogState(context: LogContext, log: LogOwner): LogState {
   segments.createPending()
   const epochs = new LeaderEpochs([], false)
   const content = { ...noFiles, segments, epochs, producers: new ProducerStates() }
-  return logStateOf(content, { recoveryPoint: 0, isNew: true })
+  return createLogState(content, { recoveryPoint: 0, isNew: true })
 }
 
-export function logStateOf(content: LogContent, durability: Durability): LogState {
+export function createLogState(content: LogContent, durability: Durability): LogState {
   const { segments, epochs, logEndOffset } = content
   // List every field, so that new and recovered logs have the same hidden class in V8.
   return {
@@ -120,7 +120,7 @@ export function logStateOf(content: LogContent, durability: Durability): LogStat
 }
 
 /** A failed write fails the whole directory. Corruption and read errors affect only this log. */
-export function guarded<T>(state: LogState, work: () => T): T {
+export function failDirectoryOnError<T>(state: LogState, work: () => T): T {
   try {
     return work()
   } catch (error) {
@@ -137,18 +137,18 @@ export function guarded<T>(state: LogState, work: () => T): T {
 
 /**
  * Runs `begin` with asynchronous reads to warm the in-memory caches, so that the same work can then
- * run without blocking. Returns null if no read is needed. Errors are handled as in `guarded`, and
- * ignored if the log was closed in the meantime.
+ * run without blocking. Returns null if no read is needed. Errors are handled as in
+ * `failDirectoryOnError`, and ignored if the log was closed in the meantime.
  */
-export function prepare(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
+export function prefetch(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
   if (state.log.isClosed || state.context.failed !== null) return null
-  const result = guarded(state, () => state.segments.readAsync(begin))
+  const result = failDirectoryOnError(state, () => state.segments.readAsync(begin))
   if (!(result instanceof Promise)) return null
   return result.then(
     () => undefined,
     (error: unknown) => {
       if (state.log.isClosed) return
-      guarded(state, () => {
+      failDirectoryOnError(state, () => {
         throw error
       })
     },
@@ -168,7 +168,7 @@ export function writeCaches({
 }: LogState): void {
   const { active, directory } = segments
   if (active.isEmpty) return
-  const summary = segments.settle(active)
+  const summary = segments.finalizeIndexes(active)
   const { disk } = context
   // A snapshot that is not at a segment boundary is from the previous shutdown and is no longer
   // needed.

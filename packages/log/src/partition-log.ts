@@ -15,13 +15,13 @@ import {
   nothingFetched,
   readFetch,
 } from './fetching.ts'
-import { type FollowerBatch, readFollowerBatches, runsOf } from './follower-batches.ts'
+import { type FollowerBatch, readFollowerBatches, groupIntoWrites } from './follower-batches.ts'
 import {
-  guarded,
+  failDirectoryOnError,
   type LogState,
   newLogState,
   noFiles,
-  prepare,
+  prefetch,
   type RecoveryReport,
   writeCaches,
 } from './log-state.ts'
@@ -31,7 +31,7 @@ import { removableCount } from './retention.ts'
 import { isRollDue } from './rolling.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
-import { type Reading, readNow } from './segment/reading.ts'
+import { type Reading, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import { type TruncationOptions, type KeptTail, keepTail } from './quarantine/kept-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
@@ -179,8 +179,12 @@ export class PartitionLog {
    * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log rejects
    * further appends.
    */
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendOptions): AppendResult {
-    return appendAsLeader(this.#writable(), batch, leaderEpoch, terms)
+  appendAsLeader(
+    batch: Uint8Array,
+    leaderEpoch: LeaderEpoch,
+    options?: AppendOptions,
+  ): AppendResult {
+    return appendAsLeader(this.#writable(), batch, leaderEpoch, options)
   }
 
   /**
@@ -195,7 +199,7 @@ export class PartitionLog {
       path: this.directory,
       nextOffset: state.logEndOffset,
       latestEpoch: this.latestEpoch,
-      startsAnywhereBefore: isEmpty,
+      allowsEarlierBaseOffset: isEmpty,
     })
     const first = batches[0]
     if (first === undefined)
@@ -207,7 +211,7 @@ export class PartitionLog {
       this.truncateFullyAndStartAt(first.header.baseOffset)
       state.logStartOffset = logStartOffset
     }
-    for (const run of runsOf(batches, this.config.segmentBytes)) {
+    for (const run of groupIntoWrites(batches, this.config.segmentBytes)) {
       const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
       writeBatches(state, records.subarray(head.at, last.at + last.header.sizeBytes), run)
     }
@@ -226,7 +230,7 @@ export class PartitionLog {
     assert(offset >= state.logStartOffset && offset <= state.logEndOffset, 'read within the log')
     const isAtEnd = offset >= limits.endOffset || offset === state.logEndOffset
     if (isAtEnd || state.segments === null) return emptyBytes
-    return state.tail?.read(offset, limits) ?? readNow(state.segments.read(offset, limits))
+    return state.tail?.read(offset, limits) ?? readSync(state.segments.read(offset, limits))
   }
 
   /** Like `read`, for a fetch request. Blocks on the disk unless `isInMemory` is true. */
@@ -235,7 +239,7 @@ export class PartitionLog {
     if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset))
       return nothingFetched(limits)
     assert(offset >= state.logStartOffset, 'read within the log')
-    return readNow(readFetch(state, offset, limits))
+    return readSync(readFetch(state, offset, limits))
   }
 
   /**
@@ -247,8 +251,8 @@ export class PartitionLog {
     if (state.segments === null) return nothingFetched(limits)
     const { version } = this
     return state.segments.readAsync(function* () {
-      const isThere = offset >= state.logStartOffset && state.segments.version === version
-      return isThere ? yield* readFetch(state, offset, limits) : nothingFetched(limits)
+      const isAvailable = offset >= state.logStartOffset && state.segments.version === version
+      return isAvailable ? yield* readFetch(state, offset, limits) : nothingFetched(limits)
     })
   }
 
@@ -285,9 +289,9 @@ export class PartitionLog {
   /**
    * Removes everything at or after `offset`, including all of a batch that contains it. The caller
    * must have established from leader epochs that the logs diverge there. The records are deleted
-   * unless `kept` quarantines them.
+   * unless `quarantine` is given.
    */
-  truncateTo(offset: Offset, kept: KeptTail | null = null): void {
+  truncateTo(offset: Offset, quarantine: KeptTail | null = null): void {
     if (this.#state.segments === null) return
     if (offset >= this.logEndOffset) {
       // An epoch that starts at `offset` has no records here, and may not exist on the leader.
@@ -299,7 +303,7 @@ export class PartitionLog {
       `cannot truncate to ${offset}, which is below the log start offset`,
     )
     const state = this.#writable()
-    guarded(state, () => truncateAt(state, offset, kept?.commit()))
+    failDirectoryOnError(state, () => truncateAt(state, offset, quarantine?.commit()))
   }
 
   /**
@@ -315,18 +319,20 @@ export class PartitionLog {
    * Starts quarantining the records that a prepared truncation will remove. Returns null if it
    * removes none.
    */
-  keepTail(terms: TruncationOptions): KeptTail | null {
+  keepTail(options: TruncationOptions): KeptTail | null {
     const state = this.#state
-    return state.segments === null ? null : guarded(state, () => keepTail(state, terms))
+    return state.segments === null
+      ? null
+      : failDirectoryOnError(state, () => keepTail(state, options))
   }
 
   /**
    * Removes all records and restarts the log at `offset`, for when the leader's log does not
    * continue this one.
    */
-  truncateFullyAndStartAt(offset: Offset, kept: KeptTail | null = null): void {
+  truncateFullyAndStartAt(offset: Offset, quarantine: KeptTail | null = null): void {
     const state = this.#writable()
-    guarded(state, () => truncateFully(state, offset, kept?.commit()))
+    failDirectoryOnError(state, () => truncateFully(state, offset, quarantine?.commit()))
   }
 
   /**
@@ -334,11 +340,11 @@ export class PartitionLog {
    * batch.
    */
   offsetForTimestamp(timestampMs: number): RecordPosition | null {
-    return readNow(this.#find(timestampMs))
+    return readSync(this.#find(timestampMs))
   }
 
   maxTimestamp(): RecordPosition | null {
-    return readNow(this.#find('largest'))
+    return readSync(this.#find('largest'))
   }
 
   async offsetForTimestampAsync(timestampMs: number | 'largest'): Promise<RecordPosition | null> {
@@ -361,7 +367,7 @@ export class PartitionLog {
   /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
     const { segments } = this.#state
-    return segments === null ? [] : readNow(abortedBetween(segments, from, to))
+    return segments === null ? [] : readSync(abortedBetween(segments, from, to))
   }
 
   /**
@@ -378,7 +384,7 @@ export class PartitionLog {
       this.#context.logEvent('debug', 'log starts inside an open transaction', fields)
     }
     state.epochs.truncateFromStart(to)
-    if (this.startsInsideSegment) this.#context.events.startMoved()
+    if (this.startsInsideSegment) this.#context.events.startOffsetAdvanced()
   }
 
   /**
@@ -390,8 +396,8 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null) return 0
     if (this.#context.failed !== null) return 0
-    return guarded(state, () => {
-      const count = readNow(removableCount(state, highWatermark, nowWallMs))
+    return failDirectoryOnError(state, () => {
+      const count = readSync(removableCount(state, highWatermark, nowWallMs))
       if (count === 0) return 0
       if (count === state.segments.all.length) this.roll()
       state.compactionPass++
@@ -412,16 +418,16 @@ export class PartitionLog {
   prepareRetention(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
     if (state.segments === null) return null
-    return prepare(state, () => removableCount(state, highWatermark, nowWallMs))
+    return prefetch(state, () => removableCount(state, highWatermark, nowWallMs))
   }
 
   /** Like `prepareTruncation`, for `startCompaction`. */
   prepareCompaction(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
     if (state.segments === null || !this.config.cleanupCompact) return null
-    const terms = { config: this.config, nowWallMs, deletionsMayGo: true }
-    return prepare(state, () =>
-      planCompaction(state, compactionLimits(state, highWatermark, terms)),
+    const options = { config: this.config, nowWallMs, canRemoveTombstones: true }
+    return prefetch(state, () =>
+      planCompaction(state, compactionLimits(state, highWatermark, options)),
     )
   }
 
@@ -429,8 +435,8 @@ export class PartitionLog {
    * Starts a compaction pass (`cleanup.policy=compact`). Run it by calling `step` until that
    * returns false. Returns null if the topic is not compacted or too little of the log is dirty.
    *
-   * - If `deletionsMayGo` is false, tombstones and transaction markers are retained regardless of
-   *   age, because a replica that has not fetched them would keep the deleted records or an open
+   * - If `canRemoveTombstones` is false, tombstones and transaction markers are retained regardless
+   *   of age, because a replica that has not fetched them would keep the deleted records or an open
    *   transaction forever.
    * - `config` overrides the log's config for this pass.
    * - `evenIfClean` also compacts a log without new records, to remove expired tombstones.
@@ -438,15 +444,19 @@ export class PartitionLog {
   startCompaction(
     highWatermark: Offset,
     nowWallMs: number,
-    deletionsMayGo = true,
+    canRemoveTombstones = true,
     config = this.config,
     evenIfClean = false,
   ): CompactionPass | null {
     const state = this.#state
     if (state.segments === null) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
-    const limits = compactionLimits(state, highWatermark, { config, nowWallMs, deletionsMayGo })
-    const plan = readNow(planCompaction(state, limits, evenIfClean))
+    const limits = compactionLimits(state, highWatermark, {
+      config,
+      nowWallMs,
+      canRemoveTombstones,
+    })
+    const plan = readSync(planCompaction(state, limits, evenIfClean))
     return plan && new Compaction(state, limits, plan)
   }
 
@@ -463,12 +473,12 @@ export class PartitionLog {
   roll(): void {
     const state = this.#state
     if (state.segments === null || state.segments.active.isEmpty) return
-    guarded(state, () => {
-      const summary = state.segments.settle(state.segments.active)
+    failDirectoryOnError(state, () => {
+      const summary = state.segments.finalizeIndexes(state.segments.active)
       const target = { directory: this.directory, offset: state.logEndOffset }
       writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc: null })
       const next = state.segments.create(state.logEndOffset)
-      next.decidedBelow = state.producers.firstOpenOffset() ?? state.logEndOffset
+      next.stableOffsetAtStart = state.producers.firstOpenOffset() ?? state.logEndOffset
       state.flusher.markDirectoryDirty()
     })
     // Flush the sealed segment in the background. A failure is recorded in the context and fails
@@ -499,7 +509,7 @@ export class PartitionLog {
     const state = this.#state
     if (this.#context.failed === null && !this.#isClosed) {
       await this.flush()
-      if (state.segments !== null) guarded(state, () => writeCaches(state))
+      if (state.segments !== null) failDirectoryOnError(state, () => writeCaches(state))
     }
     this.abandon()
   }

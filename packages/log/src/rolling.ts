@@ -14,10 +14,10 @@ export function needsRoll(
   segment: Segment,
   config: LogConfig,
   incoming: Incoming,
-  room: DiskCapacity,
+  capacity: DiskCapacity,
 ): boolean {
   if (segment.isEmpty) return false
-  if (segment.sizeBytes >= room.segmentBytesMax) return true
+  if (segment.sizeBytes >= capacity.segmentBytesMax) return true
   if (isTooOld(segment, config, incoming)) return true
   return segment.isFullFor(incoming.lastOffset, incoming.sizeBytes, config)
 }
@@ -29,7 +29,7 @@ export function needsRoll(
 export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
   if (segment.isEmpty) return false
   const isYoung =
-    nowWallMs - segment.openedAtWallMs <= longestMs(config) - jitterMs(segment, config)
+    nowWallMs - segment.openedAtWallMs <= maxSegmentAgeMs(config) - jitterMs(segment, config)
   if (isYoung && !segment.existedAtStartup) return false
   return isTooOld(segment, config, { maxTimestampMs: nowWallMs, nowWallMs })
 }
@@ -48,14 +48,14 @@ function isTooOld(
     firstMs !== null && firstMs >= 0
       ? incoming.maxTimestampMs - firstMs
       : incoming.nowWallMs - segment.openedAtWallMs
-  return ageMs > longestMs(config) - jitterMs(segment, config)
+  return ageMs > maxSegmentAgeMs(config) - jitterMs(segment, config)
 }
 
 /**
  * Returns the maximum age of the active segment. Compaction skips that segment, so a compacted log
  * rolls it within `max.compaction.lag.ms`.
  */
-const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig): number =>
+const maxSegmentAgeMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig): number =>
   cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs
 
 /**
@@ -63,7 +63,7 @@ const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig)
  * not runs.
  */
 function jitterMs(segment: Segment, config: LogConfig): number {
-  const rangeMs = Math.min(config.segmentJitterMs, longestMs(config))
+  const rangeMs = Math.min(config.segmentJitterMs, maxSegmentAgeMs(config))
   if (rangeMs <= 0) return 0
   let hash = 0x811c9dc5
   for (const character of segment.file.path) {

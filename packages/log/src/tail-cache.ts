@@ -8,9 +8,9 @@ const defaultBytesMax = 1024 * 1024
  * followers lag this far, and reading and verifying the file would cost the leader significant CPU
  * time.
  */
-const widenedBytesMax = 16 * 1024 * 1024
+const expandedBytesMax = 16 * 1024 * 1024
 /** The cache shrinks to its default size after this long without appends. */
-const quietMs = 10_000
+const idleMs = 10_000
 /**
  * Maximum cached batches per log, which bounds the overhead of tiny batches: 1,024 × ~70 B = 70
  * KiB.
@@ -76,13 +76,13 @@ export class TailCache {
 
   append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void {
     const sizeBytes = bytes.length
-    if (sizeBytes > widenedBytesMax) return this.clear()
+    if (sizeBytes > expandedBytesMax) return this.clear()
     this.#hasGrown = true
     const block = this.#blockFor(bytes)
     const at = block.used - sizeBytes
     this.#batches.push({ baseOffset, endOffset, block, at, sizeBytes })
     this.#trim()
-    this.#budget.grew(this)
+    this.#budget.onAppend(this)
   }
 
   /** The last batch is always kept, regardless of its size. */
@@ -98,31 +98,31 @@ export class TailCache {
    * Raises the size limit after a read just missed the cache, so that a reader with the same lag
    * hits it next time.
    */
-  #widen(first: TailBatch, offset: Offset): void {
+  #expand(first: TailBatch, offset: Offset): void {
     const last = this.#batches.at(-1) as TailBatch
     const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset)
     const neededBytes = (last.endOffset - offset) * bytesPerOffset
     if (neededBytes <= this.#bytesMax || neededBytes > this.#budget.logBytesMax) return
-    if (this.#bytesMax === defaultBytesMax) this.#narrowWhenQuiet()
+    if (this.#bytesMax === defaultBytesMax) this.#shrinkWhenIdle()
     this.#bytesMax = Math.min(2 * neededBytes, this.#budget.logBytesMax)
   }
 
-  #narrowWhenQuiet(): void {
+  #shrinkWhenIdle(): void {
     this.#hasGrown = false
-    this.#budget.later(quietMs, () => {
-      if (this.#hasGrown) return this.#narrowWhenQuiet()
+    this.#budget.schedule(idleMs, () => {
+      if (this.#hasGrown) return this.#shrinkWhenIdle()
       this.#bytesMax = defaultBytesMax
       if (this.#batches.length === 0) return undefined
       this.#trim()
-      return this.#budget.changed(this)
+      return this.#budget.onShrink(this)
     })
   }
 
   /** Returns true if the cache contains `offset`. A near miss enlarges the cache. */
-  reaches(offset: Offset): boolean {
+  contains(offset: Offset): boolean {
     const first = this.#batches[this.#first]
     if (first === undefined) return false
-    if (offset < first.baseOffset) this.#widen(first, offset)
+    if (offset < first.baseOffset) this.#expand(first, offset)
     return offset >= first.baseOffset
   }
 
@@ -131,7 +131,7 @@ export class TailCache {
    * blocks.
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null {
-    if (!this.reaches(offset)) return null
+    if (!this.contains(offset)) return null
     const batches = this.#batches
     let low = this.#first
     let high = batches.length - 1
@@ -156,8 +156,8 @@ export class TailCache {
       const batch = this.#batches[end] as TailBatch
       if (batch.endOffset > limits.endOffset) break
       sizeBytes += batch.sizeBytes
-      const always = limits.minOneBatch && end === first
-      if (sizeBytes > limits.maxBytes && !always) break
+      const ignoresSizeLimit = limits.minOneBatch && end === first
+      if (sizeBytes > limits.maxBytes && !ignoresSizeLimit) break
     }
     return end
   }
@@ -190,7 +190,7 @@ export class TailCache {
     this.#batches = []
     this.#first = 0
     this.#sizeBytes = 0
-    this.#budget.cleared(this)
+    this.#budget.onClear(this)
   }
 
   /** Appends the bytes to the last block or a new one, and returns that block. */
@@ -211,8 +211,8 @@ export class TailCache {
 
   /** A log's first block is small. Later blocks are allocated at full size. */
   #allocateBlock(last: Block | undefined, sizeBytes: number): Uint8Array {
-    const usualBytes = last === undefined ? firstBlockBytes : blockBytesMax
-    return share(Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes)))
+    const defaultBytes = last === undefined ? firstBlockBytes : blockBytesMax
+    return share(Buffer.allocUnsafeSlow(Math.max(defaultBytes, sizeBytes)))
   }
 
   /** Readers keep their views of the old buffer. */
@@ -246,7 +246,7 @@ export class TailCache {
  */
 export class TailBudget {
   readonly #bytesMax: number
-  readonly later: (delayMs: number, work: () => void) => void
+  readonly schedule: (delayMs: number, work: () => void) => void
   /** Size limit for a single cache, so that one log cannot evict all the others and then itself. */
   readonly logBytesMax: number
   readonly #sizes = new Map<TailCache, number>()
@@ -254,11 +254,11 @@ export class TailBudget {
 
   constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void) {
     this.#bytesMax = bytesMax
-    this.logBytesMax = Math.min(bytesMax / 4, widenedBytesMax)
-    this.later = later
+    this.logBytesMax = Math.min(bytesMax / 4, expandedBytesMax)
+    this.schedule = later
   }
 
-  grew(tail: TailCache): void {
+  onAppend(tail: TailCache): void {
     this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0)
     this.#sizes.delete(tail)
     this.#sizes.set(tail, tail.sizeBytes)
@@ -270,12 +270,12 @@ export class TailBudget {
   }
 
   /** Records that a cache has shrunk, without changing its eviction order. */
-  changed(tail: TailCache): void {
+  onShrink(tail: TailCache): void {
     this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0)
     this.#sizes.set(tail, tail.sizeBytes)
   }
 
-  cleared(tail: TailCache): void {
+  onClear(tail: TailCache): void {
     this.#totalBytes -= this.#sizes.get(tail) ?? 0
     this.#sizes.delete(tail)
   }

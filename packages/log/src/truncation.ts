@@ -1,9 +1,9 @@
 import type { Offset } from '@trimaran/common'
-import { type LogState, prepare } from './log-state.ts'
+import { type LogState, prefetch } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots } from './producers/snapshots.ts'
-import { whileMarked } from './recovery/truncation-marker.ts'
-import { type Reading, readNow } from './segment/reading.ts'
+import { withTruncationMarker } from './recovery/truncation-marker.ts'
+import { type Reading, readSync } from './segment/reading.ts'
 import type { Segment, SegmentTruncation } from './segment/segment.ts'
 import type { QuarantineTarget } from './segment/segments.ts'
 
@@ -15,7 +15,7 @@ export interface TruncationPlan {
   /** The log end offset after the truncation. */
   readonly endOffset: Offset
   readonly segment: Segment
-  readonly ofSegment: SegmentTruncation
+  readonly segmentTruncation: SegmentTruncation
   /** The producer state at `endOffset`, or null if the removed batches did not change it. */
   readonly producers: ProducerStates | null
 }
@@ -30,13 +30,13 @@ function* planTruncation(state: LogState, offset: Offset): Reading<TruncationPla
   const segment = segments.at(segments.floor(offset))
   const position = yield* segment.positionOf(offset)
   const endOffset = Math.min(offset, (yield* segment.headerAt(position))?.baseOffset ?? offset)
-  const ofSegment = yield* segment.planTruncation(position)
+  const segmentTruncation = yield* segment.planTruncation(position)
   const isUntouched = state.producers.changedAt <= endOffset
   const producers = isUntouched ? null : yield* segments.producersAt(endOffset)
   // The snapshot with the index checksums is removed with the next segment, so load the indexes
   // first.
   yield* segments.readIndexes(segment)
-  return { offset, version, logEndOffset, endOffset, segment, ofSegment, producers }
+  return { offset, version, logEndOffset, endOffset, segment, segmentTruncation, producers }
 }
 
 /** Returns the prepared plan, if it is for `offset` and the log has not changed since. */
@@ -53,15 +53,15 @@ function preparedPlan(
 export function prepareTruncation(state: LogState, offset: Offset): Promise<void> | null {
   if (state.nextTruncation instanceof Promise) return state.nextTruncation
   if (preparedPlan(state, offset) !== null) return null
-  let cut: TruncationPlan | null = null
-  const reading = prepare(state, function* () {
+  let plan: TruncationPlan | null = null
+  const reading = prefetch(state, function* () {
     const isWithin = offset >= state.logStartOffset && offset < state.logEndOffset
-    cut = isWithin ? yield* planTruncation(state, offset) : null
+    plan = isWithin ? yield* planTruncation(state, offset) : null
   })
   const done = reading?.finally(() => {
-    state.nextTruncation = cut
+    state.nextTruncation = plan
   })
-  state.nextTruncation = done ?? cut
+  state.nextTruncation = done ?? plan
   return done ?? null
 }
 
@@ -70,27 +70,36 @@ export function prepareTruncation(state: LogState, offset: Offset): Promise<void
  * unless it was prepared.
  */
 export const truncationPlanFor = (state: LogState, offset: Offset): TruncationPlan =>
-  preparedPlan(state, offset) ?? readNow(planTruncation(state, offset))
+  preparedPlan(state, offset) ?? readSync(planTruncation(state, offset))
 
 /** Removes the batches from `offset` onward. `offset` must be within the log. */
-export function truncateAt(state: LogState, offset: Offset, aside?: QuarantineTarget): void {
+export function truncateAt(state: LogState, offset: Offset, quarantine?: QuarantineTarget): void {
   const { segments } = state
-  const cut = truncationPlanFor(state, offset)
-  if (state.nextTruncation === cut) state.nextTruncation = null
-  if (cut.endOffset < state.logStartOffset) return truncateFully(state, state.logStartOffset, aside)
-  whileMarked(segments, () => {
-    segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs, aside)
-    cut.segment.cut(cut.ofSegment)
-    state.producers = cut.producers ?? state.producers
-    truncateDerivedState(state, cut.endOffset)
+  const plan = truncationPlanFor(state, offset)
+  if (state.nextTruncation === plan) state.nextTruncation = null
+  if (plan.endOffset < state.logStartOffset)
+    return truncateFully(state, state.logStartOffset, quarantine)
+  withTruncationMarker(segments, () => {
+    segments.removeFrom(
+      segments.floor(plan.offset) + 1,
+      state.log.config.fileDeleteDelayMs,
+      quarantine,
+    )
+    plan.segment.applyTruncation(plan.segmentTruncation)
+    state.producers = plan.producers ?? state.producers
+    truncateDerivedState(state, plan.endOffset)
   })
 }
 
 /** Removes all batches. The log then starts and ends at `offset`. */
-export function truncateFully(state: LogState, offset: Offset, aside?: QuarantineTarget): void {
+export function truncateFully(
+  state: LogState,
+  offset: Offset,
+  quarantine?: QuarantineTarget,
+): void {
   const { context, segments } = state
-  whileMarked(segments, () => {
-    segments.removeFrom(0, state.log.config.fileDeleteDelayMs, aside)
+  withTruncationMarker(segments, () => {
+    segments.removeFrom(0, state.log.config.fileDeleteDelayMs, quarantine)
     segments.create(offset)
     state.flusher.markDirectoryDirty()
     state.flusher.syncDirectories()
@@ -121,6 +130,6 @@ function truncateDerivedState(state: LogState, endOffset: Offset): void {
   // Recovery trusts the leader epoch file and the checkpoints, so both are corrected before the
   // next append.
   state.flusher.writeEpochs()
-  context.events.recoveryPointFell(state.log)
+  context.events.logTruncated(state.log)
   context.disk.inOrder(segments.directory)
 }

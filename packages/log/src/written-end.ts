@@ -1,7 +1,7 @@
 import type { Offset } from '@trimaran/common'
 
 /** Appends that reach the file with the same write. */
-interface Group {
+interface WriteGroup {
   readonly written: Promise<void>
   end: Offset
 }
@@ -12,8 +12,8 @@ interface Group {
  */
 export class WrittenEnd {
   #end: Offset
-  readonly #inFlight = new Set<Group>()
-  #last: Group | null = null
+  readonly #inFlight = new Set<WriteGroup>()
+  #last: WriteGroup | null = null
 
   constructor(end: Offset) {
     this.#end = end
@@ -31,14 +31,14 @@ export class WrittenEnd {
    * `written` resolves when the new records are in the file. Writes complete in the order they
    * started.
    */
-  grewTo(end: Offset, written: Promise<void> | null): void {
+  onAppend(end: Offset, written: Promise<void> | null): void {
     const last = this.#last
     if (written === null && last === null) this.#end = end
     else if (last !== null && (written === null || written === last.written)) last.end = end
     else if (written !== null) this.#await({ written, end })
   }
 
-  #await(group: Group): void {
+  #await(group: WriteGroup): void {
     this.#inFlight.add(group)
     this.#last = group
     group.written.then(
@@ -63,6 +63,6 @@ export class WrittenEnd {
    */
   restartedAt(offset: Offset, written: Promise<void>): void {
     this.truncatedTo(0)
-    this.grewTo(offset, written)
+    this.onAppend(offset, written)
   }
 }

@@ -24,7 +24,7 @@ test.each([
   (allMiB, ownMiB) => {
     const tail = new TailCache(new TailBudget(allMiB * MiB, () => {}))
     fill(tail, 0, 100)
-    tail.reaches(100 - ownMiB * 4)
+    tail.contains(100 - ownMiB * 4)
     fill(tail, 100, 300)
     expect(tail.sizeBytes).toBe(ownMiB * MiB)
   },
@@ -34,6 +34,6 @@ test('the least recently used indexes are unloaded (bound: indexes in memory)', 
   const unloaded: object[] = []
   const indexes = new LoadedIndexes(300, owner => unloaded.push(owner))
   const segments = [{ at: 0 }, { at: 1 }, { at: 2 }, { at: 3 }]
-  for (const at of [0, 1, 2, 0, 3]) indexes.used(segments[at], 100)
+  for (const at of [0, 1, 2, 0, 3]) indexes.touch(segments[at], 100)
   expect(unloaded).toEqual([segments[1]])
 })

@@ -267,10 +267,10 @@ test('a tombstone is retained while a replica may lack it, and removed afterward
   const bench = new Bench({ config: { ...config, deleteRetentionMs: 0 } })
   append(bench, [put('a', '1')])
   append(bench, [put('a', null)])
-  const pass = (deletionsMayGo: boolean): string => {
+  const pass = (canRemoveTombstones: boolean): string => {
     appendAndRoll(bench, [put('z', '1')])
     const { log } = bench
-    const steps = log.startCompaction(log.logEndOffset, startMs + 10_000, deletionsMayGo)
+    const steps = log.startCompaction(log.logEndOffset, startMs + 10_000, canRemoveTombstones)
     while (steps?.step());
     return brief(bench)
   }

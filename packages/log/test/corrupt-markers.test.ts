@@ -1,7 +1,7 @@
 import { BATCH_OVERHEAD, encodeMarkerBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { scanBatches, type ScannedBatch } from '../src/segment/batch-scan.ts'
-import { readNow } from '../src/segment/reading.ts'
+import { readSync } from '../src/segment/reading.ts'
 
 function problemOf(bytes: Uint8Array, visit: (batch: ScannedBatch) => boolean): string | null {
   const file = {
@@ -10,7 +10,7 @@ function problemOf(bytes: Uint8Array, visit: (batch: ScannedBatch) => boolean): 
     readAsync: () => Promise.reject(new Error('the scan reads at once')),
   }
   const range = { from: 0, to: bytes.length, minOffset: 0, verify: false }
-  return readNow(scanBatches(file, range, visit)).problem
+  return readSync(scanBatches(file, range, visit)).problem
 }
 
 const read = (batch: ScannedBatch): boolean => batch.bytes().length > 0

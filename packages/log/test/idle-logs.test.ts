@@ -1,7 +1,7 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { newLogsPerTurn } from '../src/segment/pending-files.ts'
+import { newLogsPerIteration } from '../src/segment/pending-files.ts'
 import { defaultLogConfig, type DiskOperation, SimDisk } from '../src/testing/index.ts'
 import { batch, Bench, topicId, topicName } from './support.ts'
 
@@ -124,20 +124,20 @@ test('no flush raises the recovery point before the names of the files are durab
  * others.
  */
 function lateLog(bench: Bench) {
-  const logs = createMany(bench, newLogsPerTurn + 1)
+  const logs = createMany(bench, newLogsPerIteration + 1)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   return logs.at(-1) as (typeof logs)[number]
 }
 
 test('new logs create their files in order, a few per event loop iteration, and then `unwritten` resolves', async () => {
   const bench = new Bench()
-  const logs = createMany(bench, 3 * newLogsPerTurn)
+  const logs = createMany(bench, 3 * newLogsPerIteration)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   const written = (): number => logs.filter(log => log.unwritten === null).length
-  expect(written()).toBe(newLogsPerTurn)
-  expect(bench.listed()).toHaveLength(newLogsPerTurn)
-  expect(logs.slice(0, newLogsPerTurn).every(log => log.unwritten === null)).toBe(true)
+  expect(written()).toBe(newLogsPerIteration)
+  expect(bench.listed()).toHaveLength(newLogsPerIteration)
+  expect(logs.slice(0, newLogsPerIteration).every(log => log.unwritten === null)).toBe(true)
   const waits = logs.map(log => log.unwritten)
   expect(logs.map(log => log.logEndOffset)).toEqual(logs.map(() => 2))
   bench.clock.advance(0)
@@ -152,8 +152,8 @@ test('a log that waits for its file leaves nothing on the disk when the process 
   const bench = new Bench()
   lateLog(bench)
   bench.kill('process')
-  expect([...bench.directory.logs()]).toHaveLength(newLogsPerTurn)
-  expect(bench.listed()).toHaveLength(newLogsPerTurn)
+  expect([...bench.directory.logs()]).toHaveLength(newLogsPerIteration)
+  expect(bench.listed()).toHaveLength(newLogsPerIteration)
 })
 
 test('a read, a roll or a truncation creates the file of a waiting log immediately', () => {
@@ -200,7 +200,7 @@ test('a waiting log that is deleted is never created, and its promises resolve',
   bench.directory.delete(log.topicId, log.partition)
   await Promise.all([flushed, written])
   bench.clock.advance(0)
-  expect(bench.listed()).toHaveLength(newLogsPerTurn)
+  expect(bench.listed()).toHaveLength(newLogsPerIteration)
 })
 
 test('a waiting log that is fully truncated starts at the given offset, and its promises resolve', async () => {

@@ -273,7 +273,7 @@ test('a snapshot round-trips, and one flipped bit is detected', () => {
   const decoded = decodeProducerSnapshot(bytes)
   expect(decoded).toEqual({
     entries: [...states.entries()],
-    undetermined: states.undetermined,
+    unreplicated: states.unreplicated,
     summary,
     epochsCrc: 0xabcdef01,
   })

@@ -64,11 +64,11 @@ const bufferCheckIntervalMs = 50
  */
 export function limitGarbage(memory: MemoryBudgets): void {
   if (memory.garbageBytes >= v8GarbageBytes) return
-  const usualBytes = memory.requestBytes + memory.responseBytes + memory.tailBytes
-  let liveBytes = usualBytes
+  const budgetBytes = memory.requestBytes + memory.responseBytes + memory.tailBytes
+  let liveBytes = budgetBytes
   const timer = setInterval(() => {
     const bytes = getHeapStatistics().external_memory
-    liveBytes = Math.min(liveBytes, Math.max(bytes, usualBytes))
+    liveBytes = Math.min(liveBytes, Math.max(bytes, budgetBytes))
     if (bytes < liveBytes + memory.garbageBytes) return
     collector()()
     // V8 frees buffers in the background, so only later checks show how much survived.
@@ -123,7 +123,7 @@ const heapBytesMax = 64 * 1024 * 1024
  * The collection has a cost: with no request in flight, the hidden classes of request objects are
  * collected, and V8 deoptimizes all code that depends on them.
  */
-export function releaseMemoryWhenQuiet(random: Random): void {
+export function releaseMemoryWhenIdle(random: Random): void {
   const periodMs = checkIntervalMs + random.between(0, checkJitterMs)
   let keptBytes = 0
   let idleChecks = 0
@@ -134,14 +134,14 @@ export function releaseMemoryWhenQuiet(random: Random): void {
     cpu = process.cpuUsage()
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle && ++busyChecks === busyChecksMin) letV8Shrink(false)
+    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
     const heap = getHeapStatistics()
     // V8 may have released memory on its own.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
     if (busyChecks >= busyChecksMin) {
       if (idleChecks < idleChecksWhenWarmMin) return
       busyChecks = 0
-      letV8Shrink(true)
+      setMemoryReducer(true)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
     if (idleChecks < (keptBytes === 0 ? 1 : idleChecksMin)) return
@@ -160,7 +160,7 @@ export function releaseMemoryWhenQuiet(random: Random): void {
  * V8 shrinks an idle heap after eight seconds, which also deoptimizes code. Only the V8 of Node 24
  * has this flag.
  */
-function letV8Shrink(isAllowed: boolean): void {
+function setMemoryReducer(isAllowed: boolean): void {
   if (!process.versions.node.startsWith('24.')) return
   setFlagsFromString(`--${isAllowed ? '' : 'no-'}memory-reducer-favors-memory`)
 }

@@ -6,8 +6,8 @@ import type { Clock } from '@trimaran/common'
  * A DNS lookup occupies a thread of the pool that disk I/O also uses. The next lookup of the same
  * name is therefore delayed by the duration of the previous one, within these bounds.
  */
-const pauseMinMs = 100
-const pauseMaxMs = 5_000
+const backoffMinMs = 100
+const backoffMaxMs = 5_000
 
 export type LookUp = (host: string) => Promise<readonly string[]>
 
@@ -17,7 +17,7 @@ const systemLookUp: LookUp = async host => {
   return found.toSorted((a, b) => a.family - b.family).map(({ address }) => address)
 }
 
-interface Name {
+interface CacheEntry {
   addresses: readonly string[]
   /** Why the last lookup failed; null if it succeeded. */
   failure: string | null
@@ -33,13 +33,13 @@ interface Name {
  */
 export class HostNames {
   readonly #clock: Clock
-  readonly #changed: (host: string) => void
+  readonly #onChange: (host: string) => void
   readonly #lookUp: LookUp
-  readonly #names = new Map<string, Name>()
+  readonly #names = new Map<string, CacheEntry>()
 
   constructor(clock: Clock, changed: (host: string) => void, lookUp: LookUp = systemLookUp) {
     this.#clock = clock
-    this.#changed = changed
+    this.#onChange = changed
     this.#lookUp = lookUp
   }
 
@@ -72,25 +72,25 @@ export class HostNames {
     const startMs = this.#clock.monotonicMs()
     if (name.isPending || startMs < name.nextMs) return
     name.isPending = true
-    const ended = (failure: string | null): void => {
+    const onLookupDone = (failure: string | null): void => {
       const nowMs = this.#clock.monotonicMs()
-      name.nextMs = nowMs + Math.min(Math.max(nowMs - startMs, pauseMinMs), pauseMaxMs)
+      name.nextMs = nowMs + Math.min(Math.max(nowMs - startMs, backoffMinMs), backoffMaxMs)
       name.failure = failure
       name.isPending = false
       name.hasResult = true
     }
     this.#lookUp(host).then(
       found => {
-        ended(null)
+        onLookupDone(null)
         const addresses = [...new Set(found)]
         const known = name.addresses
         // DNS servers rotate the order of addresses.
         if (addresses.length === known.length && addresses.every(each => known.includes(each)))
           return
         name.addresses = addresses
-        this.#changed(host)
+        this.#onChange(host)
       },
-      (error: unknown) => ended((error as NodeJS.ErrnoException).code ?? String(error)),
+      (error: unknown) => onLookupDone((error as NodeJS.ErrnoException).code ?? String(error)),
     )
   }
 }

@@ -7,7 +7,7 @@ const fileBytesMax = 32 * 1024 * 1024
 /** Delay before retrying a write to a full pipe. */
 const retryMs = 20
 /** The longest time that a stalled reader can delay process exit. */
-const lastWaitMaxMs = 1_000
+const exitWaitMaxMs = 1_000
 
 export interface LogSinkOptions {
   readonly descriptor: number
@@ -51,7 +51,7 @@ export class LogSink {
   /** Resolves to false if lines are still unwritten after one second. */
   drained(): Promise<boolean> {
     return new Promise(resolve => {
-      const timer = setTimeout(resolve, lastWaitMaxMs, false)
+      const timer = setTimeout(resolve, exitWaitMaxMs, false)
       void Promise.resolve(this.#writing).then(() => {
         clearTimeout(timer)
         resolve(true)
@@ -64,8 +64,8 @@ export class LogSink {
    * blocking pipe.
    */
   flushNow(): void {
-    const untilMs = performance.now() + lastWaitMaxMs
-    let bytes = this.#take()
+    const untilMs = performance.now() + exitWaitMaxMs
+    let bytes = this.#takeQueued()
     while (bytes.length > 0) {
       try {
         bytes = bytes.subarray(fs.writeSync(this.#options.descriptor, bytes))
@@ -80,7 +80,7 @@ export class LogSink {
     this.#dropped = { count: this.#dropped.count + count, reason }
   }
 
-  #take(): Buffer {
+  #takeQueued(): Buffer {
     if (this.#lines.length === 0) return Buffer.alloc(0)
     const { count, reason } = this.#dropped
     const notice = count === 0 ? '' : this.#options.droppedLine(count, reason)
@@ -94,7 +94,7 @@ export class LogSink {
   async #drain(): Promise<void> {
     while (this.#lines.length > 0) {
       const count = this.#lines.length + this.#dropped.count
-      const failure = await this.#writeAll(this.#take())
+      const failure = await this.#writeAll(this.#takeQueued())
       if (failure !== null) this.#drop(count, failure.message)
       const isLarge = (this.#sizeBytes ?? 0) > (this.#options.fileBytesMax ?? fileBytesMax)
       if (isLarge) await this.#rotate()

@@ -75,16 +75,17 @@ const ownKeys = ['level', 'time', 'msg']
  */
 export function openLogger({ level, base, format, descriptor = 1, path }: LoggerOptions): Logger {
   if (level === 'silent') return silentLogger
-  const formatted = (json: string): string =>
+  const formatLine = (json: string): string =>
     format === 'text' ? logText(json, Object.keys(base)) : json
   const reserved = new Set([...ownKeys, ...Object.keys(base)])
   /** Formats a line without pino. Of an error it keeps only the name and message. */
   const plainLine = ({ level: eventLevel, phrase, fields, time }: Event): string => {
     const err = fields?.['err']
-    const words = err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
+    const errorFields =
+      err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
     const own = { level: levels[eventLevel], time, ...base }
-    const line = { ...own, ...without(reserved, fields), ...words, msg: phrase }
-    return formatted(`${JSON.stringify(line)}\n`)
+    const line = { ...own, ...omitReserved(reserved, fields), ...errorFields, msg: phrase }
+    return formatLine(`${JSON.stringify(line)}\n`)
   }
   const sink = new LogSink({
     descriptor,
@@ -92,11 +93,11 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
     droppedLine: (count, reason) =>
       plainLine(eventNow('warn', 'log lines dropped', { count, reason })),
   })
-  let early: Event[] = []
+  let buffered: Event[] = []
   /** Timestamp of the buffered event being written; null means the current time. */
   let eventTime: string | null = null
   let write: LogEvent = (eventLevel, phrase, fields) => {
-    if (levels[eventLevel] >= levels[level]) early.push(eventNow(eventLevel, phrase, fields))
+    if (levels[eventLevel] >= levels[level]) buffered.push(eventNow(eventLevel, phrase, fields))
   }
   const opened = import('pino').then(({ default: pino }) => {
     const options = {
@@ -105,19 +106,19 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
       redact: { paths: ['password', 'token', 'saslAuthBytes', '*.password'], remove: true },
       timestamp: () => `,"time":"${eventTime ?? new Date().toISOString()}"`,
     }
-    const root = pino(options, { write: json => sink.write(formatted(json)) })
-    write = (eventLevel, phrase, fields) => root[eventLevel](without(reserved, fields), phrase)
-    for (const { level: eventLevel, phrase, fields, time } of early) {
+    const root = pino(options, { write: json => sink.write(formatLine(json)) })
+    write = (eventLevel, phrase, fields) => root[eventLevel](omitReserved(reserved, fields), phrase)
+    for (const { level: eventLevel, phrase, fields, time } of buffered) {
       eventTime = time
       write(eventLevel, phrase, fields)
     }
     eventTime = null
-    early = []
+    buffered = []
   })
   return {
     logEvent: (eventLevel, phrase, fields) => write(eventLevel, phrase, fields),
     flush: () => {
-      for (const event of early.splice(0)) sink.write(plainLine(event))
+      for (const event of buffered.splice(0)) sink.write(plainLine(event))
       sink.flushNow()
     },
     drained: () => opened.then(() => sink.drained()),
@@ -125,6 +126,6 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
 }
 
 /** Removes reserved keys, because strict JSON parsers reject duplicate keys. */
-function without(reserved: ReadonlySet<string>, fields: Fields): Record<string, unknown> {
+function omitReserved(reserved: ReadonlySet<string>, fields: Fields): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields ?? {}).filter(([key]) => !reserved.has(key)))
 }

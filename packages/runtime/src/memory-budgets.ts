@@ -36,7 +36,7 @@ const baseBytes = 128 * MiB
  * At this limit all budgets reach their full size. They add up to half of it; the rest is for
  * garbage and state.
  */
-const ampleBytes = 2048 * MiB
+const fullBudgetLimitBytes = 2048 * MiB
 /**
  * A thread takes 20 MiB, or about 100 MiB while recompressing the largest batch. Half of the memory
  * is reserved for the budgets.
@@ -62,10 +62,10 @@ export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
 }
 
 export function memoryBudgets(settings: Settings): MemoryBudgets {
-  const given = settings.number(memoryLimitKey)
-  const limitBytes = given > 0 ? given : Infinity
+  const configuredBytes = settings.number(memoryLimitKey)
+  const limitBytes = configuredBytes > 0 ? configuredBytes : Infinity
   const spareBytes = Math.max(limitBytes - baseBytes, 0)
-  const share = Math.min(spareBytes / (ampleBytes - baseBytes), 1)
+  const share = Math.min(spareBytes / (fullBudgetLimitBytes - baseBytes), 1)
   const sizeOf = (name: keyof typeof ranges): number =>
     Math.max(Math.floor(ranges[name].most * share), ranges[name].least)
   return {

@@ -13,9 +13,9 @@ test('an unreferenced object is gone after a collection, and the process has no 
 /** Prints its heap size before it becomes idle, and again once that has halved. */
 const quietProcess = `
   import { getHeapStatistics } from 'node:v8'
-  import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  import { releaseMemoryWhenIdle } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
   import { systemRandom } from '${new URL('../src/random.ts', import.meta.url).href}'
-  releaseMemoryWhenQuiet(systemRandom())
+  releaseMemoryWhenIdle(systemRandom())
   const takes = () => getHeapStatistics().total_physical_size
   // This runs after the first idle check, which frees the garbage from startup.
   setTimeout(() => {
@@ -45,9 +45,9 @@ test('an idle process releases unused heap memory', { timeout: 30_000, retry: 1 
 /** Stays busy from startup, and prints the number of full GCs since the first idle check. */
 const busyProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
-  import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  import { releaseMemoryWhenIdle } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
   globalThis.kept = Array.from({ length: 100_000 }, (_, at) => ({ at }))
-  releaseMemoryWhenQuiet({ between: min => min })
+  releaseMemoryWhenIdle({ between: min => min })
   const lookMs = performance.now() + 1_900
   const isFull = ({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR
   let count = 0
@@ -150,7 +150,7 @@ test(
     globalThis.kept = Array.from({ length: 400_000 }, (_, at) => ({ at }))
     // After a collection that finds the heap grown, V8 plans one of its own for an idle time.
     await memory.collectGarbage('regular')
-    memory.releaseMemoryWhenQuiet({ between: min => min })
+    memory.releaseMemoryWhenIdle({ between: min => min })
     for (let at = 0; !isOptimized(); at++) handle(at)
     await looks(5, 1_000_000)
     await looks(100, 0)

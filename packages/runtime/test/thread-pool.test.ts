@@ -130,7 +130,7 @@ test.each([
   ['a whole core in jobs that are shorter than their hand-over', 0.02, 1, 0],
 ])('%s of jobs requests the right number of threads', (_load, jobMs, coreCount, threadCount) => {
   const demand = new Demand()
-  for (let nowMs = 0; nowMs < 1200; nowMs += jobMs / coreCount) demand.ran(jobMs, nowMs)
+  for (let nowMs = 0; nowMs < 1200; nowMs += jobMs / coreCount) demand.recordJob(jobMs, nowMs)
   expect(demand.threadCount(1200)).toBe(threadCount)
 })
 

@@ -24,17 +24,17 @@ const plainText = 'text/plain; charset=utf-8'
  */
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
-  readonly #problem: DiskFaults
+  readonly #faults: DiskFaults
   #disk: FaultyDisk | null = null
 
   constructor(options: FaultSwitchesOptions) {
     this.#options = options
-    this.#problem = new DiskFaults(options.random)
+    this.#faults = new DiskFaults(options.random)
   }
 
   wrap(storage: StorageOnDisk): NodeStorage {
-    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#problem)
-    const store = new FaultyQuorumStore(storage.store, this.#problem)
+    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#faults)
+    const store = new FaultyQuorumStore(storage.store, this.#faults)
     return {
       identity: storage.identity,
       durable: storage.durable,
@@ -49,7 +49,7 @@ export class FaultSwitches {
   }
 
   /** Returns false if the request is not for a /faults/ route. */
-  answer(request: IncomingMessage, response: ServerResponse): boolean {
+  handle(request: IncomingMessage, response: ServerResponse): boolean {
     const { url = '' } = request
     if (!url.startsWith('/faults/')) return false
     const { pathname, searchParams } = new URL(url, 'http://localhost')
@@ -72,25 +72,27 @@ export class FaultSwitches {
     switch (fault) {
       case 'slow-disk': {
         const rate = parameters.get('mbPerSecond')
-        const megabytes = numberIn(rate)
+        const megabytes = parseSmallInteger(rate)
         if (rate !== null && megabytes < 1) return 'mbPerSecond must be an integer of at least 1'
-        const slowMs = numberIn(parameters.get('ms') ?? (rate === null ? slowDefaultMs : 0))
+        const slowMs = parseSmallInteger(
+          parameters.get('ms') ?? (rate === null ? slowDefaultMs : 0),
+        )
         if (slowMs > delayMaxMs || (slowMs < 1 && rate === null))
           return `ms must be between 1 and ${delayMaxMs}`
         logEvent('warn', 'fault injected: slow disk', { slowMs, mbPerSecond: rate })
-        this.#problem.slowMaxMs = slowMs
-        this.#problem.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
+        this.#faults.slowMaxMs = slowMs
+        this.#faults.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
         return null
       }
       case 'full-disk':
         logEvent('warn', 'fault injected: full disk')
-        this.#problem.isFull = true
+        this.#faults.isFull = true
         return null
       case 'repaired-disk':
         logEvent('warn', 'injected disk faults cleared')
-        this.#problem.slowMaxMs = 0
-        this.#problem.bytesPerSecond = Infinity
-        this.#problem.isFull = false
+        this.#faults.slowMaxMs = 0
+        this.#faults.bytesPerSecond = Infinity
+        this.#faults.isFull = false
         return null
       case 'power-cut':
         return this.#cutPower()
@@ -112,5 +114,5 @@ export class FaultSwitches {
 }
 
 /** Returns 0 if the text is not an integer of up to five digits. */
-const numberIn = (text: string | number | null): number =>
+const parseSmallInteger = (text: string | number | null): number =>
   /^\d{1,5}$/.test(String(text)) ? Number(text) : 0

@@ -190,7 +190,10 @@ export const cpuLoad = (): number =>
  * Periodically updates the rates and recent values in the registries. Returns a function that stops
  * the updates.
  */
-export function keepRates(clock: Clock, registries: () => readonly MetricsRegistry[]): () => void {
+export function startRateUpdates(
+  clock: Clock,
+  registries: () => readonly MetricsRegistry[],
+): () => void {
   let cancel = (): void => {}
   const update = (): void => {
     const nowMs = clock.monotonicMs()

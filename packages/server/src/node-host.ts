@@ -23,7 +23,7 @@ import { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { followDynamicStores, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { resolvingCheck, resolvingFollower } from '@trimaran/listener/resolving-stores'
 import { SaslListeners } from '@trimaran/listener/sasl-listeners'
-import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
+import { startRateUpdates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
 import { controllerSettingsOf } from '@trimaran/transport/controller-settings'
@@ -82,7 +82,7 @@ export interface NodeHostOptions {
    * After a clean shutdown, the broker reclaims preferred leadership as soon as it is in sync. Test
    * kit nodes do not.
    */
-  readonly takesLeadershipBack?: boolean
+  readonly reclaimsLeadership?: boolean
 }
 
 /**
@@ -95,7 +95,7 @@ export class NodeHost {
   /** Further listeners, such as HTTPS, whose warnings belong in the health report. */
   readonly warningSources = new Set<{ warnings(): readonly string[] }>()
   /** Handles Kafka requests from consoles. */
-  readonly inner: InnerRequests
+  readonly innerRequests: InnerRequests
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
   readonly #copyGuard: OpenCopyGuard | null
@@ -186,7 +186,7 @@ export class NodeHost {
     this.#links = opened.links
     this.#copyGuard = opened.copyGuard
     this.#listener = opened.listener
-    this.inner = new InnerRequests(options.config, opened.listener)
+    this.innerRequests = new InnerRequests(options.config, opened.listener)
     this.#storage = opened.storage
     this.#bound = opened.bound
     this.#started = opened.started
@@ -199,16 +199,16 @@ export class NodeHost {
     registerProcessGauges(this.#metrics)
     const unwatch = watchNode(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
-    const endRates =
+    const stopRateUpdates =
       options.config.httpListener === null
         ? () => {}
-        : keepRates(options.clock, () => {
+        : startRateUpdates(options.clock, () => {
             const broker = this.#node?.broker?.metrics.registry
             return broker === undefined ? [this.#metrics] : [this.#metrics, broker]
           })
     this.#unwatch = () => {
       unwatch()
-      endRates()
+      stopRateUpdates()
     }
   }
 
@@ -283,7 +283,7 @@ export class NodeHost {
       logEvent,
       journal,
       onFatal,
-      answerClient: request => this.inner.answer(request, null),
+      answerClient: request => this.innerRequests.execute(request, null),
       metrics: this.#metrics,
       clients: this.#listener,
       consolePort: () => this.consolePort,
@@ -320,7 +320,7 @@ export class NodeHost {
     this.#threads.close()
     // Pending responses get a short grace period. Clients that do not read them cannot delay
     // shutdown.
-    this.#listener.destroyAfter(lastResponsesMs)
+    this.#listener.destroyAfter(responseGraceMs)
     await this.#listener.close()
     this.#links.close()
     this.#unwatch()
@@ -346,7 +346,7 @@ export class NodeHost {
   }
 
   #watchReadiness(node: ClusterNode): Readiness {
-    const { config, clock, faults, logEvent, takesLeadershipBack = false } = this.#options
+    const { config, clock, faults, logEvent, reclaimsLeadership = false } = this.#options
     const isBalanced = new Settings(config.properties).boolean('auto.leader.rebalance.enable')
     return new Readiness({
       nodeId: config.nodeId,
@@ -355,12 +355,12 @@ export class NodeHost {
       logEvent,
       reach: nodeId => this.reach(nodeId),
       // A node that crashed may crash again, and each leader crash stalls its clients.
-      takesLeadershipBack: takesLeadershipBack && isBalanced && node.hadStoppedCleanly,
+      reclaimsLeadership: reclaimsLeadership && isBalanced && node.hadStoppedCleanly,
     })
   }
 }
 
-const lastResponsesMs = 250
+const responseGraceMs = 250
 
 interface OpenExposure {
   readonly guard: LinkGuard | null

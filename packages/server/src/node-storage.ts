@@ -4,7 +4,7 @@ import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimara
 import { claimDirectory, type DirectoryIdentity } from '@trimaran/config/data-directory'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
-import { deathOf } from './journal/node-events.ts'
+import { crashEvent } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
 import { LevelQuorumStore, type WhenFull } from '@trimaran/storage/quorum-store/level-quorum-store'
 import { MemoryDisk } from '@trimaran/storage/memory-disk'
@@ -66,7 +66,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         identity,
         journal,
         flushOnFatalError: error => {
-          journal.recordCrash(deathOf(options.nodeId, error))
+          journal.recordCrash(crashEvent(options.nodeId, error))
           files.flushOnFatalError()
         },
         disk: new NodeDisk(dataDirectory, smallWrites),

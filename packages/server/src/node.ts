@@ -112,10 +112,10 @@ export class ClusterNode {
   readonly #activation: Activation
   readonly #addresses: AddressBook
   readonly #checkpoint: QuorumCheckpointWriter
-  readonly #watch: QuorumWatch
+  readonly #quorumWatch: QuorumWatch
   readonly #peerMonitor: PeerMonitor
-  readonly #gate: StartGate
-  readonly #gone = new Set<NodeId>()
+  readonly #startGate: StartGate
+  readonly #disconnectedPeers = new Set<NodeId>()
   #abortTransfer: () => void = () => {}
   #overrides: OverrideWatch | null = null
   #stopping: Promise<void> | null = null
@@ -127,7 +127,7 @@ export class ClusterNode {
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
     this.journal.begin(ports)
-    this.#failStop = new FailStop(ports, () => this.#haltParts())
+    this.#failStop = new FailStop(ports, () => this.#haltComponents())
     const { clock, logEvent, emit } = this.#failStop
     this.#events = new NodeEvents(config.nodeId, this.journal, options.links, { clock, emit })
     this.#ports = {
@@ -148,9 +148,9 @@ export class ClusterNode {
     this.#disk = guarded
     this.#space = space
     this.#addresses = new AddressBook(config, options.links)
-    this.#gate = new StartGate(clock)
+    this.#startGate = new StartGate(clock)
     this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
-    this.#watch = new QuorumWatch(config, this.#ports, () => this.raft.status)
+    this.#quorumWatch = new QuorumWatch(config, this.#ports, () => this.raft.status)
     this.raft = this.#createRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
@@ -202,7 +202,7 @@ export class ClusterNode {
 
   /** False until the broker first starts serving clients. */
   get hasBeenAdmitted(): boolean {
-    return this.#gate.isOpen
+    return this.#startGate.isOpen
   }
 
   /** The peers that have been unreachable for several seconds. */
@@ -228,8 +228,8 @@ export class ClusterNode {
   }
 
   /** Resolves once the applied metadata satisfies the condition. Never resolves after a halt. */
-  whenImage(fulfils: (image: Image) => boolean): Promise<void> {
-    return this.#imageWaiters.withoutDeadline(fulfils)
+  whenImage(predicate: (image: Image) => boolean): Promise<void> {
+    return this.#imageWaiters.withoutDeadline(predicate)
   }
 
   start(): void {
@@ -238,13 +238,14 @@ export class ClusterNode {
     this.#space.start()
     this.#overrides = new OverrideWatch(this.#options, this.#ports, this)
     this.#overrides.start()
-    this.#addresses.learnConfigured()
+    this.#addresses.addConfiguredPeers()
     this.#options.links.start({
-      frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
-      gone: (nodeId, isRefused) => failStop.guard(() => this.#peerGone(nodeId, isRefused)),
-      reachable: nodeId => failStop.guard(() => this.#peerReachable(nodeId)),
+      frame: (from, frame) => failStop.guard(() => this.#onFrame(from, frame)),
+      gone: (nodeId, isRefused) =>
+        failStop.guard(() => this.#onPeerDisconnected(nodeId, isRefused)),
+      reachable: nodeId => failStop.guard(() => this.#onPeerReachable(nodeId)),
       ofOtherCluster: nodeId => {
-        this.#watch.sawOtherCluster(nodeId)
+        this.#quorumWatch.recordClusterIdMismatch(nodeId)
         failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
       },
       quorumFrameMoved: (nodeId, way) => failStop.guard(() => this.raft.messageMoved(nodeId, way)),
@@ -254,7 +255,7 @@ export class ClusterNode {
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
-    this.#watch.start()
+    this.#quorumWatch.start()
   }
 
   /**
@@ -268,8 +269,8 @@ export class ClusterNode {
       return Promise.reject(new CloseConnection('the node is stopping'))
     if (this.raft.isWithdrawn)
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
-    if (!isAtController && !this.#gate.isOpen) {
-      return this.#gate.hold(() => this.handle(connection, frame))
+    if (!isAtController && !this.#startGate.isOpen) {
+      return this.#startGate.hold(() => this.handle(connection, frame))
     }
     return part.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
@@ -343,7 +344,7 @@ export class ClusterNode {
       warnings: [
         ...hungDisk.warnings,
         ...this.#space.warnings,
-        ...this.#watch.warnings,
+        ...this.#quorumWatch.warnings,
         ...lockdownWarnings(image, config.properties),
         ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
@@ -358,14 +359,14 @@ export class ClusterNode {
     }
   }
 
-  #haltParts(): void {
+  #haltComponents(): void {
     this.raft.stop()
     this.#disk.halt()
     this.#space.halt()
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
-    this.#gate.rejectAll()
+    this.#startGate.rejectAll()
     this.#abortTransfer()
   }
 
@@ -392,7 +393,7 @@ export class ClusterNode {
    * take over.
    */
   #awaitTransfer(done: Promise<void> | undefined): Promise<void> {
-    if (done === undefined || this.#isMajorityGone()) return Promise.resolve()
+    if (done === undefined || this.#isMajorityDown()) return Promise.resolve()
     return new Promise((resolve, reject) => {
       const deadlineMs = this.#ports.clock.monotonicMs() + leadershipTransferTimeoutMs
       const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve)
@@ -402,11 +403,11 @@ export class ClusterNode {
   }
 
   /** Returns true if too many voters are down to form a majority. */
-  #isMajorityGone(): boolean {
+  #isMajorityDown(): boolean {
     const { voters } = this.raft.status
     if (voters.length === 0) return false
-    const goneCount = voters.filter(({ nodeId }) => this.#gone.has(nodeId)).length
-    return voters.length - goneCount <= voters.length / 2
+    const downCount = voters.filter(({ nodeId }) => this.#disconnectedPeers.has(nodeId)).length
+    return voters.length - downCount <= voters.length / 2
   }
 
   readonly #diskFailed = (error: unknown): void => {
@@ -484,13 +485,13 @@ export class ClusterNode {
   }
 
   readonly #publish = (delta: Delta, image: Image): void => {
-    this.#addresses.learnBrokers(delta, image)
+    this.#addresses.updateBrokers(delta, image)
     this.broker?.onMetadata(delta, image)
     this.controller?.committed(image)
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
     this.#peerMonitor.lease.onMetadata()
-    if (!this.#gate.isOpen && this.broker?.isAdmitted === true) this.#gate.open()
+    if (!this.#startGate.isOpen && this.broker?.isAdmitted === true) this.#startGate.open()
   }
 
   #raftListener(): RaftListener {
@@ -514,16 +515,16 @@ export class ClusterNode {
         this.#channel.leaderChanged(leaderId)
         if (leaderId !== null) this.broker?.controllerMoved()
       },
-      votersChanged: voters => this.#addresses.learnVoters(voters),
+      votersChanged: voters => this.#addresses.updateVoters(voters),
       checkpointChanged: () => this.#checkpoint.update(this.raft.checkpoint),
-      problemChanged: () => this.#watch.log(),
+      problemChanged: () => this.#quorumWatch.log(),
       resigning: facts => void emit({ kind: 'controller.resigned', about, facts }),
       truncated: facts => void emit({ kind: 'quorum.truncated', about, facts }),
     }
   }
 
-  #frame(from: NodeId, frame: Uint8Array): void {
-    this.#peerMonitor.heard(from)
+  #onFrame(from: NodeId, frame: Uint8Array): void {
+    this.#peerMonitor.onPeerActivity(from)
     let envelope
     try {
       envelope = decodeEnvelope(frame)
@@ -533,7 +534,7 @@ export class ClusterNode {
       return
     }
     if (envelope.kind === 'quorum') {
-      this.#addresses.learnLeader(envelope.message)
+      this.#addresses.updateLeader(envelope.message)
       this.raft.receive(from, envelope.message)
     } else this.#rpc.receive(from, envelope)
   }
@@ -542,20 +543,20 @@ export class ClusterNode {
    * Handles a lost connection to a peer. Fails pending requests to it, then notifies Raft, and
    * finally the controller, which fences the broker.
    */
-  #peerGone(nodeId: NodeId, isRefused = false): void {
+  #onPeerDisconnected(nodeId: NodeId, isRefused = false): void {
     this.#events.peerGone(nodeId, isRefused)
-    this.#gone.add(nodeId)
-    this.#peerMonitor.gone(nodeId, isRefused)
+    this.#disconnectedPeers.add(nodeId)
+    this.#peerMonitor.onPeerDisconnected(nodeId, isRefused)
     this.#rpc.gone(nodeId)
     this.raft.peerGone(nodeId)
     this.controller?.peerGone(nodeId)
-    if (this.#isMajorityGone()) this.#abortTransfer()
+    if (this.#isMajorityDown()) this.#abortTransfer()
   }
 
-  #peerReachable(nodeId: NodeId): void {
+  #onPeerReachable(nodeId: NodeId): void {
     this.#events.peerReachable(nodeId)
-    this.#gone.delete(nodeId)
-    this.#peerMonitor.heard(nodeId)
+    this.#disconnectedPeers.delete(nodeId)
+    this.#peerMonitor.onPeerActivity(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
     this.#rpc.reachable(nodeId)

@@ -65,7 +65,7 @@ const shutdownDeadlineMs = 30_000
  */
 const openingGraceMs = 5_000
 /** Quorum members redial a missing voter at least every 200 ms. This allows two attempts. */
-const foundingDelayMs = 500
+const bootstrapDelayMs = 500
 
 /**
  * Runs one node in this process until SIGTERM or SIGINT. Resolves after a clean shutdown. An
@@ -119,7 +119,7 @@ export async function runConfiguredNode(
   const opening = open(config, logger, { die, fatalErrors, stored, ...options }).catch(
     (error: unknown): never => {
       // No file operation is hanging here, so a normal exit works.
-      logger.logEvent('fatal', fatalPhrase, { err: error })
+      logger.logEvent('fatal', fatalMessage, { err: error })
       fatalErrors.write(error)
       logger.flush()
       process.exit(1)
@@ -182,7 +182,7 @@ export function readConfigFile(path: string): string {
   }
 }
 
-const fatalPhrase = 'node stops at once'
+const fatalMessage = 'node stops at once'
 
 /** Records a fatal error in the journal. It is a no-op until the journal is open. */
 interface FatalErrorRecorder {
@@ -195,7 +195,7 @@ function dieOnUnhandledErrors(
   fatalErrors: FatalErrorRecorder,
 ): (error: unknown) => never {
   const die = (error: unknown): never => {
-    logger.logEvent('fatal', fatalPhrase, { err: error })
+    logger.logEvent('fatal', fatalMessage, { err: error })
     return exitImmediately(1, () => {
       logger.flush()
       fatalErrors.write(error)
@@ -213,7 +213,7 @@ interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'sta
 }
 
 /** Loading gRPC and LevelDB dominates startup time, so both are loaded concurrently and early. */
-async function loadParts() {
+async function loadModules() {
   const [host, storage, clock, random, space, recovery] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
@@ -229,33 +229,39 @@ async function loadParts() {
 
 /** Resolves to the function that shuts the node down gracefully. */
 async function open(
-  given: ServerConfig,
+  initialConfig: ServerConfig,
   logger: Logger,
   options: OpenOptions,
 ): Promise<() => Promise<void>> {
   const { stored, onHttp } = options
   const startMs = performance.now()
   const { logEvent } = logger
-  for (const { level, phrase, fields } of given.notices) logEvent(level, phrase, fields)
-  const parts = await loadParts()
+  for (const { level, phrase, fields } of initialConfig.notices) logEvent(level, phrase, fields)
+  const modules = await loadModules()
   // Until the flush, Node keeps a copy of each module's code (3 MB in total), and a killed node
   // would leave no cache.
   module.flushCompileCache?.()
-  const random = parts.systemRandom()
-  const space = new parts.StartupSpace(given, logEvent)
-  const faults = given.testFaults ? await openFaults(logger, random) : null
+  const random = modules.systemRandom()
+  const space = new modules.StartupSpace(initialConfig, logEvent)
+  const faults = initialConfig.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
   let lazyConsole: LazyConsole | null = null
   const node = (): ClusterNode | null => host?.node ?? null
   // Start HTTP first, so that liveness probes succeed while the node waits or recovers its logs.
-  const http = await startHttp(given, { faults, node, door: () => lazyConsole, logEvent, onHttp })
+  const http = await startHttp(initialConfig, {
+    faults,
+    node,
+    getConsole: () => lazyConsole,
+    logEvent,
+    onHttp,
+  })
   const ports = { random, logEvent, host: () => host }
-  const { config, clusterId } = await claim(given, stored, space, ports)
+  const { config, clusterId } = await claimIdentity(initialConfig, stored, space, ports)
   // A newly generated cluster ID cannot be shared with other nodes.
-  const isAlone = given.clusterId === null && stored?.isNew !== false
+  const isAlone = initialConfig.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
-    const place = { config, clusterId, random, logEvent, space, faults, isAlone }
-    host = await openHost(parts, place, options)
+    const hostContext = { config, clusterId, random, logEvent, space, faults, isAlone }
+    host = await openHost(modules, hostContext, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
     const openConsole = await prepareConsole(config, logEvent, options.startedBy)
@@ -281,14 +287,19 @@ async function open(
     await work()
     await start()
   }
-  const endRequests = parts.serveRecoveryRequests({ config, logEvent, node, whileClosed })
+  const stopRecoveryRequests = modules.serveRecoveryRequests({
+    config,
+    logEvent,
+    node,
+    whileClosed,
+  })
   return async () => {
-    await endRequests()
+    await stopRecoveryRequests()
     await host?.shutdown()
   }
 }
 
-interface HostPlace extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent'> {
+interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent'> {
   readonly random: Random
   readonly space: StartupSpace
   readonly faults: FaultSwitches | null
@@ -296,30 +307,30 @@ interface HostPlace extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent
 }
 
 function openHost(
-  parts: Awaited<ReturnType<typeof loadParts>>,
-  { config, clusterId, random, logEvent, space, faults, isAlone }: HostPlace,
+  modules: Awaited<ReturnType<typeof loadModules>>,
+  { config, clusterId, random, logEvent, space, faults, isAlone }: HostContext,
   { die, fatalErrors }: OpenOptions,
 ): Promise<NodeHost> {
-  return parts.NodeHost.open({
+  return modules.NodeHost.open({
     config,
     clusterId,
-    clock: parts.systemClock,
+    clock: modules.systemClock,
     random,
     logEvent,
     openStorage: async () => {
-      const whenFull = { ballast: space.ofQuorum, logEvent }
+      const whenFull = { ballast: space.quorumBallast, logEvent }
       const storageOptions = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
       const hasMemoryForThread = config.memory.threadCount > 0
-      const opened = await space.with(() =>
-        parts.openDiskStorage({ ...storageOptions, hasMemoryForThread }),
+      const opened = await space.retryWhileFull(() =>
+        modules.openDiskStorage({ ...storageOptions, hasMemoryForThread }),
       )
-      const storage = { ...opened, ballast: space.ofLogs }
+      const storage = { ...opened, ballast: space.logBallast }
       fatalErrors.write = storage.flushOnFatalError
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
-    takesLeadershipBack: true,
-    foundingDelayMs: isAlone ? 0 : foundingDelayMs,
+    reclaimsLeadership: true,
+    foundingDelayMs: isAlone ? 0 : bootstrapDelayMs,
   })
 }
 
@@ -329,7 +340,7 @@ function afterStart(
   { stored, onStarted }: OpenOptions,
 ): void {
   const { config, logEvent } = started
-  const whenServing = (): Promise<void> => unfenced(node)
+  const whenServing = (): Promise<void> => waitUntilUnfenced(node)
   const becomeVoter = async (): Promise<void> =>
     (await import('./zookeeper-discovery/voters.ts')).becomeVoter(node, config.nodeId)
   if (stored !== null) void becomeVoter()
@@ -338,23 +349,23 @@ function afterStart(
 }
 
 /** Determines the node ID and cluster ID, and stores them in the data directory. */
-async function claim(
-  given: ServerConfig,
+async function claimIdentity(
+  initialConfig: ServerConfig,
   stored: StoredDiscoveryState | null,
   space: StartupSpace,
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const { claimDirectory, storedClusterId } = await import('@trimaran/config/data-directory')
   const discovered =
-    stored === null || given.discovery === null
+    stored === null || initialConfig.discovery === null
       ? null
       : await (
           await import('./zookeeper-discovery/discovery.ts')
-        ).discoverCluster(given, given.discovery, stored, ports)
+        ).discoverCluster(initialConfig, initialConfig.discovery, stored, ports)
   const { withSavedCredentials } = await import('@trimaran/config/initial-security')
-  const config = withSavedCredentials(discovered?.config ?? given)
+  const config = withSavedCredentials(discovered?.config ?? initialConfig)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
-  const { clusterId } = await space.with(() =>
+  const { clusterId } = await space.retryWhileFull(() =>
     claimDirectory(
       config.dataDirectory,
       { ...config, clusterId: wanted },
@@ -362,7 +373,7 @@ async function claim(
       discovered?.role,
     ),
   )
-  discovered?.attend()
+  discovered?.startPolling()
   return { config, clusterId }
 }
 
@@ -370,7 +381,7 @@ async function claim(
  * Resolves when the controller has unfenced the broker, or with the first metadata on a
  * controller-only node.
  */
-async function unfenced(node: ClusterNode): Promise<void> {
+async function waitUntilUnfenced(node: ClusterNode): Promise<void> {
   await node.whenImage(() => node.broker?.isAdmitted ?? true)
 }
 
@@ -397,7 +408,7 @@ async function prepareConsole(
 }
 
 interface HttpOptions {
-  readonly door: () => LazyConsole | null
+  readonly getConsole: () => LazyConsole | null
   readonly onHttp: RunNodeOptions['onHttp'] | undefined
   readonly faults: FaultSwitches | null
   readonly node: () => ClusterNode | null
@@ -409,13 +420,13 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
   const { socketsOf } = await import('./exposure/sockets.ts')
   const httpListener = socketsOf(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
-  const { faults, node, door, logEvent, onHttp } = options
+  const { faults, node, getConsole, logEvent, onHttp } = options
   const hasConsole = httpListener.services.includes('console')
   const { serveHttp } = await import('./http/http-server.ts')
   const { httpAccessOf } = await import('./http/http-access.ts')
   const access = await httpAccessOf(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
-    serveHttp(address, node, faults?.answer.bind(faults), access, hasConsole ? door : null)
+    serveHttp(address, node, faults?.handle.bind(faults), access, hasConsole ? getConsole : null)
   const server = await serve(httpListener).catch((error: unknown) => {
     if (httpListener.isSpare !== true) throw error
     return serve({ ...httpListener, port: 0 })
@@ -436,12 +447,12 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
 }
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
-  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } =
+  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenIdle } =
     await import('@trimaran/runtime/heap-memory')
   letHeapGrow(memory)
   limitGarbage(memory)
   optimizeEarly()
-  releaseMemoryWhenQuiet(random)
+  releaseMemoryWhenIdle(random)
 }
 
 /**

@@ -21,22 +21,22 @@ interface Directories {
  * last bytes that votes need.
  */
 export class StartupSpace {
-  readonly ofLogs: Ballast
-  readonly ofQuorum: Ballast
+  readonly logBallast: Ballast
+  readonly quorumBallast: Ballast
   readonly #directories: Directories
   readonly #logEvent: LogEvent
 
   constructor(directories: Directories, logEvent: LogEvent) {
     this.#directories = directories
     this.#logEvent = logEvent
-    const ofLogs = new BallastFile(directories.dataDirectory)
-    const ofQuorum = new BallastFile(directories.metadataDirectory)
-    this.ofQuorum = ofQuorum
-    this.ofLogs = {
-      release: () => ofLogs.release(),
+    const logBallast = new BallastFile(directories.dataDirectory)
+    const quorumBallast = new BallastFile(directories.metadataDirectory)
+    this.quorumBallast = quorumBallast
+    this.logBallast = {
+      release: () => logBallast.release(),
       restore: () => {
-        ofQuorum.restore()
-        ofLogs.restore()
+        quorumBallast.restore()
+        logBallast.restore()
       },
     }
   }
@@ -45,15 +45,15 @@ export class StartupSpace {
    * Retries `open` while it fails on a full disk. When nothing more can be freed it waits, because
    * exiting would not help.
    */
-  async with<T>(open: () => T | Promise<T>): Promise<T> {
+  async retryWhileFull<T>(open: () => T | Promise<T>): Promise<T> {
     for (let reportAtMs = 0; ;) {
       try {
-        await this.#requireSpace(this.#directories.dataDirectory, this.ofLogs)
-        await this.#requireSpace(this.#directories.metadataDirectory, this.ofQuorum)
+        await this.#requireSpace(this.#directories.dataDirectory, this.logBallast)
+        await this.#requireSpace(this.#directories.metadataDirectory, this.quorumBallast)
         return await open()
       } catch (err) {
         if (!isOutOfSpace(err)) throw err
-        if (this.ofQuorum.release() || this.ofLogs.release()) continue
+        if (this.quorumBallast.release() || this.logBallast.release()) continue
         if (await this.#removeDeleted()) continue
         if (performance.now() >= reportAtMs) {
           reportAtMs = performance.now() + reportEveryMs

@@ -44,8 +44,8 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
   const partitions = new Set(losses.map(({ topic, partition }) => `${topic}-${partition}`))
   const lines = losses.slice(0, foldersMax).map(loss => {
     const offsets = offsetsText(loss)
-    const what = `${loss.topic}-${loss.partition}${offsets === null ? '' : `, offsets ${offsets},`}`
-    return `  ${what} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
+    const partitionText = `${loss.topic}-${loss.partition}${offsets === null ? '' : `, offsets ${offsets},`}`
+    return `  ${partitionText} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
   })
   return [
     `RECORDS QUARANTINED: ${count(partitions.size, 'partition')} lost committed records, which can be restored`,

@@ -68,7 +68,7 @@ test('queued bytes count before any free space check has seen them', async () =>
 test('a killed node does not retry a write that is waiting for free space', async () => {
   const { space } = watched(200)
   let attemptCount = 0
-  const written = space.untilWritten(async () => ++attemptCount > 0)
+  const written = space.retryUntilWritten(async () => ++attemptCount > 0)
   space.halt()
   expect([await written, attemptCount]).toEqual([false, 0])
 })

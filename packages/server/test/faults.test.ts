@@ -151,7 +151,7 @@ async function switches(): Promise<{
     ...new MemoryStorage(identity).open(),
     disk: new NodeDisk(newRoot()),
   })
-  server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => null, faults.answer.bind(faults))
+  server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => null, faults.handle.bind(faults))
   return Object.assign(state, { storage, url: `http://127.0.0.1:${server.port}/faults` })
 }
 

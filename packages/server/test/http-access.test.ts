@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { httpAccessOf } from '../src/http/http-access.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { admit } from '../src/http/gate.ts'
+import { authorizeRequest } from '../src/http/gate.ts'
 import { serveHttp } from '../src/http/http-server.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
@@ -44,7 +44,7 @@ function statusOf(
     httpVersion,
     socket: { remoteAddress: from, localAddress: to, localPort: 8080 },
   }
-  return admit(asked, access, bound).refusal?.status ?? 200
+  return authorizeRequest(asked, access, bound).rejection?.status ?? 200
 }
 const stranger = { from: '::ffff:192.0.2.7', bound: '::' }
 

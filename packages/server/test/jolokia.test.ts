@@ -3,7 +3,7 @@ import { registryBeans } from '@trimaran/broker'
 import { bean, MetricsRegistry } from '@trimaran/common/metrics'
 import { executeRequest } from '../src/http/jolokia/agent.ts'
 import { BeanTable } from '../src/http/jolokia/bean-table.ts'
-import { pathParts, requestOfPath } from '../src/http/jolokia/requests.ts'
+import { pathParts, parsePathRequest } from '../src/http/jolokia/requests.ts'
 import { killNodes, nodeWithOrders } from './support/node-process.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
@@ -139,10 +139,10 @@ test('oversized and malformed requests are rejected, and the node keeps running'
 
 test('an exclamation mark escapes a slash', () => {
   expect(pathParts('read/a:b=c!/d!!e/x')).toEqual(['read', 'a:b=c/d!e', 'x'])
-  const asked = requestOfPath('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())
+  const asked = parsePathRequest('/read/a:b=c!%2Fd/X,Y/z', new URLSearchParams())
   expect(asked).toMatchObject({ mbean: 'a:b=c/d', attributes: ['X', 'Y'], path: ['z'] })
   const query = new URLSearchParams('p=/read/a:b=c&includeRequest=false')
-  expect(requestOfPath('/', query)).toMatchObject({ type: 'read', mbean: 'a:b=c' })
+  expect(parsePathRequest('/', query)).toMatchObject({ type: 'read', mbean: 'a:b=c' })
 })
 
 test('patterns that scan too many beans are rejected', () => {
@@ -153,7 +153,7 @@ test('patterns that scan too many beans are rejected', () => {
   const source = { domain: null, common: [], beans: () => registryBeans(registry) }
   const table = new BeanTable([source])
   const ask = (path: string): number =>
-    executeRequest(requestOfPath(path, new URLSearchParams()), table, 0)['status'] as number
+    executeRequest(parsePathRequest(path, new URLSearchParams()), table, 0)['status'] as number
   expect(ask('/search/kafka.x:*')).toBe(500)
   expect(ask('/search/kafka.x:name=A,*')).toBe(200)
   const statuses = Array.from({ length: 12 }, () => ask('/search/kafka.x:at=1,*'))

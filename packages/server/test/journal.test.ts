@@ -1,7 +1,7 @@
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
 import { DiskEvents } from '../src/journal/disk-events.ts'
-import { deathOf, NodeEvents } from '../src/journal/node-events.ts'
+import { crashEvent, NodeEvents } from '../src/journal/node-events.ts'
 import { DiskWatch } from '../../storage/src/write-behind/disk-watch.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
 
@@ -179,7 +179,7 @@ test('a start reports how the previous process ended and which numeric settings 
   const secrets = { 'ssl.key.password': '1234', 'my.pin': '1234', 'broker.rack': '1234' }
   const { journal, events } = life()
   events.started(new Map(Object.entries({ 'num.partitions': '3' })))
-  journal.recordCrash(deathOf(1, new TypeError('broken')))
+  journal.recordCrash(crashEvent(1, new TypeError('broken')))
   life(journal).events.started(new Map(Object.entries({ 'num.partitions': '6', ...secrets })))
   const [first, death, second] = journal.events()
   expect(first.facts.previous).toBe('unknown')
@@ -236,12 +236,12 @@ test('a filling disk is reported each time free space halves, with the time left
   const events = new DiskEvents({ nodeId: 1, clock, emit })
   const sizes = usableBytes => ({ totalBytes: 100_000, reserveBytes: 100, usableBytes })
   for (const usableBytes of [600, 500, 399, 410, 390, 199, 210, 190]) {
-    events.checked(sizes(usableBytes))
+    events.onSpaceChecked(sizes(usableBytes))
     await clock.run(1000)
   }
   events.stateChanged('full', sizes(99))
   events.stateChanged('hasRoom', sizes(150))
-  events.checked(sizes(150))
+  events.onSpaceChecked(sizes(150))
   const all = journal.events()
   expect(kindsOf(journal)).toEqual(['disk.low', 'disk.low', 'disk.full', 'disk.freed'])
   expect(all.slice(1).map(({ cause }) => cause)).toEqual(all.slice(0, -1).map(({ id }) => id))

@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import {
-  canonical,
-  isLike,
+  sortProperties,
+  matchesWildcard,
   matches,
   nameText,
   parseObjectName,
-  quoted,
+  quoteValue,
 } from '../src/http/jolokia/object-name.ts'
 import type { ObjectName, Property } from '../src/http/jolokia/object-name.ts'
 
 const parsed = (text: string): ObjectName => {
   const result = parseObjectName(text)
-  if (!result.ok) throw new Error(`${result.why}: ${text}`)
+  if (!result.ok) throw new Error(`${result.reason}: ${text}`)
   return result.name
 }
 
@@ -23,7 +23,7 @@ test('names and patterns are distinguished', () => {
       ['type', 'ReplicaManager'],
       ['name', 'LeaderCount'],
     ],
-    isOpen: false,
+    allowsOtherProperties: false,
     isPattern: false,
   })
   for (const text of ['*:*', 'kafka.*:type=x', 'a:type=x,*', 'a:*,type=x', 'a:type=x?', 'a:b="*"'])
@@ -45,7 +45,7 @@ test.each([
   ['a:b=c=d', 'value'],
 ])('%j is not a valid object name', (text, why) => {
   const result = parseObjectName(text)
-  expect(result.ok ? 'parsed' : result.why).toContain(why)
+  expect(result.ok ? 'parsed' : result.reason).toContain(why)
 })
 
 const word = (prng: Prng, letters: string, lengthMax: number): string =>
@@ -56,12 +56,17 @@ test('any property round-trips, and is found by matching patterns', () => {
   const letters = 'ab.-,=:"*?\\\n é'
   for (let round = 0; round < 5_000; round++) {
     const keys = new Set(Array.from({ length: prng.between(1, 4) }, () => `k${prng.between(0, 9)}`))
-    const properties = [...keys].map((key): Property => [key, quoted(word(prng, letters, 8))])
+    const properties = [...keys].map((key): Property => [key, quoteValue(word(prng, letters, 8))])
     const name = parsed(nameText('kafka.x', properties))
-    expect(name).toEqual({ domain: 'kafka.x', properties, isOpen: false, isPattern: false })
-    expect(matches(name, 'kafka.x', canonical(properties))).toBe(true)
+    expect(name).toEqual({
+      domain: 'kafka.x',
+      properties,
+      allowsOtherProperties: false,
+      isPattern: false,
+    })
+    expect(matches(name, 'kafka.x', sortProperties(properties))).toBe(true)
     const [[key, value] = ['', '']] = properties
-    const open = { ...name, properties: [[key, value]] as const, isOpen: true }
+    const open = { ...name, properties: [[key, value]] as const, allowsOtherProperties: true }
     expect(matches(open, 'kafka.x', properties)).toBe(true)
     expect(matches({ ...open, domain: 'kafka.?' }, 'kafka.x', properties)).toBe(true)
     expect(matches({ ...open, domain: 'kafka.??' }, 'kafka.x', properties)).toBe(false)
@@ -74,14 +79,14 @@ test('wildcards match what the equivalent regular expression matches', () => {
   for (let round = 0; round < 20_000; round++) {
     const [text, pattern] = [word(prng, 'ab', 9), word(prng, 'ab*?', 6)]
     const expression = pattern.replaceAll('*', '.*').replaceAll('?', '.')
-    expect([text, pattern, isLike(text, pattern)]).toEqual([
+    expect([text, pattern, matchesWildcard(text, pattern)]).toEqual([
       text,
       pattern,
       new RegExp(`^${expression}$`).test(text),
     ])
   }
   // A regular expression would practically never finish here.
-  expect(isLike('a'.repeat(5_000), `${'*a'.repeat(500)}*b`)).toBe(false)
+  expect(matchesWildcard('a'.repeat(5_000), `${'*a'.repeat(500)}*b`)).toBe(false)
 })
 
 test('the parser reports invalid input with a reason and never throws', () => {
@@ -93,7 +98,11 @@ test('the parser reports invalid input with a reason and never throws', () => {
       () => letters[prng.between(0, letters.length - 1)],
     ).join('')
     const result = parseObjectName(text)
-    const { properties, isOpen } = result.ok ? result.name : { properties: [], isOpen: false }
-    expect(result.ok ? properties.length + Number(isOpen) : result.why.length).toBeGreaterThan(0)
+    const { properties, allowsOtherProperties } = result.ok
+      ? result.name
+      : { properties: [], isOpen: false }
+    expect(
+      result.ok ? properties.length + Number(allowsOtherProperties) : result.reason.length,
+    ).toBeGreaterThan(0)
   }
 })

@@ -17,7 +17,7 @@ function watch(nodes, nodeId, { more = {}, ...options } = {}) {
     clock: nodes.clock,
     logEvent: () => {},
     reach: id => nodes.running.has(id),
-    takesLeadershipBack: false,
+    reclaimsLeadership: false,
     ...options,
   })
   return () => readiness.waits.map(wait => waitText(wait))
@@ -54,7 +54,7 @@ test('a cold start needs a majority and no more, and no later loss makes a node 
 test('a node that is back waits for its ISRs, and then leads again', async () => {
   const nodes = await withoutNode3()
   nodes.onTheWay = dropping('replicaFetch')
-  const waits = watch(nodes, 3, { takesLeadershipBack: true })
+  const waits = watch(nodes, 3, { reclaimsLeadership: true })
   await nodes.run(2000)
   expect(waits()).toEqual(['1 of 1 replica to get in sync: orders-0'])
   nodes.onTheWay = (_from, _to, frame) => frame
@@ -114,7 +114,7 @@ test.each([
 
 test('/readyz shows progress to anyone, and names only to authorized clients', async () => {
   const behind = [{ topic: 'orders', partition: 0 }]
-  const node = { waits: [replicasWait(behind, { of: 4, lag: 70, isDiskFull: true })] }
+  const node = { waits: [replicasWait(behind, { total: 4, lag: 70, isDiskFull: true })] }
   const access = { ...openAccess, isSecured: true }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, null, access)
   onTestFinished(() => server.close())

@@ -38,24 +38,24 @@ test.each([
   [
     'speaks HTTP',
     (socket: Socket) => socket.write('HTTP/1.1 400\r\n\r\n'),
-    'gone',
+    'absent',
     'not from a ZooKeeper',
   ],
   [
     'names a negative size',
     (socket: Socket) => socket.write(Buffer.alloc(9, 255)),
-    'gone',
+    'absent',
     'not from a ZooKeeper',
   ],
-  ['cuts its reply short', replying(frame(header(0))), 'gone', 'not from a ZooKeeper'],
+  ['cuts its reply short', replying(frame(header(0))), 'absent', 'not from a ZooKeeper'],
   ['wants a login', replying(frame(header(-102))), 'denied', 'requires authentication'],
   ['enforces SASL', replying(frame(header(-124))), 'denied', 'requires authentication'],
   ['is read-only', replying(frame(header(-119))), 'present', 'error -119'],
   ['hangs up', (socket: Socket) => socket.resume().end(), 'expected', 'closed'],
 ])('a server that %s is reported, and nothing is thrown', async (_, answer, zookeeper, words) => {
   const ensemble = new Ensemble({ servers: [{ host, port: await serve(answer) }], chroot: '' })
-  expect(await ensemble.visit(() => ({}))).toEqual({
-    absence: { zookeeper, reason: expect.stringContaining(words) },
+  expect(await ensemble.updateRoster(() => ({}))).toEqual({
+    unavailable: { zookeeper, reason: expect.stringContaining(words) },
   })
 })
 
@@ -70,9 +70,9 @@ test.each([
 ])('a new broker never starts alone if ZooKeeper requires %s', async (_, answer, environment) => {
   const overrides = { 'zookeeper.connect': `${host}:${await serve(answer)}` }
   const { discovery } = loadConfig({ overrides, environment })
-  const { absence } = await new Ensemble(discovery.ensemble).visit(() => ({}))
-  expect(absence.zookeeper).toBe('denied')
-  expect(startsAlone(discovery, { ...absence, waitedMs: Infinity })).toBe(false)
+  const { unavailable } = await new Ensemble(discovery.ensemble).updateRoster(() => ({}))
+  expect(unavailable.zookeeper).toBe('denied')
+  expect(startsAlone(discovery, { ...unavailable, waitedMs: Infinity })).toBe(false)
 })
 
 test('a single broker starts if the ZooKeeper port is open but unresponsive, and nodes join it on its client port', async () => {

@@ -10,9 +10,9 @@ import {
 } from '../src/zookeeper-discovery/roster.ts'
 import type {
   Admission,
-  Arrival,
+  NewcomerContext,
   Newcomer,
-  Presence,
+  MemberContext,
   Roster,
 } from '../src/zookeeper-discovery/roster.ts'
 import { nextVoter } from '../src/zookeeper-discovery/voters.ts'
@@ -34,36 +34,36 @@ class Place {
     this.roll = decodeRoster(encodeRoster(roll))!
   }
 
-  arrive(self: Newcomer, quietMs = 0, more: Partial<Arrival> = {}) {
+  arrive(self: Newcomer, unchangedMs = 0, more: Partial<NewcomerContext> = {}) {
     const clusterId = `of-${self.ticket}`
     const arrival = {
       self,
       clusterId,
       memberResponseMs,
       extendedWaitMs,
-      suspectsLoneBroker: false,
+      suspectsStandaloneBroker: false,
       ...more,
     }
     for (;;) {
-      const step = newcomerStep(this.roll, { ...arrival, quietMs })
+      const step = newcomerStep(this.roll, { ...arrival, unchangedMs })
       if (step.kind !== 'write') return step
       this.#store(step.write)
     }
   }
 
-  admission(self: Newcomer, quietMs = 0): Admission | undefined {
-    const step = this.arrive(self, quietMs)
+  admission(self: Newcomer, unchangedMs = 0): Admission | undefined {
+    const step = this.arrive(self, unchangedMs)
     return step.kind === 'start' ? step.admission : undefined
   }
 
-  attend(nodeId: number, more: Partial<Presence> = {}) {
+  startPolling(nodeId: number, more: Partial<MemberContext> = {}) {
     const self = { nodeId, host: `kafka${nodeId}`, port: 9092 }
     const clusterId = this.roll.clusterId ?? 'kept'
     for (;;) {
       const step = memberStep(this.roll, {
         self,
         clusterId,
-        hasHistory: true,
+        hasMetadataLog: true,
         brokers: [],
         ...more,
       })
@@ -74,7 +74,7 @@ class Place {
 
   static of(...ids: readonly number[]): Place {
     const place = new Place()
-    for (const id of ids) place.attend(id)
+    for (const id of ids) place.startPolling(id)
     return place
   }
 }
@@ -99,9 +99,9 @@ describe('new brokers', () => {
       clusterId,
       brokerCount: 3,
     })
-    place.attend(2, { hasHistory: false })
+    place.startPolling(2, { hasMetadataLog: false })
     for (const each of [one, three]) expect(place.arrive(each, Infinity).kind).toBe('wait')
-    place.attend(2)
+    place.startPolling(2)
     for (const each of [one, three])
       expect(place.admission(each)).toMatchObject({
         role: 'joiner',
@@ -116,7 +116,7 @@ describe('new brokers', () => {
     place.arrive(newcomer(1), memberResponseMs)
     expect(place.arrive(two, Infinity)).toMatchObject({ kind: 'wait', missing: [{ nodeId: 1 }] })
     expect(place.admission(newcomer(1), memberResponseMs)?.role).toBe('founder')
-    place.attend(1)
+    place.startPolling(1)
     expect(place.admission(two)?.role).toBe('joiner')
   })
 
@@ -136,7 +136,7 @@ describe('new brokers', () => {
   test('do not count a broker as new that has come back with its disk', () => {
     const place = Place.of(1, 2)
     place.arrive(newcomer(1))
-    place.attend(1)
+    place.startPolling(1)
     expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 1 }] })
   })
 
@@ -144,16 +144,18 @@ describe('new brokers', () => {
     const place = Place.of(1, 2)
     const twin = newcomer(2, 'elsewhere')
     place.arrive(twin)
-    place.attend(1, { brokers: [broker(2, true)] })
+    place.startPolling(1, { brokers: [broker(2, true)] })
     expect(place.arrive(twin).kind).toBe('wait')
-    place.attend(2)
-    expect(place.arrive(twin).kind).toBe('refused')
+    place.startPolling(2)
+    expect(place.arrive(twin).kind).toBe('rejected')
   })
 
   test('wait longer where a broker may have started alone', () => {
     const [place, two] = [new Place(), newcomer(2)]
-    expect(place.arrive(two, memberResponseMs, { suspectsLoneBroker: true }).kind).toBe('wait')
-    expect(place.arrive(two, extendedWaitMs, { suspectsLoneBroker: true }).kind).toBe('start')
+    expect(place.arrive(two, memberResponseMs, { suspectsStandaloneBroker: true }).kind).toBe(
+      'wait',
+    )
+    expect(place.arrive(two, extendedWaitMs, { suspectsStandaloneBroker: true }).kind).toBe('start')
   })
 
   test('without ids are numbered from 1001, and get the id of the member that had their address', () => {
@@ -161,11 +163,11 @@ describe('new brokers', () => {
     const [a, b, c] = ['a', 'b', 'c'].map(host => newcomer(null, host))
     expect(place.admission(a, memberResponseMs)?.nodeId).toBe(1001)
     for (const each of [b, c]) place.arrive(each)
-    place.attend(1001)
+    place.startPolling(1001)
     expect([b, c].map(each => place.admission(each)?.nodeId)).toEqual([1002, 1003])
     const again = newcomer(null, 'b')
     expect(place.arrive(again, Infinity).kind).toBe('wait')
-    place.attend(1001)
+    place.startPolling(1001)
     expect(place.admission(again)?.nodeId).toBe(1002)
   })
 
@@ -181,7 +183,7 @@ describe('new brokers', () => {
 describe('a member', () => {
   test('recreates a lost roster, including the brokers that are down', () => {
     const place = new Place()
-    place.attend(2, { brokers: [broker(1, false), broker(2, true), broker(3, false)] })
+    place.startPolling(2, { brokers: [broker(1, false), broker(2, true), broker(3, false)] })
     expect(place.roll.clusterId).toBe('kept')
     expect(place.arrive(newcomer(2), Infinity)).toMatchObject({
       missing: [{ nodeId: 1 }, { nodeId: 3 }],
@@ -190,8 +192,8 @@ describe('a member', () => {
 
   test("publishes its new address, which the others' older metadata does not overwrite", () => {
     const place = Place.of(1, 2)
-    place.attend(2, { self: { nodeId: 2, host: 'moved', port: 9093 } })
-    expect(place.attend(1, { brokers: [broker(2, true)] })).toMatchObject({
+    place.startPolling(2, { self: { nodeId: 2, host: 'moved', port: 9093 } })
+    expect(place.startPolling(1, { brokers: [broker(2, true)] })).toMatchObject({
       members: [{ nodeId: 1 }, { nodeId: 2, host: 'moved', port: 9093 }],
     })
   })
@@ -199,7 +201,7 @@ describe('a member', () => {
   test('does not modify the roster of another cluster', () => {
     const place = Place.of(1)
     const { roll } = place
-    expect(place.attend(1, { clusterId: 'mine' })).toEqual({
+    expect(place.startPolling(1, { clusterId: 'mine' })).toEqual({
       kind: 'otherCluster',
       clusterId: 'kept',
     })
@@ -221,12 +223,12 @@ test.each([
 
 test.each([
   // settings, in a container, ZooKeeper, the wait
-  [{ 'broker.id': '1' }, true, 'gone', 2_000],
+  [{ 'broker.id': '1' }, true, 'absent', 2_000],
   [{}, true, 'expected', 18_000],
   [{ 'zookeeper.connection.timeout.ms': '6000' }, true, 'expected', 6_000],
-  [{ 'broker.id': '2' }, false, 'gone', 18_000],
-  [{ 'broker.id': '2' }, true, 'gone', Infinity],
-  [{ 'min.insync.replicas': '2' }, true, 'gone', Infinity],
+  [{ 'broker.id': '2' }, false, 'absent', 18_000],
+  [{ 'broker.id': '2' }, true, 'absent', Infinity],
+  [{ 'min.insync.replicas': '2' }, true, 'absent', Infinity],
   [{}, false, 'present', Infinity],
 ] as const)(
   'a new broker with %j (container: %s) whose ZooKeeper is %s starts alone after %d ms',

@@ -11,13 +11,13 @@ import type { Ballast } from './ballast.ts'
 const ballastBytesMax = 4 * 1024 * 1024
 const volumeShare = 1 / 64
 /** A smaller remainder is released completely. */
-const restBytesMin = 128 * 1024
+const remainderBytesMin = 128 * 1024
 const chunkBytes = 256 * 1024
 /**
  * Under a quota, a full volume still reports free space, so released ballast is not restored
  * immediately.
  */
-const restorePauseMs = 10_000
+const restoreBackoffMs = 10_000
 
 /**
  * The `.ballast` file of a directory. Each release frees half of it, so that some remains if the
@@ -38,10 +38,10 @@ export class BallastFile implements Ballast {
   /** Blocks the event loop on disk I/O, which is acceptable because releases are very rare. */
   release(): boolean {
     this.#isComplete = false
-    this.#restoreAtMs = performance.now() + restorePauseMs
+    this.#restoreAtMs = performance.now() + restoreBackoffMs
     try {
       const { size } = fs.statSync(this.#path)
-      if (size > 2 * restBytesMin) fs.truncateSync(this.#path, Math.floor(size / 2))
+      if (size > 2 * remainderBytesMin) fs.truncateSync(this.#path, Math.floor(size / 2))
       else fs.unlinkSync(this.#path)
       return size > 0
     } catch {
@@ -53,7 +53,7 @@ export class BallastFile implements Ballast {
     if (this.#isComplete || this.#isGrowing || performance.now() < this.#restoreAtMs) return
     this.#isGrowing = true
     void this.#grow()
-      .catch(() => (this.#restoreAtMs = performance.now() + restorePauseMs))
+      .catch(() => (this.#restoreAtMs = performance.now() + restoreBackoffMs))
       .finally(() => (this.#isGrowing = false))
   }
 

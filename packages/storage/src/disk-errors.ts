@@ -14,8 +14,10 @@ export function isOutOfSpace(error: unknown): boolean {
  * Converts a file system error to DISK_FULL or DISK_FAILED. After DISK_FAILED nothing on the device
  * can be trusted: a second fsync may report success for pages that the first one lost.
  */
-export function diskError(doing: string, path: string, cause: unknown): ClusterError {
+export function diskError(operation: string, path: string, cause: unknown): ClusterError {
   const error = cause as NodeJS.ErrnoException
   const code = isOutOfSpace(error) ? 'DISK_FULL' : 'DISK_FAILED'
-  return new ClusterError(code, `${doing} ${path}: ${error.code ?? ''} ${error.message}`, { cause })
+  return new ClusterError(code, `${operation} ${path}: ${error.code ?? ''} ${error.message}`, {
+    cause,
+  })
 }

@@ -37,10 +37,10 @@ export class GuardedDisk implements ServingDisk {
   }
 
   open(path: string, options?: OpenOptions): ServingFile {
-    const file = this.#live.open(path, options)
+    const file = this.#checkedDisk.open(path, options)
     this.#open.add(file)
     return new GuardedFile(file, {
-      check: () => this.#check(),
+      check: () => this.#throwIfHalted(),
       write: action => this.#write(action),
       failed: error => this.#failed(error),
       appended: this.#onAppend,
@@ -49,11 +49,11 @@ export class GuardedDisk implements ServingDisk {
   }
 
   exists(path: string): boolean {
-    return this.#live.exists(path)
+    return this.#checkedDisk.exists(path)
   }
 
   list(directory: string): readonly string[] {
-    return this.#live.list(directory)
+    return this.#checkedDisk.list(directory)
   }
 
   makeDirectory(directory: string): void {
@@ -65,20 +65,20 @@ export class GuardedDisk implements ServingDisk {
   }
 
   removeFile(path: string): void {
-    this.#live.removeFile(path)
+    this.#checkedDisk.removeFile(path)
   }
 
   async removeDirectory(directory: string): Promise<void> {
-    await this.#live.removeDirectory(directory)
+    await this.#checkedDisk.removeDirectory(directory)
   }
 
   readFile(path: string): Uint8Array {
-    return this.#live.readFile(path)
+    return this.#checkedDisk.readFile(path)
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
-    const bytes = await this.#live.readFileAsync(path)
-    this.#check()
+    const bytes = await this.#checkedDisk.readFileAsync(path)
+    this.#throwIfHalted()
     return bytes
   }
 
@@ -92,7 +92,7 @@ export class GuardedDisk implements ServingDisk {
 
   async syncDirectoryAsync(directory: string): Promise<void> {
     try {
-      await this.#live.syncDirectoryAsync(directory)
+      await this.#checkedDisk.syncDirectoryAsync(directory)
     } catch (error) {
       this.#failed(error)
       throw error
@@ -100,7 +100,7 @@ export class GuardedDisk implements ServingDisk {
   }
 
   inOrder(directory: string, after?: string): void {
-    this.#live.inOrder(directory, after)
+    this.#checkedDisk.inOrder(directory, after)
   }
 
   async settled(directory?: string): Promise<void> {
@@ -108,28 +108,28 @@ export class GuardedDisk implements ServingDisk {
   }
 
   pageCacheId(path: string): string | null {
-    return this.#live.pageCacheId(path)
+    return this.#checkedDisk.pageCacheId(path)
   }
 
   async volume(): Promise<VolumeSize | null> {
-    return this.#live.volume()
+    return this.#checkedDisk.volume()
   }
 
   modifiedAtMs(path: string): number | null {
-    return this.#live.modifiedAtMs(path)
+    return this.#checkedDisk.modifiedAtMs(path)
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    return this.#live.modifiedAtMsAsync(path)
+    return this.#checkedDisk.modifiedAtMsAsync(path)
   }
 
-  get #live(): ServingDisk {
-    this.#check()
+  get #checkedDisk(): ServingDisk {
+    this.#throwIfHalted()
     return this.#disk
   }
 
   #write<T>(action: () => T): T {
-    this.#check()
+    this.#throwIfHalted()
     try {
       return action()
     } catch (error) {
@@ -143,7 +143,7 @@ export class GuardedDisk implements ServingDisk {
     if (isFailure && !this.#halted) this.#onFailure(error)
   }
 
-  #check(): void {
+  #throwIfHalted(): void {
     if (this.#halted) throw new ClusterError('STOPPING', 'the node was killed')
   }
 }

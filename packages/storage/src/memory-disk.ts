@@ -13,10 +13,10 @@ export class MemoryDisk implements Disk {
   readonly #directories = new Map<string, Set<string>>([['', new Set()]])
 
   open(path: string, options?: { readonly create?: boolean }): DiskFile {
-    const name = normal(path)
+    const name = normalizePath(path)
     let content = this.#files.get(name)
     if (content === undefined) {
-      if (options?.create !== true) throw missing('open', path)
+      if (options?.create !== true) throw notFoundError('open', path)
       content = new MemoryContent()
       this.#put(name, content)
     }
@@ -24,16 +24,16 @@ export class MemoryDisk implements Disk {
   }
 
   exists(path: string): boolean {
-    const name = normal(path)
+    const name = normalizePath(path)
     return this.#files.has(name) || this.#directories.has(name)
   }
 
   list(directory: string): readonly string[] {
-    return [...(this.#directories.get(normal(directory)) ?? [])].sort()
+    return [...(this.#directories.get(normalizePath(directory)) ?? [])].sort()
   }
 
   makeDirectory(directory: string): void {
-    const name = normal(directory)
+    const name = normalizePath(directory)
     if (this.#directories.has(name)) return
     const [parent, last] = split(name)
     this.makeDirectory(parent)
@@ -42,7 +42,7 @@ export class MemoryDisk implements Disk {
   }
 
   rename(from: string, to: string): void {
-    const [source, target] = [normal(from), normal(to)]
+    const [source, target] = [normalizePath(from), normalizePath(to)]
     const content = this.#files.get(source)
     if (content !== undefined) {
       this.#drop(source)
@@ -50,26 +50,26 @@ export class MemoryDisk implements Disk {
       return
     }
     const children = this.#directories.get(source)
-    if (children === undefined) throw missing('rename', from)
+    if (children === undefined) throw notFoundError('rename', from)
     this.makeDirectory(target)
     for (const child of children) this.rename(`${source}/${child}`, `${target}/${child}`)
     this.#drop(source)
   }
 
   removeFile(path: string): void {
-    const name = normal(path)
-    if (!this.#files.has(name)) throw missing('remove', path)
+    const name = normalizePath(path)
+    if (!this.#files.has(name)) throw notFoundError('remove', path)
     this.#drop(name)
   }
 
   removeDirectory(directory: string): Promise<void> {
-    this.#removeTree(normal(directory))
+    this.#removeTree(normalizePath(directory))
     return Promise.resolve()
   }
 
   readFile(path: string): Uint8Array {
-    const content = this.#files.get(normal(path))
-    if (content === undefined) throw missing('read', path)
+    const content = this.#files.get(normalizePath(path))
+    if (content === undefined) throw notFoundError('read', path)
     return content.read(0, content.sizeBytes)
   }
 
@@ -80,7 +80,7 @@ export class MemoryDisk implements Disk {
   writeFileAtomic(path: string, bytes: Uint8Array): void {
     const content = new MemoryContent()
     content.append(bytes)
-    this.#put(normal(path), content)
+    this.#put(normalizePath(path), content)
   }
 
   syncDirectory(_directory: string): void {}
@@ -109,7 +109,7 @@ export class MemoryDisk implements Disk {
   #put(name: string, content: MemoryContent): void {
     const [parent, last] = split(name)
     const siblings = this.#directories.get(parent)
-    if (siblings === undefined) throw missing('create in', parent)
+    if (siblings === undefined) throw notFoundError('create in', parent)
     siblings.add(last)
     this.#files.set(name, content)
   }
@@ -135,7 +135,7 @@ class MemoryContent {
   append(part: Uint8Array): void {
     let taken = 0
     while (taken < part.length) {
-      const { block, at } = this.#room()
+      const { block, at } = this.#writableBlock()
       const count = Math.min(block.length - at, part.length - taken)
       block.set(part.subarray(taken, taken + count), at)
       taken += count
@@ -146,14 +146,14 @@ class MemoryContent {
   read(position: number, lengthBytes: number): Uint8Array {
     const wanted = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
     const into = new Uint8Array(wanted)
-    let got = 0
+    let readBytes = 0
     let index = this.#blockAt(position)
-    while (got < wanted) {
+    while (readBytes < wanted) {
       const { start, bytes } = this.#blocks[index++] as { start: number; bytes: Uint8Array }
-      const from = position + got - start
-      const count = Math.min(bytes.length - from, wanted - got)
-      into.set(bytes.subarray(from, from + count), got)
-      got += count
+      const from = position + readBytes - start
+      const count = Math.min(bytes.length - from, wanted - readBytes)
+      into.set(bytes.subarray(from, from + count), readBytes)
+      readBytes += count
     }
     return into
   }
@@ -168,7 +168,7 @@ class MemoryContent {
     this.sizeBytes = sizeBytes
   }
 
-  #room(): { block: Uint8Array; at: number } {
+  #writableBlock(): { block: Uint8Array; at: number } {
     const last = this.#blocks.at(-1)
     if (last !== undefined && this.sizeBytes < last.start + last.bytes.length) {
       return { block: last.bytes, at: this.sizeBytes - last.start }
@@ -206,12 +206,12 @@ class MemoryDiskFile implements DiskFile {
   }
 
   append(parts: readonly Uint8Array[]): void {
-    this.#open()
+    this.#assertOpen()
     for (const part of parts) this.#content.append(part)
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
-    this.#open()
+    this.#assertOpen()
     return this.#content.read(position, lengthBytes)
   }
 
@@ -220,29 +220,29 @@ class MemoryDiskFile implements DiskFile {
   }
 
   truncate(sizeBytes: number): void {
-    this.#open()
+    this.#assertOpen()
     this.#content.truncate(sizeBytes)
   }
 
   sync(): Promise<void> {
-    this.#open()
+    this.#assertOpen()
     return Promise.resolve()
   }
 
   syncNow(): void {
-    this.#open()
+    this.#assertOpen()
   }
 
   close(): void {
     this.#closed = true
   }
 
-  #open(): void {
+  #assertOpen(): void {
     assert(!this.#closed, `${this.path} is used after it was closed`)
   }
 }
 
-const normal = (path: string): string =>
+const normalizePath = (path: string): string =>
   path
     .split('/')
     .filter(part => part !== '' && part !== '.')
@@ -253,5 +253,5 @@ function split(name: string): readonly [parent: string, last: string] {
   return [name.slice(0, Math.max(0, at)), name.slice(at + 1)]
 }
 
-const missing = (doing: string, path: string): ClusterError =>
-  new ClusterError('DISK_FAILED', `${doing} ${path}: ENOENT no such file or directory`)
+const notFoundError = (operation: string, path: string): ClusterError =>
+  new ClusterError('DISK_FAILED', `${operation} ${path}: ENOENT no such file or directory`)

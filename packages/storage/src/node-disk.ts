@@ -23,7 +23,7 @@ const openFlags = (options: OpenOptions | undefined): number =>
   fs.constants.O_RDWR | (options?.create === true ? fs.constants.O_CREAT : 0)
 
 /** These use plain file descriptors, because each call on a FileHandle costs twice as much. */
-const later = {
+const fsAsync = {
   open: promisify(fs.open),
   fstat: promisify(fs.fstat),
   ftruncate: promisify(fs.ftruncate),
@@ -49,42 +49,44 @@ export class NodeDisk implements AsyncDisk {
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
-    const full = this.#resolve(path)
-    return attempt('open', full, () => {
-      const fd = fs.openSync(full, openFlags(options), fileMode)
-      return new NodeDiskFile(path, full, fd, fs.fstatSync(fd).size, this.#write)
+    const absolutePath = this.#resolve(path)
+    return withDiskErrors('open', absolutePath, () => {
+      const fd = fs.openSync(absolutePath, openFlags(options), fileMode)
+      return new NodeDiskFile(path, absolutePath, fd, fs.fstatSync(fd).size, this.#write)
     })
   }
 
   openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
-    const full = this.#resolve(path)
-    return attemptAsync('open', full, async () => {
-      const fd = await later.open(full, openFlags(options), fileMode)
-      return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size, this.#write)
+    const absolutePath = this.#resolve(path)
+    return withDiskErrorsAsync('open', absolutePath, async () => {
+      const fd = await fsAsync.open(absolutePath, openFlags(options), fileMode)
+      return new NodeDiskFile(path, absolutePath, fd, (await fsAsync.fstat(fd)).size, this.#write)
     })
   }
 
   makeDirectoryAsync(directory: string): Promise<void> {
-    const full = this.#resolve(directory)
-    return attemptAsync('make directory', full, async () => {
-      await fs.promises.mkdir(full, { recursive: true })
+    const absolutePath = this.#resolve(directory)
+    return withDiskErrorsAsync('make directory', absolutePath, async () => {
+      await fs.promises.mkdir(absolutePath, { recursive: true })
     })
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    const full = this.#resolve(from)
-    return attemptAsync('rename', full, () => fs.promises.rename(full, this.#resolve(to)))
+    const absolutePath = this.#resolve(from)
+    return withDiskErrorsAsync('rename', absolutePath, () =>
+      fs.promises.rename(absolutePath, this.#resolve(to)),
+    )
   }
 
   removeFileAsync(path: string): Promise<void> {
-    const full = this.#resolve(path)
-    return attemptAsync('remove', full, () => fs.promises.unlink(full))
+    const absolutePath = this.#resolve(path)
+    return withDiskErrorsAsync('remove', absolutePath, () => fs.promises.unlink(absolutePath))
   }
 
   writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    const full = this.#resolve(path)
-    return attemptAsync('write', full, async () => {
-      const temporary = `${full}.tmp`
+    const absolutePath = this.#resolve(path)
+    return withDiskErrorsAsync('write', absolutePath, async () => {
+      const temporary = `${absolutePath}.tmp`
       const handle = await fs.promises.open(temporary, 'w', fileMode)
       try {
         await handle.writeFile(content)
@@ -92,8 +94,8 @@ export class NodeDisk implements AsyncDisk {
       } finally {
         await handle.close()
       }
-      await fs.promises.rename(temporary, full)
-      await syncDirectoryAsyncAt(dirname(full))
+      await fs.promises.rename(temporary, absolutePath)
+      await syncDirectoryAsyncAt(dirname(absolutePath))
     })
   }
 
@@ -102,54 +104,56 @@ export class NodeDisk implements AsyncDisk {
   }
 
   list(directory: string): readonly string[] {
-    const full = this.#resolve(directory)
+    const absolutePath = this.#resolve(directory)
     try {
-      return fs.readdirSync(full).sort()
+      return fs.readdirSync(absolutePath).sort()
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
       if (code === 'ENOENT' || code === 'ENOTDIR') return []
-      throw diskError('list', full, error)
+      throw diskError('list', absolutePath, error)
     }
   }
 
   makeDirectory(directory: string): void {
-    const full = this.#resolve(directory)
-    attempt('make directory', full, () => fs.mkdirSync(full, { recursive: true }))
+    const absolutePath = this.#resolve(directory)
+    withDiskErrors('make directory', absolutePath, () =>
+      fs.mkdirSync(absolutePath, { recursive: true }),
+    )
   }
 
   rename(from: string, to: string): void {
-    const full = this.#resolve(from)
-    attempt('rename', full, () => fs.renameSync(full, this.#resolve(to)))
+    const absolutePath = this.#resolve(from)
+    withDiskErrors('rename', absolutePath, () => fs.renameSync(absolutePath, this.#resolve(to)))
   }
 
   removeFile(path: string): void {
-    const full = this.#resolve(path)
-    attempt('remove', full, () => fs.unlinkSync(full))
+    const absolutePath = this.#resolve(path)
+    withDiskErrors('remove', absolutePath, () => fs.unlinkSync(absolutePath))
   }
 
   async removeDirectory(directory: string): Promise<void> {
-    const full = this.#resolve(directory)
+    const absolutePath = this.#resolve(directory)
     try {
-      await fs.promises.rm(full, { recursive: true, force: true })
+      await fs.promises.rm(absolutePath, { recursive: true, force: true })
     } catch (error) {
-      throw diskError('remove directory', full, error)
+      throw diskError('remove directory', absolutePath, error)
     }
   }
 
   readFile(path: string): Uint8Array {
-    const full = this.#resolve(path)
-    return attempt('read', full, () => fs.readFileSync(full))
+    const absolutePath = this.#resolve(path)
+    return withDiskErrors('read', absolutePath, () => fs.readFileSync(absolutePath))
   }
 
   readFileAsync(path: string): Promise<Uint8Array> {
-    const full = this.#resolve(path)
-    return attemptAsync('read', full, () => fs.promises.readFile(full))
+    const absolutePath = this.#resolve(path)
+    return withDiskErrorsAsync('read', absolutePath, () => fs.promises.readFile(absolutePath))
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    const full = this.#resolve(path)
-    attempt('write', full, () => {
-      const temporary = `${full}.tmp`
+    const absolutePath = this.#resolve(path)
+    withDiskErrors('write', absolutePath, () => {
+      const temporary = `${absolutePath}.tmp`
       const fd = fs.openSync(temporary, 'w', 0o644)
       try {
         writeAll(fd, [content], 0)
@@ -157,19 +161,21 @@ export class NodeDisk implements AsyncDisk {
       } finally {
         fs.closeSync(fd)
       }
-      fs.renameSync(temporary, full)
-      syncDirectoryAt(dirname(full))
+      fs.renameSync(temporary, absolutePath)
+      syncDirectoryAt(dirname(absolutePath))
     })
   }
 
   syncDirectory(directory: string): void {
-    const full = this.#resolve(directory)
-    attempt('sync directory', full, () => syncDirectoryAt(full))
+    const absolutePath = this.#resolve(directory)
+    withDiskErrors('sync directory', absolutePath, () => syncDirectoryAt(absolutePath))
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
-    const full = this.#resolve(directory)
-    return attemptAsync('sync directory', full, () => syncDirectoryAsyncAt(full))
+    const absolutePath = this.#resolve(directory)
+    return withDiskErrorsAsync('sync directory', absolutePath, () =>
+      syncDirectoryAsyncAt(absolutePath),
+    )
   }
 
   /**
@@ -179,8 +185,10 @@ export class NodeDisk implements AsyncDisk {
   pageCacheId(path: string): string | null {
     const bootId = currentBootId()
     if (bootId === null) return null
-    const full = this.#resolve(path)
-    const { dev, ino, birthtimeMs } = attempt('stat', full, () => fs.statSync(full))
+    const absolutePath = this.#resolve(path)
+    const { dev, ino, birthtimeMs } = withDiskErrors('stat', absolutePath, () =>
+      fs.statSync(absolutePath),
+    )
     return `${bootId} ${dev} ${ino} ${birthtimeMs}`
   }
 
@@ -194,13 +202,14 @@ export class NodeDisk implements AsyncDisk {
   }
 
   modifiedAtMs(path: string): number {
-    const full = this.#resolve(path)
-    return attempt('stat', full, () => fs.statSync(full)).mtimeMs
+    const absolutePath = this.#resolve(path)
+    return withDiskErrors('stat', absolutePath, () => fs.statSync(absolutePath)).mtimeMs
   }
 
   async modifiedAtMsAsync(path: string): Promise<number> {
-    const full = this.#resolve(path)
-    return (await attemptAsync('stat', full, () => fs.promises.stat(full))).mtimeMs
+    const absolutePath = this.#resolve(path)
+    return (await withDiskErrorsAsync('stat', absolutePath, () => fs.promises.stat(absolutePath)))
+      .mtimeMs
   }
 
   #resolve(path: string): string {
@@ -210,7 +219,7 @@ export class NodeDisk implements AsyncDisk {
 
 class NodeDiskFile implements AsyncFile {
   readonly path: string
-  readonly #full: string
+  readonly #absolutePath: string
   readonly #fd: number
   readonly #write: (write: Write) => void
   #sizeBytes: number
@@ -218,19 +227,19 @@ class NodeDiskFile implements AsyncFile {
    * Operations in flight. The descriptor must stay open for them, or another file could reuse its
    * number.
    */
-  #busy = 0
+  #operationsInFlight = 0
   #closed = false
 
   constructor(
     path: string,
-    full: string,
+    absolutePath: string,
     fd: number,
     sizeBytes: number,
     write: (write: Write) => void,
   ) {
     this.#write = write
     this.path = path
-    this.#full = full
+    this.#absolutePath = absolutePath
     this.#fd = fd
     this.#sizeBytes = sizeBytes
   }
@@ -240,134 +249,147 @@ class NodeDiskFile implements AsyncFile {
   }
 
   append(parts: readonly Uint8Array[]): void {
-    this.#open()
+    this.#assertOpen()
     try {
       this.#sizeBytes += writeAll(this.#fd, parts, this.#sizeBytes)
     } catch (error) {
       // What was written remains as a torn tail, and the size must include it.
       this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
-      throw diskError('append to', this.#full, error)
+      throw diskError('append to', this.#absolutePath, error)
     }
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
-    this.#open()
+    this.#assertOpen()
     const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
     const into =
       wanted < pooledReadBytes ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted)
-    return attempt('read', this.#full, () => {
-      let got = 0
-      while (got < wanted) {
-        const count = fs.readSync(this.#fd, into, got, wanted - got, position + got)
+    return withDiskErrors('read', this.#absolutePath, () => {
+      let readBytes = 0
+      while (readBytes < wanted) {
+        const count = fs.readSync(
+          this.#fd,
+          into,
+          readBytes,
+          wanted - readBytes,
+          position + readBytes,
+        )
         if (count === 0) break
-        got += count
+        readBytes += count
       }
-      return markOwned(got === wanted ? into : into.subarray(0, got))
+      return markOwned(readBytes === wanted ? into : into.subarray(0, readBytes))
     })
   }
 
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    this.#open()
+    this.#assertOpen()
     const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
     const into = Buffer.allocUnsafeSlow(wanted)
-    this.#busy++
+    this.#operationsInFlight++
     return new Promise((resolve, reject) => {
-      const readOn = (got: number): void => {
-        fs.read(this.#fd, into, got, wanted - got, position + got, (error, count) => {
-          if (error === null && count > 0 && got + count < wanted) {
-            readOn(got + count)
-            return
-          }
-          this.#idle()
-          if (error === null) resolve(markOwned(into.subarray(0, got + count)))
-          else reject(diskError('read', this.#full, error))
-        })
+      const readRemaining = (readBytes: number): void => {
+        fs.read(
+          this.#fd,
+          into,
+          readBytes,
+          wanted - readBytes,
+          position + readBytes,
+          (error, count) => {
+            if (error === null && count > 0 && readBytes + count < wanted) {
+              readRemaining(readBytes + count)
+              return
+            }
+            this.#operationEnded()
+            if (error === null) resolve(markOwned(into.subarray(0, readBytes + count)))
+            else reject(diskError('read', this.#absolutePath, error))
+          },
+        )
       }
-      readOn(0)
+      readRemaining(0)
     })
   }
 
   /** Allocates only one promise, because it is called thousands of times a second. */
   appendAsync(parts: readonly Uint8Array[]): Promise<void> {
-    this.#open()
-    this.#busy++
+    this.#assertOpen()
+    this.#operationsInFlight++
     return new Promise((resolve, reject) => {
-      const writeOn = (pending: readonly Uint8Array[]): void => {
-        const some =
+      const writeRemaining = (pending: readonly Uint8Array[]): void => {
+        const batch =
           pending.length > partsPerWriteMax ? pending.slice(0, partsPerWriteMax) : pending
         const done: Write['done'] = (error, written) => {
           if (error === null) {
             this.#sizeBytes += written
-            const left = after(pending, written)
+            const left = remainingParts(pending, written)
             if (left.length > 0) {
-              writeOn(left)
+              writeRemaining(left)
               return
             }
           }
           // What was written remains as a torn tail, and the size must include it. The node is
           // about to stop.
           else this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
-          this.#idle()
+          this.#operationEnded()
           if (error === null) resolve()
-          else reject(diskError('append to', this.#full, error))
+          else reject(diskError('append to', this.#absolutePath, error))
         }
-        const sizeBytes = totalLength(some)
+        const sizeBytes = totalLength(batch)
         const position = this.#sizeBytes
-        this.#write({ fd: this.#fd, parts: some, sizeBytes, position, done })
+        this.#write({ fd: this.#fd, parts: batch, sizeBytes, position, done })
       }
-      writeOn(parts)
+      writeRemaining(parts)
     })
   }
 
   truncateAsync(sizeBytes: number): Promise<void> {
-    return this.#underWay('truncate', async () => {
-      await later.ftruncate(this.#fd, sizeBytes)
+    return this.#trackOperation('truncate', async () => {
+      await fsAsync.ftruncate(this.#fd, sizeBytes)
       this.#sizeBytes = sizeBytes
     })
   }
 
-  async #underWay(doing: string, work: () => Promise<void>): Promise<void> {
-    this.#open()
-    this.#busy++
+  async #trackOperation(operation: string, work: () => Promise<void>): Promise<void> {
+    this.#assertOpen()
+    this.#operationsInFlight++
     try {
-      await attemptAsync(doing, this.#full, work)
+      await withDiskErrorsAsync(operation, this.#absolutePath, work)
     } finally {
-      this.#idle()
+      this.#operationEnded()
     }
   }
 
   truncate(sizeBytes: number): void {
-    this.#open()
-    attempt('truncate', this.#full, () => fs.ftruncateSync(this.#fd, sizeBytes))
+    this.#assertOpen()
+    withDiskErrors('truncate', this.#absolutePath, () => fs.ftruncateSync(this.#fd, sizeBytes))
     this.#sizeBytes = sizeBytes
   }
 
   sync(): Promise<void> {
-    this.#open()
-    this.#busy++
+    this.#assertOpen()
+    this.#operationsInFlight++
     return new Promise((resolve, reject) => {
       fs.fdatasync(this.#fd, error => {
-        this.#idle()
+        this.#operationEnded()
         if (error === null) resolve()
-        else reject(diskError('sync', this.#full, error))
+        else reject(diskError('sync', this.#absolutePath, error))
       })
     })
   }
 
   syncNow(): void {
-    this.#open()
-    attempt('sync', this.#full, () => fs.fdatasyncSync(this.#fd))
+    this.#assertOpen()
+    withDiskErrors('sync', this.#absolutePath, () => fs.fdatasyncSync(this.#fd))
   }
 
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    if (this.#busy === 0) this.#release()
+    if (this.#operationsInFlight === 0) this.#release()
   }
 
-  #idle(): void {
-    this.#busy--
-    if (this.#closed && this.#busy === 0) this.#release()
+  #operationEnded(): void {
+    this.#operationsInFlight--
+    if (this.#closed && this.#operationsInFlight === 0) this.#release()
   }
 
   /**
@@ -378,7 +400,7 @@ class NodeDiskFile implements AsyncFile {
     fs.close(this.#fd, () => {})
   }
 
-  #open(): void {
+  #assertOpen(): void {
     assert(!this.#closed, `${this.path} is used after it was closed`)
   }
 }
@@ -390,13 +412,13 @@ function writeAll(fd: number, parts: readonly Uint8Array[], position: number): n
   while (pending.length > 0) {
     const count = fs.writevSync(fd, pending.slice(0, partsPerWriteMax), position + written)
     written += count
-    pending = after(pending, count)
+    pending = remainingParts(pending, count)
   }
   return written
 }
 
 /** Returns what remains of the parts after the first `written` bytes. */
-function after(parts: readonly Uint8Array[], written: number): readonly Uint8Array[] {
+function remainingParts(parts: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let count = written
   let done = 0
   while (done < parts.length && count >= (parts[done] as Uint8Array).length) {
@@ -415,18 +437,22 @@ function sizeOr(fd: number, otherwise: number): number {
   }
 }
 
-async function attemptAsync<T>(doing: string, path: string, action: () => Promise<T>): Promise<T> {
+async function withDiskErrorsAsync<T>(
+  operation: string,
+  path: string,
+  action: () => Promise<T>,
+): Promise<T> {
   try {
     return await action()
   } catch (error) {
-    throw diskError(doing, path, error)
+    throw diskError(operation, path, error)
   }
 }
 
-function attempt<T>(doing: string, path: string, action: () => T): T {
+function withDiskErrors<T>(operation: string, path: string, action: () => T): T {
   try {
     return action()
   } catch (error) {
-    throw diskError(doing, path, error)
+    throw diskError(operation, path, error)
   }
 }

@@ -43,7 +43,7 @@ function simulated(): DiskUnderTest<AsyncDisk> {
   const later = (complete: () => void) => void setImmediate(complete)
   const disk = new SimDisk({ random: new Prng(1), afterSync: later, afterWork: later })
   // The suite also reads synchronously, which a serving node must not do.
-  disk.mayWait = () => {}
+  disk.assertMayBlock = () => {}
   const after = (mode: CrashMode) => () => {
     disk.crash(mode)
     return disk

@@ -101,7 +101,7 @@ class KeyWriter {
  */
 export interface Rewrite {
   /** One byte per record: 1 to retain it, 0 to drop it. */
-  readonly stays: Uint8Array
+  readonly retained: Uint8Array
   readonly horizonMs: number | null
 }
 
@@ -111,17 +111,17 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
   run: ({ data, bytes }) => ({
     data: null,
     bytes: bytes.map((batch, number) => {
-      const { stays, horizonMs } = data[number] as Rewrite
-      const kept = recordsOf(batch).filter((_, at) => stays[at] === 1)
-      return rewritten(readBatchHeader(batch, 0), kept, horizonMs)
+      const { retained, horizonMs } = data[number] as Rewrite
+      const kept = decodeRecords(batch).filter((_, at) => retained[at] === 1)
+      return reencodeBatch(readBatchHeader(batch, 0), kept, horizonMs)
     }),
   }),
 }
 
-export const recordsOf = (batch: Uint8Array): readonly DecodedRecord[] =>
+export const decodeRecords = (batch: Uint8Array): readonly DecodedRecord[] =>
   storedRecords(batch, decompressedBytesMax)
 
-export function rewritten(
+export function reencodeBatch(
   header: BatchHeader,
   records: readonly DecodedRecord[],
   horizonMs: number | null,

@@ -24,27 +24,27 @@ export class BatchWork {
   }
 
   /**
-   * Visits the batches in order, passing the keys of those that are `wanted`. Returns false if
-   * `visit` stopped the iteration by returning false.
+   * Visits the batches in order, passing the keys of those that `needsKeys` selects. Returns false
+   * if `visit` stopped the iteration by returning false.
    * @throws ClusterError CORRUPT on reaching a wanted batch that cannot be decompressed
    */
-  *withKeys(
+  *visitWithKeys(
     batches: readonly BatchWithHeader[],
-    wanted: (header: BatchHeader) => boolean,
+    needsKeys: (header: BatchHeader) => boolean,
     visit: (batch: BatchWithHeader, keys: BatchKeys | null) => boolean,
   ): Reading<boolean> {
-    const opened = batches.filter(({ header }) => wanted(header))
+    const selected = batches.filter(({ header }) => needsKeys(header))
     let words: Int32Array = new Int32Array(0)
     let digestedCount = 0
     let next = 0
     let at = 0
     for (const batch of batches) {
-      if (batch !== opened[next]) {
+      if (batch !== selected[next]) {
         if (visit(batch, null)) continue
         return false
       }
       if (next++ === digestedCount) {
-        const bytes = opened.slice(digestedCount).map(each => each.bytes)
+        const bytes = selected.slice(digestedCount).map(each => each.bytes)
         const { data } = yield* this.#run(digestKeys, { data: { secret: this.#secret }, bytes })
         digestedCount += data.batchCount
         words = data.words

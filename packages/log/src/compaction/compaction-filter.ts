@@ -9,9 +9,9 @@ import {
   kindWord,
   offsetDeltaWord,
   recordKinds,
-  recordsOf,
+  decodeRecords,
   type Rewrite,
-  rewritten,
+  reencodeBatch,
 } from './batch-jobs.ts'
 import type { NewestByKey } from './newest-by-key.ts'
 
@@ -19,7 +19,7 @@ import type { NewestByKey } from './newest-by-key.ts'
  * The aborted transactions of a log. A producer's transactions do not overlap and must be added in
  * offset order.
  */
-export class AbortedData {
+export class AbortedTransactions {
   readonly #byProducer = new Map<ProducerId, AbortedTransaction[]>()
 
   add(aborted: AbortedTransaction): void {
@@ -29,14 +29,14 @@ export class AbortedData {
   }
 
   has(header: BatchHeader): boolean {
-    return header.isTransactional && !header.isControl && this.of(header) !== null
+    return header.isTransactional && !header.isControl && this.find(header) !== null
   }
 
   /**
    * Returns the aborted transaction that a transactional batch or a marker belongs to, if there is
    * one.
    */
-  of(header: BatchHeader): AbortedTransaction | null {
+  find(header: BatchHeader): AbortedTransaction | null {
     const list = this.#byProducer.get(header.producerId)
     if (list === undefined) return null
     // Binary search for the first transaction whose marker is at or after the batch.
@@ -69,14 +69,14 @@ export interface ScannedKeys {
 
 export interface FilterRules {
   readonly scanned: ScannedKeys
-  readonly aborted: AbortedData
+  readonly aborted: AbortedTransactions
   readonly producers: ProducerStates
   readonly epochs: LeaderEpochs
   readonly nowWallMs: number
-  readonly deletionsMayGo: boolean
+  readonly canRemoveTombstones: boolean
   readonly deleteRetentionMs: number
   /** Producers whose current transaction has a batch retained by this pass, even an empty one. */
-  readonly withData: Set<ProducerId>
+  readonly producersWithData: Set<ProducerId>
 }
 
 /** The rules for the batches that go into one compacted segment. */
@@ -93,7 +93,7 @@ export interface SegmentRules extends FilterRules {
  * removed.
  */
 const isPastDeleteHorizon = (header: BatchHeader, rules: FilterRules): boolean =>
-  rules.deletionsMayGo && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
+  rules.canRemoveTombstones && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
 /** Returns false if the batch can be filtered from its header alone. */
 export function needsKeys(header: BatchHeader, { aborted, scanned: noted }: FilterRules): boolean {
@@ -114,14 +114,14 @@ export function filterBatch(
   rules: SegmentRules,
 ): Uint8Array | Rewrite | null {
   if (header.isControl) return filterMarker(bytes, header, rules)
-  if (rules.aborted.has(header)) return emptied(header, rules)
-  const change = keys === null ? 'none' : changeOf(header, keys, rules)
-  if (change === 'emptied') return emptied(header, rules)
-  if (header.isTransactional) rules.withData.add(header.producerId)
+  if (rules.aborted.has(header)) return replaceEmptiedBatch(header, rules)
+  const change = keys === null ? 'none' : planRewrite(header, keys, rules)
+  if (change === 'emptied') return replaceEmptiedBatch(header, rules)
+  if (header.isTransactional) rules.producersWithData.add(header.producerId)
   return change === 'none' ? bytes : change
 }
 
-function changeOf(
+function planRewrite(
   header: BatchHeader,
   keys: BatchKeys,
   rules: FilterRules,
@@ -131,7 +131,7 @@ function changeOf(
   // A tombstone beyond the key table has not deleted anything yet, and the delete horizon applies
   // to the entire batch.
   const isScanned = header.lastOffset < endOffset
-  const stays = new Uint8Array(keys.length / keyWords)
+  const retained = new Uint8Array(keys.length / keyWords)
   let keptCount = 0
   let needsHorizon = false
   for (let number = 0, at = 0; at < keys.length; number++, at += keyWords) {
@@ -142,12 +142,12 @@ function changeOf(
       if (isPastHorizon) continue
       needsHorizon ||= !header.hasDeleteHorizon
     }
-    stays[number] = 1
+    retained[number] = 1
     keptCount++
   }
   if (keptCount === 0) return 'emptied'
-  if (keptCount === stays.length && !needsHorizon) return 'none'
-  return { stays, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
+  if (keptCount === retained.length && !needsHorizon) return 'none'
+  return { retained, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
 }
 
 /**
@@ -163,13 +163,13 @@ function filterMarker(
   // Without the marker, a replay from the snapshot at the start of the segment would leave this
   // transaction open forever.
   const isOpenInSnapshot = rules.openAtStart.delete(header.producerId)
-  if (rules.withData.delete(header.producerId)) return bytes
+  if (rules.producersWithData.delete(header.producerId)) return bytes
   if (!header.hasDeleteHorizon) {
-    return rewritten(header, recordsOf(bytes), rules.nowWallMs + rules.deleteRetentionMs)
+    return reencodeBatch(header, decodeRecords(bytes), rules.nowWallMs + rules.deleteRetentionMs)
   }
   const isNeeded =
     !isPastDeleteHorizon(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules)
-  return isNeeded ? bytes : endOfEpoch(header, rules)
+  return isNeeded ? bytes : epochEndPlaceholder(header, rules)
 }
 
 /**
@@ -190,20 +190,20 @@ function isLastOfProducer(header: BatchHeader, rules: FilterRules): boolean {
  * batches are retained as empty batches, because any of them may be retried and because producer
  * expiration is based on their timestamps.
  */
-function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {
+function replaceEmptiedBatch(header: BatchHeader, rules: FilterRules): Uint8Array | null {
   const producer = header.producerId < 0 ? undefined : rules.producers.get(header.producerId)
   const mayBeRetried = producer?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset)
-  if (mayBeRetried !== true) return endOfEpoch(header, rules)
+  if (mayBeRetried !== true) return epochEndPlaceholder(header, rules)
   // A replay opens the transaction at this batch, so its marker must be retained.
-  if (header.isTransactional) rules.withData.add(header.producerId)
-  return rewritten(header, [], null)
+  if (header.isTransactional) rules.producersWithData.add(header.producerId)
+  return reencodeBatch(header, [], null)
 }
 
 /**
  * Replaces the last batch of a leader epoch with an empty batch. If the leader epoch checkpoint is
  * lost, the batches are the only record of where the epoch ended.
  */
-function endOfEpoch(
+function epochEndPlaceholder(
   { lastOffset, partitionLeaderEpoch, maxTimestampMs }: BatchHeader,
   rules: FilterRules,
 ): Uint8Array | null {

@@ -1,15 +1,15 @@
 import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
-import { guarded, type LogState } from '../log-state.ts'
-import type { KeptSnapshot } from '../producers/snapshots.ts'
+import { failDirectoryOnError, type LogState } from '../log-state.ts'
+import type { PreservedSnapshot } from '../producers/snapshots.ts'
 import { corrupt } from '../segment/batch-scan.ts'
 import type { IndexEntries } from '../segment/index-entries.ts'
 import {
   type DiskRead,
   type ReadOutcome,
-  outcomeAsync,
-  outcomeNow,
+  tryReadAsync,
+  tryReadSync,
   type Reading,
   resume,
 } from '../segment/reading.ts'
@@ -26,7 +26,7 @@ import {
 } from './batch-jobs.ts'
 import { BatchWork, type BatchWithHeader } from './batch-work.ts'
 import {
-  AbortedData,
+  AbortedTransactions,
   closingBatch,
   filterBatch,
   type FilterRules,
@@ -68,18 +68,18 @@ interface CompactionLimits {
   readonly stableOffset: Offset
   readonly nowWallMs: number
   /** True if every replica has the tombstones and markers, so that expired ones can be removed. */
-  readonly deletionsMayGo: boolean
+  readonly canRemoveTombstones: boolean
 }
 
 export function compactionLimits(
   { producers }: LogState,
   highWatermark: Offset,
-  terms: Omit<CompactionLimits, 'stableOffset'>,
+  options: Omit<CompactionLimits, 'stableOffset'>,
 ): CompactionLimits {
   // Open transactions below the log start offset count too, because a power loss can move the start
   // offset back.
   const firstUnstable = producers.firstUnstableOffset(highWatermark)
-  return { ...terms, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
+  return { ...options, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
 }
 
 /**
@@ -119,8 +119,8 @@ export function* planCompaction(
     count++
   }
   if (dirtyBytes === 0) return evenIfClean && cleanBytes > 0 ? { count, dirtyFrom } : null
-  const isWorthIt = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
-  if (!isWorthIt && !isOverdue) return null
+  const meetsDirtyRatio = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
+  if (!meetsDirtyRatio && !isOverdue) return null
   return { count, dirtyFrom }
 }
 
@@ -150,7 +150,7 @@ export class Compaction implements CompactionPass {
   movedBytes = 0
   readonly #state: LogState
   readonly #limits: CompactionLimits
-  readonly #number: number
+  readonly #passNumber: number
   readonly #work: BatchWork
   readonly #steps: Steps<void>
   #removedMarkerCount = 0
@@ -158,23 +158,23 @@ export class Compaction implements CompactionPass {
   constructor(state: LogState, limits: CompactionLimits, { count, dirtyFrom }: CompactionPlan) {
     this.#state = state
     this.#limits = limits
-    this.#number = ++state.compactionPass
+    this.#passNumber = ++state.compactionPass
     this.#work = new BatchWork(state.context.threads, state.context.random.bytes(16))
-    guarded(state, () => state.compactionSteps?.return())
+    failDirectoryOnError(state, () => state.compactionSteps?.return())
     this.#steps = this.#run(count, dirtyFrom, state.sizeBytes)
     state.compactionSteps = this.#steps
   }
 
   step(): boolean {
     let next = this.#resume({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#resume(outcomeNow(next))
+    while (typeof next !== 'boolean') next = this.#resume(tryReadSync(next))
     return next
   }
 
   async stepAsync(): Promise<boolean> {
     const { context, segments } = this.#state
     let next = this.#resume({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#resume(await outcomeAsync(next, segments))
+    while (typeof next !== 'boolean') next = this.#resume(await tryReadAsync(next, segments))
     // Apply backpressure: on a slow disk the output would accumulate in memory and delay appends to
     // the log.
     await context.disk.settled(segments.directory)
@@ -182,15 +182,16 @@ export class Compaction implements CompactionPass {
   }
 
   abandon(): void {
-    guarded(this.#state, () => this.#steps.return())
+    failDirectoryOnError(this.#state, () => this.#steps.return())
   }
 
   /** Resumes the pass. Returns the next read or, at the end of a step, whether work remains. */
   #resume(outcome: ReadOutcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
     // Truncation or retention since the pass started invalidates what it has read.
-    const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null
-    return guarded(this.#state, () => {
+    const isCurrent =
+      compactionPass === this.#passNumber && !log.isClosed && context.failed === null
+    return failDirectoryOnError(this.#state, () => {
       const next = isCurrent ? resume(this.#steps, outcome) : this.#steps.return()
       return next.done === true ? false : (next.value ?? true)
     })
@@ -199,9 +200,9 @@ export class Compaction implements CompactionPass {
   *#run(count: number, dirtyFrom: Offset, bytesBefore: number): Steps<void> {
     const state = this.#state
     const { segments, producers, epochs } = state
-    const { config, nowWallMs, deletionsMayGo } = this.#limits
+    const { config, nowWallMs, canRemoveTombstones } = this.#limits
     const sources = segments.all.slice(0, count)
-    const aborted = new AbortedData()
+    const aborted = new AbortedTransactions()
     for (const segment of segments.all.slice()) {
       const index = (yield* segments.readIndexes(segment)).aborted
       for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at))
@@ -215,9 +216,9 @@ export class Compaction implements CompactionPass {
       producers,
       epochs,
       nowWallMs,
-      deletionsMayGo,
+      canRemoveTombstones,
       deleteRetentionMs: config.deleteRetentionMs,
-      withData: new Set(),
+      producersWithData: new Set(),
     }
     const reached = { sources: sources.filter(each => each.baseOffset < scanned.endOffset), ends }
     const segmentBytes = Math.min(config.segmentBytes, state.context.room.segmentBytesMax)
@@ -226,8 +227,8 @@ export class Compaction implements CompactionPass {
       const first = group[0] as Segment
       // Merging small neighbors does not justify copying a larger segment until they add up to its
       // size.
-      const mayStay = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
-      if (mayStay && (yield* this.#isUnchanged(first, ends[done] as Offset, rules))) {
+      const canSkipCopy = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
+      if (canSkipCopy && (yield* this.#isUnchanged(first, ends[done] as Offset, rules))) {
         // Recovery assumes that segments below the cleaner checkpoint are durable.
         if ((ends[done] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
         done++
@@ -235,8 +236,8 @@ export class Compaction implements CompactionPass {
       }
       done += group.length
       const endOffset = ends[done - 1] as Offset
-      const atEnd = yield* segments.keptAt(endOffset)
-      this.#replace(group, yield* this.#copy(group, endOffset, rules), atEnd)
+      const endSnapshot = yield* segments.preservedSnapshotAt(endOffset)
+      this.#replace(group, yield* this.#copy(group, endOffset, rules), endSnapshot)
     }
     state.firstDirtyOffset = scanned.endOffset
     state.context.logEvent('debug', 'log compacted', {
@@ -254,7 +255,7 @@ export class Compaction implements CompactionPass {
   }
 
   /** Replaces the source segments with the cleaned segment, which must be complete and durable. */
-  #replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
+  #replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
     const state = this.#state
     const { segments } = state
     // No snapshot records the sizes of the sources during the swap, so one that lost its tail in a
@@ -264,7 +265,7 @@ export class Compaction implements CompactionPass {
     if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
       for (const source of sources) source.file.queueSync()
     }
-    segments.replace(sources, cleaned, atEnd)
+    segments.replace(sources, cleaned, endSnapshot)
     state.tail?.clear()
     state.sizeBytes = segments.sizeBytes
     state.context.logEvent('trace', 'segment compacted', {
@@ -275,32 +276,36 @@ export class Compaction implements CompactionPass {
   }
 
   /** Builds the key table from `fromOffset` until the sources end or the table is full. */
-  *#scanKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<ScannedKeys> {
+  *#scanKeys(all: Sources, fromOffset: Offset, aborted: AbortedTransactions): Steps<ScannedKeys> {
     const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
     // Each additional pass would copy the log again. A log that has grown this much has mostly
     // unique keys, which need no slot when the Bloom filter is used.
-    const mayFilter = isMostlyDirty(all.sources, fromOffset)
-    const plain = { readFrom: fromOffset, fromOffset, endsForFilter: mayFilter }
-    const scanned = yield* this.#fill(newest, all, plain, aborted)
-    if (scanned.endOffset === all.ends.at(-1) || !mayFilter || !newest.keepOnlyRepeated())
+    const mayUseBloomFilter = isMostlyDirty(all.sources, fromOffset)
+    const withoutFilter = {
+      readFrom: fromOffset,
+      fromOffset,
+      stopsForBloomFilter: mayUseBloomFilter,
+    }
+    const scanned = yield* this.#fillKeyTable(newest, all, withoutFilter, aborted)
+    if (scanned.endOffset === all.ends.at(-1) || !mayUseBloomFilter || !newest.keepOnlyRepeated())
       return scanned
-    return yield* this.#fill(
+    return yield* this.#fillKeyTable(
       newest,
       all,
-      { readFrom: 0, fromOffset, endsForFilter: false },
+      { readFrom: 0, fromOffset, stopsForBloomFilter: false },
       aborted,
     )
   }
 
-  *#fill(
+  *#fillKeyTable(
     newest: NewestByKey,
     { sources, ends }: Sources,
-    { readFrom, fromOffset, endsForFilter }: FillOptions,
-    aborted: AbortedData,
+    { readFrom, fromOffset, stopsForBloomFilter }: FillOptions,
+    aborted: AbortedTransactions,
   ): Steps<ScannedKeys> {
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
-    const note = (keys: BatchKeys, at: number, offset: Offset): boolean => {
+    const addKey = (keys: BatchKeys, at: number, offset: Offset): boolean => {
       const kind = keys[at + kindWord]
       if (offset < fromOffset) {
         if (kind !== recordKinds.keyless) newest.markSeen(keys, at)
@@ -317,7 +322,7 @@ export class Compaction implements CompactionPass {
     const fits = ({ header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       if (keys === null) return true
       for (let at = 0; at < keys.length; at += keyWords)
-        if (!note(keys, at, header.baseOffset + (keys[at + offsetDeltaWord] as number)))
+        if (!addKey(keys, at, header.baseOffset + (keys[at + offsetDeltaWord] as number)))
           return false
       return true
     }
@@ -326,10 +331,10 @@ export class Compaction implements CompactionPass {
       if ((ends[number] as Offset) <= readFrom) continue
       for (let position = 0; hasCapacity && position < segment.sizeBytes; yield) {
         const step = yield* this.#read(segment, position)
-        hasCapacity = yield* this.#work.withKeys(step.batches, isWanted, fits)
+        hasCapacity = yield* this.#work.visitWithKeys(step.batches, isWanted, fits)
         position = step.endPosition
         const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
-        if (!hasCapacity || !endsForFilter || readEnd <= fromOffset) continue
+        if (!hasCapacity || !stopsForBloomFilter || readEnd <= fromOffset) continue
         if (!newest.needsFilter((readEnd - fromOffset) / (endOffset - fromOffset))) continue
         endOffset = readEnd
         hasCapacity = false
@@ -341,18 +346,23 @@ export class Compaction implements CompactionPass {
 
   /**
    * Returns true if compaction would leave the segment unchanged. Only in that case is the
-   * transaction state in `rulesOfPass` updated.
+   * transaction state in `passRules` updated.
    */
-  *#isUnchanged(segment: Segment, endOffset: Offset, rulesOfPass: FilterRules): Steps<boolean> {
-    const withData = new Set(rulesOfPass.withData)
-    const rules = { ...rulesOfPass, withData, openAtStart: new Set<ProducerId>() }
+  *#isUnchanged(segment: Segment, endOffset: Offset, passRules: FilterRules): Steps<boolean> {
+    const producersWithData = new Set(passRules.producersWithData)
+    const rules = { ...passRules, producersWithData, openAtStart: new Set<ProducerId>() }
     let isOpenLoaded = false
     let nextOffset = segment.baseOffset
-    const stays = ({ bytes, header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
-      const losesEntry =
-        header.isControl && !withData.has(header.producerId) && rules.aborted.of(header) !== null
+    const isBatchUnchanged = (
+      { bytes, header }: BatchWithHeader,
+      keys: BatchKeys | null,
+    ): boolean => {
+      const dropsAbortedEntry =
+        header.isControl &&
+        !producersWithData.has(header.producerId) &&
+        rules.aborted.find(header) !== null
       const kept = filterBatch(bytes, header, keys, rules)
-      if (losesEntry || isRewrite(kept)) return false
+      if (dropsAbortedEntry || isRewrite(kept)) return false
       nextOffset = header.lastOffset + 1
       const isClosing =
         header.recordCount === 0 && header.producerId < 0 && nextOffset === endOffset
@@ -361,13 +371,19 @@ export class Compaction implements CompactionPass {
     for (let position = 0; position < segment.sizeBytes; yield) {
       const step = yield* this.#read(segment, position)
       isOpenLoaded ||= yield* this.#loadOpenTransactions(segment.baseOffset, step.batches, rules)
-      if (!(yield* this.#work.withKeys(step.batches, header => needsKeys(header, rules), stays)))
+      if (
+        !(yield* this.#work.visitWithKeys(
+          step.batches,
+          header => needsKeys(header, rules),
+          isBatchUnchanged,
+        ))
+      )
         return false
       position = step.endPosition
     }
     if (nextOffset < endOffset) return false
-    rulesOfPass.withData.clear()
-    for (const producerId of withData) rulesOfPass.withData.add(producerId)
+    passRules.producersWithData.clear()
+    for (const producerId of producersWithData) passRules.producersWithData.add(producerId)
     return true
   }
 
@@ -390,11 +406,11 @@ export class Compaction implements CompactionPass {
    * Copies a group of segments into one, with its indexes. `endOffset` is the base offset of the
    * next segment.
    */
-  *#copy(group: readonly Segment[], endOffset: Offset, rulesOfPass: FilterRules): Steps<Segment> {
+  *#copy(group: readonly Segment[], endOffset: Offset, passRules: FilterRules): Steps<Segment> {
     const { segments, epochs } = this.#state
     const { config } = this.#limits
-    const cleaned = yield* segments.detached(group)
-    const rules = { ...rulesOfPass, openAtStart: new Set<ProducerId>() }
+    const cleaned = yield* segments.createCleanedSegment(group)
+    const rules = { ...passRules, openAtStart: new Set<ProducerId>() }
     let isOpenLoaded = false
     let nextOffset = cleaned.baseOffset
     let last = { maxTimestampMs: -1, partitionLeaderEpoch: -1 }
@@ -451,8 +467,8 @@ export class Compaction implements CompactionPass {
     const filter = ({ bytes, header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       // An index entry is removed with the last batch of its transaction. If it outlived the
       // marker, consumers would skip the producer's later records.
-      const endsData = header.isControl && rules.withData.has(header.producerId)
-      const entry = endsData ? rules.aborted.of(header) : null
+      const endsData = header.isControl && rules.producersWithData.has(header.producerId)
+      const entry = endsData ? rules.aborted.find(header) : null
       if (entry !== null) appendAborted(aborted, entry)
       const kept = filterBatch(bytes, header, keys, rules)
       if (kept !== null) parts.push(kept)
@@ -463,7 +479,7 @@ export class Compaction implements CompactionPass {
       }
       return true
     }
-    yield* this.#work.withKeys(batches, header => needsKeys(header, rules), filter)
+    yield* this.#work.visitWithKeys(batches, header => needsKeys(header, rules), filter)
     const written = yield* this.#work.rewrite(changed, rewrites)
     let next = 0
     return parts.map(part => (isRewrite(part) ? (written[next++] as Uint8Array) : part))
@@ -484,7 +500,7 @@ interface FillOptions {
    * Stop as soon as the keys are unlikely to fit, so that the caller can retry with the Bloom
    * filter.
    */
-  readonly endsForFilter: boolean
+  readonly stopsForBloomFilter: boolean
 }
 
 /**

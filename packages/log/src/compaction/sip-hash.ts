@@ -37,28 +37,28 @@ export class SipHash {
 
       high0 = (high0 + high1 + carry(low0, low1)) | 0
       low0 = (low0 + low1) | 0
-      let turned = shifted(low1, high1, 13)
-      high1 = shifted(high1, low1, 13) ^ high0
-      low1 = turned ^ low0
+      let rotated = rotateHalf(low1, high1, 13)
+      high1 = rotateHalf(high1, low1, 13) ^ high0
+      low1 = rotated ^ low0
       high2 = (high2 + high3 + carry(low2, low3)) | 0
       low2 = (low2 + low3) | 0
-      turned = shifted(low3, high3, 16)
-      high3 = shifted(high3, low3, 16) ^ high2
-      low3 = turned ^ low2
+      rotated = rotateHalf(low3, high3, 16)
+      high3 = rotateHalf(high3, low3, 16) ^ high2
+      low3 = rotated ^ low2
 
       // Swapping the halves of words 0 and 2 rotates them by 32 bits.
-      turned = (low0 + high3 + carry(high0, low3)) | 0
+      rotated = (low0 + high3 + carry(high0, low3)) | 0
       low0 = (high0 + low3) | 0
-      high0 = turned
-      turned = shifted(low3, high3, 21)
-      high3 = shifted(high3, low3, 21) ^ high0
-      low3 = turned ^ low0
-      turned = (high2 + high1 + carry(low2, low1)) | 0
+      high0 = rotated
+      rotated = rotateHalf(low3, high3, 21)
+      high3 = rotateHalf(high3, low3, 21) ^ high0
+      low3 = rotated ^ low0
+      rotated = (high2 + high1 + carry(low2, low1)) | 0
       high2 = (low2 + low1) | 0
-      low2 = turned
-      turned = shifted(low1, high1, 17)
-      high1 = shifted(high1, low1, 17) ^ low2
-      low1 = turned ^ high2
+      low2 = rotated
+      rotated = rotateHalf(low1, high1, 17)
+      high1 = rotateHalf(high1, low1, 17) ^ low2
+      low1 = rotated ^ high2
 
       low0 ^= low
       high0 ^= high
@@ -74,7 +74,7 @@ export class SipHash {
 const carry = (a: number, b: number): number => ((a & b) | ((a | b) & ~(a + b))) >>> 31
 
 /** Returns one half of a 64-bit word rotated left by `bits`. */
-const shifted = (half: number, other: number, bits: number): number =>
+const rotateHalf = (half: number, other: number, bits: number): number =>
   (half << bits) | (other >>> (32 - bits))
 
 /** Reads a little-endian word. Bytes at or after `end` are read as zero. */

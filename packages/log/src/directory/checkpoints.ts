@@ -22,7 +22,7 @@ function format(lines: readonly string[]): Uint8Array {
 }
 
 /** Returns null unless this is a complete version 0 checkpoint. */
-function linesOf(bytes: Uint8Array): string[] | null {
+function parseEntryLines(bytes: Uint8Array): string[] | null {
   const lines = textOf(bytes).split('\n')
   const [version, count, ...entries] = lines
   if (version !== '0' || entries.pop() !== '') return null
@@ -44,7 +44,7 @@ export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
 
 /** Returns null if the file is corrupt. Ignoring a checkpoint is always safe. */
 export function parseOffsets(bytes: Uint8Array): CheckpointEntry[] | null {
-  const lines = linesOf(bytes)
+  const lines = parseEntryLines(bytes)
   if (lines === null) return null
   const entries: CheckpointEntry[] = []
   for (const line of lines) {
@@ -63,7 +63,7 @@ export function formatEpochs(starts: readonly EpochStart[]): Uint8Array {
 
 /** Returns null if the file is corrupt or its entries are not in ascending order. */
 export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
-  const lines = linesOf(bytes)
+  const lines = parseEntryLines(bytes)
   if (lines === null) return null
   const starts: EpochStart[] = []
   for (const line of lines) {

@@ -15,7 +15,7 @@ import {
 } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
-import { newLogsPerTurn, PendingFiles } from '../segment/pending-files.ts'
+import { newLogsPerIteration, PendingFiles } from '../segment/pending-files.ts'
 import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
@@ -72,7 +72,7 @@ export interface LogDirectoryOptions {
    * How many logs may create their files per event loop iteration. The simulator has few logs, so
    * it sets this low.
    */
-  readonly newLogsPerTurn?: number
+  readonly newLogsPerIteration?: number
   /** See LogContext. The simulator sets these low to exercise cold reads and index unloading. */
   readonly warmBytes?: number
   readonly indexBytesMax?: number
@@ -109,20 +109,20 @@ interface DirectoryEvents {
    * The log is about to create its first file, and needs its directory with `partition.metadata`.
    */
   directoryNeeded(path: string, log: LogIdentity): void
-  damaged(log: LogIdentity, error: ClusterError): void
-  grew(log: LogOwner): void
+  corruptionDetected(log: LogIdentity, error: ClusterError): void
+  appended(log: LogOwner): void
   /** Recovery is about to truncate bytes that may have been acknowledged. */
   tailTorn(): void
   /**
    * The log may have been truncated below its checkpointed offsets, which must be corrected before
    * the next append.
    */
-  recoveryPointFell(log: LogOwner): void
+  logTruncated(log: LogOwner): void
   /**
    * The log start offset moved into the middle of a segment. Only a checkpoint preserves that
    * across a restart, so one must be scheduled.
    */
-  startMoved(): void
+  startOffsetAdvanced(): void
   flushed(elapsedMs: number): void
 }
 
@@ -162,8 +162,8 @@ export class LogContext {
   readonly directory: string
   readonly names: DirectoryNames
   /** The segments of each log that has files, for use by salvage. */
-  readonly segmentsOf = new WeakMap<LogOwner, Segments>()
-  readonly #waiting = new Set<() => void>()
+  readonly segmentsByLog = new WeakMap<LogOwner, Segments>()
+  readonly #timers = new Set<() => void>()
   /** Removals that are waiting for `file.delete.delay.ms`. */
   readonly #removals = new Set<() => void>()
   #trashCount = 0
@@ -181,15 +181,18 @@ export class LogContext {
     this.room = options.room ?? unlimitedCapacity
     this.warmBytes = options.warmBytes ?? warmBytes
     this.tails = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
-      this.later(delayMs, work),
+      this.schedule(delayMs, work),
     )
     const bytesMax = options.indexBytesMax ?? indexBytesMax
     this.indexes = new LoadedIndexes(bytesMax, segment => this.#unload(segment))
     this.activeIndexes = new LoadedIndexes(bytesMax, segments =>
-      this.later(0, () => this.#roll(segments)),
+      this.schedule(0, () => this.#roll(segments)),
     )
     this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax)
-    this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? newLogsPerTurn)
+    this.pendingFiles = new PendingFiles(
+      options.clock,
+      options.newLogsPerIteration ?? newLogsPerIteration,
+    )
     this.strays = new StrayFolders(this, options.directory)
     this.directory = options.directory
     this.names = new DirectoryNames(options.disk, options.directory)
@@ -243,7 +246,7 @@ export class LogContext {
   /** Calls `remove` after the delay, or sooner if disk space is low. */
   afterDeleteDelay(delayMs: number, remove: () => void): void {
     this.#removals.add(remove)
-    this.later(this.room.isLow ? 0 : delayMs, () => {
+    this.schedule(this.room.isLow ? 0 : delayMs, () => {
       if (this.#removals.delete(remove)) remove()
     })
   }
@@ -262,16 +265,17 @@ export class LogContext {
     const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
     if (mustWait())
       this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
-    while (mustWait()) await new Promise<void>(resolve => this.later(spaceCheckIntervalMs, resolve))
+    while (mustWait())
+      await new Promise<void>(resolve => this.schedule(spaceCheckIntervalMs, resolve))
   }
 
   /** Calls `work` after the delay, unless `stop` is called first. */
-  later(delayMs: number, work: () => void): void {
+  schedule(delayMs: number, work: () => void): void {
     const cancel = this.clock.wakeAt(this.clock.monotonicMs() + delayMs, () => {
-      this.#waiting.delete(cancel)
+      this.#timers.delete(cancel)
       work()
     })
-    this.#waiting.add(cancel)
+    this.#timers.add(cancel)
   }
 
   /**
@@ -312,7 +316,7 @@ export class LogContext {
   stop(): void {
     this.#isStopped = true
     this.pendingFiles.stop()
-    for (const cancel of this.#waiting) cancel()
-    this.#waiting.clear()
+    for (const cancel of this.#timers) cancel()
+    this.#timers.clear()
   }
 }

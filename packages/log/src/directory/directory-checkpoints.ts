@@ -222,7 +222,7 @@ export class DirectoryCheckpoints {
    * Removes a log's checkpoints before a new log reuses its name, so that the new log does not
    * inherit the old offsets after a crash. Returns whether the new log must wait for that write.
    */
-  forgetDurably(topicName: string, partition: number): boolean {
+  removeDurably(topicName: string, partition: number): boolean {
     const files = [
       this.#recoveryPoints,
       this.#highWatermarks,

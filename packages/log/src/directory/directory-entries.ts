@@ -19,7 +19,7 @@ export interface FoundLog {
  * partition directory. If a non-empty log has lost its `partition.metadata`, the file is recreated
  * from the inventory.
  */
-export function identify(
+export function identifyLogDirectory(
   context: LogContext,
   name: string,
   previous: PreviousRun,
@@ -33,13 +33,13 @@ export function identify(
   const isAlias = names.isAliasDirectoryName(name)
   const topicName = (isAlias ? names.topicNameInMetadata(text) : null) ?? parsed.topicName
   const log = { topicName, partition: parsed.partition, isAlias }
-  const isOwn = (topicId: TopicId | null): topicId is TopicId =>
+  const matchesDirectory = (topicId: TopicId | null): topicId is TopicId =>
     topicId !== null && (!isAlias || names.aliasDirectoryName({ ...log, topicId }) === name)
   const stored = names.parsePartitionMetadata(text)
-  if (isOwn(stored)) return { ...log, topicId: stored }
+  if (matchesDirectory(stored)) return { ...log, topicId: stored }
   if (isFile(disk, directory)) return null
   const topicId = previous.topicIdOf(log)
-  if (!isOwn(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
+  if (!matchesDirectory(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
   disk.replaceFile(
     path,
     bytesOf(names.formatPartitionMetadata(topicId, isAlias ? topicName : null)),
@@ -73,18 +73,23 @@ function isFile(disk: ServingDisk, path: string): boolean {
  * Handles a directory without a topic id. It is quarantined if it has records, and otherwise
  * deleted as the leftover of a crash during its creation.
  */
-export function retireUnidentified(
+export function removeUnidentified(
   context: LogContext,
   path: string,
   { topicName, partition }: Omit<LogIdentity, 'topicId'>,
 ): void {
   const reason = hasRecords(context.disk, path) ? 'unidentified' : 'delete'
-  const retired = retire(context, path, { topicName, partition, topicId: 'unknown' }, reason)
+  const retired = renameForRemoval(
+    context,
+    path,
+    { topicName, partition, topicId: 'unknown' },
+    reason,
+  )
   if (reason === 'delete') context.removeDirectory(retired)
 }
 
 /** Renames a partition directory for deletion or quarantine, and returns its new path. */
-export function retire(
+export function renameForRemoval(
   context: LogContext,
   path: string,
   log: LogIdentity,
@@ -110,10 +115,10 @@ export function retire(
  * Creates the data directory and its missing parents durably, so that a power loss cannot remove
  * the entire directory.
  */
-export function makeDurable(disk: ServingDisk, directory: string): void {
-  const isThere = disk.exists(directory)
+export function createDirectoryDurably(disk: ServingDisk, directory: string): void {
+  const exists = disk.exists(directory)
   const parent = names.parentOf(directory)
-  if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
+  if (!exists && parent !== '.' && parent !== '/') createDirectoryDurably(disk, parent)
   disk.makeDirectory(directory)
-  if (!isThere) disk.queueDirectorySync(parent)
+  if (!exists) disk.queueDirectorySync(parent)
 }

@@ -13,7 +13,7 @@ export class DirectoryNames {
   readonly #disk: ServingDisk
   readonly #directory: string
   /** The standard directory names in use, grouped by their lowercase form. */
-  readonly #spellings = new Map<string, readonly string[]>()
+  readonly #caseVariants = new Map<string, readonly string[]>()
   /** The logs that have an alias. */
   readonly #aliased = new Set<string>()
 
@@ -24,28 +24,28 @@ export class DirectoryNames {
 
   /** Returns the path of the log's directory, or the path it would get if created now. */
   pathOf(log: LogIdentity): string {
-    return `${this.#directory}/${this.needsAlias(log) ? aliasDirectoryName(log) : usualName(log)}`
+    return `${this.#directory}/${this.needsAlias(log) ? aliasDirectoryName(log) : standardName(log)}`
   }
 
   needsAlias(log: LogIdentity): boolean {
     if (this.#aliased.size > 0 && this.#aliased.has(keyOf(log))) return true
-    const name = usualName(log)
-    return this.#spellings.get(name.toLowerCase())?.includes(name) === false
+    const name = standardName(log)
+    return this.#caseVariants.get(name.toLowerCase())?.includes(name) === false
   }
 
   /** Returns the path of the log's directory, which stays the same until `release`. */
   reserve(log: LogIdentity): string {
-    this.found(log, { isAlias: this.needsAlias(log) })
+    this.register(log, { isAlias: this.needsAlias(log) })
     return this.pathOf(log)
   }
 
   /** Registers a log whose directory name is already decided. */
-  found(log: LogIdentity, { isAlias }: { readonly isAlias: boolean }): void {
+  register(log: LogIdentity, { isAlias }: { readonly isAlias: boolean }): void {
     if (isAlias) return void this.#aliased.add(keyOf(log))
-    const name = usualName(log)
-    const others = this.#spellings.get(name.toLowerCase())?.filter(each => each !== name) ?? []
+    const name = standardName(log)
+    const others = this.#caseVariants.get(name.toLowerCase())?.filter(each => each !== name) ?? []
     // Always create a new array: `release` compares identity to detect that the name was reused.
-    this.#spellings.set(name.toLowerCase(), [...others, name])
+    this.#caseVariants.set(name.toLowerCase(), [...others, name])
   }
 
   /**
@@ -54,20 +54,21 @@ export class DirectoryNames {
    */
   release(log: LogIdentity): void {
     if (this.#aliased.delete(keyOf(log))) return
-    const name = usualName(log)
+    const name = standardName(log)
     const key = name.toLowerCase()
-    const spellings = this.#spellings.get(key)
-    if (spellings?.includes(name) !== true) return
+    const caseVariants = this.#caseVariants.get(key)
+    if (caseVariants?.includes(name) !== true) return
     void this.#disk.settled(`${this.#directory}/${name}`).then(() => {
-      if (this.#spellings.get(key) !== spellings) return
-      if (spellings.length === 1) this.#spellings.delete(key)
+      if (this.#caseVariants.get(key) !== caseVariants) return
+      if (caseVariants.length === 1) this.#caseVariants.delete(key)
       else
-        this.#spellings.set(
+        this.#caseVariants.set(
           key,
-          spellings.filter(each => each !== name),
+          caseVariants.filter(each => each !== name),
         )
     })
   }
 }
 
-const usualName = (log: LogIdentity): string => partitionDirectoryName(log.topicName, log.partition)
+const standardName = (log: LogIdentity): string =>
+  partitionDirectoryName(log.topicName, log.partition)

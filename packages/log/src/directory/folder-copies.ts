@@ -16,7 +16,7 @@ interface Folder {
   readonly name: string
   readonly topicId: TopicId
   /** Null if the name is not that of a partition, such as `orders-0.bak`. */
-  readonly named: { readonly topicName: string; readonly partition: number } | null
+  readonly parsedName: { readonly topicName: string; readonly partition: number } | null
 }
 
 /**
@@ -33,11 +33,11 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   const knownText = disk.exists(knownPath) ? textOf(disk.readFile(knownPath)) : ''
   const known = new Set(knownText.split('\n'))
   const copies = new Map<string, string>()
-  for (const [topicId, ofTopic] of Map.groupBy(folders, folder => folder.topicId)) {
-    const topic = new TopicFolders(context, previous, ofTopic, listed.get(topicId) ?? [])
+  for (const [topicId, topicFolders] of Map.groupBy(folders, folder => folder.topicId)) {
+    const topic = new TopicFolders(context, previous, topicFolders, listed.get(topicId) ?? [])
     for (const folder of topic.resolve(known)) {
       const { name } = folder
-      copies.set(name, lineOf(folder))
+      copies.set(name, copiesFileLine(folder))
       context.logEvent('warn', 'copy of a partition folder ignored', {
         path: `${directory}/${name}`,
         topicId,
@@ -52,7 +52,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   return disk.list(directory).filter(name => !copies.has(name))
 }
 
-const lineOf = ({ topicId, name }: Folder): string => `${topicId} ${name}`
+const copiesFileLine = ({ topicId, name }: Folder): string => `${topicId} ${name}`
 
 function readFolder({ disk, directory, logEvent }: LogContext, name: string): Folder | null {
   if (names.isRetiredForDeletion(name) || parseStrayName(name) !== null) return null
@@ -70,16 +70,18 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
   }
   const topicId = names.parsePartitionMetadata(text)
   if (topicId === null) return null
-  if (parsed === null || !names.isAliasDirectoryName(name)) return { name, topicId, named: parsed }
-  const named = { ...parsed, topicName: names.topicNameInMetadata(text) ?? parsed.topicName }
-  if (names.aliasDirectoryName({ ...named, topicId }) === name) return { name, topicId, named }
+  if (parsed === null || !names.isAliasDirectoryName(name))
+    return { name, topicId, parsedName: parsed }
+  const parsedName = { ...parsed, topicName: names.topicNameInMetadata(text) ?? parsed.topicName }
+  if (names.aliasDirectoryName({ ...parsedName, topicId }) === name)
+    return { name, topicId, parsedName }
   // `identify` repairs an alias whose partition.metadata is corrupt.
   return name.includes(topicId) && names.topicNameInMetadata(text) !== null
-    ? { name, topicId, named: null }
+    ? { name, topicId, parsedName: null }
     : null
 }
 
-const usualName = (log: NonNullable<Folder['named']>): string =>
+const standardName = (log: NonNullable<Folder['parsedName']>): string =>
   names.partitionDirectoryName(log.topicName, log.partition)
 
 /** All folders with the same topic id. Segments are read only if the names are ambiguous. */
@@ -98,11 +100,12 @@ class TopicFolders {
 
   /** Restores the names of renamed folders, and returns the folders that are copies. */
   resolve(knownCopies: ReadonlySet<string>): Folder[] {
-    const missing = new Map(this.#listed.map(log => [usualName(log), log]))
+    const missing = new Map(this.#listed.map(log => [standardName(log), log]))
     const originals: Folder[] = []
     const unlisted = new Set<Folder>()
     for (const folder of this.#folders) {
-      if (folder.named !== null && missing.delete(usualName(folder.named))) originals.push(folder)
+      if (folder.parsedName !== null && missing.delete(standardName(folder.parsedName)))
+        originals.push(folder)
       else unlisted.add(folder)
     }
     if (unlisted.size === 0) return []
@@ -111,12 +114,14 @@ class TopicFolders {
     for (const log of missing.values()) this.#restoreName(log, unlisted)
     // An unlisted partition of the right topic may have been moved here from another node. It is a
     // copy only if its records match those of a listed partition.
-    const isOfSibling = (folder: Folder): boolean =>
+    const isCopyOfListedPartition = (folder: Folder): boolean =>
       this.#previous.isInventoryComplete &&
-      originals.some(original => this.#files(original).continues(this.#files(folder)))
+      originals.some(original => this.#files(original).containsLastBatchOf(this.#files(folder)))
     return [...unlisted].filter(
       folder =>
-        folder.named === null || !topicNames.has(folder.named.topicName) || isOfSibling(folder),
+        folder.parsedName === null ||
+        !topicNames.has(folder.parsedName.topicName) ||
+        isCopyOfListedPartition(folder),
     )
   }
 
@@ -125,8 +130,8 @@ class TopicFolders {
    */
   #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
     const all = this.#folders
-      .filter(folder => !knownCopies.has(lineOf(folder)))
-      .flatMap(folder => (folder.named ? { ...folder.named, folder } : []))
+      .filter(folder => !knownCopies.has(copiesFileLine(folder)))
+      .flatMap(folder => (folder.parsedName ? { ...folder.parsedName, folder } : []))
     if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
     const checkpointed = all.filter(each => this.#previous.isCheckpointed(each))
     const ranked = (checkpointed.length > 0 ? checkpointed : all)
@@ -138,22 +143,23 @@ class TopicFolders {
   /** Only a folder with every record of the missing log counts as the renamed original. */
   #restoreName(log: ListedLog, unlisted: Set<Folder>): void {
     const { disk, directory, logEvent } = this.#context
-    const path = `${directory}/${usualName(log)}`
+    const path = `${directory}/${standardName(log)}`
     if (disk.exists(path)) return
     // No file records the partition number, so the folder name must include it if the topic has
     // several partitions here.
-    const partitionInName = ({ name, named }: Folder): number | null => {
-      const number = /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? named?.partition
+    const partitionInName = ({ name, parsedName }: Folder): number | null => {
+      const number =
+        /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? parsedName?.partition
       return number === undefined ? null : Number(number)
     }
-    const isOfPartition = (folder: Folder): boolean => {
-      if (folder.named?.topicName === log.topicName && !this.#previous.isInventoryComplete)
+    const matchesPartition = (folder: Folder): boolean => {
+      if (folder.parsedName?.topicName === log.topicName && !this.#previous.isInventoryComplete)
         return false
       const number = partitionInName(folder)
       return number === null ? this.#listed.length === 1 : number === log.partition
     }
     const [longest] = [...unlisted]
-      .filter(isOfPartition)
+      .filter(matchesPartition)
       .map(folder => ({ folder, endOffset: this.#files(folder).endOffset() }))
       .sort((a, b) => b.endOffset - a.endOffset)
     if (longest === undefined || longest.endOffset < log.endOffset) return

@@ -17,7 +17,7 @@ export function writeIncarnationMarker(
   const path = `${directory}/${incarnationFileName}`
   removeIncarnationMarker(disk, directory)
   const file = disk.open(path, { create: true })
-  const identify = (): void => {
+  const writeContent = (): void => {
     try {
       const pageCacheId = disk.pageCacheId(path)
       if (pageCacheId === null) return
@@ -29,8 +29,8 @@ export function writeIncarnationMarker(
     }
   }
   const { written } = file
-  if (written === null) identify()
-  else void written.then(identify).catch(ignoreFailure)
+  if (written === null) writeContent()
+  else void written.then(writeContent).catch(ignoreFailure)
 }
 
 /** Without the file, the next process assumes that records may be lost, which is always safe. */

@@ -37,14 +37,14 @@ export interface ListedLog extends ListedName {
 /**
  * The inventory header: which broker incarnation wrote the file, and whether it shut down cleanly.
  */
-export interface Stamp {
+export interface InventoryHeader {
   readonly brokerEpoch: BrokerEpoch
   readonly isClosed: boolean
 }
 
 export interface InventoryContent {
   /** Null if the file is missing or has a corrupt block. */
-  readonly stamp: Stamp | null
+  readonly header: InventoryHeader | null
   readonly logs: Map<string, ListedLog>
   /** Every log was listed durably before its first write, so an unlisted log is empty. */
   readonly tracksFirstWrites: boolean
@@ -56,25 +56,25 @@ export const trackingLine = 'tracks-first-writes'
 export const keyOf = ({ topicId, topicName, partition }: ListedName): string =>
   `${topicId ?? '?'} ${partition} ${topicName}`
 
-export const stampLine = ({ brokerEpoch, isClosed }: Stamp): string =>
+export const headerLine = ({ brokerEpoch, isClosed }: InventoryHeader): string =>
   `${isClosed ? 'closed' : 'open'} ${brokerEpoch}`
 const lossText = (loss: KnownLoss | undefined): string =>
   loss === undefined ? '' : ` ${loss.isOfUnsyncedTail ? 'unsynced' : 'lost'} ${loss.fromOffset}`
 export const logLine = (log: ListedLog): string =>
   `log ${keyOf(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
-export const goneLine = (log: ListedName): string => `gone ${keyOf(log)}`
+export const removalLine = (log: ListedName): string => `gone ${keyOf(log)}`
 
-const lastLineOf = (body: string): string => `= ${crc32c(bytesOf(body))}`
+const checksumLine = (body: string): string => `= ${crc32c(bytesOf(body))}`
 
 export function formatBlock(lines: readonly string[]): Uint8Array {
   const body = lines.join('\n')
-  return bytesOf(`${body}\n${lastLineOf(body)}\n`)
+  return bytesOf(`${body}\n${checksumLine(body)}\n`)
 }
 
 /** Parses the blocks up to the first corrupt one. */
 export function parseInventory(bytes: Uint8Array): InventoryContent {
   const logs = new Map<string, ListedLog>()
-  let stamp: Stamp | null = null
+  let header: InventoryHeader | null = null
   let tracksFirstWrites = false
   let block: string[] = []
   for (const line of textOf(bytes).trimEnd().split('\n')) {
@@ -82,27 +82,27 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
       block.push(line)
       continue
     }
-    if (line !== lastLineOf(block.join('\n'))) return { stamp: null, logs, tracksFirstWrites }
-    for (const each of block) stamp = applyLine(each, logs) ?? stamp
+    if (line !== checksumLine(block.join('\n'))) return { header: null, logs, tracksFirstWrites }
+    for (const each of block) header = applyLine(each, logs) ?? header
     tracksFirstWrites ||= block.includes(trackingLine)
     block = []
   }
-  return { stamp: block.length === 0 ? stamp : null, logs, tracksFirstWrites }
+  return { header: block.length === 0 ? header : null, logs, tracksFirstWrites }
 }
 
 /**
  * Applies one line to `logs`. Returns the header if it is a header line. Unknown line types are
  * skipped.
  */
-function applyLine(line: string, logs: Map<string, ListedLog>): Stamp | null {
-  const [kind, first = '', partition, topicName = '', start, end, verdict, from] = line.split(' ')
+function applyLine(line: string, logs: Map<string, ListedLog>): InventoryHeader | null {
+  const [kind, first = '', partition, topicName = '', start, end, lossKind, from] = line.split(' ')
   if (kind === 'open' || kind === 'closed')
     return { brokerEpoch: Number(first), isClosed: kind === 'closed' }
   const name = { topicId: first === '?' ? null : first, topicName, partition: Number(partition) }
   if (kind === 'gone') logs.delete(keyOf(name))
   if (kind !== 'log') return null
   const log = { ...name, startOffset: Number(start), endOffset: Number(end) }
-  const loss = { fromOffset: Number(from), isOfUnsyncedTail: verdict === 'unsynced' }
-  logs.set(keyOf(name), verdict === undefined ? log : { ...log, loss })
+  const loss = { fromOffset: Number(from), isOfUnsyncedTail: lossKind === 'unsynced' }
+  logs.set(keyOf(name), lossKind === undefined ? log : { ...log, loss })
   return null
 }

@@ -2,13 +2,13 @@ import { type BrokerEpoch, noEpoch, type Offset } from '@trimaran/common'
 import type { LogContext, LogIdentity, LogOwner } from './context.ts'
 import {
   formatBlock,
-  goneLine,
+  removalLine,
   keyOf,
   type ListedLog,
   type ListedName,
   logLine,
-  type Stamp,
-  stampLine,
+  type InventoryHeader,
+  headerLine,
   trackingLine,
 } from './inventory-file.ts'
 
@@ -38,14 +38,14 @@ export class Inventory {
   readonly #context: LogContext
   readonly #path: string
   readonly #logs = new Map<string, ListedLog>()
-  readonly #grown = new Set<LogOwner>()
+  readonly #appendedLogs = new Set<LogOwner>()
   #tracksFirstWrites = false
   /**
    * Logs that the previous process listed with end offset 0. They may have lost their first
    * records.
    */
   #possiblyWritten: readonly ListedLog[] = []
-  #stamp: Stamp = { brokerEpoch: noEpoch, isClosed: false }
+  #header: InventoryHeader = { brokerEpoch: noEpoch, isClosed: false }
   /** Null until this process has written the file. */
   #sizeBytes: number | null = null
   #sizeBytesMax = 0
@@ -57,9 +57,9 @@ export class Inventory {
   }
 
   /** Replaces the list, durably. */
-  replace(stamp: Stamp, logs: Iterable<ListedLog>): void {
-    this.#stamp = stamp
-    this.#grown.clear()
+  replace(stamp: InventoryHeader, logs: Iterable<ListedLog>): void {
+    this.#header = stamp
+    this.#appendedLogs.clear()
     this.#logs.clear()
     for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(keyOf(log), log)
     this.#rewrite()
@@ -93,8 +93,10 @@ export class Inventory {
     if (!this.#tracksFirstWrites) return
     const { disk, pendingFiles } = this.#context
     if (!this.#logs.has(keyOf(log))) {
-      const waiting = [...this.#grown].filter(each => !each.isClosed && each.writtenEndOffset === 0)
-      const lines = [log, ...waiting].flatMap(each => this.#raised(each, 0) ?? [])
+      const waiting = [...this.#appendedLogs].filter(
+        each => !each.isClosed && each.writtenEndOffset === 0,
+      )
+      const lines = [log, ...waiting].flatMap(each => this.#advanceEndOffset(each, 0) ?? [])
       this.#append(lines, { isSynced: true })
       pendingFiles.pauseUntil(disk.settled(this.#path))
     }
@@ -102,17 +104,20 @@ export class Inventory {
   }
 
   beginIncarnation(brokerEpoch: BrokerEpoch): void {
-    this.#stamp = { brokerEpoch, isClosed: false }
-    this.#append([stampLine(this.#stamp)])
+    this.#header = { brokerEpoch, isClosed: false }
+    this.#append([headerLine(this.#header)])
   }
 
   /** Records that the log has reached `endOffset`, unless a higher offset is already recorded. */
-  raise(log: LogIdentity, endOffset: Offset): void {
-    const line = this.#raised(log, endOffset)
+  raiseEndOffset(log: LogIdentity, endOffset: Offset): void {
+    const line = this.#advanceEndOffset(log, endOffset)
     if (line !== null) this.#append([line])
   }
 
-  #raised({ topicId, topicName, partition }: LogIdentity, endOffset: Offset): string | null {
+  #advanceEndOffset(
+    { topicId, topicName, partition }: LogIdentity,
+    endOffset: Offset,
+  ): string | null {
     const listed = { topicId, topicName, partition, startOffset: 0, endOffset }
     const key = keyOf(listed)
     if (endOffset <= (this.#logs.get(key)?.endOffset ?? -1)) return null
@@ -121,7 +126,7 @@ export class Inventory {
   }
 
   /** Records that the log was intentionally shortened to `endOffset`. */
-  lower(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
+  lowerEndOffset(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
     const listed = this.#logs.get(keyOf(log))
     if (listed === undefined || (listed.endOffset <= endOffset && listed.loss === undefined)) return
     const lowered = { ...listed, endOffset: Math.min(endOffset, listed.endOffset), loss: undefined }
@@ -130,17 +135,17 @@ export class Inventory {
   }
 
   remove(log: ListedName): void {
-    if (this.#logs.delete(keyOf(log))) this.#append([goneLine(log)])
+    if (this.#logs.delete(keyOf(log))) this.#append([removalLine(log)])
   }
 
   /** Called on every append, so it must stay cheap. */
-  grew(log: LogOwner): void {
-    if (this.#grown.size === 0) this.#scheduleRecording()
-    this.#grown.add(log)
+  onAppend(log: LogOwner): void {
+    if (this.#appendedLogs.size === 0) this.#scheduleRecording()
+    this.#appendedLogs.add(log)
   }
 
   #scheduleRecording(): void {
-    this.#context.later(this.#recordDelayMs, () => {
+    this.#context.schedule(this.#recordDelayMs, () => {
       if (this.#context.failed !== null) return
       try {
         this.#recordEndOffsets()
@@ -151,16 +156,18 @@ export class Inventory {
   }
 
   #recordEndOffsets(): void {
-    this.#recordDelayMs = Math.max(recordDelayMinMs, this.#grown.size * recordDelayPerLogMs)
+    this.#recordDelayMs = Math.max(recordDelayMinMs, this.#appendedLogs.size * recordDelayPerLogMs)
     const lines: string[] = []
-    for (const log of this.#grown) {
+    for (const log of this.#appendedLogs) {
       const line =
-        log.isClosed || log.writtenEndOffset === 0 ? null : this.#raised(log, log.writtenEndOffset)
+        log.isClosed || log.writtenEndOffset === 0
+          ? null
+          : this.#advanceEndOffset(log, log.writtenEndOffset)
       if (line !== null) lines.push(line)
-      if (log.isClosed || log.writtenEndOffset >= log.logEndOffset) this.#grown.delete(log)
+      if (log.isClosed || log.writtenEndOffset >= log.logEndOffset) this.#appendedLogs.delete(log)
     }
     if (lines.length > 0) this.#append(lines)
-    if (this.#grown.size > 0) this.#scheduleRecording()
+    if (this.#appendedLogs.size > 0) this.#scheduleRecording()
   }
 
   #append(lines: readonly string[], { isSynced = false } = {}): void {
@@ -178,7 +185,7 @@ export class Inventory {
   }
 
   #rewrite(): void {
-    const header = [stampLine(this.#stamp), ...(this.#tracksFirstWrites ? [trackingLine] : [])]
+    const header = [headerLine(this.#header), ...(this.#tracksFirstWrites ? [trackingLine] : [])]
     const block = formatBlock([...header, ...Array.from(this.#logs.values(), logLine)])
     this.#context.disk.replaceFile(this.#path, block)
     this.#sizeBytes = block.length

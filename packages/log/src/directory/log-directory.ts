@@ -18,7 +18,7 @@ import { PartitionLog } from '../partition-log.ts'
 import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
 import { previousEndOffsetOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { CorruptLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
+import { CorruptLogError, listSegmentFiles, unlocatedGaps } from '../recovery/survey.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
 import type { StrayReason } from '../quarantine/stray-note.ts'
@@ -31,7 +31,12 @@ import {
   type NewLog,
 } from './context.ts'
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
-import { identify, makeDurable, retire, retireUnidentified } from './directory-entries.ts'
+import {
+  identifyLogDirectory,
+  createDirectoryDurably,
+  renameForRemoval,
+  removeUnidentified,
+} from './directory-entries.ts'
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
 import { PreviousRun } from './previous-run.ts'
@@ -44,8 +49,8 @@ import {
   type Loss,
   type NamedLosses,
   inventoryEntries,
-  nameLosses,
-  type Resumption,
+  listLostPartitions,
+  type ResumeOptions,
   skipLostOffsets,
 } from './losses.ts'
 import { MissingPrefixes } from './missing-prefixes.ts'
@@ -99,28 +104,28 @@ export class LogDirectory {
     this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent)
     this.#context = new LogContext(options, {
       directoryNeeded: (path, log) => this.#makeDirectory(path, log),
-      damaged: ({ topicId, partition }, error) => {
+      corruptionDetected: ({ topicId, partition }, error) => {
         if (this.log(topicId, partition) !== undefined)
           this.#onCorruption(topicId, partition, error)
       },
-      grew: log => this.#inventory.grew(log),
+      appended: log => this.#inventory.onAppend(log),
       tailTorn: () => {
         this.#hasTornTail = true
         // The next process will find nothing to truncate, but must still assume data loss if this
         // one dies before it registers.
         this.distrustPageCache()
       },
-      recoveryPointFell: log => {
-        this.#inventory.lower(log, log.logEndOffset, { isSynced: true })
+      logTruncated: log => {
+        this.#inventory.lowerEndOffset(log, log.logEndOffset, { isSynced: true })
         this.#checkpoints.lowerHighWatermark(log)
         this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
       },
-      startMoved: () => this.#startMoved(),
+      startOffsetAdvanced: () => this.#scheduleStartCheckpoint(),
       flushed: options.flushed ?? (() => {}),
     })
     this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
     this.missingPrefixes = new MissingPrefixes(this.#context)
-    makeDurable(disk, directory)
+    createDirectoryDurably(disk, directory)
     const previous = new PreviousRun(disk, directory, this.#checkpoints)
     this.wasCleanShutdown = previous.wasCleanShutdown
     for (const name of entriesWithoutCopies(this.#context, previous))
@@ -131,7 +136,7 @@ export class LogDirectory {
     const brokerEpoch =
       this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
-    this.namedLosses = nameLosses(brokerEpoch, incomplete)
+    this.namedLosses = listLostPartitions(brokerEpoch, incomplete)
     // Remove the incarnation marker. Otherwise the next startup would trust an older release's
     // marker and ignore the inventory.
     if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
@@ -189,7 +194,7 @@ export class LogDirectory {
 
   /** Call this once the broker is registered. All later writes belong to this broker epoch. */
   beginIncarnation(brokerEpoch: BrokerEpoch): void {
-    this.#guarded(this.directory, () => {
+    this.#failOnError(this.directory, () => {
       this.missingPrefixes.markReported()
       this.#inventory.beginIncarnation(brokerEpoch)
       this.#disk.inOrder(this.#path(names.incarnationFileName))
@@ -233,13 +238,13 @@ export class LogDirectory {
 
   lossOf({ topicId, topicName, partition }: LogIdentity): Loss | undefined {
     if (this.#losses.size === 0) return undefined
-    const of = (id: TopicId | null): Loss | undefined =>
+    const lossWithId = (id: TopicId | null): Loss | undefined =>
       this.#losses.get(keyOf({ topicId: id, topicName, partition }))
-    return of(topicId) ?? of(null)
+    return lossWithId(topicId) ?? lossWithId(null)
   }
 
   trackFirstWrites(): void {
-    this.#guarded(this.directory, () => this.#inventory.startTracking())
+    this.#failOnError(this.directory, () => this.#inventory.startTracking())
   }
 
   /** Returns true if the log is empty and cannot have lost records, even to a power loss. */
@@ -254,8 +259,8 @@ export class LogDirectory {
   acceptLoss(loss: Loss): void {
     this.#losses.delete(keyOf(loss))
     const log = loss.topicId === null ? undefined : this.log(loss.topicId, loss.partition)
-    this.#guarded(this.directory, () => {
-      if (log?.isOnDisk === true) this.#inventory.lower(log, log.logEndOffset)
+    this.#failOnError(this.directory, () => {
+      if (log?.isOnDisk === true) this.#inventory.lowerEndOffset(log, log.logEndOffset)
       else this.#inventory.remove(loss)
     })
     if (
@@ -269,10 +274,10 @@ export class LogDirectory {
    * Accepts the loss of a log that is about to become the leader, and advances it to its previous
    * end offset.
    */
-  resumeAfterLoss(log: PartitionLog, terms: Resumption): void {
+  resumeAfterLoss(log: PartitionLog, resumeOptions: ResumeOptions): void {
     const loss = this.lossOf(log)
     if (loss === undefined) return
-    skipLostOffsets(log, loss.previousEndOffset, terms)
+    skipLostOffsets(log, loss.previousEndOffset, resumeOptions)
     this.acceptLoss(loss)
   }
 
@@ -284,33 +289,33 @@ export class LogDirectory {
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
-    const damaged = this.corruptLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
-    if (damaged === undefined || this.#salvages.has(damaged)) return false
-    const salvage = new Salvage(this.#context, damaged, damaged.remains, leaderEpoch)
-    this.#salvages.set(damaged, salvage)
+    const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
+    if (corrupt === undefined || this.#salvages.has(corrupt)) return false
+    const salvage = new Salvage(this.#context, corrupt, corrupt.remains, leaderEpoch)
+    this.#salvages.set(corrupt, salvage)
     try {
       const open = await this.#salvageSlots.run(() => salvage.run())
-      if (!this.#salvages.delete(damaged)) return false
+      if (!this.#salvages.delete(corrupt)) return false
       this.#corrupt.delete(partitionKey(topicId, partition))
-      const log = this.#add(damaged, open)
+      const log = this.#add(corrupt, open)
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
-      this.#recordLoss({ ...damaged, endOffset: damaged.previousEndOffset }, log, null)
+      this.#recordLoss({ ...corrupt, endOffset: corrupt.previousEndOffset }, log, null)
       return true
     } catch (error) {
       if (error instanceof ClusterError && error.code === 'STOPPING') return false
-      throw this.#context.fail(error, damaged.directory)
+      throw this.#context.fail(error, corrupt.directory)
     }
   }
 
   #closeCorrupt(topicId: TopicId, partition: number): CorruptLog | undefined {
     const log = this.log(topicId, partition)
-    const segments = log && this.#context.segmentsOf.get(log)
+    const segments = log && this.#context.segmentsByLog.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
     const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
-    const found = { gaps: unlocatedGaps(logStartOffset), files: filesOf(segments) }
+    const found = { gaps: unlocatedGaps(logStartOffset), files: listSegmentFiles(segments) }
     const remains = { logStartOffset, logEndOffset, latestEpoch, ...found }
     const previousEndOffset = Math.max(logEndOffset, this.lossOf(log)?.previousEndOffset ?? 0)
-    const damaged = {
+    const corrupt = {
       topicId,
       topicName,
       partition,
@@ -323,8 +328,8 @@ export class LogDirectory {
     this.#logs.delete(topicId, partition)
     log.abandon()
     this.missingPrefixes.forget(log)
-    this.#corrupt.set(partitionKey(topicId, partition), damaged)
-    return damaged
+    this.#corrupt.set(partitionKey(topicId, partition), corrupt)
+    return corrupt
   }
 
   /** Returns the stray folders that contain records. */
@@ -345,8 +350,8 @@ export class LogDirectory {
     const { topicId, topicName, partition } = log
     const exists = this.#logs.get(topicId, partition) !== undefined
     assert(!exists, `${topicName}-${partition} exists`)
-    const damaged = this.#corrupt.get(partitionKey(topicId, partition))
-    if (damaged !== undefined) throw damaged.error
+    const corrupt = this.#corrupt.get(partitionKey(topicId, partition))
+    if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed
     this.#checkpoints.forget(topicName, partition)
     return this.#add(log, null)
@@ -362,10 +367,10 @@ export class LogDirectory {
   #makeDirectory(path: string, log: LogIdentity): void {
     // The directory is left over from an earlier topic of the same name that was never deleted on
     // this node.
-    if (this.#disk.exists(path)) retire(this.#context, path, log, 'replaced')
-    if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
+    if (this.#disk.exists(path)) renameForRemoval(this.#context, path, log, 'replaced')
+    if (this.#checkpoints.removeDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#inventory.beforeFirstWrite(log, path)
-    this.#inventory.raise(log, firstRecordEndOffset)
+    this.#inventory.raiseEndOffset(log, firstRecordEndOffset)
     this.#disk.makeDirectory(path)
     const topicName = this.#context.names.needsAlias(log) ? log.topicName : null
     const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
@@ -398,17 +403,17 @@ export class LogDirectory {
       return
     }
     const key = partitionKey(topicId, partition)
-    const damaged = this.#corrupt.get(key)
-    if (damaged === undefined) return
-    this.#salvages.get(damaged)?.cancel()
-    this.#salvages.delete(damaged)
-    this.#guarded(damaged.directory, () => {
-      this.#inventory.remove(damaged)
-      retire(this.#context, damaged.directory, damaged, reason)
+    const corrupt = this.#corrupt.get(key)
+    if (corrupt === undefined) return
+    this.#salvages.get(corrupt)?.cancel()
+    this.#salvages.delete(corrupt)
+    this.#failOnError(corrupt.directory, () => {
+      this.#inventory.remove(corrupt)
+      renameForRemoval(this.#context, corrupt.directory, corrupt, reason)
     })
-    this.#context.names.release(damaged)
+    this.#context.names.release(corrupt)
     this.#corrupt.delete(key)
-    this.#checkpoints.forget(damaged.topicName, damaged.partition)
+    this.#checkpoints.forget(corrupt.topicName, corrupt.partition)
   }
 
   /**
@@ -421,18 +426,18 @@ export class LogDirectory {
 
   /** Partitions not in `entries` keep their checkpoints. */
   checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void {
-    this.#guarded(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
+    this.#failOnError(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
   }
 
   /** Writes the recovery point, log start offset and cleaner checkpoints, if they have changed. */
   checkpointRecoveryPoints(): void {
-    this.#guarded(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
+    this.#failOnError(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
   }
 
-  #startMoved(): void {
+  #scheduleStartCheckpoint(): void {
     if (this.#isStartCheckpointDue) return
     this.#isStartCheckpointDue = true
-    this.#context.later(startCheckpointDelayMs, () => {
+    this.#context.schedule(startCheckpointDelayMs, () => {
       this.#isStartCheckpointDue = false
       if (this.failed !== null) return
       try {
@@ -475,17 +480,17 @@ export class LogDirectory {
   #openEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
     const path = this.#path(name)
     if (names.isRetiredForDeletion(name)) return this.#context.removeDirectory(path)
-    const found = identify(this.#context, name, previous)
+    const found = identifyLogDirectory(this.#context, name, previous)
     if (found === null) return this.#context.strays.open(name)
     const { topicId, topicName, partition } = found
-    if (topicId === null) return retireUnidentified(this.#context, path, found)
+    if (topicId === null) return removeUnidentified(this.#context, path, found)
     const log = { topicId, topicName, partition, config: options.configFor(topicName) }
     if ((this.log(topicId, partition) ?? this.corruptLog(topicId, partition)) !== undefined) {
-      retire(this.#context, path, log, 'replaced')
+      renameForRemoval(this.#context, path, log, 'replaced')
       return
     }
-    this.#context.names.found(log, found)
-    const recorded = previous.take(log)
+    this.#context.names.register(log, found)
+    const recorded = previous.claim(log)
     if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
     const closed = { context: this.#context, log, directory: path }
     const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
@@ -503,10 +508,10 @@ export class LogDirectory {
       if (!(error instanceof CorruptLogError)) throw error
       if (quarantineSuperseded({ context: this.#context, log, directory: path }))
         return this.#openLog(log, path, recorded, previous)
-      const { remains } = error
+      const { survivingData: remains } = error
       const previousEndOffset = Math.max(endOffset, remains.logEndOffset)
-      const damaged = { ...log, directory: path, error, previousEndOffset, remains }
-      this.#corrupt.set(partitionKey(topicId, partition), damaged)
+      const corrupt = { ...log, directory: path, error, previousEndOffset, remains }
+      this.#corrupt.set(partitionKey(topicId, partition), corrupt)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
   }
@@ -552,9 +557,9 @@ export class LogDirectory {
     const loss = this.lossOf(log)
     if (loss !== undefined) this.acceptLoss(loss)
     const { directory, isOnDisk } = log
-    this.#guarded(directory, () => this.#inventory.remove(log))
+    this.#failOnError(directory, () => this.#inventory.remove(log))
     const retired = isOnDisk
-      ? this.#guarded(directory, () => retire(this.#context, directory, log, reason))
+      ? this.#failOnError(directory, () => renameForRemoval(this.#context, directory, log, reason))
       : null
     this.#context.names.release(log)
     return retired
@@ -564,7 +569,7 @@ export class LogDirectory {
     return `${this.directory}/${name}`
   }
 
-  #guarded<T>(path: string, work: () => T): T {
+  #failOnError<T>(path: string, work: () => T): T {
     try {
       return work()
     } catch (error) {

@@ -30,6 +30,7 @@ export interface CorruptLog extends NewLog {
   readonly directory: string
   readonly error: ClusterError
   readonly previousEndOffset: Offset
+  /** The part of the log that is still readable. */
   readonly remains: SurvivingData
 }
 
@@ -47,7 +48,7 @@ export interface NamedLosses {
  */
 const namedLossesMax = 10_000
 
-export function nameLosses(
+export function listLostPartitions(
   brokerEpoch: BrokerEpoch,
   logs: readonly (ListedName | LogIdentity)[],
 ): NamedLosses | null {
@@ -67,7 +68,7 @@ export function nameLosses(
 export const firstRecordEndOffset = 1
 
 /** Parameters for resuming as leader after data loss. */
-export interface Resumption {
+export interface ResumeOptions {
   readonly leaderEpoch: LeaderEpoch
   readonly nowWallMs: number
   readonly hasOtherReplicas: boolean
@@ -78,10 +79,14 @@ export interface Resumption {
  * skips new records. An empty log simply starts there, unless it has other replicas, which would
  * treat the new start offset as a deletion and remove their records.
  */
-export function skipLostOffsets(log: PartitionLog, endOffset: Offset, terms: Resumption): void {
+export function skipLostOffsets(
+  log: PartitionLog,
+  endOffset: Offset,
+  options: ResumeOptions,
+): void {
   if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return
-  if (log.sizeBytes === 0 && !terms.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
-  else log.appendAsFollower(closingBatch(endOffset - 1, terms.leaderEpoch, terms.nowWallMs))
+  if (log.sizeBytes === 0 && !options.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
+  else log.appendAsFollower(closingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
 }
 
 /** The part of LogDirectory that `inventoryEntries` reads. */

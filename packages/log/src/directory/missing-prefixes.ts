@@ -103,9 +103,9 @@ export class MissingPrefixes {
    * were deleted. Returns null if none or all of them were.
    */
   async findDeleted(log: PartitionLog): Promise<Offset | null> {
-    const { disk, segmentsOf } = this.#context
+    const { disk, segmentsByLog } = this.#context
     let isAnyDeleted = false
-    for (const { baseOffset, file } of segmentsOf.get(log)?.from(log.logStartOffset) ?? []) {
+    for (const { baseOffset, file } of segmentsByLog.get(log)?.from(log.logStartOffset) ?? []) {
       if (!(await isDeleted(disk, file.path))) return isAnyDeleted ? baseOffset : null
       if (file.isClosed) return null
       isAnyDeleted = true

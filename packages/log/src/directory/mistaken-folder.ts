@@ -42,7 +42,7 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
     const original = { ...served, topicName: name.topicName }
     const copy = new LogFiles(disk, pathOf(context, served))
     if (stray !== undefined) restore(context, { stray, copy, path })
-    else if (!isPutBack(context, path, copy)) continue
+    else if (!isOriginalRestored(context, path, copy)) continue
     previous.forget(served)
     previous.replace(original)
     previous.distrust(original)
@@ -54,7 +54,7 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
   }
 }
 
-interface Replaced {
+interface ReplacedLog {
   readonly directory: string
   readonly note: StrayNote
 }
@@ -68,18 +68,18 @@ const pathOf = (
  * True if the folder at `path` is the original, already renamed back. False for an outdated copy
  * that merely has the name of a topic that was just deleted.
  */
-const isPutBack = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
+const isOriginalRestored = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
   disk.exists(`${path}/${strayNoteFileName}`) ||
   new LogFiles(disk, path).endOffset() > served.endOffset()
 
 function restore(
   { disk, directory }: LogContext,
-  { stray, copy, path }: { stray: Replaced; copy: LogFiles; path: string },
+  { stray, copy, path }: { stray: ReplacedLog; copy: LogFiles; path: string },
 ): void {
   const original = new LogFiles(disk, stray.directory)
-  const isComplete = copy.endOffset() === 0 || original.continues(copy)
-  const isExpired = original.endOffset() <= (copy.bases[0] ?? 0)
-  if (!isComplete && !isExpired && !copy.continues(original)) {
+  const isComplete = copy.endOffset() === 0 || original.containsLastBatchOf(copy)
+  const isExpired = original.endOffset() <= (copy.baseOffsets[0] ?? 0)
+  if (!isComplete && !isExpired && !copy.containsLastBatchOf(original)) {
     const note = formatStrayNote({ ...stray.note, reason: 'cut' })
     disk.replaceFile(`${stray.directory}/${strayNoteFileName}`, note)
   }
@@ -90,9 +90,9 @@ function restore(
 }
 
 /** Returns the logs that were quarantined in favor of another, keyed by their original paths. */
-function findReplaced(context: LogContext): Map<string, Replaced> {
+function findReplaced(context: LogContext): Map<string, ReplacedLog> {
   const { disk } = context
-  const found = new Map<string, Replaced>()
+  const found = new Map<string, ReplacedLog>()
   for (const name of disk.list(context.directory)) {
     const named = parseStrayName(name)
     const directory = `${context.directory}/${name}`

@@ -23,8 +23,8 @@ const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =
   `${topicName} ${partition}`
 
 /**
- * The state of the logs as recorded by the previous process. Startup calls `take` for each log that
- * it finds, and any logs left over are missing.
+ * The state of the logs as recorded by the previous process. Startup calls `claim` for each log
+ * that it finds, and any logs left over are missing.
  *
  * The inventory is complete if its broker epoch matches that of the clean shutdown marker or the
  * incarnation marker. Otherwise the machine crashed, an older release ran, or files were restored
@@ -48,34 +48,34 @@ export class PreviousRun {
   readonly #listed: Map<string, ListedLog>
   readonly #idsByName = new Map<string, TopicId | null>()
   readonly #losses = new Map<string, KnownLoss>()
-  readonly #takenNames = new Set<string>()
+  readonly #claimedNames = new Set<string>()
 
   /**
    * Durably removes the clean shutdown marker, so that any later crash counts as an unclean
    * shutdown.
    */
   constructor(disk: ServingDisk, directory: string, checkpoints: DirectoryCheckpoints) {
-    const marker = takeMarker(disk, directory)
+    const marker = consumeCleanShutdownMarker(disk, directory)
     const processMarker = marker ?? readIncarnationMarker(disk, directory)
     const path = `${directory}/${inventoryFileName}`
     // An older release does not update the inventory written by a newer one.
-    const isKept = processMarker?.hasInventory !== false
-    const { stamp, logs, tracksFirstWrites } = parseInventory(
-      isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
+    const isInventoryMaintained = processMarker?.hasInventory !== false
+    const { header, logs, tracksFirstWrites } = parseInventory(
+      isInventoryMaintained && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
     this.wasEarlierRelease =
-      processMarker === null ? isMarkerOfEarlierRelease(disk, directory) : !isKept
+      processMarker === null ? isMarkerOfEarlierRelease(disk, directory) : !isInventoryMaintained
     this.wasCleanShutdown = marker !== null
     this.isInventoryComplete =
-      stamp !== null &&
-      stamp.brokerEpoch === processMarker?.brokerEpoch &&
-      (stamp.isClosed || marker === null)
-    const isTrusted = processMarker !== null && (this.isInventoryComplete || !isKept)
+      header !== null &&
+      header.brokerEpoch === processMarker?.brokerEpoch &&
+      (header.isClosed || marker === null)
+    const isTrusted = processMarker !== null && (this.isInventoryComplete || !isInventoryMaintained)
     this.brokerEpoch = isTrusted ? processMarker.brokerEpoch : noEpoch
     // Every release removes the clean shutdown marker, but the oldest leave the inventory closed.
     const mayBeStale =
       processMarker === null
-        ? stamp?.isClosed === true || this.wasEarlierRelease
+        ? header?.isClosed === true || this.wasEarlierRelease
         : !this.isInventoryComplete
     this.possiblyWritten =
       tracksFirstWrites && !mayBeStale
@@ -89,7 +89,7 @@ export class PreviousRun {
     }
   }
 
-  /** Returns the logs that have not been passed to `take` yet. */
+  /** Returns the logs that have not been passed to `claim` yet. */
   listed(): Iterable<ListedLog> {
     return this.#listed.values()
   }
@@ -107,7 +107,7 @@ export class PreviousRun {
   forget(log: ListedName): void {
     this.#remove(log)
     this.#losses.delete(keyOf(log))
-    this.#checkpoints.forgetDurably(log.topicName, log.partition)
+    this.#checkpoints.removeDurably(log.topicName, log.partition)
   }
 
   /** Replaces everything recorded under the name of `log`. */
@@ -136,9 +136,9 @@ export class PreviousRun {
   }
 
   /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
-  take(log: LogIdentity): LogCheckpoints {
+  claim(log: LogIdentity): LogCheckpoints {
     const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
-    this.#takenNames.add(nameOf(log))
+    this.#claimedNames.add(nameOf(log))
     const offsets = this.#checkpoints.offsetsOf(log)
     const isExact = this.wasCleanShutdown && this.isInventoryComplete
     return {
@@ -154,12 +154,12 @@ export class PreviousRun {
   /** Returns the logs that had records but were not found. */
   *missing(): Generator<ListedLog> {
     for (const log of this.#listed.values()) {
-      const isNameFree = !this.#takenNames.has(nameOf(log))
+      const isNameFree = !this.#claimedNames.has(nameOf(log))
       const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
       if (endOffset > 0) yield { ...log, endOffset }
     }
     for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
-      if (this.#takenNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
+      if (this.#claimedNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
       // A deleted topic's recovery point stays checkpointed for up to a minute, during which a new
       // topic may reuse the name.
       const { highWatermark } = this.#checkpoints.offsetsOf(log)
@@ -182,7 +182,7 @@ export class PreviousRun {
   }
 }
 
-function takeMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
+function consumeCleanShutdownMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
   const path = `${directory}/${cleanShutdownFileName}`
   if (!disk.exists(path)) return null
   const processMarker = parseCleanShutdown(disk.readFile(path))

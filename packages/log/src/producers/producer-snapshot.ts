@@ -41,16 +41,16 @@ const snapshotVersion = 1
 const entriesAt = 6
 const headBytes = 10
 const entryBytes = 46
-const extensionMark = 0x54_52_49_31
+const extensionMagic = 0x54_52_49_31
 const olderBatchBytes = 24
-const decidedBytes = 16
+const completedTransactionBytes = 16
 const summaryBytes = 56
 const summaryFlag = 1
 const epochsFlag = 2
 
 export interface ProducerSnapshot {
   readonly entries: readonly ProducerEntry[]
-  readonly undetermined: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
+  readonly unreplicated: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
   /** Null if no segment ends here, or if Kafka wrote the file. */
   readonly summary: SegmentSummary | null
   /** CRC-32C of `leader-epoch-checkpoint`. Set only by a clean shutdown. */
@@ -76,7 +76,7 @@ export function encodeProducerSnapshot(
       entries.length +
       olderCount * olderBatchBytes +
       4 +
-      states.undetermined.length * decidedBytes +
+      states.unreplicated.length * completedTransactionBytes +
       1 +
       (summary === null ? 0 : summaryBytes) +
       (epochsCrc === null ? 0 : 4),
@@ -85,15 +85,15 @@ export function encodeProducerSnapshot(
   setInt32(bytes, entriesAt, entries.length)
   let at = headBytes
   for (const entry of entries) at = writeEntry(bytes, at, entry)
-  setInt32(bytes, at, extensionMark)
+  setInt32(bytes, at, extensionMagic)
   at += 4
   for (const entry of entries) at = writeOlderBatches(bytes, at, entry)
-  setInt32(bytes, at, states.undetermined.length)
+  setInt32(bytes, at, states.unreplicated.length)
   at += 4
-  for (const decided of states.undetermined) {
-    setInt64(bytes, at, decided.firstOffset)
-    setInt64(bytes, at + 8, decided.lastOffset)
-    at += decidedBytes
+  for (const completed of states.unreplicated) {
+    setInt64(bytes, at, completed.firstOffset)
+    setInt64(bytes, at + 8, completed.lastOffset)
+    at += completedTransactionBytes
   }
   bytes[at++] = (summary === null ? 0 : summaryFlag) | (epochsCrc === null ? 0 : epochsFlag)
   if (summary !== null) {
@@ -157,10 +157,10 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
     entries.push(readEntry(bytes, at))
     at += entryBytes
   }
-  const isOurs = at + 4 <= bytes.length && int32At(bytes, at) === extensionMark
-  return isOurs
+  const hasExtension = at + 4 <= bytes.length && int32At(bytes, at) === extensionMagic
+  return hasExtension
     ? readExtension(bytes, at + 4, entries)
-    : { entries, undetermined: [], summary: null, epochsCrc: null }
+    : { entries, unreplicated: [], summary: null, epochsCrc: null }
 }
 
 function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
@@ -211,12 +211,12 @@ function readExtension(
     entry.batches.unshift(...older)
   }
   if (!hasBytes(4)) return null
-  const decidedCount = int32At(bytes, at)
+  const completedCount = int32At(bytes, at)
   at += 4
-  if (decidedCount < 0 || !hasBytes(decidedCount * decidedBytes + 1)) return null
-  const undetermined: { firstOffset: Offset; lastOffset: Offset }[] = []
-  for (let number = 0; number < decidedCount; number++, at += decidedBytes) {
-    undetermined.push({ firstOffset: int64At(bytes, at), lastOffset: int64At(bytes, at + 8) })
+  if (completedCount < 0 || !hasBytes(completedCount * completedTransactionBytes + 1)) return null
+  const unreplicated: { firstOffset: Offset; lastOffset: Offset }[] = []
+  for (let number = 0; number < completedCount; number++, at += completedTransactionBytes) {
+    unreplicated.push({ firstOffset: int64At(bytes, at), lastOffset: int64At(bytes, at + 8) })
   }
   const flags = bytes[at++]!
   const hasSummary = (flags & summaryFlag) !== 0
@@ -224,7 +224,7 @@ function readExtension(
   if (!hasBytes((hasSummary ? summaryBytes : 0) + (hasEpochs ? 4 : 0))) return null
   const summary = hasSummary ? readSummary(bytes, at) : null
   const epochsCrc = hasEpochs ? uint32At(bytes, at + (hasSummary ? summaryBytes : 0)) : null
-  return { entries, undetermined, summary, epochsCrc }
+  return { entries, unreplicated, summary, epochsCrc }
 }
 
 function readSummary(bytes: Uint8Array, at: number): SegmentSummary {

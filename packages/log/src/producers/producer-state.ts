@@ -25,7 +25,7 @@ const exhaustedEpoch = 32_767
  * Maximum tracked transactions whose marker is not yet replicated. Further ones are merged, which
  * only delays their visibility.
  */
-const undeterminedMax = 1000
+const unreplicatedMax = 1000
 const sequenceCount = 2 ** 31
 /**
  * A producer that appended within this time may still retry a batch. Kafka clients give up after
@@ -81,7 +81,7 @@ interface OffsetSpan {
 }
 
 /** A transaction whose marker is in the log, but perhaps not yet replicated. */
-export interface DecidedTransaction extends OffsetSpan {
+export interface CompletedTransaction extends OffsetSpan {
   readonly producerId: ProducerId
   readonly committed: boolean
 }
@@ -100,7 +100,7 @@ export type ProducerCheckResult =
 /** Shared by all partitions without producers. Must not be modified. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
-const noneUndetermined: OffsetSpan[] = []
+const noneUnreplicated: OffsetSpan[] = []
 
 const next: ProducerCheckResult = { kind: 'next' }
 
@@ -120,11 +120,11 @@ export class ProducerStates {
    * a later one is omitted, so both offsets ascend and only the first entry can hold back the last
    * stable offset.
    */
-  #undetermined: OffsetSpan[] = noneUndetermined
+  #unreplicated: OffsetSpan[] = noneUnreplicated
   /** End offset of the last batch that changed this state. */
   #changedAt: Offset = 0
   /** Offset of the newest marker whose producer has been expired or evicted. */
-  #forgottenMarkerOffset: Offset = -1
+  #evictedMarkerOffset: Offset = -1
 
   get count(): number {
     return this.#entries.size
@@ -147,8 +147,8 @@ export class ProducerStates {
     for (const producerId of this.#open.keys()) yield this.#entries.get(producerId) as ProducerEntry
   }
 
-  get undetermined(): readonly OffsetSpan[] {
-    return this.#undetermined
+  get unreplicated(): readonly OffsetSpan[] {
+    return this.#unreplicated
   }
 
   /**
@@ -160,12 +160,12 @@ export class ProducerStates {
     header: BatchHeader,
     marker: StoredMarker | null,
     leaderEpoch: LeaderEpoch,
-    terms?: AppendOptions,
+    options?: AppendOptions,
   ): ProducerCheckResult {
     const entry = this.#entries.get(header.producerId)
-    if (marker !== null) return checkMarker(entry, header, marker, terms?.markerVersion ?? 0)
+    if (marker !== null) return checkMarker(entry, header, marker, options?.markerVersion ?? 0)
     const opening = header.isTransactional
-      ? this.#checkOpening(entry, header, leaderEpoch, terms?.guard)
+      ? this.#checkTransactionStart(entry, header, leaderEpoch, options?.guard)
       : null
     if (entry === undefined) return opening ?? next
     const duplicate = findDuplicate(entry, header)
@@ -173,7 +173,7 @@ export class ProducerStates {
     return (
       checkEpoch(entry, header) ??
       opening ??
-      checkSequence(entry, header, terms?.guard) ??
+      checkSequence(entry, header, options?.guard) ??
       checkTransaction(entry, header)
     )
   }
@@ -182,7 +182,7 @@ export class ProducerStates {
    * Validates a batch that would open a transaction. NOT_ENOUGH_REPLICAS is used because every
    * client retries it.
    */
-  #checkOpening(
+  #checkTransactionStart(
     entry: ProducerEntry | undefined,
     header: BatchHeader,
     leaderEpoch: LeaderEpoch,
@@ -196,7 +196,7 @@ export class ProducerStates {
       )
     }
     if (guard === undefined) return null
-    if (guard.leaderEpoch !== leaderEpoch || this.#forgottenMarkerOffset >= guard.logEndOffset) {
+    if (guard.leaderEpoch !== leaderEpoch || this.#evictedMarkerOffset >= guard.logEndOffset) {
       return rejected(
         errorCodes.NOT_ENOUGH_REPLICAS,
         'the partition changed during transaction verification: retry the request',
@@ -234,7 +234,7 @@ export class ProducerStates {
    * Applies a batch after it is written or during replay. For a marker, returns the transaction
    * that it completed.
    */
-  apply(header: BatchHeader, marker: StoredMarker | null): DecidedTransaction | null {
+  apply(header: BatchHeader, marker: StoredMarker | null): CompletedTransaction | null {
     const entry = this.#touch(header.producerId)
     this.#changedAt = header.lastOffset + 1
     if (entry.producerEpoch !== header.producerEpoch) {
@@ -243,7 +243,7 @@ export class ProducerStates {
     }
     entry.lastTimestampMs = header.maxTimestampMs
     entry.silentSinceWallMs = null
-    if (marker !== null) return this.#end(entry, header, marker)
+    if (marker !== null) return this.#completeTransaction(entry, header, marker)
     if (header.baseSequence >= 0) {
       entry.batches.push({
         lastSequence: header.lastSequence,
@@ -262,15 +262,15 @@ export class ProducerStates {
   }
 
   /** Replaces the shared empty collections before the first change. */
-  #own(): void {
+  #allocateCollections(): void {
     if (this.#entries !== noEntries) return
     this.#entries = new Map()
     this.#open = new Map()
-    if (this.#undetermined === noneUndetermined) this.#undetermined = []
+    if (this.#unreplicated === noneUnreplicated) this.#unreplicated = []
   }
 
   #touch(producerId: ProducerId): ProducerEntry {
-    this.#own()
+    this.#allocateCollections()
     let entry = this.#entries.get(producerId)
     if (entry === undefined) {
       if (this.#entries.size >= producerCountMax) this.#evictLeastRecent()
@@ -290,7 +290,11 @@ export class ProducerStates {
     return entry
   }
 
-  #end(entry: ProducerEntry, header: BatchHeader, marker: StoredMarker): DecidedTransaction | null {
+  #completeTransaction(
+    entry: ProducerEntry,
+    header: BatchHeader,
+    marker: StoredMarker,
+  ): CompletedTransaction | null {
     entry.coordinatorEpoch = marker.coordinatorEpoch
     const firstOffset = entry.currentTransactionFirstOffset
     if (firstOffset < 0) return null
@@ -298,16 +302,16 @@ export class ProducerStates {
     this.#open.delete(header.producerId)
     if (firstOffset === this.#firstOpenOffset)
       this.#firstOpenOffset = this.#open.values().next().value ?? null
-    const decided = { firstOffset, lastOffset: header.lastOffset }
-    this.#addUndetermined(decided)
-    return { ...decided, producerId: header.producerId, committed: marker.isCommit }
+    const completed = { firstOffset, lastOffset: header.lastOffset }
+    this.#addUnreplicated(completed)
+    return { ...completed, producerId: header.producerId, committed: marker.isCommit }
   }
 
-  #addUndetermined(decided: OffsetSpan): void {
-    const list = this.#undetermined
-    while ((list.at(-1)?.firstOffset ?? -1) > decided.firstOffset) list.pop()
-    list.push(decided)
-    if (list.length <= undeterminedMax) return
+  #addUnreplicated(completed: OffsetSpan): void {
+    const list = this.#unreplicated
+    while ((list.at(-1)?.firstOffset ?? -1) > completed.firstOffset) list.pop()
+    list.push(completed)
+    if (list.length <= unreplicatedMax) return
     const { firstOffset } = list.shift() as OffsetSpan
     list[0] = { firstOffset, lastOffset: (list[0] as OffsetSpan).lastOffset }
   }
@@ -315,14 +319,14 @@ export class ProducerStates {
   #evictLeastRecent(): void {
     for (const entry of this.#entries.values()) {
       if (entry.currentTransactionFirstOffset >= 0) continue
-      this.#forget(entry)
+      this.#remove(entry)
       return
     }
   }
 
-  #forget({ producerId, markers }: ProducerEntry): void {
+  #remove({ producerId, markers }: ProducerEntry): void {
     this.#entries.delete(producerId)
-    this.#forgottenMarkerOffset = Math.max(this.#forgottenMarkerOffset, markers?.lastOffset ?? -1)
+    this.#evictedMarkerOffset = Math.max(this.#evictedMarkerOffset, markers?.lastOffset ?? -1)
   }
 
   /**
@@ -331,7 +335,7 @@ export class ProducerStates {
    * truncated and the outcome may change.
    */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
-    const list = this.#undetermined
+    const list = this.#unreplicated
     while (list.length > 0) {
       const { firstOffset, lastOffset } = list[0] as OffsetSpan
       if (lastOffset >= highWatermark)
@@ -358,7 +362,7 @@ export class ProducerStates {
       if (entry.currentTransactionFirstOffset >= 0) continue
       if (nowWallMs - entry.silentSinceWallMs < Math.min(minIdleMs, expirationMs)) continue
       if (nowWallMs - entry.lastTimestampMs < expirationMs) continue
-      this.#forget(entry)
+      this.#remove(entry)
       expired++
     }
     return expired
@@ -367,11 +371,11 @@ export class ProducerStates {
   /** Loads a snapshot taken at `offset` into this state, which must be empty. */
   restore(
     entries: readonly ProducerEntry[],
-    undetermined: readonly OffsetSpan[],
+    unreplicated: readonly OffsetSpan[],
     offset: Offset,
   ): void {
     this.#changedAt = offset
-    if (entries.length > 0) this.#own()
+    if (entries.length > 0) this.#allocateCollections()
     for (const entry of entries) {
       this.#entries.set(entry.producerId, entry)
     }
@@ -379,8 +383,8 @@ export class ProducerStates {
     open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset)
     for (const entry of open) this.#open.set(entry.producerId, entry.currentTransactionFirstOffset)
     this.#firstOpenOffset = open[0]?.currentTransactionFirstOffset ?? null
-    this.#undetermined = []
-    for (const decided of undetermined) this.#addUndetermined(decided)
+    this.#unreplicated = []
+    for (const completed of unreplicated) this.#addUnreplicated(completed)
   }
 }
 

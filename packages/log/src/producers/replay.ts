@@ -19,13 +19,13 @@ export function applyBatch(
   indexes: SegmentIndexes | null,
 ): void {
   if (header.producerId < 0 || (header.isControl && marker === null)) return
-  const decided = states.apply(header, marker)
-  if (decided === null || decided.committed || indexes === null) return
+  const completed = states.apply(header, marker)
+  if (completed === null || completed.committed || indexes === null) return
   appendAborted(indexes.aborted, {
-    producerId: decided.producerId,
-    firstOffset: decided.firstOffset,
-    lastOffset: decided.lastOffset,
-    lastStableOffset: states.firstOpenOffset() ?? decided.lastOffset + 1,
+    producerId: completed.producerId,
+    firstOffset: completed.firstOffset,
+    lastOffset: completed.lastOffset,
+    lastStableOffset: states.firstOpenOffset() ?? completed.lastOffset + 1,
   })
 }
 
@@ -56,7 +56,7 @@ export function* replayProducers(
     if (offset < logFrom) break
     const snapshot = yield* readSnapshot(disk, directory, offset)
     if (snapshot === null) continue
-    states.restore(snapshot.entries, snapshot.undetermined, offset)
+    states.restore(snapshot.entries, snapshot.unreplicated, offset)
     from = offset
     break
   }

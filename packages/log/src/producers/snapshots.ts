@@ -27,7 +27,7 @@ export function* readSnapshot(
 /**
  * The parts of the snapshot at `offset` that are preserved when its segment summary is replaced.
  */
-export interface KeptSnapshot {
+export interface PreservedSnapshot {
   readonly directory: string
   readonly offset: Offset
   readonly states: ProducerStates
@@ -35,15 +35,15 @@ export interface KeptSnapshot {
 }
 
 /** Returns null if the snapshot is missing or corrupt. */
-export function* readKeptSnapshot(
+export function* readPreservedSnapshot(
   disk: ServingDisk,
   directory: string,
   offset: Offset,
-): Reading<KeptSnapshot | null> {
+): Reading<PreservedSnapshot | null> {
   const snapshot = yield* readSnapshot(disk, directory, offset)
   if (snapshot === null) return null
   const states = new ProducerStates()
-  states.restore(snapshot.entries, snapshot.undetermined, offset)
+  states.restore(snapshot.entries, snapshot.unreplicated, offset)
   return { directory, offset, states, epochsCrc: snapshot.epochsCrc }
 }
 
@@ -63,10 +63,13 @@ export function writeSnapshot(
 }
 
 /** Durably removes the segment summary from a snapshot, keeping its producer state. */
-export function clearSegmentSummary(disk: ServingDisk, kept: KeptSnapshot): void {
-  const path = pathOf(kept.directory, kept.offset)
+export function clearSegmentSummary(disk: ServingDisk, preserved: PreservedSnapshot): void {
+  const path = pathOf(preserved.directory, preserved.offset)
   if (!disk.exists(path)) return
-  const bytes = encodeProducerSnapshot(kept.states, { summary: null, epochsCrc: kept.epochsCrc })
+  const bytes = encodeProducerSnapshot(preserved.states, {
+    summary: null,
+    epochsCrc: preserved.epochsCrc,
+  })
   disk.replaceFile(path, bytes)
 }
 

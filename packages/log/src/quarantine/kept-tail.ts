@@ -2,7 +2,7 @@ import { assert, ClusterError, type Offset } from '@trimaran/common'
 import { segmentFilePath } from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
 import { ReadError } from '../segment/read-error.ts'
-import { outcomeAsync, recordsRead } from '../segment/reading.ts'
+import { tryReadAsync, recordsRead } from '../segment/reading.ts'
 import type { QuarantineTarget } from '../segment/segments.ts'
 import { type TruncationPlan, truncationPlanFor } from '../truncation.ts'
 import {
@@ -36,12 +36,12 @@ const chunkBytes = 1024 * 1024
 const spareBytes = 1024 * 1024
 
 /** See PartitionLog.keepTail. */
-export function keepTail(state: LogState, terms: TruncationOptions): KeptTail | null {
-  const { toOffset, leaderLogStartOffset } = terms
+export function keepTail(state: LogState, options: TruncationOptions): KeptTail | null {
+  const { toOffset, leaderLogStartOffset } = options
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
-  const cut = toOffset === null ? null : truncationPlanFor(state, toOffset)
-  const firstOffset = Math.max(cut?.endOffset ?? 0, state.logStartOffset, leaderLogStartOffset)
-  return firstOffset < state.logEndOffset ? new KeptTail(state, terms, cut, firstOffset) : null
+  const plan = toOffset === null ? null : truncationPlanFor(state, toOffset)
+  const firstOffset = Math.max(plan?.endOffset ?? 0, state.logStartOffset, leaderLogStartOffset)
+  return firstOffset < state.logEndOffset ? new KeptTail(state, options, plan, firstOffset) : null
 }
 
 /**
@@ -56,52 +56,52 @@ export class KeptTail {
   /** Resolves when the copy has finished, successfully or not. */
   readonly done: Promise<void>
   readonly #state: LogState
-  readonly #terms: TruncationOptions
-  readonly #cut: TruncationPlan | null
+  readonly #options: TruncationOptions
+  readonly #plan: TruncationPlan | null
   readonly #version: number
   /** Segments that start at or after this offset are moved instead of copied. */
   readonly #renamedFrom: Offset
   readonly #copyBytes: number
-  #status: 'copying' | 'durable' | 'noRoom' | 'over' = 'copying'
+  #status: 'copying' | 'durable' | 'noRoom' | 'finished' = 'copying'
   #failure: ClusterError | null = null
 
   constructor(
     state: LogState,
-    terms: TruncationOptions,
-    cut: TruncationPlan | null,
+    options: TruncationOptions,
+    plan: TruncationPlan | null,
     firstOffset: Offset,
   ) {
     const { segments, context, log } = state
     this.#state = state
-    this.#terms = terms
-    this.#cut = cut
+    this.#options = options
+    this.#plan = plan
     this.#version = segments.version
     this.#renamedFrom =
-      cut === null
+      plan === null
         ? segments.at(Math.max(0, segments.floor(firstOffset))).baseOffset
-        : cut.segment.baseOffset + 1
-    this.#copyBytes = cut === null ? 0 : cut.segment.sizeBytes - cut.ofSegment.position
+        : plan.segment.baseOffset + 1
+    this.#copyBytes = plan === null ? 0 : plan.segment.sizeBytes - plan.segmentTruncation.position
     const renamed = segments.all.filter(({ baseOffset }) => baseOffset >= this.#renamedFrom)
     const isTail =
-      terms.reason !== 'outdated' &&
-      terms.mayBeLastCopy !== true &&
-      terms.highWatermark <= firstOffset
+      options.reason !== 'outdated' &&
+      options.mayBeLastCopy !== true &&
+      options.highWatermark <= firstOffset
     this.note = {
-      reason: isTail ? 'tail' : terms.reason,
+      reason: isTail ? 'tail' : options.reason,
       topic: log.topicName,
       topicId: log.topicId,
       partition: log.partition,
       setAsideAtMs: context.clock.wallMs(),
       firstOffset,
       endOffset: state.logEndOffset,
-      cutToOffset: cut?.endOffset ?? terms.leaderLogStartOffset,
-      highWatermark: terms.highWatermark,
+      cutToOffset: plan?.endOffset ?? options.leaderLogStartOffset,
+      highWatermark: options.highWatermark,
       sizeBytes: renamed.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#copyBytes),
       restoredAtMs: null,
     }
     this.path = context.strays.newPath(log)
     context.disk.makeDirectory(this.path)
-    this.done = this.#keep(renamed.length > 0)
+    this.done = this.#quarantine(renamed.length > 0)
   }
 
   /**
@@ -109,21 +109,21 @@ export class KeptTail {
    * truncation has changed since the copy started.
    * @throws ClusterError if the disk has failed
    */
-  statusFor(terms: TruncationOptions): 'copying' | 'durable' | 'noRoom' | 'outdated' {
+  statusFor(options: TruncationOptions): 'copying' | 'durable' | 'noRoom' | 'outdated' {
     if (this.#failure !== null) throw this.#failure
-    const own = this.#terms
+    const original = this.#options
     const isSame =
-      terms.toOffset === own.toOffset &&
-      (terms.reason === 'outdated') === (own.reason === 'outdated') &&
-      terms.leaderLogStartOffset >= own.leaderLogStartOffset
-    return isSame && this.#status !== 'over' && this.#isOfThisLog ? this.#status : 'outdated'
+      options.toOffset === original.toOffset &&
+      (options.reason === 'outdated') === (original.reason === 'outdated') &&
+      options.leaderLogStartOffset >= original.leaderLogStartOffset
+    return isSame && this.#status !== 'finished' && this.#isLogUnchanged ? this.#status : 'outdated'
   }
 
   /** Cancels the quarantine and removes its folder, unless the truncation has already happened. */
   abandon(): void {
     const wasCopying = this.#status === 'copying'
-    if (this.#status === 'over') return
-    this.#status = 'over'
+    if (this.#status === 'finished') return
+    this.#status = 'finished'
     if (!wasCopying) this.#state.context.removeDirectory(this.path)
   }
 
@@ -133,67 +133,67 @@ export class KeptTail {
    */
   commit(): QuarantineTarget {
     assert(
-      this.#status === 'durable' && this.#isOfThisLog,
+      this.#status === 'durable' && this.#isLogUnchanged,
       'records must be quarantined before they are truncated',
     )
-    this.#status = 'over'
+    this.#status = 'finished'
     this.#state.context.strays.add(this.path, this.note)
     return { directory: this.path, fromOffset: this.#renamedFrom }
   }
 
-  get #isOfThisLog(): boolean {
+  get #isLogUnchanged(): boolean {
     const { segments, logEndOffset } = this.#state
-    const isRetained = this.#cut?.segment.file.isClosed !== true
+    const isRetained = this.#plan?.segment.file.isClosed !== true
     return segments.version === this.#version && logEndOffset === this.note.endOffset && isRetained
   }
 
-  get #isWanted(): boolean {
-    return this.#status === 'copying' && this.#isOfThisLog
+  get #shouldContinue(): boolean {
+    return this.#status === 'copying' && this.#isLogUnchanged
   }
 
-  async #keep(renamesSegments: boolean): Promise<void> {
+  async #quarantine(renamesSegments: boolean): Promise<void> {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
       const freeBytes = Math.min(usableBytes - spareBytes, context.room.spareBytes('repair'))
-      if (this.#isWanted && freeBytes - context.strays.copyingBytes < this.#copyBytes) {
+      if (this.#shouldContinue && freeBytes - context.strays.copyingBytes < this.#copyBytes) {
         this.#status = 'noRoom'
         return
       }
       context.strays.copyingBytes += this.#copyBytes
       await Promise.all([
         context.strays.copies
-          .run(() => this.#fill())
+          .run(() => this.#writeFolder())
           .finally(() => (context.strays.copyingBytes -= this.#copyBytes)),
-        this.#isWanted && context.dataDirectorySync.request(),
-        this.#isWanted && renamesSegments && flusher.flush(),
+        this.#shouldContinue && context.dataDirectorySync.request(),
+        this.#shouldContinue && renamesSegments && flusher.flush(),
       ])
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (this.#isWanted)
+      if (this.#shouldContinue)
         this.#failure = error instanceof ReadError ? error : context.fail(error, this.path)
     }
-    this.#status = this.#isWanted && this.#failure === null ? 'durable' : 'over'
-    if (this.#status === 'over') context.removeDirectory(this.path)
+    this.#status = this.#shouldContinue && this.#failure === null ? 'durable' : 'finished'
+    if (this.#status === 'finished') context.removeDirectory(this.path)
   }
 
-  async #fill(): Promise<void> {
-    if (!this.#isWanted) return
+  async #writeFolder(): Promise<void> {
+    if (!this.#shouldContinue) return
     const { disk } = this.#state.context
     const draftPath = `${this.path}/${draftNoteFileName}`
     const draft = disk.open(draftPath, { create: true })
     try {
       draft.append([formatStrayNote(this.note)])
-      await Promise.all([draft.sync(), this.#cut && this.#copy(this.#cut)])
+      await Promise.all([draft.sync(), this.#plan && this.#copy(this.#plan)])
     } finally {
       draft.close()
     }
-    if (!this.#isWanted) return
+    if (!this.#shouldContinue) return
     disk.rename(draftPath, `${this.path}/${strayNoteFileName}`)
     await disk.syncDirectoryAsync(this.path)
   }
 
-  async #copy({ segment, ofSegment, endOffset }: TruncationPlan): Promise<void> {
+  async #copy({ segment, segmentTruncation, endOffset }: TruncationPlan): Promise<void> {
     if (this.#copyBytes === 0) return
     const { disk } = this.#state.context
     const copy = disk.open(segmentFilePath(this.path, endOffset, 'log'), { create: true })
@@ -202,13 +202,13 @@ export class KeptTail {
         const lengthBytes = Math.min(chunkBytes, this.#copyBytes - at)
         // If the file was truncated externally, the read is short and only the remaining bytes are
         // kept.
-        const read = recordsRead(segment.file, ofSegment.position + at, lengthBytes)
-        const outcome = await outcomeAsync(read, this.#state.segments)
+        const read = recordsRead(segment.file, segmentTruncation.position + at, lengthBytes)
+        const outcome = await tryReadAsync(read, this.#state.segments)
         if ('error' in outcome) throw outcome.error
-        if (!this.#isWanted) return
+        if (!this.#shouldContinue) return
         copy.append([outcome.value])
         await copy.written
-        if (!this.#isWanted) return
+        if (!this.#shouldContinue) return
       }
       await copy.sync()
     } finally {

@@ -83,8 +83,8 @@ export class StrayFolders {
    * disk.
    */
   open(name: string): void {
-    const named = parseStrayName(name)
-    if (named === null) return
+    const parsedName = parseStrayName(name)
+    if (parsedName === null) return
     const { disk } = this.#context
     const path = `${this.#directory}/${name}`
     const names = disk.list(path)
@@ -104,11 +104,14 @@ export class StrayFolders {
       if (!(error instanceof ClusterError)) throw error
       this.#context.logEvent('warn', 'stray folder cannot be read', { path, err: error })
     }
-    const note = parseStrayNote(bytes, { ...named, sizeBytes })
-    if (sizeBytes === 0 && !expires(note)) return
-    this.add(path, note)
-    if (isLoss(note))
-      this.#context.logEvent('warn', 'stray folder contains committed records', { path, ...note })
+    const metadata = parseStrayNote(bytes, { ...parsedName, sizeBytes })
+    if (sizeBytes === 0 && !expires(metadata)) return
+    this.add(path, metadata)
+    if (isLoss(metadata))
+      this.#context.logEvent('warn', 'stray folder contains committed records', {
+        path,
+        ...metadata,
+      })
   }
 
   /**
@@ -116,8 +119,8 @@ export class StrayFolders {
    * removed folder's path.
    */
   newPath({ topicName, topicId, partition }: LogIdentity): string {
-    for (let stamp = this.#context.clock.wallMs(); ; stamp++) {
-      const unique = `${topicId}.${stamp}`
+    for (let timestampMs = this.#context.clock.wallMs(); ; timestampMs++) {
+      const unique = `${topicId}.${timestampMs}`
       const name = retiredDirectoryName({ topicName, partition, unique, suffix: 'stray' })
       const path = `${this.#directory}/${name}`
       if (!this.#context.disk.exists(path)) return path
@@ -134,7 +137,7 @@ export class StrayFolders {
     reason: StrayReason,
   ): void {
     const { disk, clock, logEvent } = this.#context
-    const note = {
+    const metadata = {
       reason,
       topic: log.topicName,
       topicId: reason === 'unidentified' ? null : log.topicId,
@@ -149,22 +152,22 @@ export class StrayFolders {
     }
     // The path that blocks a new log may be a file instead of a folder.
     const hasFiles = disk.list(from).length > 0
-    if (hasFiles) disk.replaceFile(`${from}/${strayNoteFileName}`, formatStrayNote(note))
+    if (hasFiles) disk.replaceFile(`${from}/${strayNoteFileName}`, formatStrayNote(metadata))
     disk.rename(from, to)
-    if (hasFiles && note.sizeBytes !== 0) this.add(to, note)
+    if (hasFiles && metadata.sizeBytes !== 0) this.add(to, metadata)
     const fields = { directory: from, now: to, reason }
     logEvent('warn', 'log quarantined', fields)
   }
 
-  add(path: string, note: StrayNote): void {
-    this.#byPath.set(path, { ...note, path })
+  add(path: string, metadata: StrayNote): void {
+    this.#byPath.set(path, { ...metadata, path })
     if (this.#isWatching) return
     this.#isWatching = true
     this.#schedulePoll()
   }
 
   #schedulePoll(): void {
-    this.#context.later(pollIntervalMs, () => {
+    this.#context.schedule(pollIntervalMs, () => {
       void this.#poll().then(() => {
         this.#isWatching = this.#byPath.size > 0 && !this.#context.isStopped
         if (this.#isWatching) this.#schedulePoll()
@@ -176,8 +179,8 @@ export class StrayFolders {
     const isSweep = ++this.#pollCount % pollsPerSweep === 0
     if (isSweep) this.expire({ isSpaceLow: false })
     const all = [...this.all()]
-    const lasting = all.filter(stray => !expires(stray))
-    const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
+    const permanent = all.filter(stray => !expires(stray))
+    const lossesFirst = permanent.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
     // After an unclean election, a tail can hold the lost records.
     const sinceMs = this.#context.clock.wallMs() - recentTailMs
     const recentTails = all.filter(
@@ -191,7 +194,7 @@ export class StrayFolders {
   async #refresh(stray: Stray): Promise<void> {
     const { disk } = this.#context
     const { path } = stray
-    const notePath = `${path}/${strayNoteFileName}`
+    const metadataPath = `${path}/${strayNoteFileName}`
     try {
       const modifiedAtMs = await disk.modifiedAtMsAsync(path)
       if (modifiedAtMs === this.#modifiedAtMs.get(stray)) return
@@ -202,8 +205,8 @@ export class StrayFolders {
       return
     }
     try {
-      if (!disk.exists(notePath)) return
-      const { restoredAtMs } = parseStrayNote(await disk.readFileAsync(notePath), stray)
+      if (!disk.exists(metadataPath)) return
+      const { restoredAtMs } = parseStrayNote(await disk.readFileAsync(metadataPath), stray)
       if (restoredAtMs !== stray.restoredAtMs) this.#byPath.set(path, { ...stray, restoredAtMs })
     } catch (error) {
       // If `stray.json` has become unreadable, keep the last known state.
@@ -220,9 +223,9 @@ export class StrayFolders {
     for (const [number, stray] of newestFirst.entries()) {
       sizeBytes += stray.sizeBytes ?? 0
       const ageMs = nowMs - expiringSinceMs(stray)
-      const isBeyond = isSpaceLow || sizeBytes > expiringBytesMax || number >= expiringCountMax
-      const mayGoEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
-      if (ageMs < expiringAgeMaxMs && !(isBeyond && mayGoEarly)) continue
+      const isOverLimit = isSpaceLow || sizeBytes > expiringBytesMax || number >= expiringCountMax
+      const canExpireEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
+      if (ageMs < expiringAgeMaxMs && !(isOverLimit && canExpireEarly)) continue
       this.#byPath.delete(stray.path)
       this.#context.removeDirectory(stray.path)
       this.#context.logEvent('info', 'stray folder expired', { path: stray.path })

@@ -105,7 +105,7 @@ export function parseStrayNote(
   bytes: Uint8Array | null,
   found: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
 ): StrayNote {
-  const fields = fieldsOf(bytes)
+  const fields = parseFields(bytes)
   const number = (key: string): number | null => {
     const value = fields[key]
     return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 ? value : null
@@ -127,7 +127,7 @@ export function parseStrayNote(
   }
 }
 
-function fieldsOf(bytes: Uint8Array | null): Readonly<Record<string, unknown>> {
+function parseFields(bytes: Uint8Array | null): Readonly<Record<string, unknown>> {
   try {
     return bytes === null ? {} : { ...JSON.parse(textOf(bytes)) }
   } catch {

@@ -4,7 +4,7 @@ import { parseEpochs } from '../directory/checkpoints.ts'
 import { epochsFileName } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 
 interface EpochRange {
@@ -35,9 +35,10 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   const epochs = new LeaderEpochs(starts, false)
   // The file was written after a deletion whose log start offset checkpoint was lost, so it lacks
   // the epochs of the records that reappeared.
-  if (isCutOff(epochs, segments, range.logStartOffset)) return rebuildEpochs(segments, range.from)
+  if (lacksEarlyEpochs(epochs, segments, range.logStartOffset))
+    return rebuildEpochs(segments, range.from)
   if (range.shutdownSnapshotOffset !== null) {
-    const snapshot = readNow(readSnapshot(disk, segments.directory, range.shutdownSnapshotOffset))
+    const snapshot = readSync(readSnapshot(disk, segments.directory, range.shutdownSnapshotOffset))
     if (snapshot?.epochsCrc === crc32c(bytes)) return epochs
   }
   return agreeWithBatches(epochs, segments, range.from)
@@ -49,7 +50,11 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
  * Returns whether there are records before the first epoch in the file. Compaction may have removed
  * them.
  */
-function isCutOff(epochs: LeaderEpochs, segments: Segments, logStartOffset: Offset): boolean {
+function lacksEarlyEpochs(
+  epochs: LeaderEpochs,
+  segments: Segments,
+  logStartOffset: Offset,
+): boolean {
   const first = epochs.starts[0]?.startOffset ?? 0
   if (first <= logStartOffset) return false
   const header = headerAt(segments, logStartOffset)
@@ -77,7 +82,7 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
   }
   for (const segment of segments.all.slice(0, from)) {
     if (head !== undefined && segment.baseOffset < head.startOffset) continue
-    const first = readNow(segment.headerAt(0))
+    const first = readSync(segment.headerAt(0))
     if (first === null || first.partitionLeaderEpoch === noEpoch) continue
     if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false
   }
@@ -88,7 +93,7 @@ function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
   const number = segments.floor(offset)
   if (number < 0) return null
   const segment = segments.at(number)
-  return readNow(segment.headerAt(readNow(segment.positionOf(offset))))
+  return readSync(segment.headerAt(readSync(segment.positionOf(offset))))
 }
 
 /**
@@ -101,7 +106,7 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   let nextOffset: Offset | null = null
   for (let number = 0; number < count; number++) {
     const next = segments.all[number + 1]
-    const endEpoch = next === undefined ? null : readNow(next.headerAt(0))?.partitionLeaderEpoch
+    const endEpoch = next === undefined ? null : readSync(next.headerAt(0))?.partitionLeaderEpoch
     const scan = segments.at(number).scan({ from: 0 }, ({ header }) => {
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset)
@@ -109,7 +114,7 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
       nextOffset = header.lastOffset + 1
       return header.partitionLeaderEpoch !== endEpoch
     })
-    readNow(scan)
+    readSync(scan)
   }
   return epochs
 }

@@ -6,7 +6,7 @@
 import type { Offset } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 import { startMarkerOffsets } from '../segment/start-marker.ts'
 import { quarantineRanges } from './quarantine-ranges.ts'
 import { LogFiles } from './log-files.ts'
@@ -28,10 +28,10 @@ export function resolveSegmentsBelowStart(
   const marked = markers.at(-1) ?? 0
   if (marked === 0) return logStartOffset
   const files = new LogFiles(context.disk, directory)
-  const below = files.bases.slice(0, Math.max(0, files.bases.indexOf(marked)))
+  const below = files.baseOffsets.slice(0, Math.max(0, files.baseOffsets.indexOf(marked)))
   const isContiguous = below.every((base, at) => {
     const nextBase = below[at + 1] ?? marked
-    return files.endOf(base, nextBase) === nextBase
+    return files.segmentEndOffset(base, nextBase) === nextBase
   })
   if (!isContiguous) quarantine(closed, files, below)
   // An operator has put segments back. Below the log start offset, retention would delete them.
@@ -43,7 +43,7 @@ export function resolveSegmentsBelowStart(
 export function quarantineSuperseded(closed: ClosedLog): boolean {
   const files = new LogFiles(closed.context.disk, closed.directory)
   const superseded: Offset[] = []
-  for (let at = 0; at < files.bases.length - 1; at++) {
+  for (let at = 0; at < files.baseOffsets.length - 1; at++) {
     const following = supersededAfter(files, at)
     superseded.push(...following)
     at += following.length
@@ -53,31 +53,31 @@ export function quarantineSuperseded(closed: ClosedLog): boolean {
 }
 
 function supersededAfter(files: LogFiles, at: number): readonly Offset[] {
-  const [base, nextBase] = files.bases.slice(at, at + 2) as [Offset, Offset]
-  const endOffset = files.endOf(base, nextBase)
+  const [base, nextBase] = files.baseOffsets.slice(at, at + 2) as [Offset, Offset]
+  const endOffset = files.segmentEndOffset(base, nextBase)
   if (endOffset === nextBase) return []
-  const later = files.bases.slice(at + 1)
-  const firstBatch = (each: Offset) => files.batchOf(each, each)
+  const later = files.baseOffsets.slice(at + 1)
+  const firstBatch = (each: Offset) => files.findBatch(each, each)
   if (later.includes(endOffset)) {
     const covered = later.filter(each => each < endOffset)
     return covered.every(each => (firstBatch(each)?.baseOffset ?? each) < endOffset) ? covered : []
   }
   // Leader epochs never decrease, so segments of older epochs at the end had been truncated.
-  const epoch = files.batchOf(base)?.partitionLeaderEpoch ?? -1
-  const filled = later.filter(each => files.sizeOf(each) > 0)
+  const epoch = files.findBatch(base)?.partitionLeaderEpoch ?? -1
+  const nonEmpty = later.filter(each => files.sizeOf(each) > 0)
   const isOlder = (each: Offset): boolean =>
-    (files.batchOf(each)?.partitionLeaderEpoch ?? Infinity) < epoch
-  return filled.length > 0 && filled.every(isOlder) ? later : []
+    (files.findBatch(each)?.partitionLeaderEpoch ?? Infinity) < epoch
+  return nonEmpty.length > 0 && nonEmpty.every(isOlder) ? later : []
 }
 
 function quarantine(closed: ClosedLog, files: LogFiles, bases: readonly Offset[]): void {
   const { context, directory } = closed
   const { disk } = context
   const sizeBytes = bases.reduce((sum, base) => sum + files.sizeOf(base), 0)
-  const keptIn = readNow(
+  const keptIn = readSync(
     quarantineRanges(closed, [], { reason: 'leftover', endOffset: null, sizeBytes }),
   )
-  const kept = new Set(files.bases)
+  const kept = new Set(files.baseOffsets)
   for (const base of bases) kept.delete(base)
   // Other snapshots may describe a truncated history, and their names would suggest a longer log.
   for (const name of disk.list(directory)) {

@@ -3,7 +3,7 @@ import type { BatchHeader } from '@trimaran/protocol'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 
 /**
  * A read-only view of the directory of a log that is not open. It blocks, so use it only at
@@ -12,13 +12,13 @@ import { readNow } from '../segment/reading.ts'
 export class LogFiles {
   readonly directory: string
   /** The base offsets of the segments, ascending. */
-  readonly bases: readonly Offset[]
+  readonly baseOffsets: readonly Offset[]
   readonly #disk: ServingDisk
 
   constructor(disk: ServingDisk, directory: string) {
     this.#disk = disk
     this.directory = directory
-    this.bases = disk
+    this.baseOffsets = disk
       .list(directory)
       .map(parseSegmentFileName)
       .flatMap(parsed => (parsed?.kind === 'log' ? [parsed.baseOffset] : []))
@@ -33,7 +33,7 @@ export class LogFiles {
   }
 
   /** Returns the first valid batch of a segment that reaches `offset`, or else its last one. */
-  batchOf(base: Offset, offset: Offset = Infinity): BatchHeader | null {
+  findBatch(base: Offset, offset: Offset = Infinity): BatchHeader | null {
     const file = this.#disk.open(segmentFilePath(this.directory, base, 'log'))
     let found: BatchHeader | null = null
     try {
@@ -42,7 +42,7 @@ export class LogFiles {
         found = header
         return header.lastOffset < offset
       })
-      readNow(scan)
+      readSync(scan)
     } finally {
       file.close()
     }
@@ -50,30 +50,30 @@ export class LogFiles {
   }
 
   /** Returns the end offset of a segment. It is scanned only if no snapshot records its size. */
-  endOf(base: Offset, nextBase: Offset): Offset {
-    const summary = readNow(readSnapshot(this.#disk, this.directory, nextBase))?.summary
+  segmentEndOffset(base: Offset, nextBase: Offset): Offset {
+    const summary = readSync(readSnapshot(this.#disk, this.directory, nextBase))?.summary
     if (summary?.baseOffset === base && summary.sizeBytes === this.sizeOf(base)) return nextBase
-    return (this.batchOf(base)?.lastOffset ?? base - 1) + 1
+    return (this.findBatch(base)?.lastOffset ?? base - 1) + 1
   }
 
   lastBatch(): BatchHeader | null {
-    const base = this.bases.findLast(each => this.sizeOf(each) > 0)
-    return base === undefined ? null : this.batchOf(base)
+    const base = this.baseOffsets.findLast(each => this.sizeOf(each) > 0)
+    return base === undefined ? null : this.findBatch(base)
   }
 
   endOffset(): Offset {
-    return Math.max((this.lastBatch()?.lastOffset ?? -1) + 1, this.bases.at(-1) ?? 0)
+    return Math.max((this.lastBatch()?.lastOffset ?? -1) + 1, this.baseOffsets.at(-1) ?? 0)
   }
 
   /**
    * True if this log contains the last batch of `other`, which is then an earlier state of this
    * log.
    */
-  continues(other: LogFiles): boolean {
+  containsLastBatchOf(other: LogFiles): boolean {
     const last = other.lastBatch()
-    const base = this.bases.findLast(each => last !== null && each <= last.baseOffset)
+    const base = this.baseOffsets.findLast(each => last !== null && each <= last.baseOffset)
     if (last === null || base === undefined) return false
-    const own = this.batchOf(base, last.baseOffset)
+    const own = this.findBatch(base, last.baseOffset)
     return (
       own?.baseOffset === last.baseOffset &&
       own.crc === last.crc &&

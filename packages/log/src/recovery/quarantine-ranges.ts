@@ -39,28 +39,28 @@ export function* copyRange(
  */
 export function* quarantineRanges(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
-  pieces: readonly FileRange[],
-  terms: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
+  ranges: readonly FileRange[],
+  details: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
 ): Reading<string> {
   const { disk, strays, clock } = context
   const path = strays.newPath(log)
-  const note = {
-    ...terms,
+  const metadata = {
+    ...details,
     topic: log.topicName,
     topicId: log.topicId,
     partition: log.partition,
     setAsideAtMs: clock.wallMs(),
-    firstOffset: pieces[0]?.offset ?? null,
+    firstOffset: ranges[0]?.offset ?? null,
     highWatermark: null,
     cutToOffset: null,
     restoredAtMs: null,
   }
   disk.makeDirectory(path)
-  disk.replaceFile(`${path}/${strayNoteFileName}`, formatStrayNote(note))
-  for (const piece of pieces) {
-    const copy = disk.open(segmentFilePath(path, piece.offset, 'log'), { create: true })
+  disk.replaceFile(`${path}/${strayNoteFileName}`, formatStrayNote(metadata))
+  for (const range of ranges) {
+    const copy = disk.open(segmentFilePath(path, range.offset, 'log'), { create: true })
     try {
-      yield* copyRange(piece, copy)
+      yield* copyRange(range, copy)
       copy.queueSync()
     } finally {
       copy.close()
@@ -69,6 +69,6 @@ export function* quarantineRanges(
   disk.queueDirectorySync(path)
   disk.queueDirectorySync(context.directory)
   disk.inOrder(directory)
-  strays.add(path, note)
+  strays.add(path, metadata)
   return path
 }

@@ -9,17 +9,17 @@ import {
   truncatingFileName,
 } from '../directory/file-names.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
-import { type LogState, logStateOf, type RecoveryReport } from '../log-state.ts'
+import { type LogState, createLogState, type RecoveryReport } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import {
   clearSegmentSummary,
-  readKeptSnapshot,
+  readPreservedSnapshot,
   readSnapshot,
   removeSnapshots,
 } from '../producers/snapshots.ts'
 import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
 import { quarantineRanges } from './quarantine-ranges.ts'
@@ -31,8 +31,8 @@ import {
   hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
-import { CorruptLogError, survey } from './survey.ts'
-import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
+import { CorruptLogError, scanSurvivingData } from './survey.ts'
+import { syncInterruptedTruncation, withTruncationMarker } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */
 export interface LogCheckpoints {
@@ -94,11 +94,11 @@ export function openLogState(
 ): LogState {
   const segments = new Segments(context, log)
   try {
-    return stateOf(segments, checkpoints)
+    return loadState(segments, checkpoints)
   } catch (error) {
     try {
       if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
-      throw new CorruptLogError(error.message, survey(segments, checkpoints))
+      throw new CorruptLogError(error.message, scanSurvivingData(segments, checkpoints))
     } finally {
       // The directory may be quarantined next, so leave no open files and no pending index writes.
       segments.close()
@@ -106,16 +106,18 @@ export function openLogState(
   }
 }
 
-function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
+function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
   const { context, log } = segments
   const options = { ...checkpoints, context, directory: segments.directory, config: log.config }
   adoptFiles(segments, options)
   syncInterruptedTruncation(segments)
   const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint)
-  const opened = isRestored ? restoreRest(segments, options) : recoverTail(segments, options)
+  const opened = isRestored
+    ? loadAfterCleanShutdown(segments, options)
+    : recoverTail(segments, options)
   let { logEndOffset, producers } = opened
   const { epochs, report: recovery } = opened
-  const logStartOffset = startOf(segments, options)
+  const logStartOffset = effectiveStartOffset(segments, options)
   if (logStartOffset > logEndOffset) {
     // The records from the log start offset onward are lost, and the remaining ones were already
     // deleted.
@@ -123,7 +125,7 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
     segments.create(logStartOffset)
     logEndOffset = logStartOffset
     epochs.clear()
-    producers = readNow(segments.producersAt(logEndOffset))
+    producers = readSync(segments.producersAt(logEndOffset))
   }
   epochs.truncateFromEnd(logEndOffset)
   epochs.truncateFromStart(logStartOffset)
@@ -133,7 +135,7 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   segments.markStart()
   prepareForAppends(segments)
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
-  return logStateOf(
+  return createLogState(
     { segments, epochs, producers, logStartOffset, logEndOffset, firstDirtyOffset, recovery },
     // A killed process may have left directory entries that were never synced.
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
@@ -158,7 +160,7 @@ function prepareForAppends(segments: Segments): void {
   active.file.releaseHandle()
 }
 
-interface Opened {
+interface LoadedLog {
   readonly logEndOffset: Offset
   readonly producers: ProducerStates
   readonly epochs: LeaderEpochs
@@ -214,7 +216,7 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
     nextOffset = header.lastOffset + 1
     return true
   })
-  readNow(scan)
+  readSync(scan)
   file.close()
   for (const other of disk.list(directory)) {
     const parsed = parseSegmentFileName(other)
@@ -231,7 +233,7 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   })
   // The snapshot at the next segment's base offset may have the summary of a removed source.
   if (following.length === 0) return
-  const kept = readNow(readKeptSnapshot(disk, directory, Math.min(...following)))
+  const kept = readSync(readPreservedSnapshot(disk, directory, Math.min(...following)))
   if (kept !== null) clearSegmentSummary(disk, kept)
 }
 
@@ -243,23 +245,23 @@ function restoreActive(segments: Segments, logEndOffset: Offset): boolean {
   const { active } = segments
   if (active.isEmpty) return active.baseOffset === logEndOffset
   const { disk } = segments.context
-  const summary = readNow(readSnapshot(disk, segments.directory, logEndOffset))?.summary ?? null
+  const summary = readSync(readSnapshot(disk, segments.directory, logEndOffset))?.summary ?? null
   if (summary === null || summary.baseOffset !== active.baseOffset) return false
   if (summary.sizeBytes !== active.sizeBytes) return false
   active.restoreMetadata(summary)
   return true
 }
 
-const startOf = (segments: Segments, { logStartOffset }: OpenLogOptions): Offset =>
+const effectiveStartOffset = (segments: Segments, { logStartOffset }: OpenLogOptions): Offset =>
   Math.max(logStartOffset, segments.first.baseOffset)
 
-function restoreRest(segments: Segments, options: OpenLogOptions): Opened {
+function loadAfterCleanShutdown(segments: Segments, options: OpenLogOptions): LoadedLog {
   checkSealed(segments, segments.all.length - 1, options)
   const logEndOffset = options.recoveryPoint
-  const logStartOffset = startOf(segments, options)
+  const logStartOffset = effectiveStartOffset(segments, options)
   return {
     logEndOffset,
-    producers: readNow(segments.producersAt(logEndOffset)),
+    producers: readSync(segments.producersAt(logEndOffset)),
     epochs: loadEpochs(segments, {
       from: segments.all.length,
       shutdownSnapshotOffset: logEndOffset,
@@ -277,14 +279,14 @@ interface Corruption {
 }
 
 /** Verifies and reindexes all segments from the one that contains the recovery point. */
-function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
+function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
   const from = Math.max(0, segments.floor(options.recoveryPoint))
   checkSealed(segments, from, options)
   const start = segments.at(from)
-  const logStartOffset = startOf(segments, options)
+  const logStartOffset = effectiveStartOffset(segments, options)
   const epochs = loadEpochs(segments, { from, shutdownSnapshotOffset: null, logStartOffset })
   epochs.truncateFromEnd(start.baseOffset)
-  const producers = readNow(segments.producersAt(start.baseOffset))
+  const producers = readSync(segments.producersAt(start.baseOffset))
   let nextOffset = start.baseOffset
   let scannedBytes = 0
   let corruption: Corruption | null = null
@@ -303,7 +305,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
     // mistaken for compaction.
     if (number > from && !hasMatchingSummary(segments, number - 1)) {
-      const kept = readNow(segments.keptAt(segment.baseOffset, producers))
+      const kept = readSync(segments.preservedSnapshotAt(segment.baseOffset, producers))
       segments.writeSummary(segments.at(number - 1), kept)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
@@ -377,7 +379,7 @@ function recoverSegment(
     nextOffset = header.lastOffset + 1
     return true
   })
-  const scan = readNow(scanning)
+  const scan = readSync(scanning)
   const problem = epochDecreased ? 'leader epoch decreased' : scan.problem
   return { position: scan.position, nextOffset, problem }
 }
@@ -395,14 +397,14 @@ function truncateAtCorruption(
   const segment = segments.at(corruption.number)
   const later = segments.all.slice(corruption.number + 1)
   const { file } = segment
-  const fail = (why: string): never => {
+  const fail = (explanation: string): never => {
     throw new ClusterError(
       'CORRUPT',
-      `${file.path} at byte ${corruption.position} (offset ${corruption.offset}): ${corruption.problem}; ${why}`,
+      `${file.path} at byte ${corruption.position} (offset ${corruption.offset}): ${corruption.problem}; ${explanation}`,
     )
   }
   if (corruption.offset < options.recoveryPoint) fail('the corruption is below the recovery point')
-  const hasLater =
+  const hasLaterBatches =
     later.some(other => !other.isEmpty) ||
     positionOfBatchAfter(file, {
       from: corruption.position,
@@ -414,26 +416,30 @@ function truncateAtCorruption(
   const { highWatermark, previousEndOffset, isAllWritten } = options
   const mayBeCommitted =
     corruption.offset < Math.max(highWatermark, isAllWritten ? previousEndOffset : 0)
-  if (hasLater && mayBeCommitted) fail('valid batches follow, which may be committed')
+  if (hasLaterBatches && mayBeCommitted) fail('valid batches follow, which may be committed')
   const truncatedBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position
   options.context.events.tailTorn()
-  let aside: QuarantineTarget | undefined
-  if (hasLater || (mayBeCommitted && truncatedBytes > 0)) {
+  let quarantine: QuarantineTarget | undefined
+  if (hasLaterBatches || (mayBeCommitted && truncatedBytes > 0)) {
     // The copy is named after its offset, unless the next segment has that name.
     const offset =
       later[0]?.baseOffset === corruption.offset ? segment.baseOffset : corruption.offset
-    const piece = { file, from: corruption.position, to: file.sizeBytes, offset }
+    const tailRange = { file, from: corruption.position, to: file.sizeBytes, offset }
     const reason = mayBeCommitted ? 'damaged' : 'tail'
-    const keeping = quarantineRanges(segments, piece.from < piece.to ? [piece] : [], {
-      reason,
-      endOffset: null,
-      sizeBytes: truncatedBytes,
-    })
-    aside = { directory: readNow(keeping), fromOffset: corruption.offset }
+    const quarantining = quarantineRanges(
+      segments,
+      tailRange.from < tailRange.to ? [tailRange] : [],
+      {
+        reason,
+        endOffset: null,
+        sizeBytes: truncatedBytes,
+      },
+    )
+    quarantine = { directory: readSync(quarantining), fromOffset: corruption.offset }
   }
-  whileMarked(segments, () => {
-    segments.removeFrom(corruption.number + 1, 0, aside)
+  withTruncationMarker(segments, () => {
+    segments.removeFrom(corruption.number + 1, 0, quarantine)
     if (corruption.position < file.sizeBytes) file.truncate(corruption.position)
   })
   return truncatedBytes

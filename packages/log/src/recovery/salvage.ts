@@ -4,7 +4,7 @@ import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { LogContext, LogOwner, NewLog } from '../directory/context.ts'
 import { cleanedSuffix, segmentFilePath } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
-import { type LogState, logStateOf } from '../log-state.ts'
+import { type LogState, createLogState } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
@@ -14,13 +14,13 @@ import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { copyRange, quarantineRanges } from './quarantine-ranges.ts'
 import type { SurvivingData, SegmentFile } from './survey.ts'
-import { type BadBytes, scanValidBatches } from './valid-batches.ts'
+import { type CorruptRange, scanValidBatches } from './valid-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */
 const loggedGapsMax = 20
 
 /** The state built from the batches read so far. */
-interface Replayed {
+interface ReplayState {
   readonly epochs: LeaderEpochs
   readonly producers: ProducerStates
   nextOffset: Offset
@@ -37,7 +37,7 @@ interface Replayed {
  */
 export class Salvage {
   readonly #segments: Segments
-  readonly #remains: SurvivingData
+  readonly #survivingData: SurvivingData
   readonly #maxEpoch: LeaderEpoch
   readonly #gaps: string[] = []
   #isCancelled = false
@@ -56,7 +56,7 @@ export class Salvage {
       writtenEndOffset: 0,
       roll: () => {},
     })
-    this.#remains = remains
+    this.#survivingData = remains
     this.#maxEpoch = maxEpoch
   }
 
@@ -81,10 +81,10 @@ export class Salvage {
   *#salvage(): Reading<(log: LogOwner) => LogState> {
     const segments = this.#segments
     const { context, directory } = segments
-    for (const { baseOffset, sizeBytes } of this.#remains.files)
+    for (const { baseOffset, sizeBytes } of this.#survivingData.files)
       segments.adopt(baseOffset, sizeBytes)
     const { baseOffset } = segments.first
-    this.#recordGap(this.#remains.logStartOffset, baseOffset)
+    this.#recordGap(this.#survivingData.logStartOffset, baseOffset)
     const replayed = {
       epochs: new LeaderEpochs([], true),
       producers: yield* segments.producersAt(baseOffset),
@@ -98,7 +98,10 @@ export class Salvage {
       files.push({ baseOffset: source.baseOffset, sizeBytes })
       last = scanned
       if (endOffset === Infinity) break
-      const extras = { summary: { ...segments.settle(scanned), sizeBytes }, epochsCrc: null }
+      const extras = {
+        summary: { ...segments.finalizeIndexes(scanned), sizeBytes },
+        epochsCrc: null,
+      }
       writeSnapshot(context.disk, { directory, offset: endOffset }, replayed.producers, extras)
     }
     const bases = new Set(files.map(file => file.baseOffset))
@@ -116,7 +119,7 @@ export class Salvage {
   *#repair(
     source: Segment,
     endOffset: Offset,
-    replayed: Replayed,
+    replayed: ReplayState,
   ): Reading<{ scanned: Segment; sizeBytes: number }> {
     const segments = this.#segments
     const { epochs, producers } = replayed
@@ -126,7 +129,7 @@ export class Salvage {
     scanned.isDetached = true
     const indexes = segments.reset(scanned)
     const bounds = { baseOffset, endOffset, minEpoch: epochs.latestEpoch, maxEpoch: this.#maxEpoch }
-    const { bad } = yield* scanValidBatches(file, bounds, batch => {
+    const { corruptRanges } = yield* scanValidBatches(file, bounds, batch => {
       const { header } = batch
       if (header.partitionLeaderEpoch >= 0)
         epochs.assign(header.partitionLeaderEpoch, replayed.nextOffset)
@@ -134,7 +137,8 @@ export class Salvage {
       applyScanned(producers, batch, indexes)
       replayed.nextOffset = header.lastOffset + 1
     })
-    for (const { offset, nextOffset } of bad) this.#recordGap(offset, nextOffset ?? offset)
+    for (const { offset, nextOffset } of corruptRanges)
+      this.#recordGap(offset, nextOffset ?? offset)
     let closing: Uint8Array | null = null
     if (replayed.nextOffset < endOffset && endOffset < Infinity) {
       this.#recordGap(replayed.nextOffset, endOffset)
@@ -144,8 +148,10 @@ export class Salvage {
       scanned.indexBatch(readBatchHeader(closing, 0), indexIntervalBytes)
       replayed.nextOffset = endOffset
     }
-    const isIntact = bad.length === 0 && closing === null
-    const sizeBytes = isIntact ? file.sizeBytes : yield* this.#replace(source, bad, closing)
+    const isIntact = corruptRanges.length === 0 && closing === null
+    const sizeBytes = isIntact
+      ? file.sizeBytes
+      : yield* this.#replace(source, corruptRanges, closing)
     file.releaseHandle()
     return { scanned, sizeBytes }
   }
@@ -153,7 +159,7 @@ export class Salvage {
   /** Returns the size of the new file. */
   *#replace(
     source: Segment,
-    bad: readonly BadBytes[],
+    corruptRanges: readonly CorruptRange[],
     closing: Uint8Array | null,
   ): Reading<number> {
     const segments = this.#segments
@@ -163,20 +169,20 @@ export class Salvage {
       now: () => {},
       later: () => context.waitForFreeSpace(file.sizeBytes, file.path, () => !this.#isCancelled),
     })
-    const badBytes = bad.reduce((sum, { from, to }) => sum + to - from, 0)
+    const badBytes = corruptRanges.reduce((sum, { from, to }) => sum + to - from, 0)
     if (badBytes > 0) {
-      const terms = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const
+      const details = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const
       yield* quarantineRanges(
         segments,
-        bad.map(each => ({ ...each, file })),
-        terms,
+        corruptRanges.map(each => ({ ...each, file })),
+        details,
       )
     }
     const path = segmentFilePath(directory, source.baseOffset, 'log')
     const copy = openTruncatedTo(context.disk, `${path}${cleanedSuffix}`, 0)
     try {
       let from = 0
-      for (const skipped of bad) {
+      for (const skipped of corruptRanges) {
         yield* copyRange({ file, from, to: skipped.from }, copy)
         from = skipped.to
       }
@@ -196,7 +202,12 @@ export class Salvage {
     if (from < to) this.#gaps.push(`${from} to ${to - 1}`)
   }
 
-  #open(log: LogOwner, files: readonly SegmentFile[], last: Segment, replayed: Replayed): LogState {
+  #open(
+    log: LogOwner,
+    files: readonly SegmentFile[],
+    last: Segment,
+    replayed: ReplayState,
+  ): LogState {
     const segments = new Segments(this.#segments.context, log)
     for (const { baseOffset, sizeBytes } of files) segments.adopt(baseOffset, sizeBytes)
     segments.startMarker.find()
@@ -204,11 +215,11 @@ export class Salvage {
     segments.active.adoptMetadata(last)
     segments.indexesOf(segments.active)
     const { epochs, producers, nextOffset: logEndOffset } = replayed
-    const startOffset = Math.max(this.#remains.logStartOffset, segments.first.baseOffset)
+    const startOffset = Math.max(this.#survivingData.logStartOffset, segments.first.baseOffset)
     const logStartOffset = Math.min(startOffset, logEndOffset)
     epochs.truncateFromStart(logStartOffset)
     const offsets = { logStartOffset, logEndOffset, firstDirtyOffset: 0 }
-    const state = logStateOf(
+    const state = createLogState(
       { segments, epochs, producers, ...offsets, recovery: null },
       { recoveryPoint: 0, isNew: true },
     )

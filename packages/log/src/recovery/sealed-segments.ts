@@ -3,7 +3,7 @@ import { parseSegmentFileName, upgradedFileName } from '../directory/file-names.
 import { markMissingPrefix } from '../directory/missing-prefixes.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 import type { SegmentSummary } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
@@ -54,7 +54,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
     if (endOffset <= checkpoints.logStartOffset || hasMatchingSummary(segments, number)) continue
     let nextOffset = segment.baseOffset
     const range = { from: 0, to: segment.sizeBytes, minOffset: nextOffset, verify: true }
-    const { problem, position } = readNow(
+    const { problem, position } = readSync(
       scanBatches(segment.file, range, ({ header }) => {
         nextOffset = header.lastOffset + 1
         return true
@@ -72,7 +72,8 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
       )
     }
     segments.indexesOf(segment)
-    if (nextOffset < endOffset) segments.writeSummary(segment, readNow(segments.keptAt(endOffset)))
+    if (nextOffset < endOffset)
+      segments.writeSummary(segment, readSync(segments.preservedSnapshotAt(endOffset)))
     segment.file.releaseHandle()
   }
 }
@@ -83,7 +84,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
  */
 function summaryOf(segments: Segments, number: number): SegmentSummary | null | undefined {
   const { baseOffset } = segments.at(number + 1)
-  return readNow(readSnapshot(segments.context.disk, segments.directory, baseOffset))?.summary
+  return readSync(readSnapshot(segments.context.disk, segments.directory, baseOffset))?.summary
 }
 
 const matches = (summary: SegmentSummary, segment: Segment): boolean =>

@@ -1,5 +1,5 @@
 import { ClusterError, type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
-import { readNow } from '../segment/reading.ts'
+import { readSync } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 import type { LogCheckpoints } from './recovery.ts'
 import {
@@ -38,29 +38,29 @@ export interface SurvivingData {
 
 /** Thrown when a log cannot be opened because it is corrupt. */
 export class CorruptLogError extends ClusterError {
-  readonly #remains: SurvivingData
+  readonly #survivingData: SurvivingData
 
-  constructor(message: string, remains: SurvivingData) {
+  constructor(message: string, survivingData: SurvivingData) {
     super('CORRUPT', message)
-    this.#remains = remains
+    this.#survivingData = survivingData
   }
 
-  get remains(): SurvivingData {
-    return this.#remains
+  get survivingData(): SurvivingData {
+    return this.#survivingData
   }
 }
 
-export const filesOf = ({ all }: Segments): SegmentFile[] =>
+export const listSegmentFiles = ({ all }: Segments): SegmentFile[] =>
   all.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }))
 
 /**
  * Determines the readable part of a corrupt log. Scans the tail and any segment without a matching
  * summary.
  */
-export function survey(segments: Segments, checkpoints: LogCheckpoints): SurvivingData {
+export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoints): SurvivingData {
   const { isClean, isAllWritten, recoveryPoint } = checkpoints
-  const lastFilled = segments.all.findLastIndex(segment => !segment.isEmpty)
-  const tail = Math.min(isClean ? Infinity : segments.floor(recoveryPoint), lastFilled)
+  const lastNonEmpty = segments.all.findLastIndex(segment => !segment.isEmpty)
+  const tail = Math.min(isClean ? Infinity : segments.floor(recoveryPoint), lastNonEmpty)
   const logStartOffset = expectedStartOffset(segments, checkpoints)
   let offsetCount = Math.max(0, segments.first.baseOffset - logStartOffset)
   let firstOffset = offsetCount > 0 ? logStartOffset : Infinity
@@ -72,8 +72,10 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Survivi
     if (endOffset <= logStartOffset || (number < tail && hasMatchingSummary(segments, number)))
       continue
     const bounds = { baseOffset, endOffset, minEpoch: latestEpoch, maxEpoch: Infinity }
-    const valid = readNow(scanValidBatches(file, bounds))
-    const gaps = valid.bad.map(({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const)
+    const valid = readSync(scanValidBatches(file, bounds))
+    const gaps = valid.corruptRanges.map(
+      ({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const,
+    )
     const isShort = valid.nextOffset < endOffset && endOffset < Infinity
     if (isShort && !isShortenedByCompaction(segments, number, checkpoints))
       gaps.push([valid.nextOffset, endOffset])
@@ -92,7 +94,7 @@ export function survey(segments: Segments, checkpoints: LogCheckpoints): Survivi
     firstOffset < Infinity
       ? { firstOffset, offsetCount, needsUncleanElection }
       : unlocatedGaps(logStartOffset)
-  return { logStartOffset, logEndOffset, latestEpoch, gaps, files: filesOf(segments) }
+  return { logStartOffset, logEndOffset, latestEpoch, gaps, files: listSegmentFiles(segments) }
 }
 
 /** Represents corruption at an unknown position in the log. */

@@ -11,15 +11,15 @@ import type { Segments } from '../segment/segments.ts'
 const pathOf = ({ directory }: Segments): string => `${directory}/${truncatingFileName}`
 
 /**
- * Runs `cut` while the marker exists. `cut` must make its changes durable. If it throws, the marker
- * is left in place.
+ * Runs `truncate` while the marker exists. `truncate` must make its changes durable. If it throws,
+ * the marker is left in place.
  */
-export function whileMarked(segments: Segments, cut: () => void): void {
-  if (!segments.isOnDisk) return cut()
+export function withTruncationMarker(segments: Segments, truncate: () => void): void {
+  if (!segments.isOnDisk) return truncate()
   const { disk } = segments.context
   disk.open(pathOf(segments), { create: true }).close()
   disk.queueDirectorySync(segments.directory)
-  cut()
+  truncate()
   disk.removeFile(pathOf(segments))
 }
 

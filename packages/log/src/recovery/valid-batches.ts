@@ -8,7 +8,7 @@ import {
 import type { ReadableFile, Reading } from '../segment/reading.ts'
 
 /** A byte range of a segment file that is not a valid batch. */
-export interface BadBytes {
+export interface CorruptRange {
   readonly from: number
   readonly to: number
   /** The offset that the batch at `from` should have. */
@@ -31,7 +31,7 @@ export interface BatchBounds {
 export interface ValidBatches {
   readonly nextOffset: Offset
   readonly latestEpoch: LeaderEpoch
-  readonly bad: readonly BadBytes[]
+  readonly corruptRanges: readonly CorruptRange[]
 }
 
 /** Visits the valid batches of a segment file, skipping over any corruption. */
@@ -41,26 +41,32 @@ export function* scanValidBatches(
   visit: (batch: ScannedBatch) => void = () => {},
 ): Reading<ValidBatches> {
   const to = file.sizeBytes
-  const bad: BadBytes[] = []
+  const corruptRanges: CorruptRange[] = []
   let { baseOffset: nextOffset, minEpoch: latestEpoch } = bounds
-  let goodEnd = 0
-  const take = (batch: ScannedBatch): boolean => {
+  let validEnd = 0
+  const acceptBatch = (batch: ScannedBatch): boolean => {
     const { baseOffset, lastOffset, partitionLeaderEpoch: epoch, sizeBytes } = batch.header
     const isInEpochs = epoch < 0 || (epoch >= latestEpoch && epoch <= bounds.maxEpoch)
     if (!isInEpochs || lastOffset >= bounds.endOffset) return false
-    if (batch.position > goodEnd)
-      bad.push({ from: goodEnd, to: batch.position, offset: nextOffset, nextOffset: baseOffset })
+    if (batch.position > validEnd)
+      corruptRanges.push({
+        from: validEnd,
+        to: batch.position,
+        offset: nextOffset,
+        nextOffset: baseOffset,
+      })
     visit(batch)
     nextOffset = lastOffset + 1
     latestEpoch = Math.max(latestEpoch, epoch)
-    goodEnd = batch.position + sizeBytes
+    validEnd = batch.position + sizeBytes
     return true
   }
   for (let from: number | null = 0; from !== null && from < to;) {
     const range: ScanRange = { from, to, minOffset: nextOffset, verify: true }
-    const { position } = yield* scanBatches(file, range, take)
+    const { position } = yield* scanBatches(file, range, acceptBatch)
     from = yield* findBatchAfter(file, { from: position, to, minOffset: nextOffset })
   }
-  if (goodEnd < to) bad.push({ from: goodEnd, to, offset: nextOffset, nextOffset: null })
-  return { nextOffset, latestEpoch, bad }
+  if (validEnd < to)
+    corruptRanges.push({ from: validEnd, to, offset: nextOffset, nextOffset: null })
+  return { nextOffset, latestEpoch, corruptRanges }
 }

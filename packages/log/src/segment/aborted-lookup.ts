@@ -31,7 +31,7 @@ function* inMarkerOrder(
 ): Reading<AbortedTransaction[]> {
   const found: AbortedTransaction[] = []
   for (const segment of segments.from(from)) {
-    if (segment.baseOffset >= to && (yield* decidedBelow(segments, segment)) >= to) break
+    if (segment.baseOffset >= to && (yield* stableOffsetAtStart(segments, segment)) >= to) break
     if (!(yield* segments.mayHaveAborted(segment))) continue
     const { aborted } = yield* segments.readIndexes(segment)
     for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
@@ -46,15 +46,15 @@ function* inMarkerOrder(
 }
 
 /**
- * See `Segment.decidedBelow`. It is derived from the snapshot at the segment's base offset, which
- * also has the previous segment's summary.
+ * See `Segment.stableOffsetAtStart`. It is derived from the snapshot at the segment's base offset,
+ * which also has the previous segment's summary.
  */
-function* decidedBelow({ context, directory }: Segments, segment: Segment): Reading<Offset> {
-  segment.decidedBelow ??=
+function* stableOffsetAtStart({ context, directory }: Segments, segment: Segment): Reading<Offset> {
+  segment.stableOffsetAtStart ??=
     (yield* readSnapshot(context.disk, directory, segment.baseOffset))?.entries.reduce(
       (lowest, { currentTransactionFirstOffset: first }) =>
         first < 0 ? lowest : Math.min(lowest, first),
       segment.baseOffset,
     ) ?? 0
-  return segment.decidedBelow
+  return segment.stableOffsetAtStart
 }

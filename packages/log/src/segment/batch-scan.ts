@@ -8,7 +8,7 @@ import {
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol'
-import { type ReadableFile, readBytes, type Reading, readNow } from './reading.ts'
+import { type ReadableFile, readBytes, type Reading, readSync } from './reading.ts'
 
 /**
  * Size of a scan's first read, which is small because many scans end early: twice the default index
@@ -62,8 +62,8 @@ export function* scanBatches(
   let chunk = emptyBytes
   let chunkStart = position
   let chunkBytes = range.verify ? chunkBytesMax : firstChunkBytes
-  function* load(leastBytes: number): Reading<void> {
-    const lengthBytes = Math.min(Math.max(leastBytes, chunkBytes), range.to - position)
+  function* load(minBytes: number): Reading<void> {
+    const lengthBytes = Math.min(Math.max(minBytes, chunkBytes), range.to - position)
     chunk = yield* readBytes(file, position, lengthBytes)
     chunkStart = position
     chunkBytes = Math.min(chunkBytes * 4, chunkBytesMax)
@@ -79,17 +79,17 @@ export function* scanBatches(
     const isWanted = range.verify || header.isControl || range.wantsBytes?.(header) === true
     if (isWanted && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
     if (!isWanted && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
-    const here = chunk
+    const currentChunk = chunk
     const at = position - chunkStart
-    if (range.verify && !verifyBatchCrc(here, at, sizeBytes))
+    if (range.verify && !verifyBatchCrc(currentChunk, at, sizeBytes))
       return { position, problem: 'checksum mismatch' }
     const batchPosition = position
     const bytes = (): Uint8Array => {
       assert(isWanted, 'bytes() requires wantsBytes to select the batch')
       // Always verify markers, because a single bit distinguishes an abort from a commit.
-      if (header.isControl && !range.verify && !verifyBatchCrc(here, at, sizeBytes))
+      if (header.isControl && !range.verify && !verifyBatchCrc(currentChunk, at, sizeBytes))
         throw corrupt(file.path, 'checksum mismatch', batchPosition)
-      return here.subarray(at, at + sizeBytes)
+      return currentChunk.subarray(at, at + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
     nextOffset = header.lastOffset + 1
@@ -154,7 +154,9 @@ export function positionOfBatchAfter(
 ): number | null {
   const read = (position: number, lengthBytes: number): Uint8Array =>
     file.read(position, lengthBytes)
-  return readNow(findBatchAfter({ path: '', read, readAsync: async (...at) => read(...at) }, range))
+  return readSync(
+    findBatchAfter({ path: '', read, readAsync: async (...at) => read(...at) }, range),
+  )
 }
 
 export function corrupt(path: string, problem: string, position: number): ClusterError {

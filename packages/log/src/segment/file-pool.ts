@@ -53,7 +53,7 @@ export class FilePool {
   }
 
   /** Keeps the file open while I/O is in flight. */
-  callBegan(file: PooledFile): void {
+  callStarted(file: PooledFile): void {
     file.callsInFlight++
     this.#idle.delete(file)
   }
@@ -151,7 +151,7 @@ export class PooledFile {
   }
 
   append(parts: readonly Uint8Array[], sizeBytes: number): void {
-    if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
+    if (this.#pending === null || !this.#pending.tryBuffer(parts, sizeBytes)) {
       const handle = this.#handle
       handle.append(parts)
       this.#written = handle.written
@@ -184,7 +184,7 @@ export class PooledFile {
 
   async #trackCall<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {
     const handle = this.#handle
-    this.#pool.callBegan(this)
+    this.#pool.callStarted(this)
     try {
       return await call(handle)
     } finally {

@@ -17,12 +17,12 @@ export class IndexEntries {
   #count = 0
   /** Number of leading entries that match the file. */
   #writtenCount = 0
-  #fileHoldsMore = false
+  #hasStaleFileEntries = false
   /**
    * Kafka's tools expect an `.index` and a `.timeindex` for every segment, but a `.txnindex` only
    * if it has entries.
    */
-  #isWrittenEmpty = false
+  #createsFileIfEmpty = false
 
   private constructor(path: string, entryBytes: number, bytes: Uint8Array) {
     this.path = path
@@ -33,12 +33,12 @@ export class IndexEntries {
   static empty(
     path: string,
     entryBytes: number,
-    options: { readonly isWrittenEmpty: boolean },
+    options: { readonly createsFileIfEmpty: boolean },
   ): IndexEntries {
     const entries = new IndexEntries(path, entryBytes, new Uint8Array(0))
-    entries.#isWrittenEmpty = options.isWrittenEmpty
+    entries.#createsFileIfEmpty = options.createsFileIfEmpty
     // An earlier process may have left a file with this name. Its content must be overwritten.
-    entries.#fileHoldsMore = true
+    entries.#hasStaleFileEntries = true
     return entries
   }
 
@@ -69,7 +69,7 @@ export class IndexEntries {
   }
 
   get isDirty(): boolean {
-    return this.#fileHoldsMore || this.#writtenCount < this.#count
+    return this.#hasStaleFileEntries || this.#writtenCount < this.#count
   }
 
   /** Allocates one entry and returns its position in `bytes`. */
@@ -89,20 +89,20 @@ export class IndexEntries {
     this.#count = count
     if (count < this.#writtenCount) {
       this.#writtenCount = count
-      this.#fileHoldsMore = true
+      this.#hasStaleFileEntries = true
     }
   }
 
   /**
-   * Binary search for the number of leading entries for which `holds` is true. It must be false for
-   * all later entries.
+   * Binary search for the number of leading entries for which `predicate` is true. It must be false
+   * for all later entries.
    */
-  countWhile(holds: (at: number) => boolean): number {
+  countWhile(predicate: (at: number) => boolean): number {
     let low = 0
     let high = this.#count
     while (low < high) {
       const middle = (low + high) >>> 1
-      if (holds(middle * this.entryBytes)) low = middle + 1
+      if (predicate(middle * this.entryBytes)) low = middle + 1
       else high = middle
     }
     return low
@@ -111,8 +111,8 @@ export class IndexEntries {
   /** Brings the file up to date, without a sync. */
   write(disk: ServingDisk): void {
     if (!this.isDirty) return
-    if (this.#count === 0 && !this.#isWrittenEmpty && !disk.exists(this.path)) {
-      this.#fileHoldsMore = false
+    if (this.#count === 0 && !this.#createsFileIfEmpty && !disk.exists(this.path)) {
+      this.#hasStaleFileEntries = false
       return
     }
     const keptBytes = this.#writtenCount * this.entryBytes
@@ -127,6 +127,6 @@ export class IndexEntries {
       file.close()
     }
     this.#writtenCount = this.#count
-    this.#fileHoldsMore = false
+    this.#hasStaleFileEntries = false
   }
 }

@@ -25,7 +25,7 @@ export function* findTimestamp(
     const from = yield* segment.positionBefore(wanted.timestampMs)
     let found: RecordPosition | null = null
     yield* segment.scan({ from, wantsBytes }, batch => {
-      if (wantsBytes(batch.header)) found = recordIn(batch, wanted)
+      if (wantsBytes(batch.header)) found = findRecordInBatch(batch, wanted)
       return found === null
     })
     if (found !== null) return found
@@ -52,8 +52,8 @@ export function* findMaxTimestamp(
  */
 function* largestTimestampFrom(segment: Segment, from: Offset): Reading<number> {
   const header = yield* segment.headerAt(yield* segment.positionOf(segment.offsetOfMaxTimestamp))
-  const isThere = header !== null && header.baseOffset >= from && header.recordCount > 0
-  let largestMs = isThere ? header.maxTimestampMs : -1
+  const isRetained = header !== null && header.baseOffset >= from && header.recordCount > 0
+  let largestMs = isRetained ? header.maxTimestampMs : -1
   if (largestMs >= 0) return largestMs
   const wantsBytes = ({ baseOffset }: BatchHeader): boolean => baseOffset < from
   yield* segment.scan({ from: yield* segment.positionOf(from), wantsBytes }, batch => {
@@ -67,18 +67,18 @@ function largestTimestampIn(batch: ScannedBatch, from: Offset): number {
   const { baseOffset, recordCount, maxTimestampMs } = batch.header
   if (recordCount === 0) return -1
   if (baseOffset >= from) return maxTimestampMs
-  return recordsOf(batch).reduce(
+  return recordTimestamps(batch).reduce(
     (largestMs, { offset, timestampMs }) =>
       offset >= from ? Math.max(largestMs, timestampMs) : largestMs,
     -1,
   )
 }
 
-function recordIn(
+function findRecordInBatch(
   batch: ScannedBatch,
   wanted: { readonly timestampMs: number; readonly from: Offset },
 ): RecordPosition | null {
-  for (const record of recordsOf(batch)) {
+  for (const record of recordTimestamps(batch)) {
     if (record.timestampMs < wanted.timestampMs || record.offset < wanted.from) continue
     const { offset, timestampMs } = record
     return { offset, timestampMs, leaderEpoch: batch.header.partitionLeaderEpoch }
@@ -90,7 +90,7 @@ function recordIn(
  * Falls back to the header's offset and timestamp if the batch cannot be decompressed. A consumer
  * that fetches from there will hit the error itself.
  */
-function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs: number }[] {
+function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; timestampMs: number }[] {
   try {
     return storedRecords(batch.bytes())
   } catch (error) {
@@ -104,7 +104,7 @@ function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs:
 export function isCold(segments: Segments, offset: Offset): boolean {
   const number = Math.max(0, segments.floor(offset))
   const { warmBytes } = segments.context
-  let behindBytes = -segments.at(number).roughPositionOf(offset)
+  let behindBytes = -segments.at(number).estimatePosition(offset)
   for (let at = number; at < segments.all.length && behindBytes < warmBytes; at++)
     behindBytes += segments.at(at).sizeBytes
   return behindBytes >= warmBytes

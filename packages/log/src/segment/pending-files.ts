@@ -1,7 +1,7 @@
 import { type Clock, ClusterError, type ServingFile } from '@trimaran/common'
 
 /** How many new logs may create their directory and files per event loop iteration. */
-export const newLogsPerTurn = 16
+export const newLogsPerIteration = 16
 /**
  * Time budget per event loop iteration for creating files. It lowers the rate on a slow file
  * system.
@@ -17,18 +17,18 @@ const waitingBytesMax = 16 * 1024 * 1024
  */
 export class PendingFiles {
   readonly #clock: Clock
-  readonly #perTurn: number
+  readonly #perIteration: number
   readonly #waiting = new Set<PendingFile>()
   #waitingBytes = 0
-  #left: number
+  #remainingCount: number
   #spentMs = 0
   #pause: Promise<void> | null = null
   #cancel: (() => void) | null = null
 
-  constructor(clock: Clock, perTurn: number) {
+  constructor(clock: Clock, perIteration: number) {
     this.#clock = clock
-    this.#perTurn = perTurn
-    this.#left = perTurn
+    this.#perIteration = perIteration
+    this.#remainingCount = perIteration
   }
 
   /**
@@ -40,14 +40,14 @@ export class PendingFiles {
   }
 
   get #isBudgetExhausted(): boolean {
-    return this.#pause !== null || this.#left === 0 || this.#spentMs >= timeBudgetMs
+    return this.#pause !== null || this.#remainingCount === 0 || this.#spentMs >= timeBudgetMs
   }
 
   /** Queues a file for a later iteration, or adds `sizeBytes` to one that is already queued. */
   enqueue(file: PendingFile, sizeBytes: number): void {
     this.#waiting.add(file)
     this.#waitingBytes += sizeBytes
-    this.#arm()
+    this.#scheduleCreation()
   }
 
   /** Dequeues a file that was created or canceled. `sizeBytes` is the total buffered for it. */
@@ -57,8 +57,8 @@ export class PendingFiles {
 
   /** Creates a file immediately, and charges it to this iteration's budget. */
   runNow(create: () => void): void {
-    this.#arm()
-    this.#left = Math.max(0, this.#left - 1)
+    this.#scheduleCreation()
+    this.#remainingCount = Math.max(0, this.#remainingCount - 1)
     const startedMs = this.#clock.monotonicMs()
     try {
       create()
@@ -73,7 +73,7 @@ export class PendingFiles {
     void done.then(() => {
       if (this.#pause !== done) return
       this.#pause = null
-      if (this.#waiting.size > 0) this.#arm()
+      if (this.#waiting.size > 0) this.#scheduleCreation()
     })
   }
 
@@ -83,13 +83,13 @@ export class PendingFiles {
     this.#cancel = null
   }
 
-  #arm(): void {
+  #scheduleCreation(): void {
     this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#createQueued())
   }
 
   #createQueued(): void {
     this.#cancel = null
-    this.#left = this.#perTurn
+    this.#remainingCount = this.#perIteration
     this.#spentMs = 0
     for (const file of this.#waiting) {
       if (this.#isBudgetExhausted) break
@@ -143,7 +143,7 @@ export class PendingFile {
    * Buffers an append if the file's creation is deferred. Returns false if the file must be created
    * now.
    */
-  hold(parts: readonly Uint8Array[], sizeBytes: number): boolean {
+  tryBuffer(parts: readonly Uint8Array[], sizeBytes: number): boolean {
     const { queue } = this.#creation
     if (!queue.mustWait(sizeBytes)) return false
     if (this.#written === null) {

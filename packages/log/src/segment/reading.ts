@@ -16,7 +16,7 @@ export interface DiskRead<T = unknown> {
 
 /**
  * A computation that yields its disk reads instead of performing them, so that the same code can
- * run in two ways: blocking with `readNow` at startup and in tools, and with `readAsync` in a
+ * run in two ways: blocking with `readSync` at startup and in tools, and with `readAsync` in a
  * running broker. Other work may run at each `yield*`.
  */
 export type Reading<T> = Generator<DiskRead, T, unknown>
@@ -74,7 +74,7 @@ export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Ar
  */
 export type ReadOutcome<T = unknown> = { readonly value: T } | { readonly error: unknown }
 
-export function outcomeNow(read: DiskRead): ReadOutcome {
+export function tryReadSync(read: DiskRead): ReadOutcome {
   try {
     return { value: read.now() }
   } catch (error) {
@@ -88,15 +88,15 @@ interface ReadOwner {
 }
 
 /** All reads of a running broker go through this function, so every read failure is reported. */
-export async function outcomeAsync<T>(
+export async function tryReadAsync<T>(
   read: DiskRead<T>,
   owner: ReadOwner,
 ): Promise<ReadOutcome<T>> {
   try {
     return { value: await read.later() }
   } catch (failure) {
-    const isOfDisk = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
-    if (!isOfDisk || read.content === undefined) return { error: failure }
+    const isDiskFailure = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
+    if (!isDiskFailure || read.content === undefined) return { error: failure }
     const isInLog = (): boolean => read.file?.isClosed !== true
     const error = new ReadError(failure, read.content, async () => isInLog() && read.later())
     if (isInLog()) owner.onReadError(error)
@@ -112,9 +112,9 @@ export function resume<Y, T>(
 }
 
 /** Runs the work synchronously, blocking the event loop on each read. */
-export function readNow<T>(work: Reading<T>): T {
+export function readSync<T>(work: Reading<T>): T {
   let next = work.next()
-  while (next.done !== true) next = resume(work, outcomeNow(next.value))
+  while (next.done !== true) next = resume(work, tryReadSync(next.value))
   return next.value
 }
 
@@ -123,8 +123,8 @@ export function readNow<T>(work: Reading<T>): T {
  * The work is restarted if `version` changes during a read or the file is removed from the log, so
  * it must have no side effects before its last read.
  */
-export function readAsync<T>(begin: () => Reading<T>, owner: ReadOwner): T | Promise<T> {
-  const work = begin()
+export function readAsync<T>(createWork: () => Reading<T>, owner: ReadOwner): T | Promise<T> {
+  const work = createWork()
   const first = work.next()
   if (first.done === true) return first.value
   const startVersion = owner.version
@@ -134,8 +134,8 @@ export function readAsync<T>(begin: () => Reading<T>, owner: ReadOwner): T | Pro
       const read: DiskRead = next.value
       const isOutdated = (): boolean =>
         owner.version !== startVersion || read.file?.isClosed === true
-      const outcome = isOutdated() ? null : await outcomeAsync(read, owner)
-      if (outcome === null || isOutdated()) return readAsync(begin, owner)
+      const outcome = isOutdated() ? null : await tryReadAsync(read, owner)
+      if (outcome === null || isOutdated()) return readAsync(createWork, owner)
       next = resume(work, outcome)
     }
     return next.value

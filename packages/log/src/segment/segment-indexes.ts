@@ -34,7 +34,7 @@ export interface SegmentSummary {
 export function emptyIndexes(directory: string, baseOffset: Offset): SegmentIndexes {
   const empty = (kind: SegmentFileKind, entryBytes: number): IndexEntries =>
     IndexEntries.empty(segmentFilePath(directory, baseOffset, kind), entryBytes, {
-      isWrittenEmpty: kind !== 'txnindex',
+      createsFileIfEmpty: kind !== 'txnindex',
     })
   return {
     offsets: empty('index', offsetEntryBytes),
@@ -96,7 +96,7 @@ export class LoadedIndexes<Owner extends object> {
     this.#unload = unload
   }
 
-  used(owner: Owner, sizeBytes: number): void {
+  touch(owner: Owner, sizeBytes: number): void {
     const before = this.#sizes.get(owner)
     if (before === sizeBytes && this.#newest === owner) return
     if (before !== undefined) this.#sizes.delete(owner)

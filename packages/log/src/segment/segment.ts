@@ -19,7 +19,7 @@ import {
   offsetEntryBytes,
   truncateOffsetIndex,
 } from './offset-index.ts'
-import { readBytes, type Reading, readNow } from './reading.ts'
+import { readBytes, type Reading, readSync } from './reading.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
 import {
   appendTimeEntry,
@@ -64,7 +64,7 @@ export interface SegmentOwner {
    */
   indexesOf(segment: Segment): SegmentIndexes
   readIndexes(segment: Segment): Reading<SegmentIndexes>
-  settle(segment: Segment): SegmentSummary
+  finalizeIndexes(segment: Segment): SegmentSummary
 }
 
 /** The state of a segment after truncation at `position`. */
@@ -108,7 +108,7 @@ export class Segment {
    * Every transaction that began below this offset has its marker in an earlier segment; null if
    * not known yet.
    */
-  decidedBelow: Offset | null = null
+  stableOffsetAtStart: Offset | null = null
   /**
    * True while the segment is not part of the log, because compaction is writing it or a scan is
    * building its indexes. Those indexes are never evicted.
@@ -157,7 +157,7 @@ export class Segment {
 
   /** For the active segment this is cached and needs no read. */
   firstTimestampMs(): number | null {
-    return this.#firstTimestampMs ?? readNow(this.readFirstTimestampMs())
+    return this.#firstTimestampMs ?? readSync(this.readFirstTimestampMs())
   }
 
   /**
@@ -241,7 +241,7 @@ export class Segment {
 
   unload(): void {
     if (this.indexes === null) return
-    if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this)
+    if (!this.file.isPending || !this.isEmpty) this.#owner.finalizeIndexes(this)
     this.indexes = null
   }
 
@@ -272,7 +272,7 @@ export class Segment {
           Math.min(Math.max(limits.maxBytes, headerSlackBytes), sizeBytes - start),
         )
       }
-      this.#check(chunk, at, start)
+      this.#checkHeader(chunk, at, start)
       if (lastOffsetAt(chunk, at) >= offset) break
       skippedAt = start + at
       at += batchSizeBytes(chunk, at)
@@ -280,7 +280,7 @@ export class Segment {
     // `offset` is in a gap. Either compaction left it, or the skipped batch is corrupt and its last
     // offset is wrong.
     if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) yield* this.#verifyAt(skippedAt)
-    return yield* this.#take(chunk, { at, start }, limits)
+    return yield* this.#sliceBatches(chunk, { at, start }, limits)
   }
 
   /**
@@ -303,13 +303,13 @@ export class Segment {
   /**
    * Estimates the position of `offset` without a disk read. Returns 0 if the index is not loaded.
    */
-  roughPositionOf(offset: Offset): number {
+  estimatePosition(offset: Offset): number {
     const hinted = this.#hintFor(offset)
     if (hinted >= 0) return hinted
     return this.indexes === null ? 0 : floorPosition(this.indexes.offsets, this.baseOffset, offset)
   }
 
-  *#take(
+  *#sliceBatches(
     chunk: Uint8Array,
     where: { readonly at: number; readonly start: number },
     limits: ReadLimits,
@@ -329,14 +329,14 @@ export class Segment {
       }
       const batch = yield* readBytes(this.file, start + at, firstBytes)
       this.#verify(batch, 0, start + at)
-      this.#hint(lastOffsetAt(batch, 0) + 1, start + at + firstBytes)
+      this.#addHint(lastOffsetAt(batch, 0) + 1, start + at + firstBytes)
       return batch
     }
     const end = Math.min(chunk.length, at + limits.maxBytes)
     let taken = at
     let nextOffset = 0
     while (end - taken >= BATCH_OVERHEAD) {
-      this.#check(chunk, taken, start)
+      this.#checkHeader(chunk, taken, start)
       const lastOffset = lastOffsetAt(chunk, taken)
       const batchBytes = batchSizeBytes(chunk, taken)
       if (lastOffset >= limits.endOffset || batchBytes > end - taken) break
@@ -347,7 +347,7 @@ export class Segment {
       nextOffset = lastOffset + 1
       taken += batchBytes
     }
-    this.#hint(nextOffset, start + taken)
+    this.#addHint(nextOffset, start + taken)
     return chunk.subarray(at, taken)
   }
 
@@ -366,7 +366,7 @@ export class Segment {
    */
   *#verifyAt(position: number): Reading<void> {
     const header = yield* readBytes(this.file, position, BATCH_OVERHEAD)
-    this.#check(header, 0, position)
+    this.#checkHeader(header, 0, position)
     const batchBytes = batchSizeBytes(header, 0)
     if (batchBytes > this.sizeBytes - position) {
       throw corrupt(this.file.path, 'incomplete batch', position)
@@ -378,7 +378,7 @@ export class Segment {
    * Throws unless there is a plausible header at `at`, because the caller relies on its length and
    * offsets.
    */
-  #check(chunk: Uint8Array, at: number, start: number): void {
+  #checkHeader(chunk: Uint8Array, at: number, start: number): void {
     if (
       chunk.length - at < BATCH_OVERHEAD ||
       chunk[at + MAGIC_AT] !== MAGIC ||
@@ -394,7 +394,7 @@ export class Segment {
     return -1
   }
 
-  #hint(offset: Offset, position: number): void {
+  #addHint(offset: Offset, position: number): void {
     this.#hints = [{ offset, position }, ...this.#hints.slice(0, readHintsMax - 1)]
   }
 
@@ -432,14 +432,15 @@ export class Segment {
     range: { readonly from: number; readonly wantsBytes?: (header: BatchHeader) => boolean },
     visit: (batch: ScannedBatch) => boolean,
   ): Reading<number> {
-    const whole = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
-    const result = yield* scanBatches(this.file, whole, visit)
+    const scanRange = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
+    const result = yield* scanBatches(this.file, scanRange, visit)
     if (result.problem !== null) throw corrupt(this.file.path, result.problem, result.position)
     return result.position
   }
 
   /**
-   * Reads what `cut` needs to truncate the segment at `position`, which must be a batch boundary.
+   * Reads what `applyTruncation` needs to truncate the segment at `position`, which must be a batch
+   * boundary.
    */
   *planTruncation(position: number): Reading<SegmentTruncation> {
     const indexes = yield* this.#owner.readIndexes(this)
@@ -470,7 +471,12 @@ export class Segment {
   }
 
   /** Durably truncates the file, then the indexes. */
-  cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentTruncation): void {
+  applyTruncation({
+    position,
+    endOffset,
+    maxTimestampMs,
+    offsetOfMaxTimestamp,
+  }: SegmentTruncation): void {
     const indexes = this.#owner.indexesOf(this)
     this.file.truncate(position)
     this.summary = null

@@ -11,14 +11,14 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned, replayProducers } from '../producers/replay.ts'
 import {
   clearSegmentSummary,
-  readKeptSnapshot,
-  type KeptSnapshot,
+  readPreservedSnapshot,
+  type PreservedSnapshot,
   readSnapshot,
   writeSnapshot,
 } from '../producers/snapshots.ts'
 import { PooledFile } from './file-pool.ts'
 import type { ReadError } from './read-error.ts'
-import { fromDisk, type Reading, readAsync, readNow } from './reading.ts'
+import { fromDisk, type Reading, readAsync, readSync } from './reading.ts'
 import {
   contentCrc,
   emptyIndexes,
@@ -60,7 +60,7 @@ export class Segments implements SegmentOwner {
     this.context = context
     this.directory = context.names.reserve(log)
     this.log = log
-    context.segmentsOf.set(log, this)
+    context.segmentsByLog.set(log, this)
   }
 
   /** Incremented by truncation, compaction and closing, all of which invalidate in-flight reads. */
@@ -83,7 +83,7 @@ export class Segments implements SegmentOwner {
   }
 
   onReadError(error: ReadError): void {
-    this.context.events.damaged(this.log, error)
+    this.context.events.corruptionDetected(this.log, error)
   }
 
   get isOnDisk(): boolean {
@@ -141,7 +141,7 @@ export class Segments implements SegmentOwner {
     const segment = this.#push(baseOffset, PooledFile.create(files, disk, path))
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     this.context.activeIndexes.forget(this)
-    if (sealed?.indexes) this.#used(sealed, sealed.indexes)
+    if (sealed?.indexes) this.#touchIndexes(sealed, sealed.indexes)
     return segment
   }
 
@@ -223,8 +223,8 @@ export class Segments implements SegmentOwner {
   }
 
   indexesOf(segment: Segment): SegmentIndexes {
-    if (segment.indexes === null) return readNow(this.readIndexes(segment))
-    return this.#used(segment, segment.indexes)
+    if (segment.indexes === null) return readSync(this.readIndexes(segment))
+    return this.#touchIndexes(segment, segment.indexes)
   }
 
   *readIndexes(segment: Segment): Reading<SegmentIndexes> {
@@ -232,20 +232,20 @@ export class Segments implements SegmentOwner {
     while (segment.indexes === null) {
       yield* fromDisk({
         file: segment.file,
-        now: () => readNow(this.#load(segment)),
+        now: () => readSync(this.#load(segment)),
         later: () =>
           (segment.loading ??= this.#loadAsync(segment).finally(() => {
             segment.loading = null
           })),
       })
     }
-    return this.#used(segment, segment.indexes)
+    return this.#touchIndexes(segment, segment.indexes)
   }
 
-  #used(segment: Segment, indexes: SegmentIndexes): SegmentIndexes {
+  #touchIndexes(segment: Segment, indexes: SegmentIndexes): SegmentIndexes {
     if (segment.isDetached) return indexes
-    if (segment === this.#list.at(-1)) this.context.activeIndexes.used(this, indexBytes(indexes))
-    else this.context.indexes.used(segment, indexBytes(indexes))
+    if (segment === this.#list.at(-1)) this.context.activeIndexes.touch(this, indexBytes(indexes))
+    else this.context.indexes.touch(segment, indexBytes(indexes))
     return indexes
   }
 
@@ -268,7 +268,7 @@ export class Segments implements SegmentOwner {
     if (!isNeeded()) return
     if (summary !== null && loaded !== null) {
       segment.restoreMetadata(summary)
-      segment.indexes = this.#used(segment, loaded)
+      segment.indexes = this.#touchIndexes(segment, loaded)
       return
     }
     const { scanned, states, endOffset } = yield* this.#rebuildIndexes(segment)
@@ -276,11 +276,11 @@ export class Segments implements SegmentOwner {
     // If the segment ends too early, its snapshot is the evidence of data loss, so leave it
     // unchanged for recovery.
     const isIntact = hasMatchingSummary || endOffset === next?.baseOffset
-    const kept = isIntact && next && (yield* this.keptAt(next.baseOffset, states))
+    const preserved = isIntact && next && (yield* this.preservedSnapshotAt(next.baseOffset, states))
     if (!isNeeded()) return
     segment.adoptMetadata(scanned)
     const indexes = this.indexesOf(segment)
-    if (kept) this.writeSummary(segment, kept)
+    if (preserved) this.writeSummary(segment, preserved)
     this.context.logEvent('info', 'segment indexes rebuilt', {
       path: segment.file.path,
       offsetEntries: indexes.offsets.count,
@@ -330,10 +330,10 @@ export class Segments implements SegmentOwner {
    * Reads the snapshot at the end of a sealed segment. If it is missing or corrupt, the producer
    * state comes from `states` or a replay.
    */
-  *keptAt(offset: Offset, states?: ProducerStates): Reading<KeptSnapshot> {
+  *preservedSnapshotAt(offset: Offset, states?: ProducerStates): Reading<PreservedSnapshot> {
     const { directory } = this
-    const kept = yield* readKeptSnapshot(this.context.disk, directory, offset)
-    if (kept !== null) return kept
+    const preserved = yield* readPreservedSnapshot(this.context.disk, directory, offset)
+    if (preserved !== null) return preserved
     return {
       directory,
       offset,
@@ -345,9 +345,9 @@ export class Segments implements SegmentOwner {
   /**
    * Writes a sealed segment's summary, including its index checksums, to the snapshot at its end.
    */
-  writeSummary(segment: Segment, kept: KeptSnapshot): void {
-    const extras = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
-    writeSnapshot(this.context.disk, kept, kept.states, extras)
+  writeSummary(segment: Segment, preserved: PreservedSnapshot): void {
+    const extras = { summary: this.finalizeIndexes(segment), epochsCrc: preserved.epochsCrc }
+    writeSnapshot(this.context.disk, preserved, preserved.states, extras)
   }
 
   reset(segment: Segment): SegmentIndexes {
@@ -402,7 +402,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Brings the index files up to date and returns the summary that they match. */
-  settle(segment: Segment): SegmentSummary {
+  finalizeIndexes(segment: Segment): SegmentSummary {
     const known = segment.summary
     if (known !== null && (segment.indexes === null || !isDirty(segment.indexes))) return known
     const indexes = segment.indexes ?? this.indexesOf(segment)
@@ -428,18 +428,18 @@ export class Segments implements SegmentOwner {
    * Creates the `.cleaned` segment into which compaction merges `sources`. It inherits their latest
    * modification time.
    */
-  *detached(sources: readonly Segment[]): Reading<Segment> {
+  *createCleanedSegment(sources: readonly Segment[]): Reading<Segment> {
     let writtenAtWallMs = -Infinity
     for (const source of sources)
       writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source))
     const { files, disk, clock } = this.context
-    const { baseOffset, decidedBelow } = must(sources[0], 'a group has a segment')
+    const { baseOffset, stableOffsetAtStart } = must(sources[0], 'a group has a segment')
     const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
     const segment = new Segment(baseOffset, file, this, clock.wallMs())
     segment.writtenAtWallMs = writtenAtWallMs
     segment.isDetached = true
-    segment.decidedBelow = decidedBelow
+    segment.stableOffsetAtStart = stableOffsetAtStart
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     return segment
   }
@@ -456,24 +456,24 @@ export class Segments implements SegmentOwner {
    * the replacement at startup. The last source's summary must first be removed from the snapshot
    * at the end. The snapshot at the start is kept, because it has the previous segment's summary.
    */
-  replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
+  replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
     const { disk } = this.context
     this.#version++
     const number = this.#list.indexOf(must(sources[0], 'a group has a segment'))
-    clearSegmentSummary(disk, atEnd)
+    clearSegmentSummary(disk, endSnapshot)
     const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.queueDirectorySync(this.directory)
     const paths: string[] = []
     for (const source of sources)
-      this.#retire(source, paths, { keepSnapshot: source === sources[0] })
+      this.#renameForRemoval(source, paths, { keepSnapshot: source === sources[0] })
     disk.rename(`${path}${swapSuffix}`, path)
     cleaned.file.path = path
     disk.queueDirectorySync(this.directory)
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
-    this.writeSummary(cleaned, atEnd)
+    this.writeSummary(cleaned, endSnapshot)
     this.context.removeLater(paths, this.log.config.fileDeleteDelayMs)
   }
 
@@ -486,7 +486,7 @@ export class Segments implements SegmentOwner {
     this.startMarker.moveTo(this.at(count).baseOffset)
     const paths: string[] = []
     for (const segment of this.#list.slice(0, count)) {
-      this.#retire(segment, paths)
+      this.#renameForRemoval(segment, paths)
       this.#list.shift()
     }
     this.context.removeLater(paths, delayMs)
@@ -496,28 +496,32 @@ export class Segments implements SegmentOwner {
    * Removes the segments from index `number` onward and queues a directory sync. The last is
    * removed first, so that a crash leaves a shorter log without a gap.
    */
-  removeFrom(number: number, delayMs: number, aside?: QuarantineTarget): void {
+  removeFrom(number: number, delayMs: number, quarantine?: QuarantineTarget): void {
     const { disk } = this.context
     const paths: string[] = []
     const isAnyOnDisk = this.#list[number]?.file.isPending === false
     this.#version++
-    while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths, { aside })
+    while (this.#list.length > number)
+      this.#renameForRemoval(this.#list.pop() as Segment, paths, { quarantine })
     // The indexes of the new active segment must stay in memory.
     if (number > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
     if (!isAnyOnDisk) return
-    if (aside !== undefined) {
+    if (quarantine !== undefined) {
       // The new directory entries must be durable before the old ones are durably removed.
-      disk.queueDirectorySync(aside.directory)
+      disk.queueDirectorySync(quarantine.directory)
       disk.inOrder(this.directory)
     }
     disk.queueDirectorySync(this.directory)
   }
 
-  #retire(
+  #renameForRemoval(
     segment: Segment,
     paths: string[],
-    { keepSnapshot, aside }: { keepSnapshot?: boolean; aside?: QuarantineTarget | undefined } = {},
+    {
+      keepSnapshot,
+      quarantine,
+    }: { keepSnapshot?: boolean; quarantine?: QuarantineTarget | undefined } = {},
   ): void {
     const { disk, indexes } = this.context
     indexes.forget(segment)
@@ -526,13 +530,14 @@ export class Segments implements SegmentOwner {
       const path = segmentFilePath(this.directory, segment.baseOffset, kind)
       if (kind !== 'log' && !disk.exists(path)) continue
       if (kind === 'snapshot' && keepSnapshot) continue
-      const isKept = kind === 'log' && aside !== undefined && segment.baseOffset >= aside.fromOffset
-      const retired = isKept
-        ? segmentFilePath(aside.directory, segment.baseOffset, kind)
+      const isQuarantined =
+        kind === 'log' && quarantine !== undefined && segment.baseOffset >= quarantine.fromOffset
+      const retired = isQuarantined
+        ? segmentFilePath(quarantine.directory, segment.baseOffset, kind)
         : `${path}${deletedSuffix}`
       disk.rename(path, retired)
       if (kind === 'log') segment.file.path = retired
-      if (!isKept) paths.push(retired)
+      if (!isQuarantined) paths.push(retired)
     }
     segment.file.close()
   }
@@ -554,7 +559,7 @@ export class Segments implements SegmentOwner {
   }
 
   #reportCorruption(err: ClusterError): void {
-    this.context.events.damaged(this.log, err)
+    this.context.events.corruptionDetected(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#corruptionReportedMs < corruptionReportIntervalMs) return
     this.#corruptionReportedMs = nowMs

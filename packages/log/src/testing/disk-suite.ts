@@ -24,32 +24,32 @@ export interface DiskUnderTest<D> {
 }
 
 /** The conformance checks for every Disk, simulated or real. Independent of any test framework. */
-export const diskSuite = (make: () => DiskUnderTest<Disk>): DiskCheck[] =>
-  suite(make, blockingGuarantees)
+export const diskSuite = (createDisk: () => DiskUnderTest<Disk>): DiskCheck[] =>
+  suite(createDisk, blockingGuarantees)
 
 /** The conformance checks for a ServingDisk whose log directory is its root. */
-export const servingDiskSuite = (make: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
-  suite(make, servingGuarantees)
+export const servingDiskSuite = (createDisk: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
+  suite(createDisk, servingGuarantees)
 
 function suite<D extends DiskCalls>(
-  make: () => DiskUnderTest<D>,
-  promises: DiskGuarantees<D>,
+  createDisk: () => DiskUnderTest<D>,
+  guarantees: DiskGuarantees<D>,
 ): DiskCheck[] {
   const visible = Object.entries(checks).map(([name, check]) => ({
     name,
-    run: async () => check(make().disk),
+    run: async () => check(createDisk().disk),
   }))
   // If the disk cannot simulate a failure, use the next weaker one: durable data is also written
   // and visible.
-  const kept = (event: 'kill' | 'cutPower'): DiskCheck[] =>
-    Object.entries(promises[event]).map(([name, check]) => ({
+  const survivalChecks = (event: 'kill' | 'cutPower'): DiskCheck[] =>
+    Object.entries(guarantees[event]).map(([name, check]) => ({
       name,
       run: async () => {
-        const subject = make()
+        const subject = createDisk()
         await check(subject.disk, subject[event] ?? subject.kill ?? (() => subject.disk))
       },
     }))
-  return [...visible, ...kept('kill'), ...kept('cutPower')]
+  return [...visible, ...survivalChecks('kill'), ...survivalChecks('cutPower')]
 }
 
 const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {

@@ -35,7 +35,7 @@ export interface SimDiskOptions {
 }
 
 /** Operations that can block in the kernel indefinitely. */
-const mayTakeLong: ReadonlySet<DiskOperation> = new Set<DiskOperation>([
+const blockingOperations: ReadonlySet<DiskOperation> = new Set<DiskOperation>([
   'open',
   'read',
   'append',
@@ -87,7 +87,7 @@ export class SimDisk implements AsyncDisk {
   #hasFailed = false
   #wasFull = false
   /** Incremented whenever written data may have been lost. */
-  #losses = 0
+  #dataLossCount = 0
   readonly #readErrors = new Map<SimInode, string>()
 
   constructor(options: SimDiskOptions) {
@@ -175,7 +175,7 @@ export class SimDisk implements AsyncDisk {
     this.check('makeDirectory', directory)
     let at = this.#root
     for (const name of partsOf(directory)) {
-      let next = at.entries.get(this.#spelling(at, name))
+      let next = at.entries.get(this.#storedName(at, name))
       if (next === undefined) {
         next = new SimDirectory()
         this.#link(at, name, next)
@@ -189,8 +189,8 @@ export class SimDisk implements AsyncDisk {
     this.check('rename', from)
     const source = this.#parent(from)
     const target = this.#parent(to)
-    const fromName = this.#spelling(source, nameOf(from))
-    const toName = this.#spelling(target, nameOf(to))
+    const fromName = this.#storedName(source, nameOf(from))
+    const toName = this.#storedName(target, nameOf(to))
     const node = source.entries.get(fromName)
     if (node === undefined) throw failed('rename', from, 'not there', 'ENOENT')
     const change = (side: 'entries' | 'durable'): void => {
@@ -232,14 +232,14 @@ export class SimDisk implements AsyncDisk {
     inode.replace(content)
     const parent = this.#parent(path)
     this.#link(parent, nameOf(path), inode)
-    this.#settle(parent)
+    this.#persistNameOperations(parent)
   }
 
   syncDirectory(directory: string): void {
     this.check('syncDirectory', directory)
     const found = this.#find(directory)
     if (!(found instanceof SimDirectory)) throw failed('syncDirectory', directory, 'no directory')
-    this.#settle(found)
+    this.#persistNameOperations(found)
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
@@ -250,12 +250,12 @@ export class SimDisk implements AsyncDisk {
     await new Promise<void>(resolve => this.#afterSync(resolve))
     if (this.#incarnation !== incarnation) return new Promise(() => undefined)
     this.offLoop(() => this.check('syncDirectory', directory))
-    this.#settle(found, covered)
+    this.#persistNameOperations(found, covered)
     return undefined
   }
 
   pageCacheId(_path: string): string {
-    return String(this.#losses)
+    return String(this.#dataLossCount)
   }
 
   modifiedAtMs(_path: string): number | null {
@@ -276,7 +276,7 @@ export class SimDisk implements AsyncDisk {
     return totalBytes === Infinity ? null : { totalBytes, usableBytes: this.#freeBytes() }
   }
 
-  #begin(): void {
+  #startIncarnation(): void {
     this.#incarnation++
     this.#isServing = false
     this.#hasFailed = this.#wasFull = false
@@ -284,9 +284,9 @@ export class SimDisk implements AsyncDisk {
 
   /** Simulates a crash. `mode` determines which unsynced data survives. */
   crash(mode: CrashMode): void {
-    this.#begin()
+    this.#startIncarnation()
     if (mode === 'process') return
-    this.#losses++
+    this.#dataLossCount++
     const { length } = this.#nameOperations
     const kept = mode === 'lose-all' ? 0 : this.#random.between(0, length)
     for (const operation of this.#nameOperations.slice(0, kept)) operation.apply()
@@ -295,15 +295,15 @@ export class SimDisk implements AsyncDisk {
   }
 
   wipe(): void {
-    this.#begin()
-    this.#losses++
+    this.#startIncarnation()
+    this.#dataLossCount++
     this.#root = new SimDirectory()
     this.#nameOperations = []
   }
 
   restore(copy: SimDisk): void {
-    this.#begin()
-    this.#losses++
+    this.#startIncarnation()
+    this.#dataLossCount++
     this.#root = copy.#root.clone()
     this.#nameOperations = []
   }
@@ -366,7 +366,7 @@ export class SimDisk implements AsyncDisk {
 
   /** @internal */
   check(operation: DiskOperation, path: string): void {
-    if (mayTakeLong.has(operation)) this.mayWait(operation, path)
+    if (blockingOperations.has(operation)) this.assertMayBlock(operation, path)
     const code = this.fault(operation, path)
     this.#hasFailed ||= code !== null
     if (code !== null) throw new ClusterError(code, `${operation} ${path}: simulated`)
@@ -381,7 +381,7 @@ export class SimDisk implements AsyncDisk {
    * @internal Asserts that a process serving clients does not make this blocking call on the event
    * loop.
    */
-  mayWait(operation: DiskOperation, path: string): void {
+  assertMayBlock(operation: DiskOperation, path: string): void {
     // A stopping node abandons writes that are waiting for disk space, and removes the incarnation
     // marker as after any failed write.
     const isMarkerRemoval =
@@ -422,7 +422,7 @@ export class SimDisk implements AsyncDisk {
       : Math.max(0, this.capacityBytes - this.foreignBytes - this.#root.sizeBytes)
   }
 
-  #settle(directory: SimDirectory, covered?: ReadonlySet<NameOperation>): void {
+  #persistNameOperations(directory: SimDirectory, covered?: ReadonlySet<NameOperation>): void {
     const left: NameOperation[] = []
     for (const operation of this.#nameOperations) {
       const isCovered = covered === undefined || covered.has(operation)
@@ -437,7 +437,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   /** Returns the name in the letter case that the directory stores. */
-  #spelling(directory: SimDirectory, name: string): string {
+  #storedName(directory: SimDirectory, name: string): string {
     if (!this.ignoresCase || directory.entries.has(name)) return name
     return (
       [...directory.entries.keys()].find(each => each.toLowerCase() === name.toLowerCase()) ?? name
@@ -445,7 +445,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #link(parent: SimDirectory, requested: string, node: SimDirectory | SimInode): void {
-    const name = this.#spelling(parent, requested)
+    const name = this.#storedName(parent, requested)
     parent.entries.set(name, node)
     this.#nameOperations.push({
       directories: [parent],
@@ -454,7 +454,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #unlink(parent: SimDirectory, requested: string): void {
-    const name = this.#spelling(parent, requested)
+    const name = this.#storedName(parent, requested)
     parent.entries.delete(name)
     this.#nameOperations.push({ directories: [parent], apply: () => parent.durable.delete(name) })
   }
@@ -468,7 +468,7 @@ export class SimDisk implements AsyncDisk {
     let at: SimDirectory | SimInode | undefined = this.#root
     for (let step = 0; step < depth; step++) {
       if (!(at instanceof SimDirectory)) return undefined
-      at = at.entries.get(this.#spelling(at, parts[step] as string))
+      at = at.entries.get(this.#storedName(at, parts[step] as string))
     }
     return at
   }
@@ -523,7 +523,7 @@ class SimFile implements AsyncFile {
   }
 
   async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    this.#alive()
+    this.#assertUsable()
     const bytes = this.#inode.read(position, lengthBytes)
     await new Promise<void>(resolve => this.#disk.afterRead(resolve))
     if (this.#disk.life !== this.#incarnation) return new Promise(() => undefined)
@@ -538,7 +538,7 @@ class SimFile implements AsyncFile {
   }
 
   async sync(): Promise<void> {
-    this.#alive()
+    this.#assertUsable()
     const pendingCount = this.#inode.startSync()
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))
     // A process that died meanwhile never gets the result.
@@ -549,8 +549,8 @@ class SimFile implements AsyncFile {
   }
 
   syncNow(): void {
-    this.#alive()
-    this.#disk.mayWait('sync', this.path)
+    this.#assertUsable()
+    this.#disk.assertMayBlock('sync', this.path)
     this.#disk.failSync(this.#inode, this.path)
     this.#inode.finishSync(this.#inode.startSync())
   }
@@ -560,11 +560,11 @@ class SimFile implements AsyncFile {
   }
 
   #use(operation: DiskOperation): void {
-    this.#alive()
+    this.#assertUsable()
     this.#disk.check(operation, this.path)
   }
 
-  #alive(): void {
+  #assertUsable(): void {
     if (this.#disk.life !== this.#incarnation) throw new Error(`${this.path}: the process is gone`)
     if (!this.#isOpen) throw new Error(`${this.path}: used after close`)
   }
@@ -588,8 +588,8 @@ function nameOf(path: string): string {
   return partsOf(path).at(-1) ?? ''
 }
 
-function failed(operation: string, path: string, why: string, code?: string): ClusterError {
-  return new ClusterError('DISK_FAILED', `${operation} ${path}: ${why}`, { cause: { code } })
+function failed(operation: string, path: string, reason: string, code?: string): ClusterError {
+  return new ClusterError('DISK_FAILED', `${operation} ${path}: ${reason}`, { cause: { code } })
 }
 
 function full(path: string): ClusterError {

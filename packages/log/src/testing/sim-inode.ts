@@ -48,7 +48,7 @@ export class SimInode {
   /** Returns a copy. */
   read(position: number, lengthBytes: number): Uint8Array {
     const end = Math.min(position + lengthBytes, this.#sizeBytes)
-    const bytes = piece(Math.max(0, end - position))
+    const bytes = allocateFromSlab(Math.max(0, end - position))
     bytes.set(this.#buffer.subarray(position, position + bytes.length))
     return bytes
   }
@@ -136,8 +136,8 @@ export class SimInode {
     if (operation === undefined || operation.kind !== 'write') return
     const { at, data } = operation
     const sectors = random.between(0, Math.floor(data.length / sectorBytes))
-    const cut = sectors * sectorBytes || random.between(0, data.length)
-    this.#persist({ kind: 'write', at, data: data.subarray(0, cut) })
+    const keptBytes = sectors * sectorBytes || random.between(0, data.length)
+    this.#persist({ kind: 'write', at, data: data.subarray(0, keptBytes) })
     // The size was extended before the data arrived.
     if (random.between(0, 2) === 0) this.#extendTo(at + data.length)
   }
@@ -184,7 +184,7 @@ let slabUsedBytes = 0
 /**
  * Allocates small reads from slabs, because a separate ArrayBuffer costs more than the read itself.
  */
-function piece(sizeBytes: number): Uint8Array {
+function allocateFromSlab(sizeBytes: number): Uint8Array {
   if (sizeBytes > pieceBytesMax) return new Uint8Array(sizeBytes)
   if (slabUsedBytes + sizeBytes > slabBytes) {
     slab = new ArrayBuffer(slabBytes)

@@ -4,7 +4,7 @@ import { type Disk, type DiskFile, emptyBytes } from '@trimaran/common'
  * A disk that discards segment data, so that an append benchmark measures only the log's own work.
  */
 export function unwritten(disk: Disk): Disk {
-  const forgetful = (path: string): DiskFile => {
+  const discardingFile = (path: string): DiskFile => {
     let sizeBytes = 0
     return {
       path,
@@ -23,7 +23,8 @@ export function unwritten(disk: Disk): Disk {
     }
   }
   return {
-    open: (path, options) => (path.endsWith('.log') ? forgetful(path) : disk.open(path, options)),
+    open: (path, options) =>
+      path.endsWith('.log') ? discardingFile(path) : disk.open(path, options),
     exists: path => disk.exists(path),
     list: directory => disk.list(directory),
     makeDirectory: directory => disk.makeDirectory(directory),

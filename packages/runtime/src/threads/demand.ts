@@ -29,7 +29,7 @@ export class Demand {
   }
 
   /** Records a finished job, whether it ran on the event loop or in a thread. */
-  ran(elapsedMs: number, nowMs: number): void {
+  recordJob(elapsedMs: number, nowMs: number): void {
     this.#moveWindow(nowMs)
     this.#busyMs += Math.max(elapsedMs - dispatchCostMs, 0)
     if (this.#busyMs >= offloadShare * windowMs) this.needsThread(nowMs)

@@ -57,11 +57,11 @@ export class JobThread {
   }
 
   send(tasks: readonly Task[]): void {
-    const orders = tasks.map(({ job, input }) => ({
+    const requests = tasks.map(({ job, input }) => ({
       data: { name: job.name, input: input.data },
       bytes: input.bytes,
     }))
-    post<JobRequest>(this.#worker, orders)
+    post<JobRequest>(this.#worker, requests)
     this.#pending.push(tasks)
   }
 

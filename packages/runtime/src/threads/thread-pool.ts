@@ -19,7 +19,7 @@ export interface ThreadPoolOptions {
 
 const defaultIdleMs = 30_000
 /** Backoff after a thread fails: the next one may fail too, and each start costs CPU time. */
-const restartMs = 10_000
+const restartBackoffMs = 10_000
 /**
  * With two messages per thread, the next one is already queued when a thread finishes the first.
  */
@@ -49,7 +49,7 @@ export class ThreadPool implements Threads {
   /** Jobs that fell back to the event loop. One runs per iteration. */
   #fallbackTasks: Task[] = []
   #isDispatchScheduled = false
-  #startsAgainMs = -Infinity
+  #restartAtMs = -Infinity
   #isClosed = false
 
   constructor(options: ThreadPoolOptions) {
@@ -68,7 +68,7 @@ export class ThreadPool implements Threads {
     if (this.#threadsInUse(this.#demand.threadCount(startMs))[0]?.isReady !== true) {
       const result = job.runBriefly === undefined ? job.run(input) : job.runBriefly(input)
       const nowMs = this.#nowMs
-      this.#demand.ran(nowMs - startMs, nowMs)
+      this.#demand.recordJob(nowMs - startMs, nowMs)
       if (result !== null) return result
       this.#demand.needsThread(nowMs)
     }
@@ -95,7 +95,7 @@ export class ThreadPool implements Threads {
   #threadsInUse(wantedCount: number): readonly JobThread[] {
     if (wantedCount === 0) return []
     const count = Math.min(wantedCount, this.#options.threadCountMax())
-    if (this.#threads.length < count && !this.#isClosed && this.#nowMs >= this.#startsAgainMs)
+    if (this.#threads.length < count && !this.#isClosed && this.#nowMs >= this.#restartAtMs)
       this.#start()
     return this.#threads.slice(0, count)
   }
@@ -122,7 +122,7 @@ export class ThreadPool implements Threads {
   }
 
   #failed(err: unknown): void {
-    this.#startsAgainMs = this.#nowMs + restartMs
+    this.#restartAtMs = this.#nowMs + restartBackoffMs
     this.#options.logEvent('warn', 'worker thread failed, running its jobs on the event loop', {
       err,
     })
@@ -131,7 +131,7 @@ export class ThreadPool implements Threads {
   #finished(task: Task, { data, bytes }: Parcel<JobResult>): void {
     if (data === null) this.#fallbackTasks.push(task)
     else {
-      this.#demand.ran(data.elapsedMs, this.#nowMs)
+      this.#demand.recordJob(data.elapsedMs, this.#nowMs)
       task.resolve({ data: data.output, bytes, elapsedMs: data.elapsedMs })
     }
   }
@@ -155,9 +155,9 @@ export class ThreadPool implements Threads {
       this.#fallbackTasks = this.#fallbackTasks.concat(this.#waiting.splice(0))
     const started = threads.filter(thread => thread.isReady)
     const jobCountMax = Math.ceil(this.#waiting.length / started.length)
-    for (let held = 0; held < messagesPerThread; held++) {
+    for (let pendingCount = 0; pendingCount < messagesPerThread; pendingCount++) {
       for (const thread of started) {
-        if (thread.messageCount === held && this.#waiting.length > 0)
+        if (thread.messageCount === pendingCount && this.#waiting.length > 0)
           thread.send(this.#takeMessage(jobCountMax))
       }
     }

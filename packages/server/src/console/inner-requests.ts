@@ -26,7 +26,7 @@ const ownRecordBytesMax = 1 << 20
  */
 const requestsMax = 512
 /** Longer than any admin operation may take. It ends a long poll whose sender has disconnected. */
-const innerRequestMs = 40_000
+const innerRequestTimeoutMs = 40_000
 /**
  * An unresponsive peer holds each request until the timeout. Relayed requests must not exhaust the
  * per-peer limits (4,096 requests, and bytes) that the node's own RPCs share.
@@ -34,7 +34,7 @@ const innerRequestMs = 40_000
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
-const observersCeiling: Ceiling = new Set(['describe', 'describeConfigs'])
+const observerPermissions: Ceiling = new Set(['describe', 'describeConfigs'])
 
 /**
  * A delegation token's HMAC is a password that no node stores, so even a principal asserted by a
@@ -63,35 +63,35 @@ export class InnerRequests {
   }
 
   /**
-   * `ended` aborts a request from the local console; it is null for a relayed request. Never
+   * `signal` aborts a request from the local console; it is null for a relayed request. Never
    * rejects.
    */
-  async answer(request: ClientRequest, ended: AbortSignal | null): Promise<ClientResponse> {
-    const rejection = this.#rejectionOf(request)
+  async execute(request: ClientRequest, signal: AbortSignal | null): Promise<ClientResponse> {
+    const rejection = this.#rejectionReason(request)
     if (rejection !== null) return closedFor(rejection)
     const { listenerName, principal, remoteAddress, ceiling, isObserver, frame } = request
-    const context = Object.assign(this.#contextOf(listenerName, remoteAddress), {
+    const context = Object.assign(this.#createContext(listenerName, remoteAddress), {
       principal,
       ceiling: isObserver
-        ? observersCeiling
+        ? observerPermissions
         : ceiling === null
           ? undefined
           : (new Set(ceiling) as Ceiling),
       isObserver,
     })
     const close = (): void => context.close()
-    const timer = setTimeout(close, innerRequestMs).unref()
-    ended?.addEventListener('abort', close)
+    const timer = setTimeout(close, innerRequestTimeoutMs).unref()
+    signal?.addEventListener('abort', close)
     this.#open.add(context)
     try {
       // The log may retain the records of a produce request, so a frame that the link owns is
       // copied.
-      return await (ended === null
+      return await (signal === null
         ? this.handle(context, Buffer.from(frame), relayedRecordBytesMax)
         : this.handle(context, frame))
     } finally {
       this.#open.delete(context)
-      ended?.removeEventListener('abort', close)
+      signal?.removeEventListener('abort', close)
       clearTimeout(timer)
       close()
     }
@@ -110,17 +110,17 @@ export class InnerRequests {
     this.#relayed.set(to, waiting)
     waiting.count += 1
     waiting.sizeBytes += length
-    const answer = await node
-      .relay(to, request, innerRequestMs)
+    const response = await node
+      .relay(to, request, innerRequestTimeoutMs)
       .catch((error: Error) => closedFor(error.message))
     waiting.count -= 1
     waiting.sizeBytes -= length
-    return answer
+    return response
   }
 
   /** Returns a connection context that allows only authentication until that has succeeded. */
-  beginLogin(listenerName: string, remoteAddress: string): ClosableContext {
-    const context = this.#contextOf(listenerName, remoteAddress)
+  startAuthentication(listenerName: string, remoteAddress: string): ClosableContext {
+    const context = this.#createContext(listenerName, remoteAddress)
     this.#listener.sasl?.begin(context)
     return context
   }
@@ -138,7 +138,7 @@ export class InnerRequests {
       keep: sizeBytes => room.keep(sizeBytes),
     }
     try {
-      return { frame: joined((await handle(context, frame)) ?? []), closeReason: '' }
+      return { frame: concatAndFree((await handle(context, frame)) ?? []), closeReason: '' }
     } catch (error) {
       if (error instanceof CloseConnection) return closedFor(error.message)
       failed(error)
@@ -148,7 +148,7 @@ export class InnerRequests {
     }
   }
 
-  #contextOf(listenerName: string, remoteAddress: string): ClosableContext {
+  #createContext(listenerName: string, remoteAddress: string): ClosableContext {
     const { securityProtocols, nodePortListenerName } = this.#config
     const name = listenerName || (nodePortListenerName ?? '')
     const context = new ClosableContext(
@@ -161,7 +161,7 @@ export class InnerRequests {
     return context
   }
 
-  #rejectionOf({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
+  #rejectionReason({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
     const { listeners, securityProtocols } = this.#config
     if (this.#open.size >= requestsMax)
       return `too many concurrent console requests (the limit is ${requestsMax})`
@@ -180,13 +180,13 @@ export class InnerRequests {
 }
 
 /** Concatenates the parts and frees them, as a socket does after writing them. */
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(totalLength(parts))
+function concatAndFree(parts: readonly Uint8Array[]): Uint8Array {
+  const frameBytes = new Uint8Array(totalLength(parts))
   let at = 0
   for (const part of parts) {
-    whole.set(part, at)
+    frameBytes.set(part, at)
     at += part.length
   }
   for (const part of parts) free(part)
-  return whole
+  return frameBytes
 }

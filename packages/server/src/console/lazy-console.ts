@@ -28,23 +28,23 @@ export class LazyConsole {
 
   constructor(node: ConsoleNode) {
     this.#node = node
-    if (node.own.isAlwaysOn) void this.#with(thread => thread.wake())
+    if (node.own.isAlwaysOn) void this.#withThread(thread => thread.ensureStarted())
   }
 
   serve(request: IncomingMessage, response: ServerResponse, trustsLoopback: boolean): void {
-    void this.#with(thread => thread.front.serve(request, response, trustsLoopback)).then(
-      isDone => {
-        if (!isDone) response.destroy()
-      },
-    )
+    void this.#withThread(thread =>
+      thread.httpAdapter.serve(request, response, trustsLoopback),
+    ).then(isDone => {
+      if (!isDone) response.destroy()
+    })
   }
 
   async close(): Promise<void> {
-    if (this.#thread !== null) await this.#with(thread => thread.close())
+    if (this.#thread !== null) await this.#withThread(thread => thread.close())
   }
 
   /** Never rejects, because an unhandled rejection would terminate the node. */
-  async #with(use: (thread: ConsoleThread) => unknown): Promise<boolean> {
+  async #withThread(use: (thread: ConsoleThread) => unknown): Promise<boolean> {
     try {
       this.#thread ??= import('./worker/console-thread.ts').then(
         loaded => new loaded.ConsoleThread(this.#node, this.#openedMs),

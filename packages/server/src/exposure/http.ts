@@ -37,21 +37,24 @@ export function assessHttp(config: ServerConfig): Assessment {
 }
 
 export function assessConsole(config: ServerConfig): Assessment {
-  const own = must(consoleConfigOf(config), 'the configuration of a console that is served')
+  const consoleConfig = must(
+    consoleConfigOf(config),
+    'the configuration of a console that is served',
+  )
   const mTLS = requiresCertificate(config)
-  const isOpen = own.admits === 'anybody' && !mTLS
-  const local = own.admits === 'this machine'
-  const logins = [
-    ...own.mechanisms,
-    ...enabled({ key: own.hasKey, password: own.account !== null, local }),
+  const isOpen = consoleConfig.admits === 'anybody' && !mTLS
+  const local = consoleConfig.admits === 'this machine'
+  const authMethods = [
+    ...consoleConfig.mechanisms,
+    ...enabled({ key: consoleConfig.hasKey, password: consoleConfig.account !== null, local }),
   ]
-  const withoutAcls = own.isReadOnly ? 'read-only' : 'none'
+  const withoutAcls = consoleConfig.isReadOnly ? 'read-only' : 'none'
   return {
     encryption: hasHttpTls(config.properties) ? 'tls' : 'none',
-    authentication: isOpen ? 'optional' : logins.length === 0 ? 'closed' : 'required',
-    methods: [...enabled({ mTLS }), ...logins],
+    authentication: isOpen ? 'optional' : authMethods.length === 0 ? 'closed' : 'required',
+    methods: [...enabled({ mTLS }), ...authMethods],
     authorization: config.links.authorizer === null ? withoutAcls : 'acls',
-    findings: isOpen && own.hasAnonymousWrite ? [anonymousConsole] : [],
+    findings: isOpen && consoleConfig.hasAnonymousWrite ? [anonymousConsole] : [],
   }
 }
 

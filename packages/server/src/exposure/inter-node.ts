@@ -5,19 +5,19 @@ import { type Assessment, type Finding, finding } from './protection.ts'
 import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 
 export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessment {
-  const bare = { encryption: 'none', methods: [], authorization: 'none' } as const
+  const unprotected = { encryption: 'none', methods: [], authorization: 'none' } as const
   switch (security.kind) {
     case 'open': {
       const hint = plan.mode === 'none' ? 'node.link.security is none' : secureLinksHint
       const message =
         'links between nodes are not secured: anyone who can reach the inter-node port can vote, and read and modify all data'
       const findings = [finding('error', 'inter-node-open', message, { hint })]
-      return { ...bare, authentication: 'none', findings }
+      return { ...unprotected, authentication: 'none', findings }
     }
     case 'closed': {
       const message = 'no other node can join this one'
       const findings = [finding('info', 'inter-node-closed', message, { reason: security.reason })]
-      return { ...bare, authentication: 'closed', findings }
+      return { ...unprotected, authentication: 'closed', findings }
     }
     case 'secured':
       return assessMethods(plan, security.methods)
@@ -82,12 +82,13 @@ function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): 
       'one password authenticates nodes for both the inter-broker and the controller listener',
       'set username and password in the JAAS configuration of each',
     )
-  const [trusted, ofController] = [interBroker, controller].map(
+  const [trusted, controllerTrusted] = [interBroker, controller].map(
     ({ tls }) => tls?.material.options.ca,
   )
   const needsCertificate = controller.certificates !== null || controller.requiresClientCertificate
   const trustsMore =
-    ofController !== undefined && (trusted?.some(pem => !ofController.includes(pem)) ?? true)
+    controllerTrusted !== undefined &&
+    (trusted?.some(pem => !controllerTrusted.includes(pem)) ?? true)
   if (needsCertificate && trustsMore)
     warn(
       "a certificate that only the inter-broker listener trusts also grants the controller's scope",

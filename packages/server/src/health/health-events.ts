@@ -9,7 +9,7 @@ const relevantConfigs = /retention|min\.insync\.replicas|cleanup\.policy/
 export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKinds.test(kind)
 
 /** No ACL applies to HTTP, so principals, client addresses and unrelated configs are removed. */
-function redacted(event: ClusterEvent): ClusterEvent {
+function redactEvent(event: ClusterEvent): ClusterEvent {
   const facts: Record<string, unknown> = { ...event.facts, client: undefined }
   if (event.kind === 'node.started') facts['changedSettings'] = null
   if (event.kind === 'config.changed')
@@ -19,4 +19,4 @@ function redacted(event: ClusterEvent): ClusterEvent {
 
 /** Reads only memory, so it also works while the disk hangs. */
 export const healthEvents = (journal: Journal): ClusterEvent[] =>
-  journal.events().filter(isHealthEvent).map(redacted)
+  journal.events().filter(isHealthEvent).map(redactEvent)

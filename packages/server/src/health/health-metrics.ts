@@ -28,7 +28,10 @@ const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'un
 
 export function healthMetricsText(node: ClusterNode): string {
   const sources = node.statusSources()
-  const situation = situationOfView(storyOf(node.journal, sources.nowMs), snapshotOf(sources))
+  const situation = situationOfView(
+    cachedEventHistory(node.journal, sources.nowMs),
+    healthSnapshot(sources),
+  )
   const findings = findingsOf(situation, new Remedies(situation, {}))
   const current = statusOf(
     findings,
@@ -50,30 +53,30 @@ export function healthMetricsText(node: ClusterNode): string {
   )
 }
 
-const stories = new WeakMap<Journal, Story>()
+const historyCache = new WeakMap<Journal, Story>()
 
 /** Parsing the journal is the expensive part, so it is repeated only after a relevant event. */
-function storyOf(journal: Journal, nowMs: number): Story {
-  const cached = stories.get(journal)
+function cachedEventHistory(journal: Journal, nowMs: number): Story {
+  const cached = historyCache.get(journal)
   if (cached !== undefined) return cached
-  const story = new Story(journal.events().filter(isHealthEvent), { nowMs })
-  stories.set(journal, story)
+  const history = new Story(journal.events().filter(isHealthEvent), { nowMs })
+  historyCache.set(journal, history)
   const unsubscribe = journal.subscribe(event => {
     if (!isHealthEvent(event)) return
-    stories.delete(journal)
+    historyCache.delete(journal)
     unsubscribe()
   })
-  return story
+  return history
 }
 
-function snapshotOf(sources: StatusSources): HealthSnapshot {
+function healthSnapshot(sources: StatusSources): HealthSnapshot {
   const { config, image, raft, nowMs } = sources
   const voters = raft.status.voters.map(({ nodeId }) => nodeId)
   const ids = ascending([config.nodeId, ...voters, ...image.brokers.keys()])
   return {
     nowMs,
     via: null,
-    nodes: ids.map(id => nodeOf(id, sources)),
+    nodes: ids.map(id => nodeSnapshot(id, sources)),
     quorum: { voters, hasLeader: knowsQuorumLeader(raft.status.role), missing: [] },
     quorumRecoveredAtMs: recoveryTimeOf(raft.status.history),
     topics: Array.from(image.topicsById.values(), ({ name, partitions }) => ({
@@ -84,8 +87,8 @@ function snapshotOf(sources: StatusSources): HealthSnapshot {
   }
 }
 
-function nodeOf(id: NodeId, sources: StatusSources): NodeSnapshot {
-  const own = id === sources.config.nodeId ? sources : null
+function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
+  const local = id === sources.config.nodeId ? sources : null
   const registration = sources.image.brokers.get(id)
   return {
     id,
@@ -93,11 +96,11 @@ function nodeOf(id: NodeId, sources: StatusSources): NodeSnapshot {
     rack: registration?.rack ?? null,
     answers: sources.unreachable.some(({ nodeId }) => nodeId === id) ? null : true,
     unchecked: null,
-    hasController: own === null || knowsQuorumLeader(own.raft.status.role),
-    isFenced: registration?.fenced ?? own?.broker != null,
-    hasFullDisk: own !== null && own.diskState !== 'hasRoom',
-    diskWaitMs: own?.diskWaitMs ?? 0,
-    warnings: own?.warnings ?? [],
-    replicaProblems: replicaProblemsOf(own?.broker ?? null),
+    hasController: local === null || knowsQuorumLeader(local.raft.status.role),
+    isFenced: registration?.fenced ?? local?.broker != null,
+    hasFullDisk: local !== null && local.diskState !== 'hasRoom',
+    diskWaitMs: local?.diskWaitMs ?? 0,
+    warnings: local?.warnings ?? [],
+    replicaProblems: replicaProblemsOf(local?.broker ?? null),
   }
 }

@@ -34,18 +34,18 @@ export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number)
   return {
     nowMs,
     via: null,
-    nodes: ids.map(id => nodeOf(id, byId.get(id), newest)),
+    nodes: ids.map(id => nodeSnapshot(id, byId.get(id), newest)),
     quorum: {
       voters,
       hasLeader: newest !== undefined && knowsQuorumLeader(newest.quorum.role),
       missing: voters.filter(id => byId.get(id)?.status === null),
     },
     quorumRecoveredAtMs: recoveryTimeOf(newest?.quorum.history),
-    topics: newest === undefined ? [] : topicsOf(newest, statuses),
+    topics: newest === undefined ? [] : topicSnapshots(newest, statuses),
   }
 }
 
-function nodeOf(
+function nodeSnapshot(
   id: NodeId,
   observed: Observed | undefined,
   newest: NodeStatus | undefined,
@@ -70,7 +70,7 @@ function nodeOf(
   }
 }
 
-function topicsOf(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSnapshot[] {
+function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSnapshot[] {
   // Each replica reports min.insync.replicas capped at its replication factor, and a node with
   // stale metadata reports an outdated value.
   const minimums = new Map<string, number>()

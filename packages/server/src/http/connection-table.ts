@@ -11,13 +11,13 @@ const connectionsMax = 256
 export class ConnectionTable {
   /** The least recently used connection comes first. */
   readonly #sockets = new Set<Socket>()
-  readonly #spared = new WeakSet<Socket>()
+  readonly #exemptFromEviction = new WeakSet<Socket>()
 
   add(socket: Socket): void {
     this.#sockets.add(socket)
     socket.once('close', () => this.#sockets.delete(socket))
     if (this.#sockets.size <= connectionsMax) return
-    const oldest = [...this.#sockets].find(each => !this.#spared.has(each)) ?? socket
+    const oldest = [...this.#sockets].find(each => !this.#exemptFromEviction.has(each)) ?? socket
     this.#sockets.delete(oldest)
     oldest.destroy()
   }
@@ -34,10 +34,10 @@ export class ConnectionTable {
   }
 
   /** Records a request. The connection is exempt from eviction until `longResponse` closes. */
-  used(socket: Socket, longResponse: ServerResponse | null): void {
+  touch(socket: Socket, longResponse: ServerResponse | null): void {
     if (this.#sockets.delete(socket)) this.#sockets.add(socket)
     if (longResponse === null) return
-    this.#spared.add(socket)
-    longResponse.once('close', () => this.#spared.delete(socket))
+    this.#exemptFromEviction.add(socket)
+    longResponse.once('close', () => this.#exemptFromEviction.delete(socket))
   }
 }

@@ -30,7 +30,7 @@ export const openAccess: HttpAccess = {
 
 export interface AccessDecision {
   readonly path: string
-  readonly refusal: {
+  readonly rejection: {
     readonly status: number
     readonly text: string
     readonly location?: string
@@ -46,26 +46,26 @@ export const isConsolePath = (path: string): boolean => /^\/(?:$|assets\/|api\/)
 export const isJolokiaPath = (path: string): boolean => /^\/jolokia(?:\/|$)/.test(path)
 
 /** Authorizes an HTTP request. `boundAddress` is the address on which the server listens. */
-export function admit(
+export function authorizeRequest(
   request: IncomingMessage,
   access: HttpAccess,
   boundAddress: string,
 ): AccessDecision {
   const { headers } = request
   const path = (request.url ?? '/').split('?', 1)[0] ?? ''
-  const hasToken = access.token !== null && isEqual(tokenOf(headers), access.token)
+  const hasToken = access.token !== null && isEqual(parseToken(headers), access.token)
   const isKnownHost = hasToken || isOwnHost(headers.host, access)
   // Links from other sites are allowed, because Prometheus links to its targets.
-  const mayBeLinked = !/^\/(?:profile$|faults\/|api\/)/.test(path)
-  const isForeignSite = isCrossSiteRequest(request, access, mayBeLinked)
+  const allowsCrossSiteLinks = !/^\/(?:profile$|faults\/|api\/)/.test(path)
+  const isCrossSite = isCrossSiteRequest(request, access, allowsCrossSiteLinks)
   const isLocal = access.trustsLoopback && isLocalRequest(request)
   const needsTls = access.https !== null && !isEncrypted(request) && !isLocal
   const isTrusted = hasToken || isLocal
-  const maySeeNames = !isForeignSite && (isTrusted || !(access.isSecured || needsTls))
-  const decision = { path, isTrusted, maySeeNames, refusal: null }
+  const maySeeNames = !isCrossSite && (isTrusted || !(access.isSecured || needsTls))
+  const decision = { path, isTrusted, maySeeNames, rejection: null }
   const reject = (status: number, text: string): AccessDecision => ({
     ...decision,
-    refusal: { status, text },
+    rejection: { status, text },
   })
   if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return decision
   if (needsTls) {
@@ -73,13 +73,13 @@ export function admit(
     // Only the page is redirected. A script that followed would keep sending secrets in plaintext.
     const url = path === '/' && isKnownHost ? URL.parse(`https://${headers.host ?? ''}`) : null
     if (url === null) return reject(400, text)
-    return { ...decision, refusal: { status: 307, text, location: `${url.origin}/` } }
+    return { ...decision, rejection: { status: 307, text, location: `${url.origin}/` } }
   }
   // Monitoring systems reach a node under host names that it cannot know.
   const isForMonitors = (path === '/metrics' || isJolokiaPath(path)) && !isLoopback(boundAddress)
   if (!isKnownHost && !isForMonitors)
     return reject(421, 'unknown host name; add it to http.allowed.hosts')
-  if (isForeignSite)
+  if (isCrossSite)
     return reject(403, 'cross-site requests are not allowed; add the site to http.allowed.hosts')
   // The console has its own authentication, and must be able to serve its login page.
   if (maySeeNames || isConsolePath(path)) return decision
@@ -94,7 +94,7 @@ export function admit(
  * Jolokia clients support only Basic authentication, so the token is also accepted as the password
  * of any user.
  */
-function tokenOf({ authorization = '' }: IncomingHttpHeaders): string {
+function parseToken({ authorization = '' }: IncomingHttpHeaders): string {
   const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(authorization) ?? []
   if (scheme.toLowerCase() === 'bearer') return Buffer.from(value, 'latin1').toString()
   if (scheme.toLowerCase() !== 'basic') return ''

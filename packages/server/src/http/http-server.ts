@@ -6,7 +6,7 @@ import { isLoopback } from '@trimaran/security/sites'
 import { clusterText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
 import {
-  admit,
+  authorizeRequest,
   type HttpAccess,
   isConsolePath,
   isJolokiaPath,
@@ -59,13 +59,13 @@ export async function serveHttp(
   // connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     const boundAddress = (server.address() as AddressInfo | null)?.address ?? ''
-    const decision = admit(request, access, boundAddress)
+    const decision = authorizeRequest(request, access, boundAddress)
     const isForConsole = isConsolePath(decision.path) && decision.path !== '/api/health'
-    const console = isForConsole && decision.refusal === null ? (getConsole?.() ?? null) : null
+    const console = isForConsole && decision.rejection === null ? (getConsole?.() ?? null) : null
     const isLong = console !== null || (decision.isTrusted && decision.path === '/profile')
-    connections.used(request.socket, isLong ? response : null)
-    if (decision.refusal !== null) {
-      const { status, text, location } = decision.refusal
+    connections.touch(request.socket, isLong ? response : null)
+    if (decision.rejection !== null) {
+      const { status, text, location } = decision.rejection
       if (location !== undefined) response.setHeader('location', location)
       // Never challenge with Basic: a browser would then also send the password on cross-site
       // requests.

@@ -34,7 +34,7 @@ export function serveProfile(
     reject(403, 'profiling is allowed only from localhost (127.0.0.1 or ::1) or with http.token')
     return
   }
-  const seconds = secondsOf(request.url ?? '')
+  const seconds = parseSeconds(request.url ?? '')
   if (seconds === null) {
     reject(400, `seconds must be an integer from 1 to ${secondsMax}`)
     return
@@ -44,7 +44,7 @@ export function serveProfile(
     return
   }
   isProfiling = true
-  void send(response, seconds)
+  void sendProfile(response, seconds)
     .catch((error: unknown) => {
       if (response.headersSent) response.destroy()
       else reject(500, error instanceof Error ? error.message : String(error))
@@ -52,22 +52,22 @@ export function serveProfile(
     .finally(() => (isProfiling = false))
 }
 
-function secondsOf(url: string): number | null {
+function parseSeconds(url: string): number | null {
   const text = new URLSearchParams(url.split('?', 2)[1] ?? '').get('seconds')
   if (text === null) return secondsDefault
   const seconds = /^\d{1,3}$/.test(text) ? Number(text) : 0
   return seconds >= 1 && seconds <= secondsMax ? seconds : null
 }
 
-async function send(response: ServerResponse, seconds: number): Promise<void> {
+async function sendProfile(response: ServerResponse, seconds: number): Promise<void> {
   const inspector = process.getBuiltinModule('node:inspector/promises')
   const session = new inspector.Session()
   session.connect()
   try {
-    const profile = await take(session, response, seconds)
+    const profile = await recordProfile(session, response, seconds)
     if (profile === null) return
     response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' })
-    for (const chunk of chunksOf(profile)) {
+    for (const chunk of serializeInChunks(profile)) {
       const canWrite = response.write(chunk)
       await (canWrite ? nextIteration() : drained(response))
       if (response.destroyed) return
@@ -79,7 +79,7 @@ async function send(response: ServerResponse, seconds: number): Promise<void> {
 }
 
 /** Returns null if the client has disconnected. */
-async function take(
+async function recordProfile(
   session: Session,
   response: ServerResponse,
   seconds: number,
@@ -106,7 +106,12 @@ const drained = (response: ServerResponse): Promise<void> =>
     response.once('close', resolve)
   })
 
-function* chunksOf({ nodes, startTime, endTime, ...rest }: Profiler.Profile): Generator<string> {
+function* serializeInChunks({
+  nodes,
+  startTime,
+  endTime,
+  ...rest
+}: Profiler.Profile): Generator<string> {
   yield `{"startTime":${startTime},"endTime":${endTime}`
   const lists = { nodes, samples: rest.samples ?? [], timeDeltas: rest.timeDeltas ?? [] }
   for (const [name, list] of Object.entries(lists)) {

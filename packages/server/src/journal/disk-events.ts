@@ -6,7 +6,7 @@ export class DiskEvents {
   /** The last event since the disk had ample free space. */
   #cause: EventId | null = null
   /** The next `disk.low` is emitted below this multiple of the reserve: 4, then 2, then never. */
-  #nextReserves = lowFromReserves
+  #nextThreshold = lowThresholdInReserves
   #last: { readonly atMs: number; readonly usableBytes: number } | null = null
   #isLow = false
 
@@ -22,7 +22,7 @@ export class DiskEvents {
     const { nodeId, emit } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     this.#isLow = false
-    this.#nextReserves = 0
+    this.#nextThreshold = 0
     if (state === 'hasRoom') {
       emit({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'full' } })
       this.#cause = null
@@ -33,13 +33,14 @@ export class DiskEvents {
    * Handles a free space check of a disk that is not full. A threshold is rearmed at 1.5 times its
    * value, to avoid flapping.
    */
-  checked(sizes: DiskFacts): void {
+  onSpaceChecked(sizes: DiskFacts): void {
     const { totalBytes, usableBytes, reserveBytes } = sizes
     if (totalBytes === null || usableBytes === null || !reserveBytes) return
     const { nodeId, clock, emit } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     // A small volume that is half full deserves no warning.
-    const firstThreshold = lowFromReserves * reserveBytes > totalBytes / 4 ? 2 : lowFromReserves
+    const firstThreshold =
+      lowThresholdInReserves * reserveBytes > totalBytes / 4 ? 2 : lowThresholdInReserves
     const reserves = usableBytes / reserveBytes
     const now = { atMs: clock.monotonicMs(), usableBytes }
     if (reserves >= 1.5 * firstThreshold) {
@@ -47,14 +48,14 @@ export class DiskEvents {
       this.#isLow = false
       this.#cause = null
       this.#last = now
-      this.#nextReserves = firstThreshold
-    } else if (reserves < Math.min(this.#nextReserves, firstThreshold)) {
+      this.#nextThreshold = firstThreshold
+    } else if (reserves < Math.min(this.#nextThreshold, firstThreshold)) {
       const facts = { ...sizes, fullInMs: this.#fullInMs(now.atMs, usableBytes, reserveBytes) }
       this.#cause = emit({ ...common, kind: 'disk.low', facts })
       this.#isLow = true
       this.#last = now
-      this.#nextReserves = reserves < 2 ? 0 : 2
-    } else if (reserves >= 3) this.#nextReserves = Math.max(this.#nextReserves, 2)
+      this.#nextThreshold = reserves < 2 ? 0 : 2
+    } else if (reserves >= 3) this.#nextThreshold = Math.max(this.#nextThreshold, 2)
   }
 
   #fullInMs(nowMs: number, usableBytes: number, reserveBytes: number): number | null {
@@ -65,4 +66,4 @@ export class DiskEvents {
 }
 
 /** 2 GiB on a large volume. */
-const lowFromReserves = 4
+const lowThresholdInReserves = 4

@@ -82,12 +82,12 @@ export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions
   readonly #folder: string
   readonly #files = { metadata: newFile(), node: newFile(), clients: newFile() }
-  readonly #past = new Map<Stream, ReturnType<JournalStore['takePast']>>()
+  readonly #storedEvents = new Map<Stream, ReturnType<JournalStore['takeStoredEvents']>>()
   readonly #amended = new Map<EventId, { event: ClusterEvent; readonly dueMs: number }>()
   #start: StartRecord | null = null
   #isOwnerWritten = false
   #isReserveClean = false
-  #isClaimed = false
+  #isOpen = false
   #timer: { readonly handle: NodeJS.Timeout; readonly dueMs: number } | null = null
   #writing: Promise<void> | null = null
   #reading: Promise<void> = Promise.resolve()
@@ -125,21 +125,21 @@ export class JournalFiles implements JournalStore {
         if (sizeBytes >= recentBytes / 4) break
       }
       const events = latestOfEach(blocks.flat())
-      this.#past.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
+      this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
       const file = this.#files[stream]
       file.number = (await fileNumbers(this.#folder, stream)).at(-1) ?? 1
       file.sizeBytes = (await fs.stat(this.#pathOf(stream)).catch(() => null))?.size ?? 0
       file.mayBeTorn = file.sizeBytes > 0
       for (const event of own) this.#queue(stream, lineOf(event))
     }
-    this.#isClaimed = true
+    this.#isOpen = true
     // Allocate the reserve file now, before the disk can fill up.
     await this.#write()
   }
 
-  takePast(stream: Stream): ReturnType<JournalStore['takePast']> {
-    const past = this.#past.get(stream) ?? { events: [], hasOlder: false }
-    this.#past.delete(stream)
+  takeStoredEvents(stream: Stream): ReturnType<JournalStore['takeStoredEvents']> {
+    const past = this.#storedEvents.get(stream) ?? { events: [], hasOlder: false }
+    this.#storedEvents.delete(stream)
     return past
   }
 
@@ -152,7 +152,7 @@ export class JournalFiles implements JournalStore {
 
   append(event: ClusterEvent, line: string): void {
     this.#queue(streamOf(event), line)
-    this.#writeIn(this.#isFailing ? retryMs : batchDelayMs)
+    this.#scheduleWrite(this.#isFailing ? retryMs : batchDelayMs)
   }
 
   amend(event: ClusterEvent): void {
@@ -164,7 +164,7 @@ export class JournalFiles implements JournalStore {
     if (this.#amended.size >= amendedCountMax) this.#queueAmended(Infinity)
     const afterMs = Math.max(batchDelayMs, (lastTimeOf(event) - event.time) * amendAfterShare)
     this.#amended.set(event.id, { event, dueMs: performance.now() + afterMs })
-    this.#writeIn(Math.min(afterMs, retryMs))
+    this.#scheduleWrite(Math.min(afterMs, retryMs))
   }
 
   /** Reads are serialized, so that together they use one file descriptor and one pool thread. */
@@ -177,7 +177,7 @@ export class JournalFiles implements JournalStore {
   async #read({ stream, sinceMs, untilMs, cursor }: EventQuery): Promise<EventPage> {
     const [number = Infinity, end = Infinity] = cursor?.split(':').map(Number) ?? []
     const events: ClusterEvent[] = []
-    if (!this.#isClaimed) return { events, cursor: null }
+    if (!this.#isOpen) return { events, cursor: null }
     let [scannedBytes, foundBytes] = [0, 0]
     try {
       for await (const block of blocksBefore(this.#folder, stream, { number, end })) {
@@ -188,7 +188,7 @@ export class JournalFiles implements JournalStore {
         scannedBytes += block.sizeBytes
         if (found.length > 0) foundBytes += block.sizeBytes
         if (foundBytes >= (pageBytes * 3) / 4 || scannedBytes >= scanBytesMax)
-          return { events, cursor: `${block.place.number}:${block.place.end}` }
+          return { events, cursor: `${block.position.number}:${block.position.end}` }
       }
     } catch (err) {
       this.#options.logEvent('debug', 'journal cannot be read', { err })
@@ -214,12 +214,12 @@ export class JournalFiles implements JournalStore {
    * exit.
    */
   flushOnFatalError(): void {
-    if (!this.#isClaimed || this.#isClosed) return
+    if (!this.#isOpen || this.#isClosed) return
     this.#queueAmended(Infinity)
     this.#stop()
     try {
       const descriptor = openSync(join(this.#folder, reserveFileName), 'r+')
-      writeSync(descriptor, reserveOf(this.#unwritten()), 0, reserveBytes, 0)
+      writeSync(descriptor, reserveFileContent(this.#unwritten()), 0, reserveBytes, 0)
       closeSync(descriptor)
     } catch {
       // The fatal error is also in the log, and the process is exiting.
@@ -260,9 +260,9 @@ export class JournalFiles implements JournalStore {
   }
 
   /** Only one write is in flight, so a hung disk blocks only one pool thread. */
-  #writeIn(delayMs: number): void {
+  #scheduleWrite(delayMs: number): void {
     const dueMs = performance.now() + delayMs
-    if (this.#isClosed || !this.#isClaimed || this.#writing !== null) return
+    if (this.#isClosed || !this.#isOpen || this.#writing !== null) return
     if (this.#timer !== null && this.#timer.dueMs <= dueMs) return
     clearTimeout(this.#timer?.handle)
     const write = async (): Promise<void> => {
@@ -270,20 +270,20 @@ export class JournalFiles implements JournalStore {
       this.#queueAmended(performance.now())
       if (this.#hasUnwritten) await (this.#writing = this.#write())
       this.#writing = null
-      if (this.#hasUnwritten && !this.#isFailing) this.#writeIn(batchDelayMs)
-      else if (this.#hasUnwritten || this.#amended.size > 0) this.#writeIn(retryMs)
+      if (this.#hasUnwritten && !this.#isFailing) this.#scheduleWrite(batchDelayMs)
+      else if (this.#hasUnwritten || this.#amended.size > 0) this.#scheduleWrite(retryMs)
     }
     this.#timer = { dueMs, handle: setTimeout(() => void write(), delayMs).unref() }
   }
 
   async #write(): Promise<void> {
-    if (!this.#isClaimed) return
+    if (!this.#isOpen) return
     const { logEvent, owner } = this.#options
     try {
       const { totalBytes, usableBytes } = await this.#volume()
       const unwrittenBytes = streams.reduce((sum, s) => sum + this.#files[s].unwrittenBytes, 0)
       if (usableBytes - unwrittenBytes < spareBytesMin) throw new Error('the disk is full')
-      await fs.mkdir(this.#folder).catch(unlessExists)
+      await fs.mkdir(this.#folder).catch(ignoreExists)
       if (!this.#isOwnerWritten) {
         const start = this.#start
         await writeOwner(this.#folder, { ...owner, start })
@@ -291,7 +291,7 @@ export class JournalFiles implements JournalStore {
       }
       for (const stream of streams)
         await this.#writeStream(stream, Math.min(1, totalBytes / fullSizeVolumeBytes))
-      if (!this.#isReserveClean) await this.#writeReserve(reserveOf([]), O_RDWR | O_CREAT)
+      if (!this.#isReserveClean) await this.#writeReserve(reserveFileContent([]), O_RDWR | O_CREAT)
       this.#isReserveClean = true
       if (this.#isFailing || this.#droppedCount > 0)
         logEvent('info', 'journal writes resumed', { droppedEvents: this.#droppedCount })
@@ -302,7 +302,7 @@ export class JournalFiles implements JournalStore {
       if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { reason })
       this.#isFailing = true
       this.#isReserveClean = false
-      await this.#writeReserve(reserveOf(this.#unwritten()), O_RDWR).catch(() => {})
+      await this.#writeReserve(reserveFileContent(this.#unwritten()), O_RDWR).catch(() => {})
     }
   }
 
@@ -377,7 +377,7 @@ const { O_CREAT, O_RDWR } = fs.constants
 const reservedLinesMax = reserveBytes / 128
 
 /** Returns the lines that fit, taken from the end of the list and padded with spaces. */
-function reserveOf(lines: readonly string[]): Buffer {
+function reserveFileContent(lines: readonly string[]): Buffer {
   let text = ''
   let leftBytes = reserveBytes - 1
   for (const line of lines.toReversed()) {
@@ -401,6 +401,6 @@ const newFile = (): StreamFile => ({
  * The mkdir is not recursive, so that the journal never recreates a data directory that has
  * vanished.
  */
-function unlessExists(error: unknown): void {
+function ignoreExists(error: unknown): void {
   if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
 }

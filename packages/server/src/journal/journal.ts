@@ -10,8 +10,8 @@ import type {
 } from '@trimaran/common'
 import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
-import { amended, foldingOf, canAbsorbRepeats } from '@trimaran/journal/folding'
-import { causeOf } from '@trimaran/journal/local-causes'
+import { amended, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/folding'
+import { findCause } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'
 
@@ -29,7 +29,10 @@ export interface JournalStore {
    * Returns the newest events of earlier processes, and whether there are older ones. Can be called
    * once per stream.
    */
-  takePast(stream: Stream): { readonly events: readonly ClusterEvent[]; readonly hasOlder: boolean }
+  takeStoredEvents(stream: Stream): {
+    readonly events: readonly ClusterEvent[]
+    readonly hasOlder: boolean
+  }
   /** Stores this start and returns the previous one. */
   swapStart(start: StartRecord): StartRecord | null
   append(event: ClusterEvent, line: string): void
@@ -45,7 +48,7 @@ export interface JournalPorts {
   readonly logEvent: LogEvent
 }
 
-interface Fold {
+interface MergeWindow {
   readonly untilMs: number
   id: EventId
   count: number
@@ -63,7 +66,7 @@ export const pageBytes = 256 * 1024
  * Deduplication keys are about 60 bytes. They contain client-chosen names, so the limit is in
  * bytes.
  */
-const foldKeyBytesMax = 256 * 1024
+const mergeKeyBytesMax = 256 * 1024
 
 /**
  * The event journal of one node. It assigns IDs and causes, merges repeated events, writes the log
@@ -74,14 +77,14 @@ export class Journal {
   readonly #store: JournalStore | null
   readonly #recent: Readonly<Record<Stream, RecentEvents>>
   readonly #listeners = new Set<(event: ClusterEvent) => void>()
-  readonly #folds = new Map<string, Fold>()
-  #foldKeyBytes = 0
+  readonly #mergeWindows = new Map<string, MergeWindow>()
+  #mergeKeyBytes = 0
   #ports: JournalPorts | null = null
   #lastStart: StartRecord | null = null
-  #beganMs = 0
+  #startedMs = 0
   #incarnation = 0
   #count = 0
-  #hasDied = false
+  #hasCrashed = false
   /** The highest offset and the latest time among the known replicated events. */
   #replicated = { offset: -1, time: -Infinity }
 
@@ -99,12 +102,12 @@ export class Journal {
    */
   begin(ports: JournalPorts): void {
     this.#ports = ports
-    this.#beganMs = Math.floor(ports.clock.wallMs())
-    this.#incarnation = Math.max(this.#beganMs, this.#incarnation + 1)
+    this.#startedMs = Math.floor(ports.clock.wallMs())
+    this.#incarnation = Math.max(this.#startedMs, this.#incarnation + 1)
     this.#count = 0
-    this.#hasDied = false
-    this.#folds.clear()
-    this.#foldKeyBytes = 0
+    this.#hasCrashed = false
+    this.#mergeWindows.clear()
+    this.#mergeKeyBytes = 0
   }
 
   /** Stores this start and returns the previous one. */
@@ -117,12 +120,12 @@ export class Journal {
   /** Records a local event. This implements the `EmitEvent` port. */
   readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
-    this.#hasDied ||= newEvent.kind === 'node.died'
+    this.#hasCrashed ||= newEvent.kind === 'node.died'
     const event = this.#complete(newEvent, this.#ports)
     const recent = this.#recent[streamOf(event)]
     const continued = newEvent.continues === undefined ? undefined : recent.get(newEvent.continues)
     if (continued !== undefined) return this.#amend(amended(continued, event, false))
-    const repeated = this.#repeated(event, recent, this.#ports.clock.monotonicMs())
+    const repeated = this.#findMergeTarget(event, recent, this.#ports.clock.monotonicMs())
     const id = repeated?.id ?? event.id
     this.#log({ ...event, id }, newEvent.details)
     if (repeated !== undefined) return this.#amend(amended(repeated, event, true))
@@ -135,10 +138,10 @@ export class Journal {
    * Records a fatal error, unless the node already has. It logs nothing, because the caller logs
    * the error.
    */
-  recordCrash(death: NewEvent): void {
-    if (this.#ports === null || this.#hasDied) return
+  recordCrash(crash: NewEvent): void {
+    if (this.#ports === null || this.#hasCrashed) return
     this.#ports = { ...this.#ports, logEvent: () => {} }
-    this.emit(death)
+    this.emit(crash)
   }
 
   /**
@@ -153,7 +156,7 @@ export class Journal {
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#trackReplicated(event)
     // Log only what this process decided, not what it replays or replicates.
-    if (event.node === this.#ports?.nodeId && event.time >= this.#beganMs) this.#log(event, {})
+    if (event.node === this.#ports?.nodeId && event.time >= this.#startedMs) this.#log(event, {})
     this.#append(event)
   }
 
@@ -204,7 +207,7 @@ export class Journal {
   }
 
   #loadStored(stream: Stream, store: JournalStore): void {
-    const { events, hasOlder } = store.takePast(stream)
+    const { events, hasOlder } = store.takeStoredEvents(stream)
     const recent = this.#recent[stream]
     if (hasOlder) recent.evictedUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
     for (const event of events) {
@@ -220,8 +223,8 @@ export class Journal {
 
   #complete(newEvent: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
     const time = Math.floor(clock.wallMs())
-    const isOpen = newEvent.cause === undefined && newEvent.continues === undefined
-    const found = isOpen ? causeOf(newEvent, { nodeId, time, find: this.find }) : null
+    const needsCause = newEvent.cause === undefined && newEvent.continues === undefined
+    const found = needsCause ? findCause(newEvent, { nodeId, time, find: this.find }) : null
     return {
       v: 1,
       id: `${nodeId}.${this.#incarnation.toString(36)}.${this.#count + 1}`,
@@ -238,21 +241,25 @@ export class Journal {
   }
 
   /** Returns the earlier event into which this one should be merged, if any. */
-  #repeated(event: ClusterEvent, recent: RecentEvents, nowMs: number): ClusterEvent | undefined {
-    const { key, apartCount, windowMs } = foldingOf(event)
-    const fold = this.#folds.get(key)
-    if (fold !== undefined && nowMs < fold.untilMs) {
-      const earlier = fold.count >= apartCount ? recent.get(fold.id) : undefined
+  #findMergeTarget(
+    event: ClusterEvent,
+    recent: RecentEvents,
+    nowMs: number,
+  ): ClusterEvent | undefined {
+    const { key, separateCount, windowMs } = mergeRuleFor(event)
+    const mergeWindow = this.#mergeWindows.get(key)
+    if (mergeWindow !== undefined && nowMs < mergeWindow.untilMs) {
+      const earlier = mergeWindow.count >= separateCount ? recent.get(mergeWindow.id) : undefined
       if (earlier !== undefined && canAbsorbRepeats(earlier)) return earlier
-      Object.assign(fold, { id: event.id, count: fold.count + 1 })
+      Object.assign(mergeWindow, { id: event.id, count: mergeWindow.count + 1 })
       return undefined
     }
-    if (!this.#folds.delete(key)) this.#foldKeyBytes += key.length
-    this.#folds.set(key, { untilMs: nowMs + windowMs, id: event.id, count: 1 })
-    for (const [oldest, { untilMs }] of this.#folds) {
-      if (this.#foldKeyBytes <= foldKeyBytesMax && nowMs < untilMs) break
-      this.#folds.delete(oldest)
-      this.#foldKeyBytes -= oldest.length
+    if (!this.#mergeWindows.delete(key)) this.#mergeKeyBytes += key.length
+    this.#mergeWindows.set(key, { untilMs: nowMs + windowMs, id: event.id, count: 1 })
+    for (const [oldest, { untilMs }] of this.#mergeWindows) {
+      if (this.#mergeKeyBytes <= mergeKeyBytesMax && nowMs < untilMs) break
+      this.#mergeWindows.delete(oldest)
+      this.#mergeKeyBytes -= oldest.length
     }
     return undefined
   }

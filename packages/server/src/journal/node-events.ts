@@ -16,14 +16,14 @@ import type { Journal, StartRecord } from './journal.ts'
 
 const checkIntervalMs = 1000
 /** A check that runs this late means that the process was paused. GC pauses are much shorter. */
-const pausedFromMs = 1000
+const pauseThresholdMs = 1000
 /**
  * An election takes a few seconds at worst, and the nodes of a cluster do not all start at once.
  */
 const leaderlessChecksMax = { running: 2, starting: 10 }
 const errorLengthMax = 1000
 
-interface Absence {
+interface PeerOutage {
   readonly sinceMs: number
   readonly eventId: EventId
   isUnreachable: boolean
@@ -38,7 +38,7 @@ export class NodeEvents {
   readonly #links: Pick<PeerLinks, 'unreachable'>
   readonly #clock: Clock
   readonly #emit: EmitEvent
-  readonly #absent = new Map<NodeId, Absence>()
+  readonly #peerOutages = new Map<NodeId, PeerOutage>()
   #leaderlessChecks = 0
   #quorumLoss: EventId | null = null
 
@@ -56,11 +56,11 @@ export class NodeEvents {
   }
 
   started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
-    const start = { version: productVersion, settings: plainSettings(properties) }
+    const start = { version: productVersion, settings: nonSecretSettings(properties) }
     const before = this.#journal.swapStart(start)
-    const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(endings, kind))
+    const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(exitKinds, kind))
     const isKnown = last !== undefined || before !== null
-    const previous = endings[last?.kind ?? ''] ?? (isKnown ? 'killed' : 'unknown')
+    const previous = exitKinds[last?.kind ?? ''] ?? (isKnown ? 'killed' : 'unknown')
     this.#emit({
       kind: 'node.started',
       about: { nodes: [this.#nodeId] },
@@ -99,8 +99,8 @@ export class NodeEvents {
       about: { nodes: [nodeId] },
       facts: { isRefused },
     })
-    if (!this.#absent.has(nodeId))
-      this.#absent.set(nodeId, {
+    if (!this.#peerOutages.has(nodeId))
+      this.#peerOutages.set(nodeId, {
         sinceMs: this.#clock.monotonicMs(),
         eventId,
         isUnreachable: false,
@@ -108,18 +108,18 @@ export class NodeEvents {
   }
 
   peerReachable(nodeId: NodeId): void {
-    const absence = this.#absent.get(nodeId)
-    if (absence === undefined) return
-    this.#absent.delete(nodeId)
-    const facts = { awayMs: Math.round(this.#clock.monotonicMs() - absence.sinceMs) }
-    this.#emit({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: absence.eventId, facts })
+    const outage = this.#peerOutages.get(nodeId)
+    if (outage === undefined) return
+    this.#peerOutages.delete(nodeId)
+    const facts = { awayMs: Math.round(this.#clock.monotonicMs() - outage.sinceMs) }
+    this.#emit({ kind: 'peer.back', about: { nodes: [nodeId] }, cause: outage.eventId, facts })
   }
 
   #scheduleCheck(quorum: () => QuorumState): void {
     const dueMs = nextRunMs(this.#clock.monotonicMs(), checkIntervalMs)
     this.#clock.wakeAt(dueMs, () => {
       const pauseMs = Math.round(this.#clock.monotonicMs() - dueMs)
-      if (pauseMs >= pausedFromMs) {
+      if (pauseMs >= pauseThresholdMs) {
         const about = { nodes: [this.#nodeId] }
         this.#emit({ kind: 'node.paused', about, facts: {}, cost: { pauseMs } })
       }
@@ -152,14 +152,14 @@ export class NodeEvents {
 
   #reportUnreachable(): void {
     for (const { nodeId, reason, forMs } of this.#links.unreachable?.() ?? []) {
-      if (nodeId === null || this.#absent.get(nodeId)?.isUnreachable === true) continue
+      if (nodeId === null || this.#peerOutages.get(nodeId)?.isUnreachable === true) continue
       const about = { nodes: [nodeId] }
       const eventId = this.#emit({ kind: 'peer.unreachable', about, facts: { reason } })
       const sinceMs = this.#clock.monotonicMs() - forMs
-      this.#absent.set(nodeId, {
+      this.#peerOutages.set(nodeId, {
         sinceMs,
         eventId,
-        ...this.#absent.get(nodeId),
+        ...this.#peerOutages.get(nodeId),
         isUnreachable: true,
       })
     }
@@ -167,29 +167,29 @@ export class NodeEvents {
 }
 
 /** How the previous process ended, by its last lifecycle event. */
-const endings: Readonly<Record<string, LocalFacts['node.started']['previous']>> = {
+const exitKinds: Readonly<Record<string, LocalFacts['node.started']['previous']>> = {
   'node.started': 'killed',
   'node.stopped': 'stopped',
   'node.died': 'died',
 }
 
-export function deathOf(nodeId: NodeId, err: unknown): NewEvent {
+export function crashEvent(nodeId: NodeId, err: unknown): NewEvent {
   const isError = err instanceof Error
   const code = err instanceof ClusterError ? err.code : isError ? err.name : 'Error'
   const error = (isError ? err.message : String(err)).slice(0, errorLengthMax)
   return { kind: 'node.died', about: { nodes: [nodeId] }, facts: { code, error }, details: { err } }
 }
 
-const plainTypes = new Set(['boolean', 'short', 'int', 'long', 'double'])
+const nonSecretTypes = new Set(['boolean', 'short', 'int', 'long', 'double'])
 
 /**
  * Keeps only known keys with numeric or boolean values, because any string may contain a secret.
  */
-const plainSettings = (properties: ReadonlyMap<string, string>): StartRecord['settings'] =>
+const nonSecretSettings = (properties: ReadonlyMap<string, string>): StartRecord['settings'] =>
   Object.fromEntries(
     [...properties].filter(
       ([key, value]) =>
-        plainTypes.has(settingDef(key)?.type ?? '') &&
+        nonSecretTypes.has(settingDef(key)?.type ?? '') &&
         /^\s*(true|false|[\d.e+-]+)\s*$/i.test(value),
     ),
   )

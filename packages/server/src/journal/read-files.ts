@@ -55,7 +55,7 @@ export interface Block {
   readonly events: readonly ClusterEvent[]
   readonly sizeBytes: number
   /** Where the block starts. */
-  readonly place: FilePosition
+  readonly position: FilePosition
 }
 
 /**
@@ -85,7 +85,7 @@ export async function* blocksBefore(
           continue
         }
         const events = parseLines(bytes.toString('utf8', first))
-        yield { events, sizeBytes: end - start - first, place: { number, end: start + first } }
+        yield { events, sizeBytes: end - start - first, position: { number, end: start + first } }
         end = start + first
         wanted = blockBytes
       }

@@ -25,8 +25,9 @@ export class Activation {
   /** Rejects with NOT_CONTROLLER unless this node leads the quorum. */
   whenActive(): Promise<Controller> {
     if (this.#controller?.isActive === true) return Promise.resolve(this.#controller)
-    const leads = this.#controller !== null && this.#raft.status.leaderId === this.#nodeId
-    if (!leads || this.#waiting.length >= waitingMax) return Promise.reject(this.#notController())
+    const isLeader = this.#controller !== null && this.#raft.status.leaderId === this.#nodeId
+    if (!isLeader || this.#waiting.length >= waitingMax)
+      return Promise.reject(this.#notController())
     return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }))
   }
 

@@ -20,13 +20,13 @@ export class AddressBook {
     this.#links = links
   }
 
-  learnConfigured(): void {
+  addConfiguredPeers(): void {
     const { nodeId, voters, bootstrapServers = [] } = this.#config
     for (const voter of voters) if (voter.nodeId !== nodeId) this.#links.learn(voter)
     this.#links.seek?.(bootstrapServers)
   }
 
-  learnBrokers(delta: Delta, { brokers }: Image): void {
+  updateBrokers(delta: Delta, { brokers }: Image): void {
     this.#brokers = brokers
     for (const nodeId of delta.changedBrokers) {
       const broker = brokers.get(nodeId)
@@ -35,11 +35,11 @@ export class AddressBook {
     }
   }
 
-  learnVoters(voters: readonly Voter[]): void {
+  updateVoters(voters: readonly Voter[]): void {
     const isSame = (a: Voter, b: Voter): boolean =>
       a.nodeId === b.nodeId && a.host === b.host && a.port === b.port
     for (const voter of voters) {
-      if (!this.#voters.some(known => isSame(known, voter))) this.#learnFromQuorum(voter)
+      if (!this.#voters.some(known => isSame(known, voter))) this.#addQuorumAddress(voter)
     }
     this.#voters = voters
   }
@@ -48,10 +48,10 @@ export class AddressBook {
    * A node that knows only bootstrap servers or removed voters gets the leader's address from a
    * rejected fetch or vote.
    */
-  learnLeader(message: Message): void {
+  updateLeader(message: Message): void {
     if (message.kind !== 'fetchResponse' && message.kind !== 'voteResponse') return
     const { leaderId: nodeId, leaderAddress: address } = message
-    if (nodeId !== null && address !== null) this.#learnFromQuorum({ nodeId, ...address })
+    if (nodeId !== null && address !== null) this.#addQuorumAddress({ nodeId, ...address })
   }
 
   addressOf(nodeId: NodeId): HostPort | null {
@@ -73,7 +73,7 @@ export class AddressBook {
     return this.#brokers.has(nodeId)
   }
 
-  #learnFromQuorum(peer: PeerAddress): void {
+  #addQuorumAddress(peer: PeerAddress): void {
     const isKnown = this.#isConfigured(peer.nodeId) || this.#brokers.has(peer.nodeId)
     if (!isKnown && peer.nodeId !== this.#config.nodeId) this.#links.learn(peer)
   }

@@ -70,7 +70,7 @@ export class DiskSpace implements DiskCapacity {
   #reserveBytes = 0
   /** Total bytes queued for writing, and how many of them the last check is known to include. */
   #queuedBytes = 0
-  #seenBytes = 0
+  #measuredBytes = 0
   #writtenBytes = 0
   #nextCheckAtBytes = Infinity
   #waitingCount = 0
@@ -152,14 +152,14 @@ export class DiskSpace implements DiskCapacity {
 
   spareBytes(use: CapacityUse): number {
     if (this.state === 'exhausted') return -1
-    return this.#usableBytes - this.#keptBytes(use)
+    return this.#usableBytes - this.#requiredFreeBytes(use)
   }
 
   onStateChange(listener: () => void): void {
     this.#listeners.push(listener)
   }
 
-  #keptBytes(use: CapacityUse): number {
+  #requiredFreeBytes(use: CapacityUse): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
     // Compaction must not be what fills a disk. Once the disk is full, compaction may be the only
     // way to free space.
@@ -168,7 +168,7 @@ export class DiskSpace implements DiskCapacity {
   }
 
   get #usableBytes(): number {
-    return (this.#size?.usableBytes ?? Infinity) - (this.#queuedBytes - this.#seenBytes)
+    return (this.#size?.usableBytes ?? Infinity) - (this.#queuedBytes - this.#measuredBytes)
   }
 
   /**
@@ -221,7 +221,7 @@ export class DiskSpace implements DiskCapacity {
    * Retries a write that failed on a full disk until `attempt` returns true. Resolves to false on
    * shutdown.
    */
-  async untilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
+  async retryUntilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
     if (this.#isHalted) return false
     this.#waitingCount++
     this.#updateState()
@@ -230,7 +230,7 @@ export class DiskSpace implements DiskCapacity {
       // the freed space.
       if (this.#waitingCount === 1 && this.releaseBallast() && (await attempt())) return true
       while (!this.#isStopping) {
-        await this.#pause()
+        await this.#backoff()
         if (!this.#isHalted && (await attempt())) return true
       }
       return false
@@ -239,7 +239,7 @@ export class DiskSpace implements DiskCapacity {
     }
   }
 
-  async #pause(): Promise<void> {
+  async #backoff(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#stopWaiters.add(resolve)
     await Promise.race([promise, pause(this.#options.clock, retryEveryMs)])
@@ -256,7 +256,7 @@ export class DiskSpace implements DiskCapacity {
     this.#isChecking = false
     // Some network and FUSE file systems report a size of zero.
     this.#size = size === null || size.totalBytes === 0 ? null : size
-    this.#seenBytes = writtenBytes
+    this.#measuredBytes = writtenBytes
     const { reserveBytes, ballast } = this.#options
     const totalBytes = this.#size?.totalBytes ?? 0
     this.#reserveBytes = reserveBytes >= 0 ? reserveBytes : defaultReserveBytes(totalBytes)
@@ -271,18 +271,18 @@ export class DiskSpace implements DiskCapacity {
     if (isBelowFloor || this.#waitingCount > 0) this.releaseBallast()
     else ballast?.restore()
     this.#updateState()
-    if (this.state === 'hasRoom') this.#events.checked(this.#facts())
+    if (this.state === 'hasRoom') this.#events.onSpaceChecked(this.#facts())
   }
 
   #updateState(): void {
-    const state = this.#stateNow()
+    const state = this.#computeState()
     if (state === this.state) return
     this.state = state
     this.#events.stateChanged(state, this.#facts())
     for (const listener of this.#listeners) listener()
   }
 
-  #stateNow(): DiskState {
+  #computeState(): DiskState {
     const usableBytes = this.#usableBytes
     const floorBytes = this.#floorBytes * (this.state === 'exhausted' ? 5 / 4 : 1)
     if (this.#waitingCount > 0 || usableBytes < floorBytes) return 'exhausted'

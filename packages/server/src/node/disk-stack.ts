@@ -35,13 +35,17 @@ export interface DiskStack {
 }
 
 /** Wraps a node's disk and quorum store in the layers that queue and monitor their I/O. */
-export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: Ports): DiskStack {
-  const options = { ...ports, nodeId: given.config.nodeId }
+export function stackDisk(
+  nodeOptions: ClusterNodeOptions,
+  settings: Settings,
+  ports: Ports,
+): DiskStack {
+  const options = { ...ports, nodeId: nodeOptions.config.nodeId }
   let watch: DiskWatch | null = null
   const space: DiskSpace = new DiskSpace({
     ...options,
     reserveBytes: settings.number('disk.reserve.bytes'),
-    ballast: given.ballast,
+    ballast: nodeOptions.ballast,
     volume: () => serving.volume(),
   })
   const hungDisk = new HungDiskDetector({
@@ -50,12 +54,12 @@ export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: 
     isOutOfSpace: () => space.state === 'exhausted',
   })
   const serving = servingDiskOf(
-    given.disk,
+    nodeOptions.disk,
     disk =>
       new WriteBehindDisk({
         disk: new RetryingDisk(disk, space),
-        root: given.config.logDirectory,
-        openFileCountMax: given.openFileCountMax,
+        root: nodeOptions.config.logDirectory,
+        openFileCountMax: nodeOptions.openFileCountMax,
         failed: ports.failed,
         watch: (watch = new DiskWatch(options)),
         hungDisk,
@@ -71,7 +75,7 @@ export function stackDisk(given: ClusterNodeOptions, settings: Settings, ports: 
   const store: QuorumStore = {
     write: (write, done) => {
       const operation = hungDisk.begin('metadata write', 'the metadata log')
-      given.store.write(write, () => {
+      nodeOptions.store.write(write, () => {
         hungDisk.end(operation)
         done()
       })

@@ -1,5 +1,5 @@
 import type { Clock, LogEvent, NodeId, EmitEvent, Threads } from '@trimaran/common'
-import { deathOf } from '../journal/node-events.ts'
+import { crashEvent } from '../journal/node-events.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
@@ -14,9 +14,9 @@ type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'> & {
  */
 export class FailStop {
   readonly #ports: Ports
-  readonly #haltParts: () => void
+  readonly #haltComponents: () => void
   /** Cancel functions of the pending timers. */
-  readonly #wakes = new Set<() => void>()
+  readonly #timers = new Set<() => void>()
   #isHalted = false
 
   /**
@@ -29,14 +29,14 @@ export class FailStop {
     wakeAt: (deadlineMs, wake) => {
       if (this.#isHalted) return () => {}
       const cancelWake = this.#ports.clock.wakeAt(deadlineMs, () => {
-        this.#wakes.delete(cancel)
+        this.#timers.delete(cancel)
         this.guard(wake)
       })
       const cancel = (): void => {
-        this.#wakes.delete(cancel)
+        this.#timers.delete(cancel)
         cancelWake()
       }
-      this.#wakes.add(cancel)
+      this.#timers.add(cancel)
       return cancel
     },
   }
@@ -48,9 +48,9 @@ export class FailStop {
 
   readonly emit: EmitEvent = event => (this.#isHalted ? '' : this.#ports.emit(event))
 
-  constructor(ports: Ports, haltParts: () => void) {
+  constructor(ports: Ports, haltComponents: () => void) {
     this.#ports = ports
-    this.#haltParts = haltParts
+    this.#haltComponents = haltComponents
   }
 
   get isHalted(): boolean {
@@ -82,14 +82,14 @@ export class FailStop {
   fail(error: unknown): void {
     if (this.#isHalted) return
     this.halt()
-    this.#ports.emit(deathOf(this.#ports.nodeId, error))
+    this.#ports.emit(crashEvent(this.#ports.nodeId, error))
     this.#ports.onFatal?.(error)
   }
 
   halt(): void {
     if (this.#isHalted) return
     this.#isHalted = true
-    this.#haltParts()
-    for (const cancel of this.#wakes) cancel()
+    this.#haltComponents()
+    for (const cancel of this.#timers) cancel()
   }
 }

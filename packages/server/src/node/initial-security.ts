@@ -7,7 +7,7 @@ import { isLockedDown } from '../recovery/recovery-lockdown.ts'
 interface RunningNode {
   readonly image: Image
   readonly controllerChannel: ControllerChannel
-  whenImage(fulfils: (image: Image) => boolean): Promise<void>
+  whenImage(predicate: (image: Image) => boolean): Promise<void>
 }
 
 /**

@@ -5,7 +5,7 @@
 import { writeThrough, WriteThroughFile } from '@trimaran/common'
 import type { AsyncDisk, Disk, DiskFile, ServingDisk } from '@trimaran/common'
 
-type Respelled<T> = {
+type WithLegacyNames<T> = {
   [K in keyof T as K extends `${infer Verb}Async` ? `${Verb}Later` : K]: T[K]
 }
 
@@ -21,17 +21,21 @@ type LooseDisk = LooseCalls & { open(...args: Parameters<Disk['open']>): LooseFi
 /** A disk that implements the interface of an earlier release. */
 export type FormerDisk =
   | LooseDisk
-  | (Respelled<LooseCalls> & { open(...args: Parameters<Disk['open']>): Respelled<LooseFile> })
+  | (WithLegacyNames<LooseCalls> & {
+      open(...args: Parameters<Disk['open']>): WithLegacyNames<LooseFile>
+    })
 
 /**
  * Returns the disk that a node serves from. A disk with asynchronous methods is wrapped by
  * `writeBehind`; any other is called directly.
  */
 export function servingDiskOf(
-  given: Disk | FormerDisk,
+  userDisk: Disk | FormerDisk,
   writeBehind: (disk: AsyncDisk) => ServingDisk,
 ): ServingDisk {
-  const loose = ('syncDirectoryAsync' in given ? given : withLegacyNames(given)) as LooseDisk
+  const loose = (
+    'syncDirectoryAsync' in userDisk ? userDisk : withLegacyNames(userDisk)
+  ) as LooseDisk
   const disk = withDefaults(loose)
   if ('openAsync' in disk) return writeBehind(disk as AsyncDisk)
   return {

@@ -157,7 +157,7 @@ export interface StatusSources {
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { config, raft, image, broker, waits } = sources
   const { epoch, leaderId, role, highWatermark, logStartOffset, logEndOffset, voters } = raft.status
-  const partitions = partitionParts(image, broker)
+  const partitions = partitionStatuses(image, broker)
   return {
     nodeId: config.nodeId,
     clusterId: config.clusterId,
@@ -180,7 +180,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
       logEndOffset,
       voters: voters.map(({ nodeId }) => nodeId),
     },
-    broker: broker === null ? null : brokerPart(broker),
+    broker: broker === null ? null : brokerStatus(broker),
     brokers: [...image.brokers.values()]
       .toSorted((a, b) => a.id - b.id)
       .map(({ id, epoch: brokerEpoch, fenced, inControlledShutdown, rack, endpoints }) => ({
@@ -224,25 +224,25 @@ function corruptionWarnings(
   )
 }
 
-function brokerPart(broker: Broker): NodeStatus['broker'] {
+function brokerStatus(broker: Broker): NodeStatus['broker'] {
   const { state, brokerEpoch, fenced, replication } = broker.status()
   return { state: stateNames[state], epoch: brokerEpoch, fenced, replication }
 }
 
-function partitionParts(image: Image, broker: Broker | null): readonly PartitionStatus[] {
+function partitionStatuses(image: Image, broker: Broker | null): readonly PartitionStatus[] {
   const hosted = new Map<string, HostedPartition>()
-  for (const one of broker?.partitions() ?? [])
-    hosted.set(partitionKey(one.topicId, one.partition), one)
-  const lacking = new Map<string, IncompleteReplica>()
-  for (const one of broker?.replicas.lacking() ?? [])
-    lacking.set(partitionKey(one.topicId, one.partition), one)
-  const parts: PartitionStatus[] = []
+  for (const each of broker?.partitions() ?? [])
+    hosted.set(partitionKey(each.topicId, each.partition), each)
+  const incomplete = new Map<string, IncompleteReplica>()
+  for (const each of broker?.replicas.lacking() ?? [])
+    incomplete.set(partitionKey(each.topicId, each.partition), each)
+  const statuses: PartitionStatus[] = []
   for (const topic of image.topicsById.values()) {
     for (const state of topic.partitions) {
       const key = partitionKey(topic.id, state.partition)
-      const local = withMissingRecords(localPart(hosted.get(key)), lacking.get(key))
+      const local = withMissingRecords(localReplicaStatus(hosted.get(key)), incomplete.get(key))
       const electionBlocker = broker?.replicas.electionBlocker(topic.id, state.partition)
-      parts.push({
+      statuses.push({
         topic: topic.name,
         topicId: topic.id,
         partition: state.partition,
@@ -258,17 +258,17 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
       })
     }
   }
-  return parts.sort((a, b) => compare(a.topic, b.topic) || a.partition - b.partition)
+  return statuses.sort((a, b) => compare(a.topic, b.topic) || a.partition - b.partition)
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 function withMissingRecords(
   local: PartitionStatus['local'],
-  lack: IncompleteReplica | undefined,
+  incompleteReplica: IncompleteReplica | undefined,
 ): PartitionStatus['local'] {
-  if (lack === undefined) return local
-  const { logStartOffset, logEndOffset, sizeBytes, missingCount } = lack
+  if (incompleteReplica === undefined) return local
+  const { logStartOffset, logEndOffset, sizeBytes, missingCount } = incompleteReplica
   // A log that could not be opened is not hosted.
   const unopened = {
     role: 'offline',
@@ -280,7 +280,7 @@ function withMissingRecords(
   return { ...(local ?? unopened), logStartOffset, logEndOffset, sizeBytes, missingCount }
 }
 
-function localPart(hosted: HostedPartition | undefined): PartitionStatus['local'] {
+function localReplicaStatus(hosted: HostedPartition | undefined): PartitionStatus['local'] {
   if (hosted === undefined) return null
   return {
     role: hosted.role,
@@ -307,15 +307,15 @@ export function describeQuorum(
   const replicas = status.replicas.map(replica => {
     const timeOf = (monotonicMs: number): number =>
       replica.hasFetched ? toWallMs(monotonicMs) : -1
-    const place = replica.isVoter
+    const address = replica.isVoter
       ? status.voters.find(voter => voter.nodeId === replica.nodeId)
       : addressOf(replica.nodeId)
     return {
       isVoter: replica.isVoter,
       nodeId: replica.nodeId,
       directoryId: replica.directoryId ?? zeroUuid,
-      host: place?.host ?? '',
-      port: place?.port ?? 0,
+      host: address?.host ?? '',
+      port: address?.port ?? 0,
       logEndOffset: replica.hasFetched ? replica.endOffset : -1,
       lastFetchTimestampMs: timeOf(replica.lastFetchMs),
       lastCaughtUpTimestampMs: timeOf(replica.lastCaughtUpMs),
@@ -324,19 +324,21 @@ export function describeQuorum(
   })
   const voters = replicas.filter(({ isVoter }) => isVoter)
   // A voter that lost its disk remains a voter until it is removed. Its replacement is an observer.
-  const unheard = status.voters.filter(({ nodeId }) => !voters.some(each => each.nodeId === nodeId))
+  const votersWithoutFetch = status.voters.filter(
+    ({ nodeId }) => !voters.some(each => each.nodeId === nodeId),
+  )
   return {
     errorCode: errorCodes.NONE,
     errorMessage: null,
     leaderId: status.leaderId ?? -1,
     leaderEpoch: status.epoch,
     highWatermark: status.highWatermark,
-    voters: [...voters, ...unheard.map(toUnheard)],
+    voters: [...voters, ...votersWithoutFetch.map(toUnknownReplica)],
     observers: replicas.filter(({ isVoter }) => !isVoter),
   }
 }
 
-const toUnheard = ({ nodeId, directoryId, host, port }: Voter): QuorumReplica => ({
+const toUnknownReplica = ({ nodeId, directoryId, host, port }: Voter): QuorumReplica => ({
   nodeId,
   directoryId: directoryId ?? zeroUuid,
   host,

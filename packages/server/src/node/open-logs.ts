@@ -40,7 +40,7 @@ export function openLogs(
     ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
     indexBytesMax: indexBytesMax ?? memory.indexBytes,
     tailBytesMax: memory.tailBytes,
-    ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
+    ...(birthsPerTurn !== undefined && { newLogsPerIteration: birthsPerTurn }),
     ...(openFileCountMax !== undefined && { openFileCountMax }),
   })
 }

@@ -14,11 +14,11 @@ import { QuorumLease } from './quorum-lease.ts'
  */
 const probeTimeoutMs = 30_000
 
-const replaces = (timeoutKey: string, settings: Settings): boolean =>
+const detectorReplacesTimeout = (timeoutKey: string, settings: Settings): boolean =>
   settings.boolean('silence.detection.enable') && !settings.isGiven(timeoutKey)
 
 export const fencesUnresponsive = (settings: Settings): boolean =>
-  replaces('broker.session.timeout.ms', settings)
+  detectorReplacesTimeout('broker.session.timeout.ms', settings)
 
 interface Node {
   readonly raft: RaftDriver
@@ -44,15 +44,18 @@ export class PeerMonitor {
   readonly #ports: Ports
   readonly #node: Node
   readonly #rpc: PeerRpc
-  readonly #deposes: boolean
-  readonly #fences: boolean
+  readonly #triggersElections: boolean
+  readonly #fencesBrokers: boolean
   #watched: ReadonlySet<NodeId> = new Set()
   #checkedMs = -Infinity
 
   constructor(options: ClusterNodeOptions, ports: Ports, node: Node, rpc: PeerRpc) {
     const settings = new Settings(options.config.properties)
-    this.#deposes = replaces('controller.quorum.fetch.timeout.ms', settings)
-    this.#fences = fencesUnresponsive(settings)
+    this.#triggersElections = detectorReplacesTimeout(
+      'controller.quorum.fetch.timeout.ms',
+      settings,
+    )
+    this.#fencesBrokers = fencesUnresponsive(settings)
     this.#options = options
     this.#ports = ports
     this.#node = node
@@ -62,19 +65,19 @@ export class PeerMonitor {
       nodeId: options.config.nodeId,
       node,
       // The controller's settings apply, and the next controller may be configured like this node.
-      isFastFencingEnabled: () => this.#fences || node.broker?.controllerFencesFast === true,
+      isFastFencingEnabled: () => this.#fencesBrokers || node.broker?.controllerFencesFast === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
   }
 
-  heard(nodeId: NodeId): void {
-    this.lease.peerHeard(nodeId)
-    if (!this.#deposes && !this.#fences) return
+  onPeerActivity(nodeId: NodeId): void {
+    this.lease.peerActive(nodeId)
+    if (!this.#triggersElections && !this.#fencesBrokers) return
     if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#notifyController()
     else if (this.#detector.deadlineMs === Infinity) this.#check()
   }
 
-  gone(nodeId: NodeId, isRefused: boolean): void {
+  onPeerDisconnected(nodeId: NodeId, isRefused: boolean): void {
     if (isRefused) this.lease.peerStopped(nodeId)
     this.#detector.gone(nodeId)
   }
@@ -93,7 +96,7 @@ export class PeerMonitor {
     for (const nodeId of suspected) {
       const patienceMs = detector.suspects.get(nodeId)?.patienceMs
       logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs })
-      if (this.#deposes) this.#node.raft.peerUnresponsive(nodeId)
+      if (this.#triggersElections) this.#node.raft.peerUnresponsive(nodeId)
     }
     if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#notifyController()
   }
@@ -136,6 +139,6 @@ export class PeerMonitor {
   }
 
   #notifyController(): void {
-    if (this.#fences) this.#node.controller?.peersUnresponsive(this.#detector.suspects)
+    if (this.#fencesBrokers) this.#node.controller?.peersUnresponsive(this.#detector.suspects)
   }
 }

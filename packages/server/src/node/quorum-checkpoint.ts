@@ -21,17 +21,19 @@ const pathOf = ({ logDirectory }: CheckpointLocation): string =>
 /** Returns null if the checkpoint is missing or invalid. */
 export function readQuorumCheckpoint(
   disk: DiskCalls,
-  place: CheckpointLocation,
+  location: CheckpointLocation,
 ): QuorumCheckpoint | null {
-  if (!disk.exists(pathOf(place))) return null
+  if (!disk.exists(pathOf(location))) return null
   try {
-    const text = Buffer.from(disk.readFile(pathOf(place))).toString()
+    const text = Buffer.from(disk.readFile(pathOf(location))).toString()
     const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
     const isValid =
       typeof history === 'string' &&
       Number.isSafeInteger(epoch) &&
       Number.isSafeInteger(committedOffset)
-    return isValid && directoryId === place.directoryId ? { history, epoch, committedOffset } : null
+    return isValid && directoryId === location.directoryId
+      ? { history, epoch, committedOffset }
+      : null
   } catch (error) {
     if (error instanceof SyntaxError) return null
     throw error
@@ -46,13 +48,13 @@ export function readQuorumCheckpoint(
 export function verifiedCheckpoint(
   { vote, entries, snapshot }: DurableState,
   disk: DiskCalls,
-  place: CheckpointLocation,
+  location: CheckpointLocation,
 ): QuorumCheckpoint | null {
-  const recorded = readQuorumCheckpoint(disk, place)
+  const recorded = readQuorumCheckpoint(disk, location)
   if (recorded === null) {
     // A format 1 directory has no checkpoint. Its partitions still show that the node has been in a
     // quorum.
-    const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, place)
+    const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, location)
     return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
   }
   const [stored, checkpointed] = [vote.history, recorded.history]
@@ -60,7 +62,7 @@ export function verifiedCheckpoint(
   if (continues(stored, checkpointed) || continues(checkpointed, stored)) return recorded
   throw new ClusterError(
     'WRONG_DIRECTORY',
-    `the partitions in ${place.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}; ` +
+    `the partitions in ${location.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}; ` +
       'set metadata.log.dir to the matching metadata directory, or to an empty one',
   )
 }
@@ -76,40 +78,41 @@ const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointLocation): b
  */
 export class QuorumCheckpointWriter {
   readonly #disk: ServingDisk
-  readonly #place: CheckpointLocation
+  readonly #location: CheckpointLocation
   readonly #clock: Clock
   #latest: QuorumCheckpoint | null = null
   #written: QuorumCheckpoint | null = null
-  #cancelPause: (() => void) | null = null
+  #cancelThrottle: (() => void) | null = null
   #isClosed = false
 
-  constructor(disk: ServingDisk, place: CheckpointLocation, clock: Clock) {
+  constructor(disk: ServingDisk, location: CheckpointLocation, clock: Clock) {
     this.#disk = disk
-    this.#place = place
+    this.#location = location
     this.#clock = clock
   }
 
   update(checkpoint: QuorumCheckpoint | null): void {
     if (checkpoint === null || this.#isClosed) return
     this.#latest = checkpoint
-    if (this.#cancelPause === null || checkpoint.history !== this.#written?.history) this.#write()
+    if (this.#cancelThrottle === null || checkpoint.history !== this.#written?.history)
+      this.#write()
   }
 
   close(): void {
     this.#write()
-    this.#cancelPause?.()
+    this.#cancelThrottle?.()
     this.#isClosed = true
   }
 
   #write(): void {
-    this.#cancelPause?.()
-    this.#cancelPause = null
+    this.#cancelThrottle?.()
+    this.#cancelThrottle = null
     if (this.#latest === this.#written) return
-    const { directoryId } = this.#place
+    const { directoryId } = this.#location
     this.#written = this.#latest
     const text = `${JSON.stringify({ version: 0, directoryId, ...this.#latest })}\n`
-    this.#disk.replaceFile(pathOf(this.#place), Buffer.from(text))
+    this.#disk.replaceFile(pathOf(this.#location), Buffer.from(text))
     const untilMs = this.#clock.monotonicMs() + writeIntervalMinMs
-    this.#cancelPause = this.#clock.wakeAt(untilMs, () => this.#write())
+    this.#cancelThrottle = this.#clock.wakeAt(untilMs, () => this.#write())
   }
 }

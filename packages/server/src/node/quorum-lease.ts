@@ -103,7 +103,7 @@ export class QuorumLease implements LeaderLease {
     this.#stopped.add(nodeId)
   }
 
-  peerHeard(nodeId: NodeId): void {
+  peerActive(nodeId: NodeId): void {
     this.#stopped.delete(nodeId)
   }
 

@@ -8,7 +8,7 @@ const startupGraceMs = 6_000
 /** A quorum problem that needs an operator. */
 interface QuorumProblem {
   readonly level: 'warn' | 'error'
-  readonly phrase: string
+  readonly message: string
   /** The problem and how to fix it. */
   readonly text: string
 }
@@ -23,7 +23,7 @@ export class QuorumWatch {
   readonly #status: () => RaftStatus
   #logged = new Set<string>()
   #isInGracePeriod = true
-  #otherCluster: NodeId | null = null
+  #mismatchedPeer: NodeId | null = null
 
   constructor(
     config: NodeConfig,
@@ -48,15 +48,15 @@ export class QuorumWatch {
     })
   }
 
-  sawOtherCluster(nodeId: NodeId): void {
-    this.#otherCluster = nodeId
+  recordClusterIdMismatch(nodeId: NodeId): void {
+    this.#mismatchedPeer = nodeId
   }
 
   /** Logs each problem once, and again if it recurs. */
   log(): void {
     const problems = this.#problems(this.#status())
-    for (const { level, phrase, text } of problems) {
-      if (!this.#logged.has(text)) this.#logEvent(level, phrase, { reason: text })
+    for (const { level, message, text } of problems) {
+      if (!this.#logged.has(text)) this.#logEvent(level, message, { reason: text })
     }
     this.#logged = new Set(problems.map(({ text }) => text))
   }
@@ -66,18 +66,18 @@ export class QuorumWatch {
     const { withdrawalReason, history, strangers } = status
     if (withdrawalReason !== null) {
       const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(withdrawalReason, history)}`
-      return [{ level: 'error', phrase: 'node withdrew from the quorum', text }]
+      return [{ level: 'error', message: 'node withdrew from the quorum', text }]
     }
     const conflicts = [...strangers].map(([peer, theirs]): QuorumProblem => ({
       level: 'error',
-      phrase: 'conflicting quorum detected',
+      message: 'conflicting quorum detected',
       text:
         `Node ${peer} is in a quorum that was bootstrapped separately from node ${nodeId}'s (history ${theirs}, not ${history}). ` +
         "The two quorums do not communicate. Choose the one to keep, and restart the other's nodes with empty data directories.",
     }))
     const waiting = this.#isInGracePeriod ? null : this.#waitingText(status)
     if (waiting === null) return conflicts
-    return [...conflicts, { level: 'warn', phrase: 'no quorum', text: waiting }]
+    return [...conflicts, { level: 'warn', message: 'no quorum', text: waiting }]
   }
 
   /**
@@ -95,9 +95,9 @@ export class QuorumWatch {
     const { nodeId, roles } = this.#config
     const ids = voters.map(voter => voter.nodeId).join(', ')
     if (isBootstrapping) {
-      return this.#otherCluster === null
+      return this.#mismatchedPeer === null
         ? `Node ${nodeId} is new and is waiting for a majority of the voters ${ids}.`
-        : `Node ${nodeId} is new and will not bootstrap a quorum while voter ${this.#otherCluster} has a different cluster ID. ` +
+        : `Node ${nodeId} is new and will not bootstrap a quorum while voter ${this.#mismatchedPeer} has a different cluster ID. ` +
             "To join that cluster, set cluster.id or CLUSTER_ID to its ID and empty this node's data directory."
     }
     if (isVoter)

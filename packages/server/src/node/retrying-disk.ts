@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
 import type { DiskSpace } from './disk-space.ts'
 
-type Space = Pick<DiskSpace, 'written' | 'releaseBallast' | 'untilWritten'>
+type Space = Pick<DiskSpace, 'written' | 'releaseBallast' | 'retryUntilWritten'>
 
 const isDiskFull = (error: unknown): boolean =>
   error instanceof ClusterError && error.code === 'DISK_FULL'
@@ -25,46 +25,46 @@ export class RetryingDisk implements AsyncDisk {
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
-    const file = now(this.#space, () => this.#disk.open(path, options))
+    const file = retrySync(this.#space, () => this.#disk.open(path, options))
     return new RetryingFile(file, this.#space)
   }
 
   async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
-    const file = await later(this.#space, () => this.#disk.openAsync(path, options))
+    const file = await retryAsync(this.#space, () => this.#disk.openAsync(path, options))
     return new RetryingFile(file, this.#space)
   }
 
   makeDirectory(directory: string): void {
-    now(this.#space, () => this.#disk.makeDirectory(directory))
+    retrySync(this.#space, () => this.#disk.makeDirectory(directory))
   }
 
   makeDirectoryAsync(directory: string): Promise<void> {
-    return later(this.#space, () => this.#disk.makeDirectoryAsync(directory))
+    return retryAsync(this.#space, () => this.#disk.makeDirectoryAsync(directory))
   }
 
   rename(from: string, to: string): void {
-    now(this.#space, () => this.#disk.rename(from, to))
+    retrySync(this.#space, () => this.#disk.rename(from, to))
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return later(this.#space, () => this.#disk.renameAsync(from, to))
+    return retryAsync(this.#space, () => this.#disk.renameAsync(from, to))
   }
 
   removeFile(path: string): void {
-    now(this.#space, () => this.#disk.removeFile(path))
+    retrySync(this.#space, () => this.#disk.removeFile(path))
   }
 
   removeFileAsync(path: string): Promise<void> {
-    return later(this.#space, () => this.#disk.removeFileAsync(path))
+    return retryAsync(this.#space, () => this.#disk.removeFileAsync(path))
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    now(this.#space, () => this.#disk.writeFileAtomic(path, content))
+    retrySync(this.#space, () => this.#disk.writeFileAtomic(path, content))
   }
 
   /** Each attempt rewrites and syncs the entire file. */
   writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    return later(this.#space, () => this.#disk.writeFileAtomicAsync(path, content))
+    return retryAsync(this.#space, () => this.#disk.writeFileAtomicAsync(path, content))
   }
 
   removeDirectory(directory: string): Promise<void> {
@@ -136,7 +136,7 @@ class RetryingFile implements AsyncFile {
   append(parts: readonly Uint8Array[]): void {
     const file = this.#file
     const { sizeBytes } = file
-    now(this.#space, () => {
+    retrySync(this.#space, () => {
       if (file.sizeBytes > sizeBytes) file.truncate(sizeBytes)
       file.append(parts)
     })
@@ -151,10 +151,10 @@ class RetryingFile implements AsyncFile {
     } catch (error) {
       if (!isDiskFull(error)) throw error
       await this.truncateAsync(sizeBytes)
-      await repeat(this.#space, error, () =>
-        file.appendAsync(parts).catch(async (again: unknown) => {
-          if (isDiskFull(again)) await this.truncateAsync(sizeBytes)
-          throw again
+      await retryWhenSpaceAvailable(this.#space, error, () =>
+        file.appendAsync(parts).catch(async (retryError: unknown) => {
+          if (isDiskFull(retryError)) await this.truncateAsync(sizeBytes)
+          throw retryError
         }),
       )
     }
@@ -162,11 +162,11 @@ class RetryingFile implements AsyncFile {
   }
 
   truncate(sizeBytes: number): void {
-    now(this.#space, () => this.#file.truncate(sizeBytes))
+    retrySync(this.#space, () => this.#file.truncate(sizeBytes))
   }
 
   truncateAsync(sizeBytes: number): Promise<void> {
-    return later(this.#space, () => this.#file.truncateAsync(sizeBytes))
+    return retryAsync(this.#space, () => this.#file.truncateAsync(sizeBytes))
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
@@ -190,7 +190,7 @@ class RetryingFile implements AsyncFile {
   }
 }
 
-function now<T>(space: Space, change: () => T): T {
+function retrySync<T>(space: Space, change: () => T): T {
   for (;;) {
     try {
       return change()
@@ -200,16 +200,20 @@ function now<T>(space: Space, change: () => T): T {
   }
 }
 
-function later<T>(space: Space, change: () => Promise<T>): Promise<T> {
+function retryAsync<T>(space: Space, change: () => Promise<T>): Promise<T> {
   return change().catch((error: unknown) => {
     if (!isDiskFull(error)) throw error
-    return repeat(space, error, change)
+    return retryWhenSpaceAvailable(space, error, change)
   })
 }
 
-async function repeat<T>(space: Space, failure: unknown, change: () => Promise<T>): Promise<T> {
+async function retryWhenSpaceAvailable<T>(
+  space: Space,
+  failure: unknown,
+  change: () => Promise<T>,
+): Promise<T> {
   let result: T | undefined
-  const isWritten = await space.untilWritten(async () => {
+  const isWritten = await space.retryUntilWritten(async () => {
     try {
       result = await change()
       return true

@@ -14,7 +14,7 @@ const holdMaxMs = 2_000
  */
 export class StartGate {
   readonly #clock: Clock
-  readonly #held = new Set<{ readonly pass: () => void; readonly refuse: () => void }>()
+  readonly #held = new Set<{ readonly release: () => void; readonly reject: () => void }>()
   #isOpen = false
 
   constructor(clock: Clock) {
@@ -33,26 +33,26 @@ export class StartGate {
         this.#held.delete(request)
       }
       const request = {
-        pass: () => {
+        release: () => {
           end()
           resolve(handle())
         },
-        refuse: () => {
+        reject: () => {
           end()
           reject(new CloseConnection('the broker has not loaded the metadata yet'))
         },
       }
-      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, request.refuse)
+      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, request.reject)
       this.#held.add(request)
     })
   }
 
   open(): void {
     this.#isOpen = true
-    for (const { pass } of this.#held) pass()
+    for (const { release } of this.#held) release()
   }
 
   rejectAll(): void {
-    for (const { refuse } of this.#held) refuse()
+    for (const { reject } of this.#held) reject()
   }
 }

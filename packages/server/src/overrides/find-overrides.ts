@@ -31,10 +31,12 @@ export interface OverrideSources {
 }
 
 export const findOverrides = (sources: OverrideSources): Override[] => [
-  ...[...sources.properties].flatMap(([key, text]) => byPrecedence(sources, key, text) ?? []),
-  ...byController(sources),
-  ...internalTopics.flatMap(([prefix, name]) => byInternalTopic(sources, prefix, name)),
-  ...byStoredSecurity(sources),
+  ...[...sources.properties].flatMap(
+    ([key, text]) => overriddenByPrecedence(sources, key, text) ?? [],
+  ),
+  ...overriddenByController(sources),
+  ...internalTopics.flatMap(([prefix, name]) => overriddenByInternalTopic(sources, prefix, name)),
+  ...overriddenByStoredSecurity(sources),
 ]
 
 /** True if the cluster can lose acknowledged records that the configured value would protect. */
@@ -43,7 +45,7 @@ export function weakensDurability({ key, configured, effective }: Override): boo
   return key === 'unclean.leader.election.enable' && effective === 'true'
 }
 
-function normalized(key: string, text: string): string {
+function normalizeValue(key: string, text: string): string {
   const def = settingDef(key)
   return def === undefined ? text : configText(def, text)
 }
@@ -52,22 +54,22 @@ function normalized(key: string, text: string): string {
  * Returns the value for display. A key without a definition may hold a secret, so its value is
  * hidden.
  */
-const shown = (key: string, text: string): string =>
-  settingDef(key)?.sensitive === false ? normalized(key, text) : '[hidden]'
+const displayValue = (key: string, text: string): string =>
+  settingDef(key)?.sensitive === false ? normalizeValue(key, text) : '[hidden]'
 
 /** The broker defaults of these topic settings have one key for each unit of time. */
-const withUnits = ['retention.ms', 'segment.ms', 'segment.jitter.ms'].flatMap(
+const multiUnitConfigs = ['retention.ms', 'segment.ms', 'segment.jitter.ms'].flatMap(
   name => topicConfigs.get(name) ?? [],
 )
 
-function byPrecedence(
+function overriddenByPrecedence(
   { image, properties, nodeId }: OverrideSources,
   key: string,
   text: string,
 ): Override | null {
   // Nodes read these keys only from their static configuration.
   if (ownConfigs.has(key) || isStaticAccessKey(key)) return null
-  const def = withUnits.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
+  const def = multiUnitConfigs.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
   const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)
   const [winner] = synonymsOf(def?.brokerSynonyms ?? [key], layers)
@@ -76,14 +78,14 @@ function byPrecedence(
   const own = [{ source, values: new Map([[key, text]]) }]
   const isSame =
     def === undefined
-      ? value === text || normalized(key, value) === normalized(key, text)
+      ? value === text || normalizeValue(key, value) === normalizeValue(key, text)
       : Number(topicDefaultText(def, layers)) === Number(topicDefaultText(def, own))
   if (isSame) return null
-  const configured = shown(key, text)
+  const configured = displayValue(key, text)
   const values = {
     key,
     configured,
-    effective: `${name === key ? '' : `${name}=`}${shown(name, value)}`,
+    effective: `${name === key ? '' : `${name}=`}${displayValue(name, value)}`,
   }
   if (source === configSources.STATIC_BROKER_CONFIG)
     return { ...values, source: 'the same configuration', remedy: `remove ${name} or ${key}` }
@@ -98,13 +100,13 @@ function byPrecedence(
   }
 }
 
-function byController({ image, properties, controller }: OverrideSources): Override[] {
+function overriddenByController({ image, properties, controller }: OverrideSources): Override[] {
   const stored = image.configs.get(configKey('broker', ''))
   if (controller === null) return []
   return controller.settings.flatMap(({ key, value }) => {
     const text = properties.get(key)
     if (text === undefined || !controllerKeys.includes(key) || stored?.has(key) === true) return []
-    const [configured, effective] = [shown(key, text), shown(key, value)]
+    const [configured, effective] = [displayValue(key, text), displayValue(key, value)]
     if (configured === effective) return []
     const source = `the active controller, node ${controller.nodeId}`
     const remedy = `set ${key}=${configured} on every controller and restart them`
@@ -119,7 +121,7 @@ const internalTopics = [
   ['share.coordinator.state.topic', '__share_group_state'],
 ] as const
 
-function byInternalTopic(
+function overriddenByInternalTopic(
   { image, properties }: OverrideSources,
   prefix: string,
   name: string,
@@ -135,7 +137,7 @@ function byInternalTopic(
     const text = properties.get(key)
     if (text === undefined || actual === undefined || settingDef(key) === undefined) return []
     if (Number(text) === Number(actual)) return []
-    const configured = shown(key, text)
+    const configured = displayValue(key, text)
     const source = `the existing topic ${name}`
     return [{ key, configured, effective: String(actual), source, remedy: remedyFor(configured) }]
   }
@@ -180,7 +182,7 @@ const aclKey = (acl: Acl): string =>
 /**
  * Reports only counts, because the permission to describe configs does not cover users and ACLs.
  */
-function byStoredSecurity({ image, initialSecurity }: OverrideSources): Override[] {
+function overriddenByStoredSecurity({ image, initialSecurity }: OverrideSources): Override[] {
   const { credentials = [], acls = [] } = initialSecurity ?? {}
   const overrides: Override[] = []
   const report = (key: string, total: number, missing: number, command: string): void => {

@@ -9,7 +9,7 @@ import {
   type Replica,
   replicasWait,
   replicasWhere,
-  stillWhere,
+  filterReplicas,
   type Wait,
   waitText,
 } from './waits.ts'
@@ -25,7 +25,7 @@ export interface ReadinessOptions {
    * Once in sync, the broker requests leadership of the partitions for which it is the preferred
    * leader.
    */
-  readonly takesLeadershipBack: boolean
+  readonly reclaimsLeadership: boolean
 }
 
 /** The check interval is a tenth of the time since startup, within these bounds. */
@@ -56,9 +56,9 @@ export class Readiness {
   readonly #startedMs: number
   #waits: readonly Wait[] = [{ what: 'a leader of the quorum' }]
   #reportedMs: number
-  #admittedMs: number | null = null
-  #behind: readonly Replica[] = []
-  #behindCountMax = 0
+  #unfencedMs: number | null = null
+  #outOfSync: readonly Replica[] = []
+  #outOfSyncCountMax = 0
   #hasRequestedLeadership = false
   #isStopped = false
   #cancelCheck: () => void = () => {}
@@ -85,17 +85,17 @@ export class Readiness {
   #scheduleCheck(): void {
     const { clock } = this.#options
     const nowMs = clock.monotonicMs()
-    const pauseMs = Math.min(
+    const intervalMs = Math.min(
       Math.max((nowMs - this.#startedMs) / 10, checkIntervalMinMs),
       checkIntervalMaxMs,
     )
-    this.#cancelCheck = clock.wakeAt(nowMs + pauseMs, () => void this.#check())
+    this.#cancelCheck = clock.wakeAt(nowMs + intervalMs, () => void this.#check())
   }
 
   async #check(): Promise<void> {
     const { clock, logEvent } = this.#options
     try {
-      this.#waits = await this.#findWaits()
+      this.#waits = await this.#findUnmetConditions()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#waits = [{ what: 'an answer of the controller' }]
@@ -105,8 +105,8 @@ export class Readiness {
     const elapsedMs = Math.round(nowMs - this.#startedMs)
     if (this.#waits.length === 0) return logEvent('info', 'node is ready', { elapsedMs })
     // During a long wait, log at most once every ten minutes.
-    const quietMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
-    if (nowMs - this.#reportedMs >= quietMs) {
+    const reportIntervalMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
+    if (nowMs - this.#reportedMs >= reportIntervalMs) {
       this.#reportedMs = nowMs
       const waitsFor = this.#waits.map(wait => waitText(wait))
       logEvent('info', 'node is not ready yet', { elapsedMs, waitsFor })
@@ -114,42 +114,44 @@ export class Readiness {
     this.#scheduleCheck()
   }
 
-  async #findWaits(): Promise<readonly Wait[]> {
+  async #findUnmetConditions(): Promise<readonly Wait[]> {
     const { node, nodeId } = this.#options
     const { broker } = node
-    const ofQuorum = quorumWait(node.raft.status, nodeId, node.controller !== null)
-    if (ofQuorum !== null) return [ofQuorum]
+    const quorumCondition = quorumWait(node.raft.status, nodeId, node.controller !== null)
+    if (quorumCondition !== null) return [quorumCondition]
     if (broker?.isAdmitted === false) return [{ what: 'the controller to unfence it' }]
-    const ofLinks = await this.#linksWait()
-    const waits = [ofLinks, broker && this.#replicasWait(broker)].filter(wait => wait !== null)
+    const linksCondition = await this.#linksWait()
+    const waits = [linksCondition, broker && this.#replicasWait(broker)].filter(
+      wait => wait !== null,
+    )
     if (waits.length > 0 || broker === null) return waits
-    await this.#takeLeadershipBack()
+    await this.#reclaimLeadership()
     return []
   }
 
   async #linksWait(): Promise<Wait | null> {
     const { node, nodeId, reach } = this.#options
     const { brokers } = node.image
-    const isMissed = (id: NodeId): boolean => id !== nodeId && !reach(id)
+    const isUnlinked = (id: NodeId): boolean => id !== nodeId && !reach(id)
     const live = [...brokers.values()].filter(isBrokerActive).map(({ id }) => id)
     const controllers = node.raft.status.voters
       .map(voter => voter.nodeId)
-      .filter(id => !brokers.has(id) && isMissed(id))
-    const missed = [...live.filter(isMissed), ...(await this.#liveAmong(controllers))]
-    if (missed.length === 0) return null
+      .filter(id => !brokers.has(id) && isUnlinked(id))
+    const unlinked = [...live.filter(isUnlinked), ...(await this.#filterLiveVoters(controllers))]
+    if (unlinked.length === 0) return null
     const reasons = new Map(node.unreachable.map(peer => [peer.nodeId, peer]))
-    const names = missed.map(id => {
+    const names = unlinked.map(id => {
       const peer = reasons.get(id)
       return peer === undefined ? `node ${id}` : `node ${id} at ${peer.address} (${peer.reason})`
     })
-    return { what: `links to ${count(missed.length, 'live node')}`, names }
+    return { what: `links to ${count(unlinked.length, 'live node')}`, names }
   }
 
   /**
    * The metadata does not show whether a controller-only voter is alive, so query the quorum
    * leader.
    */
-  async #liveAmong(voterIds: readonly NodeId[]): Promise<readonly NodeId[]> {
+  async #filterLiveVoters(voterIds: readonly NodeId[]): Promise<readonly NodeId[]> {
     if (voterIds.length === 0) return []
     const { controllerChannel } = this.#options.node
     const { voters } = await controllerChannel.request(
@@ -172,25 +174,25 @@ export class Readiness {
     const { node, nodeId, clock } = this.#options
     const { image } = node
     const nowMs = clock.monotonicMs()
-    this.#admittedMs ??= nowMs
-    const expectsElections = nowMs - this.#admittedMs < electionsMaxMs
-    const lags = (partition: PartitionImage): boolean =>
+    this.#unfencedMs ??= nowMs
+    const expectsElections = nowMs - this.#unfencedMs < electionsMaxMs
+    const isOutOfSync = (partition: PartitionImage): boolean =>
       isBehind(image, nodeId, partition, expectsElections)
-    const left = stillWhere(image, this.#behind, lags)
-    this.#behind = left.length > 0 ? left : replicasWhere(image, nodeId, lags)
-    if (this.#behind.length === 0) return null
-    this.#behindCountMax = Math.max(this.#behindCountMax, this.#behind.length)
+    const left = filterReplicas(image, this.#outOfSync, isOutOfSync)
+    this.#outOfSync = left.length > 0 ? left : replicasWhere(image, nodeId, isOutOfSync)
+    if (this.#outOfSync.length === 0) return null
+    this.#outOfSyncCountMax = Math.max(this.#outOfSyncCountMax, this.#outOfSync.length)
     let lag = 0
-    for (const { topicId, partition } of this.#behind)
+    for (const { topicId, partition } of this.#outOfSync)
       lag += replicas.partition(topicId, partition)?.lag ?? 0
     const isDiskFull = node.diskState !== 'hasRoom'
-    return replicasWait(this.#behind, { of: this.#behindCountMax, lag, isDiskFull })
+    return replicasWait(this.#outOfSync, { total: this.#outOfSyncCountMax, lag, isDiskFull })
   }
 
   /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
-  async #takeLeadershipBack(): Promise<void> {
-    const { node, nodeId, takesLeadershipBack } = this.#options
-    if (!takesLeadershipBack || this.#hasRequestedLeadership || node.diskState !== 'hasRoom') return
+  async #reclaimLeadership(): Promise<void> {
+    const { node, nodeId, reclaimsLeadership } = this.#options
+    if (!reclaimsLeadership || this.#hasRequestedLeadership || node.diskState !== 'hasRoom') return
     this.#hasRequestedLeadership = true
     const needsElection = ({ replicas, leader, isr }: PartitionImage): boolean =>
       replicas[0] === nodeId && leader !== nodeId && isr.includes(nodeId)

@@ -47,12 +47,12 @@ export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boo
 export function replicasWhere(
   image: Image,
   brokerId: BrokerId,
-  holds: (partition: PartitionImage) => boolean,
+  predicate: (partition: PartitionImage) => boolean,
 ): Replica[] {
   const found: Replica[] = []
   for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
     for (const each of partitions) {
-      if (each.replicas.includes(brokerId) && holds(each))
+      if (each.replicas.includes(brokerId) && predicate(each))
         found.push({ topicId, topic, partition: each.partition })
     }
   }
@@ -77,25 +77,25 @@ export function isBehind(
   return expectsElections && replicas.every(id => isBrokerActive(brokers.get(id)))
 }
 
-export const stillWhere = (
+export const filterReplicas = (
   image: Image,
   replicas: readonly Replica[],
-  holds: (partition: PartitionImage) => boolean,
+  predicate: (partition: PartitionImage) => boolean,
 ): Replica[] =>
   replicas.filter(({ topicId, partition }) => {
     const now = partitionOf(image, topicId, partition)
-    return now !== undefined && holds(now)
+    return now !== undefined && predicate(now)
   })
 
 export function replicasWait(
-  behind: readonly Replica[],
-  progress: { readonly of: number; readonly lag: number; readonly isDiskFull: boolean },
+  outOfSync: readonly Replica[],
+  progress: { readonly total: number; readonly lag: number; readonly isDiskFull: boolean },
 ): Wait {
-  const { of, lag, isDiskFull } = progress
+  const { total, lag, isDiskFull } = progress
   const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
-  const replicas = `${figure(behind.length)} of ${count(of, 'replica')} to get in sync${records}`
+  const replicas = `${figure(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
-    names: behind.slice(0, namesMax + 1).map(nameOf),
+    names: outOfSync.slice(0, namesMax + 1).map(nameOf),
   }
 }

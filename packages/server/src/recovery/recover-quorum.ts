@@ -61,7 +61,7 @@ export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableS
   }
 }
 
-export interface Adoption {
+export interface StoredPartitionOptions {
   readonly brokerId: BrokerId
   readonly stored: readonly StoredPartition[]
   /**
@@ -77,8 +77,8 @@ export interface Adoption {
  * Adds partitions that have a folder on the broker but whose metadata was lost. Each gets this
  * broker as its only replica. Their topic configs are unknown, so they are set to delete nothing.
  */
-export function withStoredPartitions(image: Image, adoption: Adoption): Image {
-  const { brokerId, stored, internalCounts } = adoption
+export function withStoredPartitions(image: Image, options: StoredPartitionOptions): Image {
+  const { brokerId, stored, internalCounts } = options
   const delta = new Delta(image)
   const deleted = new Set([...image.deletions.values()].map(({ topicId }) => topicId))
   for (const [topicId, folders] of Map.groupBy(stored, folder => folder.topicId)) {
@@ -114,7 +114,7 @@ export function withStoredPartitions(image: Image, adoption: Adoption): Image {
       })
     }
   }
-  const nextProducerId = Math.max(image.nextProducerId, adoption.nextProducerId)
+  const nextProducerId = Math.max(image.nextProducerId, options.nextProducerId)
   return { ...delta.apply(image.endOffset), nextProducerId }
 }
 

@@ -52,11 +52,11 @@ export function mayBeSecured(image: Image, properties: ReadonlyMap<string, strin
   if (image.acls.size + image.scramCredentials.size > 0) return true
   const hasSasl = [...properties.keys()].some(key => key.includes('sasl.'))
   if (hasSasl || authorizerSettingsOf(properties) !== null) return true
-  const areOfBroker =
+  const isBrokerConfig =
     properties.has('listeners') && properties.get('process.roles')?.trim() !== 'controller'
   // Such a cluster may still have nodes that cannot read ACLs.
   const predatesSecurity = image.formatVersion < securityFormatVersion && image.brokers.size > 0
-  return !areOfBroker && !predatesSecurity
+  return !isBrokerConfig && !predatesSecurity
 }
 
 /** Adds the lockdown ACLs, and keeps `initial.acls` from being applied again. */

@@ -13,7 +13,7 @@ import { systemClock } from '@trimaran/runtime/clock'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { systemRandom } from '@trimaran/runtime/random'
 import {
-  giveToOwnerOf,
+  copyOwnership,
   readStore,
   replaceStore,
   storedPartitions,
@@ -52,9 +52,11 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
   const { dataDirectory } = place
   const identity = storedIdentity(dataDirectory)
   if (identity === null) {
-    throw wrong(`${dataDirectory} is not the data directory of a node: it has no meta.properties`)
+    throw wrongDirectory(
+      `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
+    )
   }
-  const source = from === undefined ? place.metadataDirectory : storeIn(from, identity)
+  const source = from === undefined ? place.metadataDirectory : findStore(from, identity)
   const { durable, problem } = await readStore(source)
   const read = survivorOf(durable)
   const recorded = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
@@ -69,7 +71,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     !continues(history, own) &&
     !continues(own, history)
   ) {
-    throw wrong(
+    throw wrongDirectory(
       `the partitions in ${dataDirectory} belong to quorum history ${own}, but ${source} belongs to ${history}; recover on a node with the same history`,
     )
   }
@@ -82,7 +84,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
       : withStoredPartitions(read.image, {
           brokerId: identity.nodeId,
           stored,
-          internalCounts: internalCountsOf(new Settings(place.properties)),
+          internalCounts: internalTopicPartitionCounts(new Settings(place.properties)),
           // A safe upper bound, because no cluster allocates 1,000 IDs per second.
           nextProducerId: systemClock.wallMs(),
         })
@@ -142,27 +144,28 @@ export async function executeRecovery({
   const write = recoverQuorum(survivor, { voter: { nodeId, directoryId, host, port }, name })
   const previous = await replaceStore(place.metadataDirectory, write, name)
   await beginLineage(place.metadataDirectory, name)
-  giveToOwnerOf(join(place.dataDirectory, 'meta.properties'), place.metadataDirectory)
+  copyOwnership(join(place.dataDirectory, 'meta.properties'), place.metadataDirectory)
   return previous
 }
 
-function storeIn(from: string, own: DirectoryIdentity): string {
+function findStore(from: string, own: DirectoryIdentity): string {
   const theirs = storedIdentity(from)
   if (theirs !== null && theirs.clusterId !== own.clusterId) {
-    throw wrong(
+    throw wrongDirectory(
       `${from} belongs to cluster ${theirs.clusterId}, but this node belongs to ${own.clusterId}`,
     )
   }
   const store = [from, join(from, 'quorum')].find(path => existsSync(join(path, 'level')))
-  if (store === undefined) throw wrong(`${from} contains no metadata log`)
+  if (store === undefined) throw wrongDirectory(`${from} contains no metadata log`)
   return store
 }
 
-const internalCountsOf = (settings: Settings): ReadonlyMap<string, number> =>
+const internalTopicPartitionCounts = (settings: Settings): ReadonlyMap<string, number> =>
   new Map([
     [consumerOffsetsTopic, settings.number('offsets.topic.num.partitions')],
     [transactionStateTopic, settings.number('transaction.state.log.num.partitions')],
     [shareGroupStateTopic, settings.number('share.coordinator.state.topic.num.partitions')],
   ])
 
-const wrong = (message: string): ClusterError => new ClusterError('WRONG_DIRECTORY', message)
+const wrongDirectory = (message: string): ClusterError =>
+  new ClusterError('WRONG_DIRECTORY', message)

@@ -26,18 +26,18 @@ export type RecoveryResult = { readonly formerLog: string | null } | { readonly 
 const requestFile = 'recovery-request'
 const outcomeFile = 'recovery-outcome'
 const pollIntervalMs = 1_000
-const takenWithinMs = 4 * pollIntervalMs
+const acceptTimeoutMs = 4 * pollIntervalMs
 /** Generous, because the node closes all its logs first. */
-const doneWithinMs = 300_000
-const pauseMs = 50
+const completionTimeoutMs = 300_000
+const resultPollMs = 50
 
-async function put(path: string, value: Request | RecoveryResult): Promise<void> {
+async function writeAtomically(path: string, value: Request | RecoveryResult): Promise<void> {
   await writeFile(`${path}.tmp`, JSON.stringify(value))
   await rename(`${path}.tmp`, path)
 }
 
 /** Reads and removes the file. If two processes race, one gets null. */
-async function take<T>(path: string): Promise<T | null> {
+async function consumeFile<T>(path: string): Promise<T | null> {
   const taken = `${path}.${crypto.randomUUID()}`
   try {
     await rename(path, taken)
@@ -59,13 +59,13 @@ export async function requestRecovery(
 ): Promise<RecoveryResult | null> {
   const [request, response] = [join(directory, requestFile), join(directory, outcomeFile)]
   await rm(response, { force: true })
-  const untilMs = Date.now() + takenWithinMs
-  await put(request, { from, untilMs })
-  while (Date.now() < untilMs + doneWithinMs) {
-    const outcome = await take<RecoveryResult>(response)
+  const untilMs = Date.now() + acceptTimeoutMs
+  await writeAtomically(request, { from, untilMs })
+  while (Date.now() < untilMs + completionTimeoutMs) {
+    const outcome = await consumeFile<RecoveryResult>(response)
     if (outcome !== null) return outcome
-    if (Date.now() > untilMs && (await take(request)) !== null) return null
-    await sleep(pauseMs)
+    if (Date.now() > untilMs && (await consumeFile(request)) !== null) return null
+    await sleep(resultPollMs)
   }
   return { failure: 'it accepted the request but did not respond; see its log' }
 }
@@ -103,10 +103,10 @@ function lacksLeader(node: ClusterNode | null): boolean {
 }
 
 async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<void> {
-  const request = await take<Request>(join(config.metadataDirectory, requestFile))
+  const request = await consumeFile<Request>(join(config.metadataDirectory, requestFile))
   if (request === null || !(Date.now() <= request.untilMs)) return
   const response = (outcome: RecoveryResult): Promise<void> =>
-    put(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
+    writeAtomically(join(config.metadataDirectory, outcomeFile), outcome).catch((err: unknown) =>
       logEvent('warn', 'cannot write the result of the quorum recovery', { err }),
     )
   if (!config.roles.controller)

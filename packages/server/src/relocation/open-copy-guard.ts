@@ -47,7 +47,7 @@ export async function openCopyGuard(
         return false
       },
     )
-  let latest = await recordOf(start)
+  let latest = await buildLocationRecord(start)
   let writes = Promise.resolve()
   const guard = new CopyGuard(latest, await write(latest), record => {
     latest = record
@@ -58,21 +58,27 @@ export async function openCopyGuard(
   return { guard, flushed: () => writes }
 }
 
-async function recordOf(start: Start): Promise<LocationRecord> {
+async function buildLocationRecord(start: Start): Promise<LocationRecord> {
   const { config, durable, random, logEvent } = start
   const { nodeAdvertised: address, nodeListener: listener } = config
   const bound = `host ${hostname()}, listener ${authority(listener.host, listener.port)}`
   const location = `${authority(address.host, address.port)} (${bound})`
   const startId = randomUuid(random)
   if (durable.snapshot === null && durable.entries.length === 0)
-    return { address, location, state: 'empty', lineage: extend(null, startId, startId), peers: [] }
+    return {
+      address,
+      location,
+      state: 'empty',
+      lineage: extendLineage(null, startId, startId),
+      peers: [],
+    }
   let isReadable = true
   const previous = await readLocation(start.metadataDirectory).catch((err: unknown) => {
     logEvent('warn', 'node location unknown', { err })
     isReadable = false
     return null
   })
-  const lineage = extend(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
+  const lineage = extendLineage(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
@@ -86,7 +92,7 @@ async function recordOf(start: Start): Promise<LocationRecord> {
   return { address, location, state, lineage, peers }
 }
 
-const extend = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
+const extendLineage = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
   origin,
   startCount: (previous?.startCount ?? 0) + 1,
   startIds: [startId, ...(previous?.startIds ?? [])].slice(0, startIdsMax),

@@ -8,11 +8,11 @@ import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
 import { findCluster } from './first-start.ts'
 import { KnownPeers } from './known-peers.ts'
-import { memberStep, type Presence } from './roster.ts'
+import { memberStep, type MemberContext } from './roster.ts'
 
 const pollIntervalMs = 1_000
 /** A joining broker normally receives the metadata log well within this time. */
-const historyWithinMs = 20_000
+const joinTimeoutMs = 20_000
 /** Kafka's default replication factor for internal topics. */
 const internalReplicas = 3
 
@@ -28,7 +28,7 @@ export interface Discovery {
   /** Stored with the node's identity. */
   readonly role: DiscoveryRole | null
   /** Starts polling ZooKeeper, so that this broker can admit new ones. */
-  attend(): void
+  startPolling(): void
 }
 
 /**
@@ -57,7 +57,7 @@ export async function discoverCluster(
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
           guard: await openLinkGuard(config, logEvent),
-          loneId: knownId ?? config.nodeId,
+          standaloneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,
           logEvent,
@@ -74,7 +74,7 @@ export async function discoverCluster(
     .set('internal.topics.replicas.min', String(Math.min(brokerCount, internalReplicas)))
   return {
     role,
-    attend: () => {
+    startPolling: () => {
       const known = new KnownPeers(config.dataDirectory, found.clusterId)
       void maintainRoster(
         { ensemble, known, self: { ...self, ticket }, clusterId: found.clusterId },
@@ -96,7 +96,7 @@ export async function discoverCluster(
   }
 }
 
-interface Membership extends Pick<Presence, 'self' | 'clusterId'> {
+interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {
   /** Null if `zookeeper.connect` is no longer configured. */
   readonly ensemble: Ensemble | null
   readonly known: KnownPeers
@@ -111,23 +111,23 @@ async function maintainRoster(
   { host, logEvent }: DiscoveryPorts,
 ): Promise<never> {
   const knownPeers = await known.read()
-  let warnAtMs = performance.now() + historyWithinMs
+  let warnAtMs = performance.now() + joinTimeoutMs
   let reported = 'listed'
   for (;;) {
     const node = host()?.node ?? null
-    const hasHistory = node !== null && node.raft.history !== null && !node.raft.isWithdrawn
+    const hasMetadataLog = node !== null && node.raft.history !== null && !node.raft.isWithdrawn
     const brokers = [...(node?.image.brokers.values() ?? [])].map(broker => ({
       nodeId: broker.id,
       host: broker.nodeHost,
       port: broker.nodePort,
       isLive: !broker.fenced,
     }))
-    const presence = { self, clusterId, hasHistory, brokers }
-    const result = (await ensemble?.visit(roster => memberStep(roster, presence))) ?? null
+    const presence = { self, clusterId, hasMetadataLog, brokers }
+    const result = (await ensemble?.updateRoster(roster => memberStep(roster, presence))) ?? null
     const step = result !== null && 'step' in result ? result.step : null
     const state = step?.kind ?? 'absent'
-    if (state !== reported && result !== null && 'absence' in result) {
-      const { reason } = result.absence
+    if (state !== reported && result !== null && 'unavailable' in result) {
+      const { reason } = result.unavailable
       logEvent('info', 'zookeeper is unavailable, but only new brokers need it', { reason })
     } else if (state !== reported && step?.kind === 'otherCluster') {
       const reason = otherClusterText(step.clusterId, clusterId, ensemble?.path ?? '')
@@ -137,10 +137,10 @@ async function maintainRoster(
     const isCurrent = node?.raft.status.hasCaughtUp === true
     if (step?.kind === 'listed') host()?.suggestPeers(step.members)
     else if (!isCurrent) host()?.suggestPeers(knownPeers)
-    if (isCurrent) await known.keep(brokers)
+    if (isCurrent) await known.save(brokers)
     if (node?.raft.history === null && performance.now() > warnAtMs) {
       warnAtMs = Infinity
-      logEvent('warn', 'no quorum', { reason: isolatedText })
+      logEvent('warn', 'no quorum', { reason: isolatedBrokerMessage })
     }
     await sleep(pollIntervalMs)
   }
@@ -151,6 +151,6 @@ const otherClusterText = (theirs: string, own: string, path: string): string =>
   `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
   'To keep both, give each its own path in zookeeper.connect.'
 
-const isolatedText =
+const isolatedBrokerMessage =
   'This broker has joined a cluster but cannot reach any node that has its metadata. Brokers connect to each other at the ' +
   'advertised address of inter.broker.listener.name. If the nodes that had the metadata have lost their disks, restart all brokers with empty data directories.'

@@ -14,26 +14,26 @@ export interface Unavailability {
    * `absent`: there is no sign of a ZooKeeper. `expected`: it may be starting. `present`: it
    * responds with an error or unreadable data. `denied`: it requires authentication or TLS.
    */
-  readonly zookeeper: 'gone' | 'expected' | 'present' | 'denied'
+  readonly zookeeper: 'absent' | 'expected' | 'present' | 'denied'
 }
 
 /** Other brokers may depend on a running ZooKeeper, even if this broker cannot use it. */
 export const isRunning = (zookeeper: Unavailability['zookeeper']): boolean =>
   zookeeper === 'present' || zookeeper === 'denied'
 
-const stateAfter: Readonly<Record<FailureKind, Unavailability['zookeeper']>> = {
-  foreign: 'gone',
+const stateByFailure: Readonly<Record<FailureKind, Unavailability['zookeeper']>> = {
+  foreign: 'absent',
   unreachable: 'expected',
   closed: 'expected',
-  silent: 'expected',
+  timeout: 'expected',
   failed: 'present',
   denied: 'denied',
 }
 
-export type UpdateResult<T> = { readonly step: T } | { readonly absence: Unavailability }
+export type UpdateResult<T> = { readonly step: T } | { readonly unavailable: Unavailability }
 
 /** How long the first connection waits for DNS. Later ones use the cached addresses. */
-const lookUpWithinMs = 1_000
+const lookupTimeoutMs = 1_000
 const lookUpPollMs = 10
 
 /** The servers in `zookeeper.connect`, and this cluster's single znode. Nothing else is written. */
@@ -52,11 +52,11 @@ export class Ensemble {
    * Reads the roster and writes back the result of `decide`, until `decide` has nothing more to
    * write.
    */
-  async visit<T extends { readonly write?: Roster }>(
+  async updateRoster<T extends { readonly write?: Roster }>(
     decide: (roster: Roster) => T,
   ): Promise<UpdateResult<T>> {
     const session = this.#session ?? (await this.#connect())
-    if (!(session instanceof ZookeeperSession)) return { absence: session }
+    if (!(session instanceof ZookeeperSession)) return { unavailable: session }
     this.#session = session
     try {
       for (;;) {
@@ -64,7 +64,7 @@ export class Ensemble {
         const roster = decodeRoster(found?.data ?? '')
         if (roster === null) {
           const reason = `the znode ${this.path} cannot be read by this version of Trimaran`
-          return { absence: { reason, zookeeper: 'present' } }
+          return { unavailable: { reason, zookeeper: 'present' } }
         }
         const step = decide(roster)
         if (step.write === undefined) return { step }
@@ -74,22 +74,22 @@ export class Ensemble {
     } catch (error) {
       if (!(error instanceof ZookeeperFailure)) throw error
       this.#session = null
-      return { absence: { reason: error.message, zookeeper: stateAfter[error.kind] } }
+      return { unavailable: { reason: error.message, zookeeper: stateByFailure[error.kind] } }
     }
   }
 
   /** Returns how many Apache Kafka brokers are registered here; 0 if unknown. */
-  async countKafkasBrokers(): Promise<number> {
+  async countKafkaBrokers(): Promise<number> {
     const path = `${this.#address.chroot}/brokers/ids`
     return (await this.#session?.countChildren(path).catch(() => 0)) ?? 0
   }
 
   /** Returns true if any of the servers is a running ZooKeeper. */
   async isReachable(): Promise<boolean> {
-    const result = await this.visit(() => ({}))
+    const result = await this.updateRoster(() => ({}))
     this.#session?.close()
     this.#session = null
-    return 'step' in result || isRunning(result.absence.zookeeper)
+    return 'step' in result || isRunning(result.unavailable.zookeeper)
   }
 
   /** Connects to all servers concurrently, so that those that are down cause no delay. */
@@ -120,12 +120,12 @@ export class Ensemble {
     // A TLS port responds to plaintext with an alert, or closes the connection.
     if (first === null && isRejected && this.#address.usesTls === true)
       return { reason: `it is configured for TLS; ${reason}`, zookeeper: 'denied' }
-    return first ?? { reason, zookeeper: isExpected ? 'expected' : 'gone' }
+    return first ?? { reason, zookeeper: isExpected ? 'expected' : 'absent' }
   }
 
   async #lookUp(servers: readonly HostPort[]): Promise<void> {
     for (const { host } of servers) this.#names.refresh(host)
-    const untilMs = performance.now() + lookUpWithinMs
+    const untilMs = performance.now() + lookupTimeoutMs
     const isPending = (): boolean => servers.some(({ host }) => this.#names.isFirstPending(host))
     while (isPending() && performance.now() < untilMs) await sleep(lookUpPollMs)
   }

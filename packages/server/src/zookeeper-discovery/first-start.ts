@@ -19,7 +19,7 @@ const pollIntervalMs = 200
 /** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */
 const memberResponseMs = 3_000
 /** Members redial a missing broker every second. This timeout allows two attempts. */
-const dialledWithinMs = 2_000
+const peerDialTimeoutMs = 2_000
 const reportAfterMs = 5_000
 const reportEveryMs = 30_000
 
@@ -32,7 +32,7 @@ export interface FirstStart {
   /** Authenticates nodes that connect during discovery. */
   readonly guard?: LinkGuard | null
   /** The broker's ID if it starts alone. */
-  readonly loneId: NodeId
+  readonly standaloneId: NodeId
   /**
    * The cluster ID if this broker bootstraps the cluster. With `isClusterIdGiven`, it joins no
    * other cluster.
@@ -55,55 +55,59 @@ export function startsAlone(
 ): boolean {
   if (isRunning(zookeeper) || (multiBrokerHint !== null && isContainer)) return false
   const isAwaited = zookeeper === 'expected' || multiBrokerHint !== null
-  return waitedMs >= Math.max(dialledWithinMs, isAwaited ? timeoutMs : 0)
+  return waitedMs >= Math.max(peerDialTimeoutMs, isAwaited ? timeoutMs : 0)
 }
 
 /** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
 export async function findCluster(start: FirstStart): Promise<Admission> {
   const { discovery, ensemble, self, clusterId, logEvent } = start
-  const callers = await listenForPeers(start)
+  const peerListener = await listenForPeers(start)
   const startMs = performance.now()
   let reportAtMs = startMs + reportAfterMs
-  let quiet = { attendance: '', sinceMs: startMs }
-  let [hasSeenZookeeper, wasLate] = [false, false]
+  let lastChange = { fingerprint: '', sinceMs: startMs }
+  let [hasSeenZookeeper, wasZookeeperLate] = [false, false]
   try {
     for (;;) {
-      const result = await ensemble.visit(roster => {
+      const result = await ensemble.updateRoster(roster => {
         const [nowMs, present] = [performance.now(), fingerprint(roster)]
-        if (present !== quiet.attendance) quiet = { attendance: present, sinceMs: nowMs }
+        if (present !== lastChange.fingerprint)
+          lastChange = { fingerprint: present, sinceMs: nowMs }
         return newcomerStep(roster, {
           self,
           clusterId,
-          quietMs: nowMs - quiet.sinceMs,
+          unchangedMs: nowMs - lastChange.sinceMs,
           memberResponseMs,
           extendedWaitMs: Math.max(memberResponseMs, discovery.timeoutMs),
-          suspectsLoneBroker: wasLate && discovery.mayHaveStandalonePeer,
+          suspectsStandaloneBroker: wasZookeeperLate && discovery.mayHaveStandalonePeer,
         })
       })
       const step = 'step' in result ? result.step : null
-      if (step?.kind === 'start') return await admitted(step.admission, start)
-      if (step?.kind === 'refused') throw idInUse(start)
-      if (callers.admission !== null) return callers.admission
+      if (step?.kind === 'start') return await completeAdmission(step.admission, start)
+      if (step?.kind === 'rejected') throw idInUse(start)
+      if (peerListener.admission !== null) return peerListener.admission
       const waitedMs = performance.now() - startMs
-      hasSeenZookeeper ||= 'step' in result || isRunning(result.absence.zookeeper)
-      if ('absence' in result) {
-        quiet = { ...quiet, attendance: '' }
-        wasLate ||= waitedMs > dialledWithinMs
-        const zookeeper = hasSeenZookeeper ? 'present' : result.absence.zookeeper
-        if (startsAlone(discovery, { waitedMs, zookeeper })) return alone(result.absence, start)
+      hasSeenZookeeper ||= 'step' in result || isRunning(result.unavailable.zookeeper)
+      if ('unavailable' in result) {
+        lastChange = { ...lastChange, fingerprint: '' }
+        wasZookeeperLate ||= waitedMs > peerDialTimeoutMs
+        const zookeeper = hasSeenZookeeper ? 'present' : result.unavailable.zookeeper
+        if (startsAlone(discovery, { waitedMs, zookeeper }))
+          return startStandalone(result.unavailable, start)
       }
-      const isQuiet = performance.now() - quiet.sinceMs > reportAfterMs
-      const missing = step?.kind === 'wait' && isQuiet ? step.missing : []
-      if (performance.now() >= reportAtMs && ('absence' in result || missing.length > 0)) {
+      const isStalled = performance.now() - lastChange.sinceMs > reportAfterMs
+      const missing = step?.kind === 'wait' && isStalled ? step.missing : []
+      if (performance.now() >= reportAtMs && ('unavailable' in result || missing.length > 0)) {
         reportAtMs = performance.now() + reportEveryMs
         const reason =
-          'absence' in result ? absenceText(result.absence, start) : missingText(missing, start)
+          'unavailable' in result
+            ? unavailableText(result.unavailable, start)
+            : missingMembersText(missing, start)
         logEvent('warn', 'new broker is waiting to join a cluster', { reason })
       }
       await sleep(pollIntervalMs)
     }
   } finally {
-    callers.close()
+    peerListener.close()
   }
 }
 
@@ -116,18 +120,18 @@ async function listenForPeers(
 ): Promise<{ admission: Admission | null; close(): void }> {
   const { self, listen, logEvent } = start
   const transport = await GrpcTransport.load(start.guard)
-  const callers = { admission: null as Admission | null, close: () => transport.close() }
+  const peerListener = { admission: null as Admission | null, close: () => transport.close() }
   const onHello = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
-    const isMeant = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
+    const isForThisBroker = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
     if (
-      !isMeant ||
+      !isForThisBroker ||
       !isClusterId(clusterId) ||
       (start.isClusterIdGiven && clusterId !== start.clusterId)
     )
       return
-    if (callers.admission === null)
+    if (peerListener.admission === null)
       logEvent('info', 'cluster joined', { clusterId, brokerId: nodeId, dialledBy: caller })
-    callers.admission ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }
+    peerListener.admission ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }
   }
   await transport.listen(listen, {
     logEvent,
@@ -140,10 +144,10 @@ async function listenForPeers(
         stream.destroy()
       }),
   })
-  return callers
+  return peerListener
 }
 
-async function admitted(admission: Admission, start: FirstStart): Promise<Admission> {
+async function completeAdmission(admission: Admission, start: FirstStart): Promise<Admission> {
   const { role, clusterId, nodeId: brokerId } = admission
   const { discovery, ensemble, logEvent } = start
   if (start.isClusterIdGiven && clusterId !== start.clusterId) {
@@ -153,7 +157,7 @@ async function admitted(admission: Admission, start: FirstStart): Promise<Admiss
   }
   const phrase = role === 'founder' ? 'cluster bootstrapped' : 'cluster joined'
   logEvent('info', phrase, { clusterId, brokerId, zookeeper: discovery.connect })
-  const count = await ensemble.countKafkasBrokers()
+  const count = await ensemble.countKafkaBrokers()
   if (count > 0) {
     const reason = `Apache Kafka brokers are registered at ${discovery.connect}. They form a separate cluster, and their znodes are not modified.`
     logEvent('warn', 'zookeeper is shared with Kafka', { count, reason })
@@ -161,8 +165,8 @@ async function admitted(admission: Admission, start: FirstStart): Promise<Admiss
   return admission
 }
 
-function alone({ reason }: Unavailability, start: FirstStart): Admission {
-  const { discovery, loneId: nodeId, clusterId, logEvent } = start
+function startStandalone({ reason }: Unavailability, start: FirstStart): Admission {
+  const { discovery, standaloneId: nodeId, clusterId, logEvent } = start
   logEvent('warn', 'zookeeper is unreachable, starting as a single-node cluster', {
     reason,
     hint: `new brokers can join once ${discovery.connect} is reachable; a single broker does not need zookeeper.connect`,
@@ -177,7 +181,7 @@ const idInUse = ({ self, discovery }: FirstStart): ClusterError =>
       : `a running broker at ${discovery.connect} already has the ID ${self.nodeId}; give each broker its own broker.id, or each cluster its own path in zookeeper.connect`,
   )
 
-function absenceText({ reason, zookeeper }: Unavailability, { discovery }: FirstStart): string {
+function unavailableText({ reason, zookeeper }: Unavailability, { discovery }: FirstStart): string {
   const { connect, multiBrokerHint, votersLine } = discovery
   if (zookeeper === 'denied') {
     return (
@@ -193,7 +197,10 @@ function absenceText({ reason, zookeeper }: Unavailability, { discovery }: First
   )
 }
 
-function missingText(missing: readonly Member[], { discovery, ensemble }: FirstStart): string {
+function missingMembersText(
+  missing: readonly Member[],
+  { discovery, ensemble }: FirstStart,
+): string {
   const names = missing.map(({ nodeId, host, port }) => `${nodeId} (${host}:${port})`).join(', ')
   return (
     `ZooKeeper at ${discovery.connect} lists a cluster with the brokers ${names}, but none of them responds. This broker has an empty data directory, ` +

@@ -23,7 +23,7 @@ export class KnownPeers {
     return roster?.clusterId === this.#clusterId ? roster.members : []
   }
 
-  async keep(brokers: readonly Member[]): Promise<void> {
+  async save(brokers: readonly Member[]): Promise<void> {
     const members = brokers
       .map(({ nodeId, host, port }) => ({ nodeId, host, port }))
       .toSorted((a, b) => a.nodeId - b.nodeId)

@@ -69,12 +69,12 @@ export function decodeRoster(text: string): Roster | null {
   }
 }
 
-export interface Arrival {
+export interface NewcomerContext {
   readonly self: Newcomer
   /** The cluster ID if this broker bootstraps the cluster. */
   readonly clusterId: string
   /** How long the roster's `fingerprint` has been unchanged. */
-  readonly quietMs: number
+  readonly unchangedMs: number
   /** Running members respond within this time. */
   readonly memberResponseMs: number
   /** The longer timeout that applies when the evidence is weaker. */
@@ -83,7 +83,7 @@ export interface Arrival {
    * A broker may have started alone while ZooKeeper was down, and may reconnect later than this
    * one.
    */
-  readonly suspectsLoneBroker: boolean
+  readonly suspectsStandaloneBroker: boolean
 }
 
 export interface Admission {
@@ -97,7 +97,7 @@ export interface Admission {
 export type NewcomerStep =
   | { readonly kind: 'write'; readonly write: Roster }
   | { readonly kind: 'wait'; readonly write?: never; readonly missing: readonly Member[] }
-  | { readonly kind: 'refused'; readonly write?: never }
+  | { readonly kind: 'rejected'; readonly write?: never }
   | { readonly kind: 'start'; readonly write?: never; readonly admission: Admission }
 
 /** Summarizes who is on the roster. Each change restarts the wait for members to respond. */
@@ -106,38 +106,39 @@ export const fingerprint = ({ clusterId, members, newcomers }: Roster): string =
 
 const addressOf = ({ host, port }: HostPort): string => `${host}:${port}`
 const identityOf = (newcomer: Newcomer): string => String(newcomer.nodeId ?? addressOf(newcomer))
-const waitingOf = ({ newcomers }: Roster): readonly Newcomer[] =>
+const pendingNewcomers = ({ newcomers }: Roster): readonly Newcomer[] =>
   newcomers.filter(({ isRefused }) => isRefused !== true)
 
-export function newcomerStep(roster: Roster, arrival: Arrival): NewcomerStep {
-  const { self, quietMs, memberResponseMs, extendedWaitMs } = arrival
+export function newcomerStep(roster: Roster, context: NewcomerContext): NewcomerStep {
+  const { self, unchangedMs, memberResponseMs, extendedWaitMs } = context
   const member = roster.members.find(({ ticket }) => ticket === self.ticket)
   if (member !== undefined && roster.clusterId !== null) {
     const role = roster.founder === self.ticket ? 'founder' : 'joiner'
-    const brokerCount = roster.members.length + waitingOf(roster).length
+    const brokerCount = roster.members.length + pendingNewcomers(roster).length
     const { clusterId } = roster
     return { kind: 'start', admission: { role, nodeId: member.nodeId, clusterId, brokerCount } }
   }
-  const signed = roster.newcomers.find(({ ticket }) => ticket === self.ticket)
+  const registered = roster.newcomers.find(({ ticket }) => ticket === self.ticket)
   const others = roster.newcomers.filter(each => identityOf(each) !== identityOf(self))
-  if (signed === undefined) {
+  if (registered === undefined) {
     return {
       kind: 'write',
       write: { ...roster, newcomers: [...others, self].slice(-newcomersMax) },
     }
   }
-  if (signed.isRefused === true) return { kind: 'refused' }
-  const { missing, isGuessed } = replacements(roster)
-  const isDoubtful = isGuessed || (roster.members.length === 0 && arrival.suspectsLoneBroker)
-  if (missing.length > 0 || quietMs < (isDoubtful ? extendedWaitMs : memberResponseMs))
+  if (registered.isRefused === true) return { kind: 'rejected' }
+  const { missing, isGuessed } = findUnreplacedMembers(roster)
+  const needsExtendedWait =
+    isGuessed || (roster.members.length === 0 && context.suspectsStandaloneBroker)
+  if (missing.length > 0 || unchangedMs < (needsExtendedWait ? extendedWaitMs : memberResponseMs))
     return { kind: 'wait', missing }
-  const founded = {
-    clusterId: arrival.clusterId,
+  const bootstrapped = {
+    clusterId: context.clusterId,
     founder: self.ticket,
-    newcomers: waitingOf({ ...roster, newcomers: others }),
+    newcomers: pendingNewcomers({ ...roster, newcomers: others }),
   }
-  const nodeId = self.nodeId ?? freeId({ ...founded, members: [] })
-  return { kind: 'write', write: { ...founded, members: [{ ...self, nodeId }] } }
+  const nodeId = self.nodeId ?? freeId({ ...bootstrapped, members: [] })
+  return { kind: 'write', write: { ...bootstrapped, members: [{ ...self, nodeId }] } }
 }
 
 /**
@@ -145,17 +146,21 @@ export function newcomerStep(roster: Roster, arrival: Arrival): NewcomerStep {
  * address. If Docker generated that address, the newcomer is assumed to replace a member that also
  * has a generated one.
  */
-function replacements(roster: Roster): { readonly missing: readonly Member[]; isGuessed: boolean } {
-  const left = new Set(waitingOf(roster))
+function findUnreplacedMembers(roster: Roster): {
+  readonly missing: readonly Member[]
+  isGuessed: boolean
+} {
+  const left = new Set(pendingNewcomers(roster))
   const take = (fits: (newcomer: Newcomer) => boolean): boolean => {
     const found = [...left].find(fits)
     return found !== undefined && left.delete(found)
   }
   const unmatched = roster.members.filter(member => !take(each => replaces(each, member)))
-  const isNameless = ({ nodeId, host }: Newcomer): boolean =>
+  const hasGeneratedIdentity = ({ nodeId, host }: Newcomer): boolean =>
     nodeId === null && isGeneratedHost(host)
   const missing = unmatched.filter(
-    ({ nodeId, host }) => !(nodeId >= firstAssignedId && isGeneratedHost(host) && take(isNameless)),
+    ({ nodeId, host }) =>
+      !(nodeId >= firstAssignedId && isGeneratedHost(host) && take(hasGeneratedIdentity)),
   )
   return { missing, isGuessed: missing.length < unmatched.length }
 }
@@ -170,11 +175,11 @@ function freeId({ members, newcomers }: Roster): NodeId {
   return Math.max(firstAssignedId - 1, ...ids) + 1
 }
 
-export interface Presence {
+export interface MemberContext {
   readonly self: Member
   readonly clusterId: string
   /** The node has a metadata log. Until it does, it has nothing to offer a newcomer. */
-  readonly hasHistory: boolean
+  readonly hasMetadataLog: boolean
   /** The brokers in this node's metadata, with their inter-node addresses. */
   readonly brokers: readonly (Member & { readonly isLive: boolean })[]
 }
@@ -184,8 +189,8 @@ export type MemberStep =
   | { readonly kind: 'listed'; readonly write?: never; readonly members: readonly Member[] }
   | { readonly kind: 'otherCluster'; readonly write?: never; readonly clusterId: string }
 
-export function memberStep(roster: Roster, presence: Presence): MemberStep {
-  const { self, clusterId, hasHistory, brokers } = presence
+export function memberStep(roster: Roster, presence: MemberContext): MemberStep {
+  const { self, clusterId, hasMetadataLog, brokers } = presence
   if (roster.clusterId !== null && roster.clusterId !== clusterId)
     return { kind: 'otherCluster', clusterId: roster.clusterId }
   // List brokers that are down too: while one of them may still have its disk, no newcomer may
@@ -205,7 +210,8 @@ export function memberStep(roster: Roster, presence: Presence): MemberStep {
     const previous = listed.members.find(member => replaces(newcomer, member))
     const nodeId = previous?.nodeId ?? newcomer.nodeId ?? freeId(listed)
     if (nodeId === ownId) newcomers.push({ ...newcomer, isRefused: true })
-    else if (!hasHistory || newcomer.isRefused === true || isLive(nodeId)) newcomers.push(newcomer)
+    else if (!hasMetadataLog || newcomer.isRefused === true || isLive(nodeId))
+      newcomers.push(newcomer)
     else members.set(nodeId, { ...newcomer, nodeId })
   }
   const next = { ...roster, clusterId, members: [...members.values()], newcomers }

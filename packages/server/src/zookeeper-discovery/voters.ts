@@ -4,7 +4,7 @@ import type { ControllerRequests, QuorumReplica } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 
 /** Two voters are worse than one, because both are needed. Three survive the loss of any one. */
-const votersWanted = 3
+const targetVoterCount = 3
 const pollIntervalMs = 250
 
 type Quorum = Pick<
@@ -23,7 +23,7 @@ export function nextVoter(
     .filter(({ nodeId, logEndOffset }) => isLive(nodeId) && logEndOffset >= highWatermark)
     .filter(({ nodeId }) => !voters.some(voter => voter.nodeId === nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId)
-  const isDue = voters.length < votersWanted && voters.length + ready.length >= votersWanted
+  const isDue = voters.length < targetVoterCount && voters.length + ready.length >= targetVoterCount
   return isDue ? (ready[0] ?? null) : null
 }
 
@@ -34,9 +34,11 @@ export function nextVoter(
 export async function becomeVoter(node: ClusterNode, nodeId: NodeId): Promise<void> {
   const isLive = (id: NodeId): boolean => node.image.brokers.get(id)?.fenced === false
   for (;;) {
-    await node.whenImage(({ brokers }) => [...brokers.keys()].filter(isLive).length >= votersWanted)
+    await node.whenImage(
+      ({ brokers }) => [...brokers.keys()].filter(isLive).length >= targetVoterCount,
+    )
     const { voters, lostVoters, isVoter } = node.raft.status
-    if (isVoter || voters.length + lostVoters.length >= votersWanted) return
+    if (isVoter || voters.length + lostVoters.length >= targetVoterCount) return
     try {
       const next = nextVoter(
         await node.controllerChannel.request('describeQuorum', { isLocal: false }),

@@ -23,7 +23,7 @@ const versionInStat = 32
  * quorum does. `timeout`: it did not respond. `foreign`: it speaks another protocol. `denied`: it
  * requires authentication. `failed`: it responded with any other error.
  */
-export type FailureKind = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'denied' | 'failed'
+export type FailureKind = 'unreachable' | 'closed' | 'timeout' | 'foreign' | 'denied' | 'failed'
 
 export class ZookeeperFailure extends Error {
   readonly kind: FailureKind
@@ -40,11 +40,11 @@ function int(value: number): Buffer {
   return bytes
 }
 
-const sized = (...parts: readonly Buffer[]): Buffer => {
+const lengthPrefixed = (...parts: readonly Buffer[]): Buffer => {
   const bytes = Buffer.concat(parts)
   return Buffer.concat([int(bytes.length), bytes])
 }
-const text = (value: string): Buffer => sized(Buffer.from(value))
+const text = (value: string): Buffer => lengthPrefixed(Buffer.from(value))
 const noWatch = Buffer.alloc(1)
 const openToAll = Buffer.concat([int(1), int(allPermissions), text('world'), text('anyone')])
 
@@ -63,8 +63,8 @@ export class ZookeeperSession {
   static async open(server: HostPort): Promise<ZookeeperSession> {
     const session = new ZookeeperSession(server)
     const [lastSeen, sessionId, password] = [Buffer.alloc(8), Buffer.alloc(8), Buffer.alloc(16)]
-    const hello = [int(0), lastSeen, int(sessionTimeoutMs), sessionId, sized(password)]
-    const reply = await session.#exchange(sized(...hello, Buffer.alloc(1)))
+    const hello = [int(0), lastSeen, int(sessionTimeoutMs), sessionId, lengthPrefixed(password)]
+    const reply = await session.#exchange(lengthPrefixed(...hello, Buffer.alloc(1)))
     if (reply.readInt32BE(0) !== 0 || reply.readInt32BE(4) <= 0) throw session.#notZookeeper()
     return session
   }
@@ -113,7 +113,7 @@ export class ZookeeperSession {
   close(): void {
     if (this.#failure !== null) return
     this.#failure = new ZookeeperFailure('closed', 'the session is closed')
-    this.#socket.end(sized(int(++this.#lastId), int(operations.close)))
+    this.#socket.end(lengthPrefixed(int(++this.#lastId), int(operations.close)))
     this.#socket.setTimeout(responseTimeoutMs, () => this.#socket.destroy()).unref()
   }
 
@@ -125,7 +125,9 @@ export class ZookeeperSession {
     expected: readonly number[],
   ): Promise<Buffer | null> {
     const id = ++this.#lastId
-    const reply = await this.#exchange(sized(int(id), int(operation), text(path), ...fields))
+    const reply = await this.#exchange(
+      lengthPrefixed(int(id), int(operation), text(path), ...fields),
+    )
     if (reply.readInt32BE(0) !== id) throw this.#notZookeeper()
     const code = reply.readInt32BE(replyHeaderBytes - 4)
     if (code === codes.none) return reply.subarray(replyHeaderBytes)
@@ -139,12 +141,12 @@ export class ZookeeperSession {
     if (this.#failure !== null) throw this.#failure
     this.#waiting = Promise.withResolvers()
     this.#socket.write(request)
-    const giveUp = (): void =>
+    const onTimeout = (): void =>
       void this.#fail(
-        this.#isConnected ? 'silent' : 'unreachable',
+        this.#isConnected ? 'timeout' : 'unreachable',
         `no response within ${responseTimeoutMs} ms`,
       )
-    const timer = setTimeout(giveUp, responseTimeoutMs)
+    const timer = setTimeout(onTimeout, responseTimeoutMs)
     return this.#waiting.promise.finally(() => clearTimeout(timer))
   }
 

@@ -28,7 +28,7 @@ export class DiskFaults {
   }
 
   async delay(): Promise<void> {
-    if (this.slowMaxMs > 0) await sleep(this.#drawMs())
+    if (this.slowMaxMs > 0) await sleep(this.#randomDelayMs())
   }
 
   /**
@@ -46,7 +46,7 @@ export class DiskFaults {
 
   /** Blocks the event loop, like a system call that waits for the device. */
   stall(): void {
-    const waitMs = this.#drawMs()
+    const waitMs = this.#randomDelayMs()
     if (waitMs > 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, waitMs)
   }
 
@@ -58,19 +58,22 @@ export class DiskFaults {
     if (this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1) this.stall()
   }
 
-  requireSpace(doing: string, path: string): void {
-    if (this.isFull) throw diskFull(doing, path)
+  requireSpace(operation: string, path: string): void {
+    if (this.isFull) throw diskFull(operation, path)
   }
 
-  #drawMs(): number {
+  #randomDelayMs(): number {
     return this.slowMaxMs === 0 ? 0 : this.#random.between(this.slowMaxMs >> 2, this.slowMaxMs)
   }
 }
 
 const stallOneIn = 100
 
-const diskFull = (doing: string, path: string): ClusterError =>
-  diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device (injected fault)' })
+const diskFull = (operation: string, path: string): ClusterError =>
+  diskError(operation, path, {
+    code: 'ENOSPC',
+    message: 'no space left on device (injected fault)',
+  })
 
 /**
  * A disk with fault injection. It can be made slow or full, and tracks what a power loss would
@@ -81,69 +84,71 @@ export class FaultyDisk implements AsyncDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #nameChanges = new Set<Promise<void>>()
-  readonly #problem: DiskFaults
+  readonly #faults: DiskFaults
 
-  constructor(disk: AsyncDisk, root: string, problem: DiskFaults) {
+  constructor(disk: AsyncDisk, root: string, faults: DiskFaults) {
     this.#disk = disk
     this.#root = root
-    this.#problem = problem
+    this.#faults = faults
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const isNew = options?.create === true && !this.#disk.exists(path)
-    if (isNew) this.#problem.requireSpace('open', path)
+    if (isNew) this.#faults.requireSpace('open', path)
     return this.#opened(path, isNew, this.#disk.open(path, options))
   }
 
   async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const isNew = options?.create === true && !(await this.#existsAsync(path))
-    if (isNew) this.#problem.requireSpace('open', path)
+    if (isNew) this.#faults.requireSpace('open', path)
     return this.#opened(path, isNew, await this.#disk.openAsync(path, options))
   }
 
   #existsAsync(path: string): Promise<boolean> {
-    return access(this.#full(path)).then(
+    return access(this.#absolutePath(path)).then(
       () => true,
       () => false,
     )
   }
 
   #opened(path: string, isNew: boolean, file: AsyncFile): AsyncFile {
-    const state = this.unsynced.opened(this.#full(path), isNew, file.sizeBytes)
-    return new FaultyFile(file, this.#problem, state)
+    const state = this.unsynced.opened(this.#absolutePath(path), isNew, file.sizeBytes)
+    return new FaultyFile(file, this.#faults, state)
   }
 
   async makeDirectoryAsync(directory: string): Promise<void> {
-    await this.#problem.delay()
-    const made: string[] = []
-    for (let at = this.#full(directory); !(await this.#existsAsync(at)); at = dirname(at))
-      made.unshift(at)
-    if (made.length === 0) return
-    this.#problem.requireSpace('make directory', directory)
+    await this.#faults.delay()
+    const created: string[] = []
+    for (let at = this.#absolutePath(directory); !(await this.#existsAsync(at)); at = dirname(at))
+      created.unshift(at)
+    if (created.length === 0) return
+    this.#faults.requireSpace('make directory', directory)
     await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
-      for (const path of made) this.unsynced.madeDirectory(path)
+      for (const path of created) this.unsynced.directoryCreated(path)
     })
   }
 
   async renameAsync(from: string, to: string): Promise<void> {
-    await this.#problem.delay()
+    await this.#faults.delay()
     const replaces = await this.#existsAsync(to)
     await this.#changeName(this.#disk.renameAsync(from, to), () =>
-      this.unsynced.renamed(this.#full(from), this.#full(to), replaces),
+      this.unsynced.renamed(this.#absolutePath(from), this.#absolutePath(to), replaces),
     )
   }
 
   async removeFileAsync(path: string): Promise<void> {
-    await this.#problem.delay()
+    await this.#faults.delay()
     await this.#changeName(this.#disk.removeFileAsync(path), () =>
-      this.unsynced.removed(this.#full(path)),
+      this.unsynced.removed(this.#absolutePath(path)),
     )
   }
 
-  async #changeName(change: Promise<void>, note: () => void): Promise<void> {
-    const noted: Promise<void> = change.then(note).finally(() => this.#nameChanges.delete(noted))
-    this.#nameChanges.add(noted)
-    await noted
+  async #changeName(change: Promise<void>, record: () => void): Promise<void> {
+    const recorded: Promise<void> = change
+      .then(record)
+      .finally(() => this.#nameChanges.delete(recorded))
+    this.#nameChanges.add(recorded)
+    await recorded
   }
 
   /**
@@ -156,9 +161,9 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    this.#problem.requireSpace('write', path)
-    const names = this.unsynced.namesIn(dirname(this.#full(path)))
-    await this.#problem.delay()
+    this.#faults.requireSpace('write', path)
+    const names = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
+    await this.#faults.delay()
     await this.#disk.writeFileAtomicAsync(path, content)
     this.unsynced.directorySynced(names)
   }
@@ -173,27 +178,28 @@ export class FaultyDisk implements AsyncDisk {
 
   makeDirectory(directory: string): void {
     if (this.#disk.exists(directory)) return
-    this.#problem.requireSpace('make directory', directory)
-    const made: string[] = []
-    for (let at = this.#full(directory); !this.#disk.exists(at); at = dirname(at)) made.push(at)
+    this.#faults.requireSpace('make directory', directory)
+    const created: string[] = []
+    for (let at = this.#absolutePath(directory); !this.#disk.exists(at); at = dirname(at))
+      created.push(at)
     this.#disk.makeDirectory(directory)
-    for (const path of made.toReversed()) this.unsynced.madeDirectory(path)
+    for (const path of created.toReversed()) this.unsynced.directoryCreated(path)
   }
 
   rename(from: string, to: string): void {
     const replaces = this.#disk.exists(to)
     this.#disk.rename(from, to)
-    this.unsynced.renamed(this.#full(from), this.#full(to), replaces)
+    this.unsynced.renamed(this.#absolutePath(from), this.#absolutePath(to), replaces)
   }
 
   removeFile(path: string): void {
     this.#disk.removeFile(path)
-    this.unsynced.removed(this.#full(path))
+    this.unsynced.removed(this.#absolutePath(path))
   }
 
   async removeDirectory(directory: string): Promise<void> {
     await this.#disk.removeDirectory(directory)
-    this.unsynced.removed(this.#full(directory))
+    this.unsynced.removed(this.#absolutePath(directory))
   }
 
   readFile(path: string): Uint8Array {
@@ -205,24 +211,24 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    this.#problem.requireSpace('write', path)
-    this.#problem.stall()
-    const names = this.unsynced.namesIn(dirname(this.#full(path)))
+    this.#faults.requireSpace('write', path)
+    this.#faults.stall()
+    const names = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
     this.#disk.writeFileAtomic(path, content)
     this.unsynced.directorySynced(names)
   }
 
   syncDirectory(directory: string): void {
-    this.#problem.stall()
-    const names = this.unsynced.namesIn(this.#full(directory))
+    this.#faults.stall()
+    const names = this.unsynced.namesIn(this.#absolutePath(directory))
     this.#disk.syncDirectory(directory)
     this.unsynced.directorySynced(names)
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
-    const names = this.unsynced.namesIn(this.#full(directory))
+    const names = this.unsynced.namesIn(this.#absolutePath(directory))
     await this.#disk.syncDirectoryAsync(directory)
-    await this.#problem.delay()
+    await this.#faults.delay()
     this.unsynced.directorySynced(names)
   }
 
@@ -237,7 +243,7 @@ export class FaultyDisk implements AsyncDisk {
 
   async volume(): Promise<VolumeSize | null> {
     const size = await this.#disk.volume()
-    return size !== null && this.#problem.isFull ? { ...size, usableBytes: 0 } : size
+    return size !== null && this.#faults.isFull ? { ...size, usableBytes: 0 } : size
   }
 
   modifiedAtMs(path: string): number | null {
@@ -248,7 +254,7 @@ export class FaultyDisk implements AsyncDisk {
     return this.#disk.modifiedAtMsAsync(path)
   }
 
-  #full(path: string): string {
+  #absolutePath(path: string): string {
     return isAbsolute(path) ? join(path) : join(this.#root, path)
   }
 }
@@ -256,13 +262,13 @@ export class FaultyDisk implements AsyncDisk {
 class FaultyFile implements AsyncFile {
   readonly path: string
   readonly #file: AsyncFile
-  readonly #problem: DiskFaults
+  readonly #faults: DiskFaults
   readonly #state: FileState
 
-  constructor(file: AsyncFile, problem: DiskFaults, state: FileState) {
+  constructor(file: AsyncFile, faults: DiskFaults, state: FileState) {
     this.path = file.path
     this.#file = file
-    this.#problem = problem
+    this.#faults = faults
     this.#state = state
   }
 
@@ -272,18 +278,18 @@ class FaultyFile implements AsyncFile {
 
   /** A full disk still accepts part of the data, as if into its last free block. */
   append(parts: readonly Uint8Array[]): void {
-    if (this.#problem.isFull) {
+    if (this.#faults.isFull) {
       const [first] = parts
       if (first !== undefined) this.#file.append([first.subarray(0, first.length >> 1)])
       throw diskFull('append to', this.path)
     }
-    this.#problem.stallSometimes()
+    this.#faults.stallSometimes()
     this.#file.append(parts)
   }
 
   async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
-    if (this.#problem.isFull) this.append(parts)
-    await this.#problem.delayWrite(totalLength(parts))
+    if (this.#faults.isFull) this.append(parts)
+    await this.#faults.delayWrite(totalLength(parts))
     await this.#file.appendAsync(parts)
   }
 
@@ -298,7 +304,7 @@ class FaultyFile implements AsyncFile {
 
   async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     const bytes = await this.#file.readAsync(position, lengthBytes)
-    await this.#problem.delay()
+    await this.#faults.delay()
     return bytes
   }
 
@@ -310,12 +316,12 @@ class FaultyFile implements AsyncFile {
   async sync(): Promise<void> {
     const synced = this.#state.syncing(this.#file.sizeBytes)
     await this.#file.sync()
-    await this.#problem.delay()
+    await this.#faults.delay()
     synced()
   }
 
   syncNow(): void {
-    this.#problem.stall()
+    this.#faults.stall()
     this.#file.syncNow()
     this.#state.syncing(this.#file.sizeBytes)()
   }

@@ -10,24 +10,24 @@ const retryEveryMs = 250
  */
 export class FaultyQuorumStore implements QuorumStore {
   readonly #store: QuorumStore
-  readonly #problem: DiskFaults
+  readonly #faults: DiskFaults
   #waiting = 0
   #last: Promise<void> = Promise.resolve()
 
-  constructor(store: QuorumStore, problem: DiskFaults) {
+  constructor(store: QuorumStore, faults: DiskFaults) {
     this.#store = store
-    this.#problem = problem
+    this.#faults = faults
   }
 
   write(write: QuorumWrite, done: () => void): void {
-    if (!this.#problem.isFull && this.#problem.slowMaxMs === 0 && this.#waiting === 0) {
+    if (!this.#faults.isFull && this.#faults.slowMaxMs === 0 && this.#waiting === 0) {
       this.#store.write(write, done)
       return
     }
     this.#waiting++
     this.#last = this.#last.then(async () => {
-      await this.#problem.delay()
-      while (this.#problem.isFull) await sleep(retryEveryMs)
+      await this.#faults.delay()
+      while (this.#faults.isFull) await sleep(retryEveryMs)
       this.#waiting--
       this.#store.write(write, done)
     })

@@ -34,13 +34,13 @@ export class FileState {
 
 /** A create or rename that a power loss undoes, unless the directory has been fsynced since. */
 interface NameChange {
-  readonly kind: 'made' | 'renamed'
+  readonly kind: 'created' | 'renamed'
   readonly path: string
   /** The path before the rename. */
   readonly from: string
 }
 
-export interface Lost {
+export interface PowerLossSummary {
   readonly bytes: number
   readonly files: number
   readonly names: number
@@ -70,12 +70,12 @@ export class UnsyncedWrites {
     if (known !== undefined) return known
     const state = new FileState(isNew ? 0 : sizeBytes)
     this.#files.set(path, state)
-    if (isNew) this.#names.push({ kind: 'made', path, from: '' })
+    if (isNew) this.#names.push({ kind: 'created', path, from: '' })
     return state
   }
 
-  madeDirectory(path: string): void {
-    this.#names.push({ kind: 'made', path, from: '' })
+  directoryCreated(path: string): void {
+    this.#names.push({ kind: 'created', path, from: '' })
   }
 
   /**
@@ -113,11 +113,11 @@ export class UnsyncedWrites {
   /**
    * Synchronous, so that nothing else in the process runs meanwhile. Nothing should run afterwards.
    */
-  cutPower(random: Random): Lost {
+  cutPower(random: Random): PowerLossSummary {
     let bytes = 0
     let files = 0
     for (const [path, { durableBytes }] of this.#files.entries()) {
-      const lost = cutFile(path, durableBytes, random)
+      const lost = discardUnsyncedTail(path, durableBytes, random)
       bytes += lost
       files += lost > 0 ? 1 : 0
     }
@@ -132,13 +132,13 @@ export class UnsyncedWrites {
  * Removes the entire unsynced tail half of the time. Otherwise it keeps as much as the kernel might
  * have written, sometimes followed by zeros.
  */
-function cutFile(path: string, durableBytes: number, random: Random): number {
+function discardUnsyncedTail(path: string, durableBytes: number, random: Random): number {
   const sizeBytes = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0
   if (sizeBytes <= durableBytes) return 0
-  const keeps = random.between(0, 1) === 1
-  const keptBytes = keeps ? random.between(durableBytes, sizeBytes - 1) : durableBytes
+  const keepsPart = random.between(0, 1) === 1
+  const keptBytes = keepsPart ? random.between(durableBytes, sizeBytes - 1) : durableBytes
   fs.truncateSync(path, keptBytes)
-  if (keeps && random.between(0, 1) === 1) {
+  if (keepsPart && random.between(0, 1) === 1) {
     const zeros = Math.min(zeroTailBytesMax, sizeBytes - keptBytes)
     fs.truncateSync(path, keptBytes + zeros)
   }
@@ -146,6 +146,6 @@ function cutFile(path: string, durableBytes: number, random: Random): number {
 }
 
 function undo({ kind, path, from }: NameChange): void {
-  if (kind === 'made') fs.rmSync(path, { recursive: true, force: true })
+  if (kind === 'created') fs.rmSync(path, { recursive: true, force: true })
   else if (fs.existsSync(path) && !fs.existsSync(from)) fs.renameSync(path, from)
 }

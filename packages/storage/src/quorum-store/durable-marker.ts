@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
-import { checked, corrupt, withCrc } from './quorum-log-codec.ts'
+import { verifyCrc, corruptionError, withCrc } from './quorum-log-codec.ts'
 import { diskError } from '../disk-errors.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 
@@ -18,9 +18,9 @@ const slotContentBytes = 12
 export class DurableMarker {
   readonly #fd: number
   readonly #path: string
-  #next: 0 | 1 = 0
-  #wanted: number
-  #written: number
+  #nextSlot: 0 | 1 = 0
+  #targetSequence: number
+  #writtenSequence: number
   #writing: Promise<void> | null = null
 
   /**
@@ -36,21 +36,21 @@ export class DurableMarker {
     }
     const slots = [0, slotBytes].flatMap(at => {
       try {
-        const content = checked(bytes.subarray(at, at + slotContentBytes), 'marker')
+        const content = verifyCrc(bytes.subarray(at, at + slotContentBytes), 'marker')
         return [content.readUInt32BE(0) * 2 ** 32 + content.readUInt32BE(4)]
       } catch {
         return []
       }
     })
-    if (slots.length === 0) throw corrupt(`${path} has no valid slot`)
+    if (slots.length === 0) throw corruptionError(`${path} has no valid slot`)
     return Math.max(...slots)
   }
 
   /** Creates or replaces the file with `sequence`, synchronously and durably. */
   constructor(path: string, sequence: number) {
     this.#path = path
-    this.#wanted = sequence
-    this.#written = sequence
+    this.#targetSequence = sequence
+    this.#writtenSequence = sequence
     try {
       const slot = encodeSlot(sequence)
       const both = Buffer.alloc(slotBytes + slotContentBytes)
@@ -73,7 +73,7 @@ export class DurableMarker {
    * also corrupted.
    */
   advance(sequence: number): Promise<void> {
-    this.#wanted = Math.max(this.#wanted, sequence)
+    this.#targetSequence = Math.max(this.#targetSequence, sequence)
     this.#writing ??= this.#catchUp().finally(() => {
       this.#writing = null
     })
@@ -87,11 +87,11 @@ export class DurableMarker {
   }
 
   async #catchUp(): Promise<void> {
-    while (this.#written < this.#wanted) {
-      const sequence = this.#wanted
+    while (this.#writtenSequence < this.#targetSequence) {
+      const sequence = this.#targetSequence
       const slot = encodeSlot(sequence)
-      const position = this.#next * slotBytes
-      this.#next = this.#next === 0 ? 1 : 0
+      const position = this.#nextSlot * slotBytes
+      this.#nextSlot = this.#nextSlot === 0 ? 1 : 0
       await new Promise<void>((resolve, reject) => {
         const settle = (error: NodeJS.ErrnoException | null): void => {
           if (error === null) resolve()
@@ -102,7 +102,7 @@ export class DurableMarker {
           else settle(error)
         })
       })
-      this.#written = sequence
+      this.#writtenSequence = sequence
     }
   }
 }

@@ -11,7 +11,7 @@ import { hasFreeSpace } from '../free-space-probe.ts'
 import { loadLevel } from './load-level.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
-  corrupt,
+  corruptionError,
   decodeEntry,
   decodeState,
   emptyStoredState,
@@ -71,7 +71,7 @@ export class LevelQuorumStore implements QuorumStore {
   readonly #crcs: number[]
   #queue: { readonly operations: readonly Operation[]; readonly done: () => void }[] = []
   #writing: Promise<void> | null = null
-  #dead = false
+  #isStopped = false
   #isClosing = false
 
   static async open(options: LevelQuorumStoreOptions): Promise<LevelQuorumStore> {
@@ -79,17 +79,17 @@ export class LevelQuorumStore implements QuorumStore {
     const Level = await loadLevel()
     const markerPath = join(directory, 'last-durable')
     mkdirSync(directory, { recursive: true })
-    const marked = DurableMarker.read(markerPath)
+    const durableSequence = DurableMarker.read(markerPath)
     const db: Database = new Level(join(directory, 'level'), { valueEncoding: 'buffer' })
     await openDatabase(db)
     try {
       const loaded = await load(db)
-      verifyMarker(loaded.state, marked, markerPath)
+      verifyMarker(loaded.state, durableSequence, markerPath)
       const marker = new DurableMarker(markerPath, loaded.state.sequence)
       return new LevelQuorumStore(db, marker, loaded, options)
     } catch (error) {
       await db.close()
-      throw error instanceof ClusterError ? error : corrupt(`reading ${directory}`, error)
+      throw error instanceof ClusterError ? error : corruptionError(`reading ${directory}`, error)
     }
   }
 
@@ -114,7 +114,7 @@ export class LevelQuorumStore implements QuorumStore {
   }
 
   write(write: QuorumWrite, done: () => void): void {
-    if (this.#dead) return
+    if (this.#isStopped) return
     this.#queue.push({ operations: this.#plan(write), done })
     this.#writing ??= this.#drain()
   }
@@ -123,7 +123,7 @@ export class LevelQuorumStore implements QuorumStore {
   async close(): Promise<void> {
     this.#isClosing = true
     while (this.#writing !== null) await this.#writing
-    this.#dead = true
+    this.#isStopped = true
     await this.#marker.close()
     await this.#db.close()
   }
@@ -132,7 +132,7 @@ export class LevelQuorumStore implements QuorumStore {
    * Leaves the store as a killed process would: queued writes are dropped, and no callback runs.
    */
   async abandon(): Promise<void> {
-    this.#dead = true
+    this.#isStopped = true
     this.#queue = []
     await this.#writing
     await this.#marker.close()
@@ -209,9 +209,9 @@ export class LevelQuorumStore implements QuorumStore {
         const operations = batch.flatMap(write => write.operations)
         await this.#db
           .batch(operations, { sync: true })
-          .catch((error: unknown) => this.#repeat(operations, error))
+          .catch((error: unknown) => this.#retryWhenSpaceAvailable(operations, error))
         // A killed node must not get completions, because it would respond to its peers.
-        if (this.#dead) return
+        if (this.#isStopped) return
         for (const { done } of batch) done()
         // A stale marker is still correct, so a full disk is not fatal here.
         this.#marker
@@ -230,14 +230,14 @@ export class LevelQuorumStore implements QuorumStore {
    * it is reopened, which drops the torn tail of its log and rewrites the rest to a new file.
    * Applying a batch twice is harmless.
    */
-  async #repeat(operations: Operation[], failure: unknown): Promise<void> {
+  async #retryWhenSpaceAvailable(operations: Operation[], failure: unknown): Promise<void> {
     if (!isOutOfSpace(failure)) throw failure
     this.#whenFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
       err: failure,
     })
     for (;;) {
       if (this.#whenFull?.ballast.release() !== true) await sleep(retryEveryMs)
-      if (this.#dead || this.#isClosing) throw failure
+      if (this.#isStopped || this.#isClosing) throw failure
       // Closing the database releases the directory lock, so reopen only when it is likely to
       // succeed.
       if (!(await hasFreeSpace(this.#db.location))) continue
@@ -253,8 +253,8 @@ export class LevelQuorumStore implements QuorumStore {
   }
 
   #fail(error: unknown): void {
-    if (this.#dead) return
-    this.#dead = true
+    if (this.#isStopped) return
+    this.#isStopped = true
     this.#queue = []
     this.#onFailure(
       error instanceof ClusterError
@@ -299,7 +299,7 @@ export async function openDatabase(db: Database): Promise<void> {
         cause: error,
       })
     }
-    if (cause?.code === 'LEVEL_CORRUPTION') throw corrupt(`opening ${db.location}`, error)
+    if (cause?.code === 'LEVEL_CORRUPTION') throw corruptionError(`opening ${db.location}`, error)
     throw diskError('open', db.location, cause ?? error)
   }
 }
@@ -333,7 +333,9 @@ async function loadEntries(
       if (found.length === 0) break
       for (const [key, value] of found) {
         if (key !== entryKey(offset)) {
-          throw corrupt(`entry ${offset} is missing (the next one is ${Number(key.slice(1))})`)
+          throw corruptionError(
+            `entry ${offset} is missing (the next one is ${Number(key.slice(1))})`,
+          )
         }
         const { entry, crc } = decodeEntry(value, offset, previousCrc)
         entries.push(entry)
@@ -346,7 +348,7 @@ async function loadEntries(
     await iterator.close()
   }
   if (offset !== state.endOffset || previousCrc !== state.endCrc) {
-    throw corrupt(`the log ends at offset ${offset}, expected ${state.endOffset}`)
+    throw corruptionError(`the log ends at offset ${offset}, expected ${state.endOffset}`)
   }
   return { entries, crcs }
 }
@@ -357,7 +359,8 @@ async function loadSnapshot(
 ): Promise<Snapshot | null> {
   if (stored === null) return null
   const content = await snapshotContent(db, stored)
-  if (content === null) throw corrupt(`the snapshot at offset ${stored.id.endOffset} is corrupt`)
+  if (content === null)
+    throw corruptionError(`the snapshot at offset ${stored.id.endOffset} is corrupt`)
   return { id: stored.id, ...content }
 }
 
@@ -374,9 +377,11 @@ export async function snapshotContent(
   return { voters: content.subarray(0, votersBytes), state: content.subarray(votersBytes) }
 }
 
-function verifyMarker(state: StoredState, marked: number | null, path: string): void {
-  if (marked === null && state.sequence > 0) throw corrupt(`${path} is missing`)
-  if (marked !== null && marked > state.sequence) {
-    throw corrupt(`the database ends at write ${state.sequence}, but write ${marked} was durable`)
+function verifyMarker(state: StoredState, durableSequence: number | null, path: string): void {
+  if (durableSequence === null && state.sequence > 0) throw corruptionError(`${path} is missing`)
+  if (durableSequence !== null && durableSequence > state.sequence) {
+    throw corruptionError(
+      `the database ends at write ${state.sequence}, but write ${durableSequence} was durable`,
+    )
   }
 }

@@ -16,11 +16,11 @@ export class MemoryQuorumStore {
   #snapshot: Snapshot | null = null
   #logStartOffset = 0
   readonly #entries: Entry[] = []
-  #use = 0
+  #generation = 0
 
   /** Each node start gets its own handle, so that late writes of a killed node have no effect. */
   open(): { durable: DurableState; store: QuorumStore } {
-    const use = ++this.#use
+    const generation = ++this.#generation
     const durable: DurableState = {
       vote: this.#vote,
       snapshot: this.#snapshot,
@@ -29,10 +29,10 @@ export class MemoryQuorumStore {
     }
     const store: QuorumStore = {
       write: (write, done) => {
-        if (use !== this.#use) return
+        if (generation !== this.#generation) return
         this.#apply(write)
         queueMicrotask(() => {
-          if (use === this.#use) done()
+          if (generation === this.#generation) done()
         })
       },
     }

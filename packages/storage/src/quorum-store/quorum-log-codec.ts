@@ -76,15 +76,17 @@ export function decodeEntry(
   offset: Offset,
   previousCrc: number,
 ): { entry: Entry; crc: number } {
-  if (bytes.length < entryOverheadBytes) throw corrupt(`entry ${offset} is truncated`)
+  if (bytes.length < entryOverheadBytes) throw corruptionError(`entry ${offset} is truncated`)
   const crc = bytes.readUInt32BE(0)
-  if (crc !== crc32c(bytes, 4, bytes.length)) throw corrupt(`entry ${offset} has a wrong checksum`)
+  if (crc !== crc32c(bytes, 4, bytes.length))
+    throw corruptionError(`entry ${offset} has a wrong checksum`)
   const storedOffset = bytes.readUInt32BE(8) * 2 ** 32 + bytes.readUInt32BE(12)
-  if (storedOffset !== offset) throw corrupt(`entry ${offset} has the wrong offset ${storedOffset}`)
+  if (storedOffset !== offset)
+    throw corruptionError(`entry ${offset} has the wrong offset ${storedOffset}`)
   if (bytes.readUInt32BE(4) !== previousCrc)
-    throw corrupt(`entry ${offset} does not match the checksum of the previous entry`)
+    throw corruptionError(`entry ${offset} does not match the checksum of the previous entry`)
   const kind = kinds[bytes.readUInt8(20)]
-  if (kind === undefined) throw corrupt(`entry ${offset} has an unknown kind`)
+  if (kind === undefined) throw corruptionError(`entry ${offset} has an unknown kind`)
   return {
     entry: { epoch: bytes.readUInt32BE(16), kind, payload: bytes.subarray(entryOverheadBytes) },
     crc,
@@ -96,7 +98,7 @@ export function encodeState(state: StoredState): Buffer {
 }
 
 export function decodeState(bytes: Buffer): StoredState {
-  return JSON.parse(checked(bytes, 'state').toString()) as StoredState
+  return JSON.parse(verifyCrc(bytes, 'state').toString()) as StoredState
 }
 
 export function withCrc(content: Buffer): Buffer {
@@ -106,9 +108,9 @@ export function withCrc(content: Buffer): Buffer {
   return bytes
 }
 
-export function checked(bytes: Buffer, what: string): Buffer {
+export function verifyCrc(bytes: Buffer, description: string): Buffer {
   if (bytes.length < 4 || bytes.readUInt32BE(0) !== crc32c(bytes, 4, bytes.length)) {
-    throw corrupt(`${what} has a wrong checksum`)
+    throw corruptionError(`${description} has a wrong checksum`)
   }
   return bytes.subarray(4)
 }
@@ -118,5 +120,5 @@ const advice =
   'metadata directory away, and restart it while a majority of the other voters is running; it fetches the log from them. ' +
   'If there is no such majority, as on a single node, run: trimaran quorum recover'
 
-export const corrupt = (what: string, cause?: unknown): ClusterError =>
-  new ClusterError('CORRUPT', `${what}: ${advice}`, { cause })
+export const corruptionError = (description: string, cause?: unknown): ClusterError =>
+  new ClusterError('CORRUPT', `${description}: ${advice}`, { cause })

@@ -57,7 +57,7 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
     const db: Database = new Level(copy, { valueEncoding: 'buffer' })
     await openDatabase(db)
     try {
-      yield* itemsOf(db)
+      yield* readItems(db)
     } finally {
       await db.close()
     }
@@ -74,7 +74,7 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
  */
 function copyDatabase(source: string, target: string): void {
   for (let attempt = 1; ; attempt++) {
-    const before = manifestOf(source)
+    const before = manifestVersion(source)
     try {
       for (const name of readdirSync(target)) rmSync(join(target, name))
       for (const name of readdirSync(source)) {
@@ -82,7 +82,7 @@ function copyDatabase(source: string, target: string): void {
           copyFileSync(join(source, name), join(target, name))
         }
       }
-      if (manifestOf(source) === before) return
+      if (manifestVersion(source) === before) return
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     }
@@ -92,7 +92,7 @@ function copyDatabase(source: string, target: string): void {
   }
 }
 
-function manifestOf(source: string): string {
+function manifestVersion(source: string): string {
   const name = readFileSync(join(source, 'CURRENT'), 'utf8').trim()
   const manifest = name === '' ? undefined : statSync(join(source, name), { throwIfNoEntry: false })
   if (manifest === undefined)
@@ -100,12 +100,12 @@ function manifestOf(source: string): string {
   return `${name} ${manifest.size}`
 }
 
-async function* itemsOf(db: Database): AsyncGenerator<QuorumItem> {
+async function* readItems(db: Database): AsyncGenerator<QuorumItem> {
   const stored = await db.get(stateKey)
   if (stored === undefined) return
   const state = attempt(() => decodeState(stored))
   yield 'problem' in state ? problem(state.problem) : { kind: 'state', state }
-  if (!('problem' in state) && state.snapshot !== null) yield await snapshotOf(db, state.snapshot)
+  if (!('problem' in state) && state.snapshot !== null) yield await readSnapshot(db, state.snapshot)
   let previousCrc = 'problem' in state ? null : state.startCrc
   let nextOffset = 'problem' in state ? null : state.logStartOffset
   const iterator = db.iterator({ gte: 'e', lt: 'f' })
@@ -137,7 +137,7 @@ async function* itemsOf(db: Database): AsyncGenerator<QuorumItem> {
 
 const problem = (message: string): QuorumItem => ({ kind: 'problem', message })
 
-async function snapshotOf(
+async function readSnapshot(
   db: Database,
   stored: NonNullable<StoredState['snapshot']>,
 ): Promise<QuorumItem> {

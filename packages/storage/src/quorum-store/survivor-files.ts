@@ -22,7 +22,7 @@ export interface StoredPartition {
   readonly leaderEpoch: LeaderEpoch
 }
 
-export interface Readable {
+export interface ReadableStoreContent {
   readonly durable: DurableState
   /** Why the rest cannot be read; null if nothing is corrupt. */
   readonly problem: string | null
@@ -32,7 +32,7 @@ export interface Readable {
  * Reads a metadata store up to its first corruption, even while its node is running. A missing
  * store reads as empty.
  */
-export async function readStore(directory: string): Promise<Readable> {
+export async function readStore(directory: string): Promise<ReadableStoreContent> {
   let { vote } = emptyStoredState
   let snapshot: Snapshot | null = null
   let logStartOffset: Offset = 0
@@ -87,18 +87,21 @@ export async function replaceStore(
   suffix: string,
 ): Promise<string | null> {
   await requireUnused(directory)
-  const made = join(directory, 'recovering')
-  fs.rmSync(made, { recursive: true, force: true })
+  const stagingDirectory = join(directory, 'recovering')
+  fs.rmSync(stagingDirectory, { recursive: true, force: true })
   const written = Promise.withResolvers<void>()
-  const store = await LevelQuorumStore.open({ directory: made, onFailure: written.reject })
+  const store = await LevelQuorumStore.open({
+    directory: stagingDirectory,
+    onFailure: written.reject,
+  })
   store.write(write, written.resolve)
   await written.promise.finally(() => store.close())
   const backup = join(directory, `before-${suffix}`)
   const present = storeNames.filter(name => fs.existsSync(join(directory, name)))
   if (present.length > 0) fs.mkdirSync(backup)
   for (const name of present) fs.renameSync(join(directory, name), join(backup, name))
-  for (const name of storeNames) fs.renameSync(join(made, name), join(directory, name))
-  fs.rmdirSync(made)
+  for (const name of storeNames) fs.renameSync(join(stagingDirectory, name), join(directory, name))
+  fs.rmdirSync(stagingDirectory)
   syncDirectoryAt(directory)
   return present.length > 0 ? backup : null
 }
@@ -114,9 +117,9 @@ async function requireUnused(directory: string): Promise<void> {
 }
 
 /** Files that root creates in a container must be owned by the user that the node runs as. */
-export function giveToOwnerOf(model: string, directory: string): void {
+export function copyOwnership(referencePath: string, directory: string): void {
   if (process.getuid?.() !== 0) return
-  const { uid, gid } = fs.statSync(model)
+  const { uid, gid } = fs.statSync(referencePath)
   for (const name of ['', ...fs.readdirSync(directory, { recursive: true, encoding: 'utf8' })]) {
     fs.chownSync(join(directory, name), uid, gid)
   }

@@ -5,7 +5,7 @@
 export const writesMax = 256
 export const batchBytesMax = 256 * 1024
 
-export const turns = { loop: 0, thread: 1 } as const
+export const owners = { loop: 0, thread: 1 } as const
 
 export interface WriteBatch {
   /** Two values: the side that owns the batch (one of `owners`), and the number of writes. */
@@ -21,7 +21,7 @@ export interface WriteBatch {
   readonly bytes: Uint8Array
 }
 
-export const turnAt = 0
+export const ownerAt = 0
 export const countAt = 1
 
 export const newWriteBatch = (): WriteBatch => ({

@@ -3,7 +3,7 @@ import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl, type LogEvent } from '@trimaran/common'
 import { lightThread } from '@trimaran/runtime/threads/light-thread'
-import { batchBytesMax, countAt, newWriteBatch, turnAt, turns, writesMax } from './write-batch.ts'
+import { batchBytesMax, countAt, newWriteBatch, ownerAt, owners, writesMax } from './write-batch.ts'
 
 export interface Write {
   readonly fd: number
@@ -23,7 +23,7 @@ function writeError(errno: number): NodeJS.ErrnoException {
   return Object.assign(new Error(message), { errno, code, syscall: 'write' })
 }
 
-const failedPhrase = 'write thread failed, falling back to the thread pool'
+const failureMessage = 'write thread failed, falling back to the thread pool'
 
 /**
  * Sends all writes of one event loop iteration to a thread as a batch. Writes that arrive meanwhile
@@ -42,7 +42,7 @@ export class WriteThread {
     try {
       return new WriteThread(logEvent)
     } catch (err) {
-      logEvent('warn', failedPhrase, { err })
+      logEvent('warn', failureMessage, { err })
       return null
     }
   }
@@ -60,7 +60,7 @@ export class WriteThread {
     let err: unknown
     this.#worker.on('error', error => (err = error))
     this.#worker.on('exit', () => {
-      if (this.#state !== 'ended') logEvent('warn', failedPhrase, { err })
+      if (this.#state !== 'ended') logEvent('warn', failureMessage, { err })
       this.#exited()
     })
     this.#worker.unref()
@@ -105,20 +105,20 @@ export class WriteThread {
     if (count === 0) return
     this.#inFlight = this.#waiting.splice(0, count)
     control[countAt] = count
-    Atomics.store(control, turnAt, turns.thread)
+    Atomics.store(control, ownerAt, owners.thread)
     // Like a write in the pool, a batch keeps the process alive.
     this.#worker.ref()
-    this.#awaitTurn()
-    Atomics.notify(control, turnAt)
+    this.#awaitBatch()
+    Atomics.notify(control, ownerAt)
   }
 
-  readonly #awaitTurn = (): void => {
-    const wait = Atomics.waitAsync(this.#batch.control, turnAt, turns.thread)
-    if (wait.async) void wait.value.then(this.#awaitTurn)
-    else this.#written()
+  readonly #awaitBatch = (): void => {
+    const wait = Atomics.waitAsync(this.#batch.control, ownerAt, owners.thread)
+    if (wait.async) void wait.value.then(this.#awaitBatch)
+    else this.#completeBatch()
   }
 
-  #written(): void {
+  #completeBatch(): void {
     const writes = this.#inFlight
     this.#inFlight = []
     this.#worker.unref()
@@ -138,7 +138,7 @@ export class WriteThread {
     this.#waiting = []
     for (const write of writes) writeInPool(write)
     // Release the pending `waitAsync`, which would otherwise keep the batch in memory.
-    Atomics.store(this.#batch.control, turnAt, turns.loop)
-    Atomics.notify(this.#batch.control, turnAt)
+    Atomics.store(this.#batch.control, ownerAt, owners.loop)
+    Atomics.notify(this.#batch.control, ownerAt)
   }
 }

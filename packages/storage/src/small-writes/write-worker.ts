@@ -1,7 +1,7 @@
 /** The write thread. It executes one batch at a time until it is terminated. */
 import { writeSync } from 'node:fs'
 import { parentPort, workerData } from 'node:worker_threads'
-import { countAt, turnAt, turns, type WriteBatch } from './write-batch.ts'
+import { countAt, ownerAt, owners, type WriteBatch } from './write-batch.ts'
 
 const { control, descriptors, positions, sizes, bytes } = workerData as WriteBatch
 
@@ -17,12 +17,12 @@ function write(index: number, at: number, sizeBytes: number): number {
 
 parentPort?.postMessage('ready')
 for (;;) {
-  while (Atomics.load(control, turnAt) === turns.loop) Atomics.wait(control, turnAt, turns.loop)
+  while (Atomics.load(control, ownerAt) === owners.loop) Atomics.wait(control, ownerAt, owners.loop)
   for (let index = 0, at = 0; index < (control[countAt] as number); index++) {
     const sizeBytes = sizes[index] as number
     sizes[index] = write(index, at, sizeBytes)
     at += sizeBytes
   }
-  Atomics.store(control, turnAt, turns.loop)
-  Atomics.notify(control, turnAt)
+  Atomics.store(control, ownerAt, owners.loop)
+  Atomics.notify(control, ownerAt)
 }

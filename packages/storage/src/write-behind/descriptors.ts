@@ -23,11 +23,11 @@ export class Descriptors {
    */
   readonly names = new Slots(concurrentCallsMax)
   readonly removals = new Slots(concurrentRemovals)
-  readonly #keptCountMax: number
+  readonly #openCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
   readonly #idle = new Set<WriteBehindFile>()
-  #keptCount = 0
+  #openCount = 0
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean) {
     const concurrentCalls = Math.max(1, Math.min(Math.floor(countMax / 8), concurrentCallsMax))
@@ -36,26 +36,26 @@ export class Descriptors {
     this.reads = new Slots(concurrentCalls)
     // Each change may hold an uncounted descriptor, for a directory or for a file that is being
     // opened.
-    this.#keptCountMax = Math.max(1, countMax - concurrentCalls)
+    this.#openCountMax = Math.max(1, countMax - concurrentCalls)
     this.#canReopen = canReopen
   }
 
   /** Attaches an open descriptor to a file and returns it. */
-  keep(file: WriteBehindFile, real: AsyncFile): AsyncFile {
-    file.real = real
-    this.#keptCount++
+  attach(file: WriteBehindFile, handle: AsyncFile): AsyncFile {
+    file.underlying = handle
+    this.#openCount++
     for (const oldest of this.#idle) {
-      if (this.#keptCount <= this.#keptCountMax) break
+      if (this.#openCount <= this.#openCountMax) break
       if (this.#canReopen(oldest)) this.close(oldest)
       else this.#idle.delete(oldest)
     }
     if (file.callsInFlight === 0) this.#idle.add(file)
-    return real
+    return handle
   }
 
   /** Keeps the file's descriptor open until `call` completes. */
   async using<T>(file: WriteBehindFile, call: () => Promise<T>): Promise<T> {
-    this.callBegins(file)
+    this.callStarted(file)
     try {
       return await call()
     } finally {
@@ -63,20 +63,20 @@ export class Descriptors {
     }
   }
 
-  callBegins(file: WriteBehindFile): void {
+  callStarted(file: WriteBehindFile): void {
     file.callsInFlight++
     this.#idle.delete(file)
   }
 
   callEnded(file: WriteBehindFile): void {
-    if (--file.callsInFlight === 0 && file.real !== null) this.#idle.add(file)
+    if (--file.callsInFlight === 0 && file.underlying !== null) this.#idle.add(file)
   }
 
   close(file: WriteBehindFile): void {
-    if (file.real === null) return
-    file.real.close()
-    file.real = null
-    this.#keptCount--
+    if (file.underlying === null) return
+    file.underlying.close()
+    file.underlying = null
+    this.#openCount--
     this.#idle.delete(file)
   }
 }

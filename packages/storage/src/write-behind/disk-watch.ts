@@ -6,12 +6,12 @@ const slowMs = 1_000
 /**
  * Minimum interval between warnings. A disk without a slow operation for this long has recovered.
  */
-const quietMs = 10_000
+const recoveryMs = 10_000
 
 /** The buckets range from 1/16 ms to 8 s. */
 const timeBounds = { smallest: 0.0625, count: 18 }
 
-interface Work {
+interface Operation {
   readonly doing: string
   readonly path: string
   readonly startedMs: number
@@ -26,7 +26,7 @@ export class DiskWatch {
   readonly #emit: EmitEvent
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
-  readonly #inFlight = new Set<Work>()
+  readonly #inFlight = new Set<Operation>()
   #isArmed = false
   #reportedMs = -Infinity
   #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
@@ -64,25 +64,28 @@ export class DiskWatch {
    */
   get slowWaitMs(): number | null {
     const { atMs, waitMs } = this.#lastSlow
-    const longestMs = Math.max(this.waitMs, this.#clock.monotonicMs() - atMs < quietMs ? waitMs : 0)
+    const longestMs = Math.max(
+      this.waitMs,
+      this.#clock.monotonicMs() - atMs < recoveryMs ? waitMs : 0,
+    )
     return longestMs >= slowMs ? Math.round(longestMs) : null
   }
 
   /** `end` is not called for an operation that fails. */
-  begin(doing: string, path: string): Work {
-    const work: Work = { doing, path, startedMs: this.#clock.monotonicMs() }
-    this.#inFlight.add(work)
+  begin(doing: string, path: string): Operation {
+    const operation: Operation = { doing, path, startedMs: this.#clock.monotonicMs() }
+    this.#inFlight.add(operation)
     this.#arm()
-    return work
+    return operation
   }
 
-  end(work: Work): void {
-    this.#inFlight.delete(work)
+  end(operation: Operation): void {
+    this.#inFlight.delete(operation)
     const nowMs = this.#clock.monotonicMs()
-    this.#time.record(nowMs - work.startedMs)
-    if (this.#slow !== null && nowMs - work.startedMs >= slowMs) this.#slow.lastMs = nowMs
-    if (nowMs - work.startedMs >= slowMs)
-      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - work.startedMs }
+    this.#time.record(nowMs - operation.startedMs)
+    if (this.#slow !== null && nowMs - operation.startedMs >= slowMs) this.#slow.lastMs = nowMs
+    if (nowMs - operation.startedMs >= slowMs)
+      this.#lastSlow = { atMs: nowMs, waitMs: nowMs - operation.startedMs }
   }
 
   /**
@@ -105,7 +108,7 @@ export class DiskWatch {
     if (oldest === undefined || nowMs - oldest.startedMs < slowMs)
       return this.#reportIfRecovered(nowMs)
     if (this.#slow !== null) this.#slow.lastMs = nowMs
-    if (nowMs - this.#reportedMs < quietMs) return
+    if (nowMs - this.#reportedMs < recoveryMs) return
     this.#reportedMs = nowMs
     const eventId = this.#emit({
       kind: 'disk.slow',
@@ -118,7 +121,7 @@ export class DiskWatch {
   }
 
   #reportIfRecovered(nowMs: number): void {
-    if (this.#slow === null || nowMs - this.#slow.lastMs < quietMs) return
+    if (this.#slow === null || nowMs - this.#slow.lastMs < recoveryMs) return
     const { eventId: cause, sinceMs, lastMs } = this.#slow
     this.#slow = null
     const facts = { slowMs: Math.round(lastMs - sinceMs) }

@@ -21,26 +21,26 @@ export class KnownNames {
   }
 
   list(directory: string): readonly string[] {
-    return [...this.#in(directory)].toSorted()
+    return [...this.#entriesIn(directory)].toSorted()
   }
 
   has(path: string): boolean {
-    return this.#in(parentOf(path)).has(nameOf(path))
+    return this.#entriesIn(parentOf(path)).has(nameOf(path))
   }
 
-  made(path: string): void {
-    this.#in(parentOf(path)).add(nameOf(path))
+  created(path: string): void {
+    this.#entriesIn(parentOf(path)).add(nameOf(path))
   }
 
-  madeDirectory(directory: string): void {
+  directoryCreated(directory: string): void {
     if (directory === '' || directory === this.#root || this.has(directory)) return
-    this.madeDirectory(parentOf(directory))
-    this.made(directory)
+    this.directoryCreated(parentOf(directory))
+    this.created(directory)
     this.#inDirectory.set(directory, new Set())
   }
 
   removed(path: string): void {
-    this.#in(parentOf(path)).delete(nameOf(path))
+    this.#entriesIn(parentOf(path)).delete(nameOf(path))
     this.#inDirectory.take(path)
   }
 
@@ -49,12 +49,12 @@ export class KnownNames {
     const below = this.#inDirectory.take(from)
     this.removed(from)
     this.removed(to)
-    this.made(to)
+    this.created(to)
     for (const [directory, names] of below)
       this.#inDirectory.set(to + directory.slice(from.length), names)
   }
 
-  #in(directory: string): Set<string> {
+  #entriesIn(directory: string): Set<string> {
     const known = this.#inDirectory.get(directory)
     if (known !== undefined) return known
     // Do not read the disk, which may still have a directory whose rename or removal is pending.

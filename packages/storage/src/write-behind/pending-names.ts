@@ -19,7 +19,7 @@ export class PendingNames {
   #count = 0
 
   /** Call the returned function when the change has reached the disk. */
-  made(path: string): () => void {
+  created(path: string): () => void {
     return this.#add(null, path)
   }
 
@@ -48,17 +48,17 @@ export class PendingNames {
    * Returns the paths that a file may currently have on disk, oldest first. During a rename it may
    * have the old or the new name.
    */
-  placesOf(path: string): readonly string[] {
+  possiblePaths(path: string): readonly string[] {
     let at = path
-    const places = [path]
+    const candidates = [path]
     let change = this.#lastBefore(Infinity, at)
     for (; change !== null; change = this.#lastBefore(change.number, at)) {
       const { from, to } = change
       if (from === null || to === null || !(at === to || isBelow(at, to))) return [path]
       at = from + at.slice(to.length)
-      places.unshift(at)
+      candidates.unshift(at)
     }
-    return places
+    return candidates
   }
 
   /** Returns the last change before `number` that affects the path or one of its ancestors. */

@@ -97,32 +97,32 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #find(path: string, options: OpenOptions): WriteBehindFile {
-    const isThere = this.exists(path)
-    if (options.create !== true && !isThere) throw missing('open', path)
-    const isNew = this.#isWriteBehind && !isThere
+    const exists = this.exists(path)
+    if (options.create !== true && !exists) throw notFoundError('open', path)
+    const isNew = this.#isWriteBehind && !exists
     const file = new WriteBehindFile(
       path,
-      options.sizeBytes ?? (isNew ? 0 : () => this.#realNow(file).sizeBytes),
+      options.sizeBytes ?? (isNew ? 0 : () => this.#openSync(file).sizeBytes),
     )
     if (isNew) {
-      this.#known.made(path)
-      const made = this.#names.made(path)
+      this.#known.created(path)
+      const created = this.#names.created(path)
       const done = this.#change('create', file, async () => {
-        await this.#real(file, path, { create: true })
-        made()
+        await this.#openAsync(file, path, { create: true })
+        created()
         if (file.written === done) file.written = null
       })
       file.written = done
     } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
-      this.#descriptors.keep(file, this.#disk.open(path, options))
-      if (!isThere) this.#known.made(path)
+      this.#descriptors.attach(file, this.#disk.open(path, options))
+      if (!exists) this.#known.created(path)
     }
     this.#files.set(path, file)
     return file
   }
 
   exists(path: string): boolean {
-    return this.#holdsRoot(path) ? this.#disk.exists(path) : this.#known.has(path)
+    return this.#isRootOrAncestor(path) ? this.#disk.exists(path) : this.#known.has(path)
   }
 
   list(directory: string): readonly string[] {
@@ -130,30 +130,30 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   /** Returns true for the root and its ancestors, which always exist. */
-  #holdsRoot(path: string): boolean {
+  #isRootOrAncestor(path: string): boolean {
     return path === this.#root || isBelow(this.#root, path)
   }
 
   #listNow(directory: string): readonly string[] {
-    return this.#names.placesOf(directory).flatMap(place => this.#disk.list(place))
+    return this.#names.possiblePaths(directory).flatMap(diskPath => this.#disk.list(diskPath))
   }
 
   makeDirectory(directory: string): void {
     if (!this.#isWriteBehind) this.#disk.makeDirectory(directory)
-    if (this.#holdsRoot(directory) || this.exists(directory)) return undefined
-    this.#known.madeDirectory(directory)
+    if (this.#isRootOrAncestor(directory) || this.exists(directory)) return undefined
+    this.#known.directoryCreated(directory)
     if (!this.#isWriteBehind) return undefined
-    const made = this.#names.made(directory)
+    const created = this.#names.created(directory)
     void this.#run('make directory', [directory], async () => {
       await this.#disk.makeDirectoryAsync(directory)
-      made()
+      created()
     })
     return undefined
   }
 
   rename(from: string, to: string): void {
     if (this.#isWriteBehind) {
-      if (!this.exists(from)) throw missing('rename', from)
+      if (!this.exists(from)) throw notFoundError('rename', from)
       this.#known.moved(from, to)
       const moved = this.#names.moved(from, to)
       void this.#run('rename', [from, to], async () => {
@@ -187,7 +187,7 @@ export class WriteBehindDisk implements ServingDisk {
 
   removeFile(path: string): void {
     if (this.#isWriteBehind) {
-      if (!this.exists(path)) throw missing('remove', path)
+      if (!this.exists(path)) throw notFoundError('remove', path)
       this.#known.removed(path)
       const removed = this.#names.removed(path)
       void this.#run('remove', [path], async () => {
@@ -218,21 +218,21 @@ export class WriteBehindDisk implements ServingDisk {
     }
     await this.#run('remove directory', [directory], remove, this.#descriptors.removals)
     if (failure === null) return
-    this.#known.made(directory)
+    this.#known.created(directory)
     throw failure
   }
 
   readFile(path: string): Uint8Array {
     const file = this.#files.get(path)
     if (file === undefined) {
-      if (!this.exists(path)) throw missing('read', path)
+      if (!this.exists(path)) throw notFoundError('read', path)
       return this.#atCurrentPath(path, real => this.#disk.readFile(real))
     }
     return this.read(file, 0, file.sizeBytes)
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
-    if (!this.exists(path)) throw missing('read', path)
+    if (!this.exists(path)) throw notFoundError('read', path)
     return this.#readInOrder('read', path, async () => {
       const file = await this.#disk.openAsync(path)
       try {
@@ -251,10 +251,10 @@ export class WriteBehindDisk implements ServingDisk {
    * Reads a file in order with the changes to its directory. An error does not count as a disk
    * failure.
    */
-  #readInOrder<T>(doing: string, path: string, access: () => Promise<T>): Promise<T> {
+  #readInOrder<T>(action: string, path: string, access: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       void this.#queue.run([this.#keyOf(path)], () =>
-        this.#timed(doing, path, () =>
+        this.#timed(action, path, () =>
           this.#monitored('read', path, access()).then(resolve, reject),
         ),
       )
@@ -263,17 +263,17 @@ export class WriteBehindDisk implements ServingDisk {
 
   replaceFile(path: string, content: Uint8Array): void {
     if (!this.#isWriteBehind) this.#disk.writeFileAtomic(path, content)
-    this.#known.made(path)
+    this.#known.created(path)
     if (!this.#isWriteBehind) return undefined
     const file = new WriteBehindFile(path, 0)
-    const made = this.#names.made(path)
+    const created = this.#names.created(path)
     const write = { parts: [] }
     file.append([content], write)
     this.#files.set(path, file)
     void this.#change('replace', file, async () => {
       await this.#disk.writeFileAtomicAsync(path, content)
-      file.landed(write)
-      made()
+      file.markWritten(write)
+      created()
     })
     return undefined
   }
@@ -308,7 +308,7 @@ export class WriteBehindDisk implements ServingDisk {
 
   append(file: WriteBehindFile, parts: readonly Uint8Array[]): void {
     if (!this.#isWriteBehind) {
-      const real = this.#realNow(file)
+      const real = this.#openSync(file)
       try {
         real.append(parts)
       } finally {
@@ -329,9 +329,9 @@ export class WriteBehindDisk implements ServingDisk {
       // This may run synchronously within `#change`. From here on, no more parts can join the
       // write.
       if (file.nextWrite === write) file.nextWrite = null
-      const real = file.real ?? (await this.#real(file, path))
+      const real = file.underlying ?? (await this.#openAsync(file, path))
       await real.appendAsync(write.parts)
-      file.landed(write)
+      file.markWritten(write)
       if (file.written === done) file.written = null
     })
     write.done = done
@@ -343,16 +343,16 @@ export class WriteBehindDisk implements ServingDisk {
     if (this.#isWriteBehind) {
       // An index that is rebuilt because its file has vanished needs a new file.
       void this.#change('truncate', file, async path =>
-        (await this.#real(file, path, { create: sizeBytes === 0 })).truncateAsync(sizeBytes),
+        (await this.#openAsync(file, path, { create: sizeBytes === 0 })).truncateAsync(sizeBytes),
       )
-    } else this.#realNow(file).truncate(sizeBytes)
+    } else this.#openSync(file).truncate(sizeBytes)
   }
 
   read(file: WriteBehindFile, position: number, lengthBytes: number): Uint8Array {
-    const { end, landedEnd } = rangeOf(file, position, lengthBytes)
-    if (position >= landedEnd) return file.read(position, end - position)
-    const landed = this.#realNow(file).read(position, landedEnd - position)
-    return landedEnd === end ? landed : joined(landed, file.read(landedEnd, end - landedEnd))
+    const { end, writtenEnd } = rangeOf(file, position, lengthBytes)
+    if (position >= writtenEnd) return file.read(position, end - position)
+    const fromFile = this.#openSync(file).read(position, writtenEnd - position)
+    return writtenEnd === end ? fromFile : concat(fromFile, file.read(writtenEnd, end - writtenEnd))
   }
 
   async readAsync(
@@ -360,22 +360,23 @@ export class WriteBehindDisk implements ServingDisk {
     position: number,
     lengthBytes: number,
   ): Promise<Uint8Array> {
-    const { end, landedEnd } = rangeOf(file, position, lengthBytes)
-    if (position >= landedEnd) return file.read(position, end - position)
+    const { end, writtenEnd } = rangeOf(file, position, lengthBytes)
+    if (position >= writtenEnd) return file.read(position, end - position)
     // Copy now, because these bytes may be written and then truncated before the read completes.
-    const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd)
+    const fromMemory = writtenEnd === end ? null : file.read(writtenEnd, end - writtenEnd)
     file.useCount++
     try {
       const read = async (): Promise<Uint8Array> => {
         // Open in queue order, because the name may refer to another file before or after a rename.
         const { path } = file
-        if (this.#isGone(file)) throw missing('read', path)
+        if (this.#isDeleted(file)) throw notFoundError('read', path)
         const real =
-          file.real ?? (await this.#readInOrder('open', path, () => this.#real(file, path)))
-        return this.#monitored('read', path, real.readAsync(position, landedEnd - position))
+          file.underlying ??
+          (await this.#readInOrder('open', path, () => this.#openAsync(file, path)))
+        return this.#monitored('read', path, real.readAsync(position, writtenEnd - position))
       }
-      const landed = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
-      return late === null ? landed : joined(landed, late)
+      const fromFile = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
+      return fromMemory === null ? fromFile : concat(fromFile, fromMemory)
     } finally {
       this.release(file)
     }
@@ -387,10 +388,10 @@ export class WriteBehindDisk implements ServingDisk {
     try {
       await this.#descriptors.syncs.run(() =>
         this.#descriptors.using(file, async () => {
-          if (this.#isGone(file)) return
+          if (this.#isDeleted(file)) return
           if (this.#isWriteBehind)
-            await this.#change('open', file, async path => void (await this.#real(file, path)))
-          await this.#monitored('sync', file.path, this.#realNow(file).sync())
+            await this.#change('open', file, async path => void (await this.#openAsync(file, path)))
+          await this.#monitored('sync', file.path, this.#openSync(file).sync())
         }),
       )
     } finally {
@@ -406,8 +407,8 @@ export class WriteBehindDisk implements ServingDisk {
   /** Later changes in the directory wait until the file is durable. */
   queueSync(file: WriteBehindFile): void {
     if (this.#isWriteBehind)
-      void this.#change('sync', file, async path => (await this.#real(file, path)).sync())
-    else this.#realNow(file).syncNow()
+      void this.#change('sync', file, async path => (await this.#openAsync(file, path)).sync())
+    else this.#openSync(file).syncNow()
   }
 
   release(file: WriteBehindFile): void {
@@ -422,13 +423,13 @@ export class WriteBehindDisk implements ServingDisk {
     return this.#files.get(file.path) === file
   }
 
-  #isGone(file: WriteBehindFile): boolean {
-    return file.real === null && !this.#hasName(file)
+  #isDeleted(file: WriteBehindFile): boolean {
+    return file.underlying === null && !this.#hasName(file)
   }
 
   /** Queues work on a file in the order of its directory. */
   #change(
-    doing: string,
+    action: string,
     file: WriteBehindFile,
     work: (path: string) => Promise<void>,
   ): Promise<void> {
@@ -437,18 +438,18 @@ export class WriteBehindDisk implements ServingDisk {
     // When the work starts, the file is still at this path on disk, even if a later rename is
     // pending.
     return this.#queue.run([this.#keyOf(path)], () =>
-      this.#timed(doing, path, work, this.#descriptors.changes, file),
+      this.#timed(action, path, work, this.#descriptors.changes, file),
     )
   }
 
   #run(
-    doing: string,
+    action: string,
     paths: readonly string[],
     work: () => Promise<void>,
     slots: Slots = this.#descriptors.names,
   ): Promise<void> {
     const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
-    return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work, slots))
+    return this.#queue.run([...keys], () => this.#timed(action, paths[0] ?? '', work, slots))
   }
 
   /**
@@ -457,7 +458,7 @@ export class WriteBehindDisk implements ServingDisk {
    * one promise per concern.
    */
   async #timed(
-    doing: string,
+    action: string,
     path: string,
     work: (path: string) => Promise<void>,
     slots = this.#descriptors.changes,
@@ -468,11 +469,11 @@ export class WriteBehindDisk implements ServingDisk {
     // No work may start after a failure. The queue sees the failure only after the slot has been
     // passed on.
     if (this.#hasFailed) await new Promise(() => {})
-    const watched = this.#watch?.begin(doing, path)
+    const watched = this.#watch?.begin(action, path)
     // Removing a large directory takes many system calls, and no client waits for it.
     const isRemoval = slots === this.#descriptors.removals
     const operation = isRemoval ? undefined : this.#hungDisk?.begin('write', path)
-    if (file !== null) this.#descriptors.callBegins(file)
+    if (file !== null) this.#descriptors.callStarted(file)
     try {
       await work(path)
     } catch (error) {
@@ -492,52 +493,52 @@ export class WriteBehindDisk implements ServingDisk {
     return parent === this.#root ? path : parent
   }
 
-  #atCurrentPath<T>(path: string, access: (place: string) => T): T {
-    const places = this.#names.placesOf(path)
-    for (const place of places.slice(0, -1)) {
+  #atCurrentPath<T>(path: string, access: (diskPath: string) => T): T {
+    const diskPaths = this.#names.possiblePaths(path)
+    for (const diskPath of diskPaths.slice(0, -1)) {
       try {
-        return access(place)
+        return access(diskPath)
       } catch {
         // The rename has completed, so try the next path.
       }
     }
-    return access(places.at(-1) ?? path)
+    return access(diskPaths.at(-1) ?? path)
   }
 
-  #realNow(file: WriteBehindFile): AsyncFile {
-    if (file.real !== null) return file.real
+  #openSync(file: WriteBehindFile): AsyncFile {
+    if (file.underlying !== null) return file.underlying
     const opened = this.#atCurrentPath(file.path, real => this.#disk.open(real))
-    return this.#descriptors.keep(file, opened)
+    return this.#descriptors.attach(file, opened)
   }
 
   /** `path` is the file's current path on disk. */
-  async #real(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
-    if (file.real !== null) return file.real
+  async #openAsync(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
+    if (file.underlying !== null) return file.underlying
     const opened = await this.#disk.openAsync(path, options)
     // A read may have opened it meanwhile.
-    if (file.real === null) return this.#descriptors.keep(file, opened)
+    if (file.underlying === null) return this.#descriptors.attach(file, opened)
     opened.close()
-    return file.real
+    return file.underlying
   }
 }
 
-const missing = (doing: string, path: string): ClusterError =>
-  new ClusterError('DISK_FAILED', `${doing} ${path}: no such file or directory`)
+const notFoundError = (action: string, path: string): ClusterError =>
+  new ClusterError('DISK_FAILED', `${action} ${path}: no such file or directory`)
 
 /**
- * Returns the range to read. The bytes before `landedEnd` are in the file, and the rest are in
+ * Returns the range to read. The bytes before `writtenEnd` are in the file, and the rest are in
  * memory.
  */
 function rangeOf(
   file: WriteBehindFile,
   position: number,
   lengthBytes: number,
-): { readonly end: number; readonly landedEnd: number } {
+): { readonly end: number; readonly writtenEnd: number } {
   const end = Math.max(position, Math.min(position + lengthBytes, file.sizeBytes))
-  return { end, landedEnd: Math.min(end, file.landedBytes) }
+  return { end, writtenEnd: Math.min(end, file.writtenBytes) }
 }
 
-function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
+function concat(first: Uint8Array, second: Uint8Array): Uint8Array {
   const both = new Uint8Array(first.length + second.length)
   both.set(first)
   both.set(second, first.length)

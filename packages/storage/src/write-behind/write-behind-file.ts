@@ -23,10 +23,10 @@ export class WriteBehindFile {
   #sizeBytes: number | (() => number)
   /** The number of open handles and pending changes. */
   useCount = 0
-  /** The number of calls currently using `real`. */
+  /** The number of calls currently using `underlying`. */
   callsInFlight = 0
   /** The open file on the underlying disk. Only `Descriptors` sets this. */
-  real: AsyncFile | null = null
+  underlying: AsyncFile | null = null
   nextWrite: NextWrite | null = null
   /** Resolves when all appends have been written; null if none is pending. */
   written: Promise<void> | null = null
@@ -51,7 +51,7 @@ export class WriteBehindFile {
     this.#sizeBytes = sizeBytes
   }
 
-  /** Keeps the bytes in memory until `landed` is called with the same write. */
+  /** Keeps the bytes in memory until `markWritten` is called with the same write. */
   append(parts: readonly Uint8Array[], write: PendingWrite): void {
     for (const bytes of parts) {
       if (bytes.length === 0) continue
@@ -66,7 +66,7 @@ export class WriteBehindFile {
    * Marks a write as completed. Writes complete in order, so its parts are the first ones, except
    * for any that were truncated meanwhile.
    */
-  landed(write: PendingWrite): void {
+  markWritten(write: PendingWrite): void {
     let count = 0
     while (this.#parts[count]?.write === write) count++
     this.#parts.splice(0, count)
@@ -81,14 +81,14 @@ export class WriteBehindFile {
   }
 
   /** The bytes before this position are in the file, and the rest are in memory. */
-  get landedBytes(): number {
+  get writtenBytes(): number {
     return this.#parts[0]?.at ?? this.sizeBytes
   }
 
-  /** Reads bytes at and after `landedBytes`. The caller owns them. */
+  /** Reads bytes at and after `writtenBytes`. The caller owns them. */
   read(position: number, lengthBytes: number): Uint8Array {
     assert(
-      position >= this.landedBytes,
+      position >= this.writtenBytes,
       'these bytes were already written and must be read from the file',
     )
     const end = Math.min(position + lengthBytes, this.sizeBytes)

@@ -28,27 +28,27 @@ export class WriteBehindHandle implements ServingFile {
   }
 
   append(parts: readonly Uint8Array[]): void {
-    this.#disk.append(this.#open, parts)
+    this.#disk.append(this.#openFile, parts)
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
-    return this.#disk.read(this.#open, position, lengthBytes)
+    return this.#disk.read(this.#openFile, position, lengthBytes)
   }
 
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#disk.readAsync(this.#open, position, lengthBytes)
+    return this.#disk.readAsync(this.#openFile, position, lengthBytes)
   }
 
   truncate(sizeBytes: number): void {
-    this.#disk.truncate(this.#open, sizeBytes)
+    this.#disk.truncate(this.#openFile, sizeBytes)
   }
 
   sync(): Promise<void> {
-    return this.#disk.sync(this.#open)
+    return this.#disk.sync(this.#openFile)
   }
 
   queueSync(): void {
-    this.#disk.queueSync(this.#open)
+    this.#disk.queueSync(this.#openFile)
   }
 
   close(): void {
@@ -57,7 +57,7 @@ export class WriteBehindHandle implements ServingFile {
     this.#disk.release(this.#file)
   }
 
-  get #open(): WriteBehindFile {
+  get #openFile(): WriteBehindFile {
     assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
     return this.#file
   }

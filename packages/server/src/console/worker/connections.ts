@@ -22,7 +22,10 @@ interface Target {
  * Selects the listener to connect to. A controller's console does not authenticate users, so it
  * connects only to brokers without authentication.
  */
-const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): Endpoint | undefined =>
+const selectListener = (
+  endpoints: readonly Endpoint[],
+  name: string | null,
+): Endpoint | undefined =>
   name !== null
     ? endpoints.find(({ listener }) => listener === name)
     : endpoints.every(({ securityProtocol }) => securityProtocol === 'PLAINTEXT')
@@ -33,13 +36,14 @@ const listenerAmong = (endpoints: readonly Endpoint[], name: string | null): End
  * Finds the target node in the metadata instead of dialing the address, because advertised
  * addresses are often unreachable from inside a container.
  */
-function targetOf(
+function findTarget(
   { config, own, host }: ConsoleNode,
   node: ClusterNode,
   to: HostPort,
 ): Target | null {
-  const isThere = (place: HostPort): boolean => place.host === to.host && place.port === to.port
-  const isAny = isThere(anyBroker)
+  const isTargetAddress = (address: HostPort): boolean =>
+    address.host === to.host && address.port === to.port
+  const isAny = isTargetAddress(anyBroker)
   const registered = [...node.image.brokers].map(([nodeId, { endpoints, fenced }]) => ({
     nodeId,
     endpoints,
@@ -47,45 +51,54 @@ function targetOf(
   }))
   const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
   for (const { nodeId, endpoints, fenced } of [self, ...registered]) {
-    const endpoint = listenerAmong(endpoints, own.listenerName)
-    if (endpoint !== undefined && (isAny ? !fenced : isThere(endpoint)))
+    const endpoint = selectListener(endpoints, own.listenerName)
+    if (endpoint !== undefined && (isAny ? !fenced : isTargetAddress(endpoint)))
       return { nodeId, listenerName: endpoint.listener }
   }
   const { voters } = node.raft.status
   const voter =
-    voters.find(isThere) ??
-    voters.find(({ nodeId }) => isThere(node.addressOf(nodeId) ?? anyBroker) && !isAny)
+    voters.find(isTargetAddress) ??
+    voters.find(({ nodeId }) => isTargetAddress(node.addressOf(nodeId) ?? anyBroker) && !isAny)
   return voter === undefined ? null : { nodeId: voter.nodeId, listenerName: '' }
 }
 
 type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
 
-function loginExchange({ own, host }: ConsoleNode, by: Caller, ended: AbortSignal): Exchange {
-  const context = host.inner.beginLogin(own.listenerName ?? '', by.address)
-  ended.addEventListener('abort', () => context.close())
+function authenticationExchange(
+  { own, host }: ConsoleNode,
+  caller: Caller,
+  closed: AbortSignal,
+): Exchange {
+  const context = host.innerRequests.startAuthentication(own.listenerName ?? '', caller.address)
+  closed.addEventListener('abort', () => context.close())
   return async frame => {
     if (context.principal !== null)
       return closedFor('this connection can only be used to authenticate')
-    const answer = await host.inner.handle(context, frame)
+    const response = await host.innerRequests.handle(context, frame)
     const { principal, sasl } = context
-    if (principal === null || sasl === undefined) return answer
+    if (principal === null || sasl === undefined) return response
     return {
-      ...answer,
+      ...response,
       login: { principal, endsMs: Date.now() + sasl.endsMs - host.listener.nowMs() },
     }
   }
 }
 
-function exchangeOf(console: ConsoleNode, to: HostPort, by: Caller, ended: AbortSignal): Exchange {
+function createExchange(
+  console: ConsoleNode,
+  to: HostPort,
+  caller: Caller,
+  closed: AbortSignal,
+): Exchange {
   const { config, host } = console
-  const { principal, address: remoteAddress, ceiling, isObserver } = by
+  const { principal, address: remoteAddress, ceiling, isObserver } = caller
   const { node } = host
   if (config.roles.broker && node?.hasBeenAdmitted !== true) {
     const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
     return async () => closedFor(reason)
   }
-  if (principal === null) return loginExchange(console, by, ended)
-  const target = node && targetOf(console, node, to)
+  if (principal === null) return authenticationExchange(console, caller, closed)
+  const target = node && findTarget(console, node, to)
   if (node === null || target === null) {
     const reason =
       to.host === anyBroker.host
@@ -97,28 +110,28 @@ function exchangeOf(console: ConsoleNode, to: HostPort, by: Caller, ended: Abort
   return frame => {
     const request = { frame, listenerName, principal, remoteAddress, ceiling, isObserver }
     return nodeId === config.nodeId
-      ? host.inner.answer(request, ended)
-      : host.inner.relay(node, nodeId, request)
+      ? host.innerRequests.execute(request, closed)
+      : host.innerRequests.relay(node, nodeId, request)
   }
 }
 
 export function serveConnection(
   console: ConsoleNode,
   to: HostPort,
-  by: Caller,
+  caller: Caller,
   port: MessagePort,
 ): void {
-  const ended = new AbortController()
-  const exchange = exchangeOf(console, to, by, ended.signal)
-  port.once('close', () => ended.abort())
+  const closed = new AbortController()
+  const exchange = createExchange(console, to, caller, closed.signal)
+  port.once('close', () => closed.abort())
   port.on('message', (frame: Uint8Array) => {
     // The handlers expect a Buffer, as they get from a socket.
     exchange(Buffer.from(frame.buffer, frame.byteOffset, frame.length))
-      .then(answer => {
+      .then(response => {
         // A frame from a link is a view of a shared buffer, which must not be transferred.
-        const isWhole = answer.frame.length === answer.frame.buffer.byteLength
-        const own = isWhole ? answer.frame : new Uint8Array(answer.frame)
-        port.postMessage({ ...answer, frame: own }, [own.buffer as ArrayBuffer])
+        const ownsBuffer = response.frame.length === response.frame.buffer.byteLength
+        const own = ownsBuffer ? response.frame : new Uint8Array(response.frame)
+        port.postMessage({ ...response, frame: own }, [own.buffer as ArrayBuffer])
       })
       .catch(() => port.close())
   })

@@ -11,7 +11,7 @@ import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.t
 import { withNodeEvents } from './received-port.ts'
 
 const defaultIdleMs = 15 * 60_000
-const watchMs = 5000
+const watchdogIntervalMs = 5000
 /**
  * A worker that misses this many pings is stuck. Counting pings instead of time keeps a pause of
  * the process from looking like a hang.
@@ -21,24 +21,24 @@ const missedPingsMax = 6
  * Backoff after a failure. A worker takes 100 ms to start, and a request that crashes it must not
  * cost the node that much every time.
  */
-const restartMs = 2000
+const restartBackoffMs = 2000
 const heapMbMax = 256
 
-const textOf = ({ host, port }: HostPort): string =>
+const formatAddress = ({ host, port }: HostPort): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`
 
-function workerDataOf(
+function createWorkerData(
   { config, own, host, key, startedBy }: ConsoleNode,
-  memory: SessionStore,
+  sessions: SessionStore,
 ): WorkerData {
   const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } = own
   const endpoint = host.endpoints.find(({ listener }) => listener === own.listenerName)
   const [broker] = host.node?.image.brokers.values() ?? []
-  const forCommands = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }
+  const commandLineAddress = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }
   return {
     settings: {
       nodeId: config.nodeId,
-      bootstrapServers: textOf(forCommands),
+      bootstrapServers: formatAddress(commandLineAddress),
       startedBy,
       isReadOnly,
       isAlwaysOn,
@@ -53,13 +53,13 @@ function workerDataOf(
       account,
       hasSasl: mechanisms.length > 0,
     },
-    memory,
+    memory: sessions,
     mechanisms,
-    bootstrapServers: textOf(endpoint ?? anyBroker),
+    bootstrapServers: formatAddress(endpoint ?? anyBroker),
   }
 }
 
-async function* chunksOf(
+async function* readChunks(
   port: MessagePort,
   messages: AsyncIterator<unknown[]>,
 ): AsyncGenerator<string> {
@@ -74,38 +74,44 @@ async function* chunksOf(
 }
 
 export class ConsoleThread {
-  readonly front: HttpAdapter
+  readonly httpAdapter: HttpAdapter
   readonly #node: ConsoleNode
-  #memory: SessionStore
+  #sessions: SessionStore
   #worker: Worker | null = null
   #requests = 0
   #missedPings = 0
   #usedMs = performance.now()
-  #startsAgainMs = 0
+  #restartAtMs = 0
 
   constructor(node: ConsoleNode, openedMs: number) {
-    this.front = new HttpAdapter((question, signal) => this.#forward(question, signal), node.own)
+    this.httpAdapter = new HttpAdapter(
+      (request, signal) => this.#forward(request, signal),
+      node.own,
+    )
     this.#node = node
-    this.#memory = newSessionStore(openedMs)
+    this.#sessions = newSessionStore(openedMs)
   }
 
   /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
-  wake(): Worker | null {
-    if (this.#worker !== null || performance.now() < this.#startsAgainMs) return this.#worker
+  ensureStarted(): Worker | null {
+    if (this.#worker !== null || performance.now() < this.#restartAtMs) return this.#worker
     const { logEvent, idleMs = defaultIdleMs, own } = this.#node
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
       name: 'console',
       execArgv: [],
-      workerData: workerDataOf(this.#node, this.#memory),
+      workerData: createWorkerData(this.#node, this.#sessions),
       resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
     })
-    const watch = setInterval(() => this.#watch(worker, idleMs), Math.min(watchMs, idleMs)).unref()
+    const watch = setInterval(
+      () => this.#watch(worker, idleMs),
+      Math.min(watchdogIntervalMs, idleMs),
+    ).unref()
     worker.on('message', (message: FromWorker) => this.#onMessage(message))
     worker.on('error', err => this.#fail(worker, { err }))
     worker.once('exit', () => {
       clearInterval(watch)
       this.#fail(worker, { reason: 'worker thread exited' })
-      if (own.isAlwaysOn) setTimeout(() => this.wake(), 30 * restartMs).unref()
+      if (own.isAlwaysOn) setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
     })
     worker.unref()
     logEvent('info', 'console started')
@@ -114,11 +120,11 @@ export class ConsoleThread {
   }
 
   async close(): Promise<void> {
-    this.#startsAgainMs = Infinity
-    await this.#end()
+    this.#restartAtMs = Infinity
+    await this.#terminate()
   }
 
-  async #end(): Promise<void> {
+  async #terminate(): Promise<void> {
     const worker = this.#worker
     this.#worker = null
     await worker?.terminate()
@@ -127,8 +133,8 @@ export class ConsoleThread {
   #fail(worker: Worker, fields: Record<string, unknown>): void {
     if (worker !== this.#worker) return
     this.#node.logEvent('error', 'console failed, restarting on the next request', fields)
-    this.#startsAgainMs = performance.now() + restartMs
-    void this.#end()
+    this.#restartAtMs = performance.now() + restartBackoffMs
+    void this.#terminate()
   }
 
   #watch(worker: Worker, idleMs: number): void {
@@ -136,8 +142,11 @@ export class ConsoleThread {
     const isIdle = this.#requests === 0 && performance.now() - this.#usedMs >= idleMs
     if (isIdle && !this.#node.own.isAlwaysOn) {
       this.#node.logEvent('info', 'console stopped because it is idle')
-      void this.#end()
-    } else if (++this.#missedPings * Math.min(watchMs, idleMs) > missedPingsMax * watchMs)
+      void this.#terminate()
+    } else if (
+      ++this.#missedPings * Math.min(watchdogIntervalMs, idleMs) >
+      missedPingsMax * watchdogIntervalMs
+    )
       this.#fail(worker, { reason: 'worker thread is unresponsive' })
     else worker.postMessage({ kind: 'ping' } satisfies ToWorker)
   }
@@ -147,21 +156,21 @@ export class ConsoleThread {
     this.#missedPings = 0
     try {
       if (message.kind === 'dial')
-        serveConnection(this.#node, message.to, message.by, withNodeEvents(message.port))
-      else if (message.kind === 'memory') this.#memory = message.memory
-      else if (message.kind === 'mistake')
+        serveConnection(this.#node, message.to, message.caller, withNodeEvents(message.port))
+      else if (message.kind === 'memory') this.#sessions = message.memory
+      else if (message.kind === 'internalError')
         logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
     } catch (err) {
       logEvent('error', 'console request failed', { err })
     }
   }
 
-  async #forward(question: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
+  async #forward(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     const failed = errorResponse(
       503,
       'The console of this node failed and is restarting. The node itself is not affected.',
     )
-    const worker = signal.aborted ? null : this.wake()
+    const worker = signal.aborted ? null : this.ensureStarted()
     if (worker === null) return failed
     const { port1: port, port2 } = new MessageChannel()
     this.#requests += 1
@@ -171,10 +180,10 @@ export class ConsoleThread {
       port.close()
     })
     const messages = on(port, 'message', { close: ['close'] })
-    worker.postMessage({ kind: 'question', question, port: port2 } satisfies ToWorker, [port2])
+    worker.postMessage({ kind: 'request', request, port: port2 } satisfies ToWorker, [port2])
     const { done, value } = await messages.next()
     if (done === true) return failed
     const head = value[0] as Head
-    return { ...head, body: head.body ?? chunksOf(port, messages) }
+    return { ...head, body: head.body ?? readChunks(port, messages) }
   }
 }

@@ -40,7 +40,7 @@ function yieldToClients(): void {
 }
 
 /** Returns a stream that carries Kafka frames to a node, one request at a time. */
-function connect(to: HostPort, by: Caller, onLogin?: (login: Login) => void): Duplex {
+function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) => void): Duplex {
   const { port1: port, port2 } = new MessageChannel()
   const requests = new FrameReader()
   let isWaiting = false
@@ -71,7 +71,7 @@ function connect(to: HostPort, by: Caller, onLogin?: (login: Login) => void): Du
     sendNext()
   })
   port.once('close', () => stream.destroy())
-  send({ kind: 'dial', to, by, port: port2 }, port2)
+  send({ kind: 'dial', to, caller, port: port2 }, port2)
   return stream
 }
 
@@ -91,20 +91,20 @@ const router = new Router({
   observer,
   optionsOf(identity) {
     const { principal, address, ceiling } = identity
-    const by = { principal, address, ceiling, isObserver: identity === observer }
-    return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, by) }
+    const caller = { principal, address, ceiling, isObserver: identity === observer }
+    return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, caller) }
   },
   async logIn(account, address) {
     let login: Login | null = null
-    const by = { principal: null, address, ceiling: [], isObserver: false }
-    const dial = async (to: HostPort) => connect(to, by, told => (login = told))
+    const caller = { principal: null, address, ceiling: [], isObserver: false }
+    const dial = async (to: HostPort) => connect(to, caller, result => (login = result))
     return (await logInOver({ bootstrapServers, dial }, mechanisms, account)) && login
   },
   onInternalError: (path, error) =>
-    send({ kind: 'mistake', path, stack: (error as Error | null)?.stack ?? String(error) }),
+    send({ kind: 'internalError', path, stack: (error as Error | null)?.stack ?? String(error) }),
 })
 
-async function handleRequest(question: HttpRequest, port: MessagePort): Promise<void> {
+async function handleRequest(request: HttpRequest, port: MessagePort): Promise<void> {
   const ended = new AbortController()
   port.once('close', () => ended.abort())
   let chunks: AsyncIterator<string> | undefined
@@ -115,7 +115,7 @@ async function handleRequest(question: HttpRequest, port: MessagePort): Promise<
       () => port.close(),
     )
   })
-  const { body, ...head } = await router.answer(question, ended.signal)
+  const { body, ...head } = await router.answer(request, ended.signal)
   if (!isBuffered(body)) chunks = body[Symbol.asyncIterator]()
   port.postMessage({ ...head, body: isBuffered(body) ? body : null } satisfies Head)
 }
@@ -123,5 +123,5 @@ async function handleRequest(question: HttpRequest, port: MessagePort): Promise<
 yieldToClients()
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
-  else void handleRequest(message.question, message.port)
+  else void handleRequest(message.request, message.port)
 })

@@ -20,7 +20,7 @@ export interface WorkerData {
 }
 
 export type ToWorker =
-  | { readonly kind: 'question'; readonly question: HttpRequest; readonly port: MessagePort }
+  | { readonly kind: 'request'; readonly request: HttpRequest; readonly port: MessagePort }
   | { readonly kind: 'ping' }
 
 /** Without a principal, the connection can be used only to authenticate. */
@@ -33,11 +33,11 @@ export type FromWorker =
   | {
       readonly kind: 'dial'
       readonly to: HostPort
-      readonly by: Caller
+      readonly caller: Caller
       readonly port: MessagePort
     }
   | { readonly kind: 'memory'; readonly memory: SessionStore }
-  | { readonly kind: 'mistake'; readonly path: string; readonly stack: string }
+  | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
 
 /**

@@ -1,6 +1,6 @@
 import type { Bean, BeanValue } from '@trimaran/broker'
 import type { BeanTable } from './bean-table.ts'
-import { canonical, nameText, type ObjectName, parseObjectName } from './object-name.ts'
+import { sortProperties, nameText, type ObjectName, parseObjectName } from './object-name.ts'
 import type { JolokiaRequest, Options } from './requests.ts'
 
 /** Jolokia clients expect Java class names as error types. */
@@ -10,7 +10,7 @@ const errors = {
   badName: [400, 'javax.management.MalformedObjectNameException'],
   badRequest: [400, 'java.lang.IllegalArgumentException'],
   forbidden: [403, 'java.lang.Exception'],
-  tooMuch: [500, 'java.lang.IllegalStateException'],
+  tooManyBeans: [500, 'java.lang.IllegalStateException'],
 } as const
 
 class JolokiaError extends Error {
@@ -32,7 +32,7 @@ export function executeRequest(
 ): JolokiaResponse {
   const echo = request.options.includeRequest ? { request: request.echo } : {}
   try {
-    const value = valueOf(request, beans)
+    const value = evaluate(request, beans)
     return { ...echo, value, status: 200, timestamp: Math.floor(wallMs / 1000) }
   } catch (error) {
     if (!(error instanceof JolokiaError)) throw error
@@ -45,7 +45,7 @@ export function errorResponse(kind: keyof typeof errors, message: string): Jolok
   return { error_type: type, error: `${type} : ${message}`, status }
 }
 
-function valueOf(request: JolokiaRequest, beans: BeanTable): unknown {
+function evaluate(request: JolokiaRequest, beans: BeanTable): unknown {
   switch (request.type) {
     case 'version':
       return {
@@ -55,9 +55,11 @@ function valueOf(request: JolokiaRequest, beans: BeanTable): unknown {
         info: { product: 'trimaran', vendor: 'Trimaran' },
       }
     case 'read':
-      return within(read(request, beans), request.path)
+      return valueAtPath(read(request, beans), request.path)
     case 'search':
-      return selected(beans, nameOf(request)).map(bean => textOf(bean, request.options))
+      return selectBeans(beans, parseBeanName(request)).map(bean =>
+        beanNameText(bean, request.options),
+      )
     case 'list':
       return list(request, beans)
     case 'write':
@@ -69,29 +71,29 @@ function valueOf(request: JolokiaRequest, beans: BeanTable): unknown {
   }
 }
 
-function nameOf({ type, mbean }: JolokiaRequest): ObjectName {
+function parseBeanName({ type, mbean }: JolokiaRequest): ObjectName {
   if (mbean === null) throw new JolokiaError('badRequest', `${type} requires an MBean name`)
   const parsed = parseObjectName(mbean)
-  if (!parsed.ok) throw new JolokiaError('badName', `${parsed.why}: ${mbean}`)
+  if (!parsed.ok) throw new JolokiaError('badName', `${parsed.reason}: ${mbean}`)
   return parsed.name
 }
 
-function selected(beans: BeanTable, pattern: ObjectName): readonly Bean[] {
+function selectBeans(beans: BeanTable, pattern: ObjectName): readonly Bean[] {
   const found = beans.select(pattern)
   if (found === null) {
     const message = 'Too many beans match: narrow the pattern by domain, type, name or topic'
-    throw new JolokiaError('tooMuch', message)
+    throw new JolokiaError('tooManyBeans', message)
   }
   return found
 }
 
-const textOf = (bean: Bean, { canonicalNaming }: Options): string =>
-  nameText(bean.domain, canonicalNaming ? canonical(bean.properties) : bean.properties)
+const beanNameText = (bean: Bean, { canonicalNaming }: Options): string =>
+  nameText(bean.domain, canonicalNaming ? sortProperties(bean.properties) : bean.properties)
 
 function read(request: JolokiaRequest, beans: BeanTable): unknown {
   const { mbean, attributes, isSingle, options } = request
-  const name = nameOf(request)
-  if (name.isPattern) return readAll(request, selected(beans, name))
+  const name = parseBeanName(request)
+  if (name.isPattern) return readAll(request, selectBeans(beans, name))
   const bean = beans.find(name)
   if (bean === undefined) throw new JolokiaError('noBean', String(mbean))
   const all = bean.attributes()
@@ -117,9 +119,11 @@ function readAll(
   for (const bean of found) {
     const all = bean.attributes()
     const wanted = attributes.length === 0 ? Object.keys(all) : attributes
-    const there = wanted.filter(attribute => Object.hasOwn(all, attribute))
-    if (there.length > 0)
-      values[textOf(bean, options)] = Object.fromEntries(there.map(each => [each, all[each]]))
+    const present = wanted.filter(attribute => Object.hasOwn(all, attribute))
+    if (present.length > 0)
+      values[beanNameText(bean, options)] = Object.fromEntries(
+        present.map(each => [each, all[each]]),
+      )
   }
   if (Object.keys(values).length === 0)
     throw new JolokiaError('noAttribute', `No attribute found for any MBean matching ${mbean}`)
@@ -130,19 +134,19 @@ function readAll(
  * Returns the part of a value at `path`. An asterisk matches all keys under which the rest of the
  * path exists.
  */
-function within(value: unknown, path: readonly string[]): unknown {
+function valueAtPath(value: unknown, path: readonly string[]): unknown {
   const [part, ...rest] = path
   if (part === undefined) return value
   const isObject = typeof value === 'object' && value !== null
   const items = new Map(isObject ? Object.entries(value) : [])
   if (part !== '*') {
     if (!items.has(part)) throw new JolokiaError('badRequest', `No value at ${path.join('/')}`)
-    return within(items.get(part), rest)
+    return valueAtPath(items.get(part), rest)
   }
   const kept: [string, unknown][] = []
   for (const [key, item] of items) {
     try {
-      kept.push([key, within(item, rest)])
+      kept.push([key, valueAtPath(item, rest)])
     } catch (error) {
       if (!(error instanceof JolokiaError)) throw error
     }
@@ -159,19 +163,21 @@ function list({ path, options }: JolokiaRequest, beans: BeanTable): unknown {
   if (path.length === 0 && maxDepth === 1)
     return Object.fromEntries([...beans.domains()].map(domain => [domain, 1]))
   const [domain = '*', properties, ...inner] = path
-  const asked = parseObjectName(`${domain}:${properties ?? '*'}`)
-  if (!asked.ok) throw new JolokiaError('badName', `${asked.why}: ${path.join('/')}`)
+  const parsedPattern = parseObjectName(`${domain}:${properties ?? '*'}`)
+  if (!parsedPattern.ok)
+    throw new JolokiaError('badName', `${parsedPattern.reason}: ${path.join('/')}`)
   const domains = new Map<string, Record<string, unknown>>()
-  for (const bean of selected(beans, asked.name)) {
-    const ofDomain = domains.get(bean.domain) ?? {}
-    domains.set(bean.domain, ofDomain)
-    ofDomain[textOf(bean, options).slice(bean.domain.length + 1)] =
+  for (const bean of selectBeans(beans, parsedPattern.name)) {
+    const domainBeans = domains.get(bean.domain) ?? {}
+    domains.set(bean.domain, domainBeans)
+    domainBeans[beanNameText(bean, options).slice(bean.domain.length + 1)] =
       maxDepth === 2 ? 1 : describe(bean)
   }
   if (path.length === 0) return Object.fromEntries(domains)
-  const ofDomain = domains.get(domain)
-  if (ofDomain === undefined) throw new JolokiaError('badRequest', `No value at ${path.join('/')}`)
-  return properties === undefined ? ofDomain : within(Object.values(ofDomain)[0], inner)
+  const domainBeans = domains.get(domain)
+  if (domainBeans === undefined)
+    throw new JolokiaError('badRequest', `No value at ${path.join('/')}`)
+  return properties === undefined ? domainBeans : valueAtPath(Object.values(domainBeans)[0], inner)
 }
 
 function describe(bean: Bean): Readonly<Record<string, unknown>> {

@@ -1,5 +1,5 @@
 import type { Bean } from '@trimaran/broker'
-import { canonical, isLike, matches, nameText } from './object-name.ts'
+import { sortProperties, matchesWildcard, matches, nameText } from './object-name.ts'
 import type { ObjectName, Property } from './object-name.ts'
 
 export interface BeanSource {
@@ -29,13 +29,13 @@ export class BeanTable {
   }
 
   find(wanted: ObjectName): Bean | undefined {
-    const name = nameText(wanted.domain, canonical(wanted.properties))
-    for (const source of this.#sources.filter(each => mayHave(each, wanted))) {
+    const name = nameText(wanted.domain, sortProperties(wanted.properties))
+    for (const source of this.#sources.filter(each => mayMatch(each, wanted))) {
       let byName = this.#byName.get(source)
       if (byName === undefined) {
         byName = new Map(
           this.#beansOf(source).map(bean => [
-            nameText(bean.domain, canonical(bean.properties)),
+            nameText(bean.domain, sortProperties(bean.properties)),
             bean,
           ]),
         )
@@ -50,7 +50,7 @@ export class BeanTable {
   /** Returns the beans that match; null if there are too many. */
   select(pattern: ObjectName): readonly Bean[] | null {
     const found: Bean[] = []
-    for (const source of this.#sources.filter(each => mayHave(each, pattern))) {
+    for (const source of this.#sources.filter(each => mayMatch(each, pattern))) {
       const beans = this.#beansOf(source)
       this.#visited += beans.length
       if (this.#visited > visitedMax) return null
@@ -82,10 +82,10 @@ export class BeanTable {
 }
 
 /** Returns false if no bean of the source can match, so that its beans need not be built. */
-function mayHave({ domain, common }: BeanSource, wanted: ObjectName): boolean {
-  if (domain !== null && !isLike(domain, wanted.domain)) return false
+function mayMatch({ domain, common }: BeanSource, wanted: ObjectName): boolean {
+  if (domain !== null && !matchesWildcard(domain, wanted.domain)) return false
   return wanted.properties.every(([key, value]) => {
     const own = common.find(([other]) => other === key)
-    return own === undefined || isLike(own[1], value)
+    return own === undefined || matchesWildcard(own[1], value)
   })
 }

@@ -25,8 +25,8 @@ export const javaBeans: readonly Bean[] = [
       ProcessCpuTime: (user + system) * nanosecondsPerMicrosecond,
       TotalPhysicalMemorySize: totalmem(),
       FreePhysicalMemorySize: freemem(),
-      ...known('OpenFileDescriptorCount', openFileCount()),
-      ...known('MaxFileDescriptorCount', openFileLimit()),
+      ...attributeIfKnown('OpenFileDescriptorCount', openFileCount()),
+      ...attributeIfKnown('MaxFileDescriptorCount', openFileLimit()),
     }
   }),
   bean('Memory', () => {
@@ -53,5 +53,5 @@ function bean(name: string, attributes: () => Record<string, BeanValue>): Bean {
   return { domain: 'java.lang', properties: [['type', name]], attributes }
 }
 
-const known = (name: string, value: number | null): Record<string, number> =>
+const attributeIfKnown = (name: string, value: number | null): Record<string, number> =>
   value === null || !Number.isFinite(value) ? {} : { [name]: value }

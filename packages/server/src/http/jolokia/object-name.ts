@@ -7,16 +7,16 @@ export interface ObjectName {
   readonly domain: string
   readonly properties: readonly Property[]
   /** The pattern allows further properties. */
-  readonly isOpen: boolean
+  readonly allowsOtherProperties: boolean
   readonly isPattern: boolean
 }
 export type Property = readonly [key: string, value: string]
 
 export type Parsed =
   | { readonly ok: true; readonly name: ObjectName }
-  | { readonly ok: false; readonly why: string }
+  | { readonly ok: false; readonly reason: string }
 
-const failed = (why: string): Parsed => ({ ok: false, why })
+const failed = (reason: string): Parsed => ({ ok: false, reason })
 
 export function parseObjectName(text: string): Parsed {
   const colon = text.indexOf(':')
@@ -24,12 +24,12 @@ export function parseObjectName(text: string): Parsed {
   const domain = text.slice(0, colon)
   if (domain.includes('\n')) return failed('Invalid character in the domain')
   const properties = new Map<string, string>()
-  let isOpen = false
+  let allowsOtherProperties = false
   let at = colon + 1
   while (at <= text.length) {
     if (text[at] === '*' && (at + 1 === text.length || text[at + 1] === ',')) {
-      if (isOpen) return failed('Cannot have several * in the property list')
-      isOpen = true
+      if (allowsOtherProperties) return failed('Cannot have several * in the property list')
+      allowsOtherProperties = true
       at += 2
       continue
     }
@@ -43,9 +43,15 @@ export function parseObjectName(text: string): Parsed {
     properties.set(key, value)
     at = equals + 1 + value.length + 1
   }
-  if (properties.size === 0 && !isOpen) return failed('Key properties cannot be empty')
-  const hasWildcards = [domain, ...properties.values()].some(isWild)
-  const name = { domain, properties: [...properties], isOpen, isPattern: isOpen || hasWildcards }
+  if (properties.size === 0 && !allowsOtherProperties)
+    return failed('Key properties cannot be empty')
+  const hasWildcards = [domain, ...properties.values()].some(hasWildcard)
+  const name = {
+    domain,
+    properties: [...properties],
+    allowsOtherProperties,
+    isPattern: allowsOtherProperties || hasWildcards,
+  }
   return { ok: true, name }
 }
 
@@ -57,16 +63,16 @@ function valueAt(text: string, start: number): string | null {
     const [plain = ''] = value.exec(text) ?? []
     return /[=:"\n]/.test(plain) ? null : plain
   }
-  const quoted = /"(?:[^"\\\n]|\\["\\*?n])*"(?=,|$)/y
-  quoted.lastIndex = start
-  return quoted.exec(text)?.[0] ?? null
+  const quoteValue = /"(?:[^"\\\n]|\\["\\*?n])*"(?=,|$)/y
+  quoteValue.lastIndex = start
+  return quoteValue.exec(text)?.[0] ?? null
 }
 
 /** A wildcard after a backslash is a plain character. */
-const isWild = (text: string): boolean => /[*?]/.test(text.replaceAll(/\\./g, ''))
+const hasWildcard = (text: string): boolean => /[*?]/.test(text.replaceAll(/\\./g, ''))
 
 /** Quotes a value for use in an object name, if necessary. */
-export function quoted(value: string): string {
+export function quoteValue(value: string): string {
   if (!/[,=:"*?\n\\]/.test(value)) return value
   return `"${value.replaceAll(/["\\*?]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}"`
 }
@@ -76,7 +82,7 @@ export function nameText(domain: string, properties: readonly Property[]): strin
 }
 
 /** Sorts properties by key, because their order does not affect name equality. */
-export const canonical = (properties: readonly Property[]): readonly Property[] =>
+export const sortProperties = (properties: readonly Property[]): readonly Property[] =>
   properties.toSorted(([a], [b]) => (a < b ? -1 : 1))
 
 export function matches(
@@ -84,11 +90,12 @@ export function matches(
   domain: string,
   properties: readonly Property[],
 ): boolean {
-  if (!pattern.isOpen && properties.length !== pattern.properties.length) return false
-  if (!isLike(domain, pattern.domain)) return false
+  if (!pattern.allowsOtherProperties && properties.length !== pattern.properties.length)
+    return false
+  if (!matchesWildcard(domain, pattern.domain)) return false
   return pattern.properties.every(([key, wanted]) => {
     const value = properties.find(([other]) => other === key)?.[1]
-    return value !== undefined && isLike(value, wanted)
+    return value !== undefined && matchesWildcard(value, wanted)
   })
 }
 
@@ -96,7 +103,7 @@ export function matches(
  * Matches text against a pattern with `*` and `?`. It backtracks only to the last asterisk, so the
  * time is bounded by the product of both lengths.
  */
-export function isLike(text: string, pattern: string): boolean {
+export function matchesWildcard(text: string, pattern: string): boolean {
   let [at, next, asterisk, resumeAt] = [0, 0, -1, 0]
   while (at < text.length) {
     const wanted = pattern[next]

@@ -21,11 +21,11 @@ export interface Options {
 }
 
 /** `path` is the undecoded part after `/jolokia`. Throws URIError on invalid percent-encoding. */
-export function requestOfPath(path: string, query: URLSearchParams): JolokiaRequest {
+export function parsePathRequest(path: string, query: URLSearchParams): JolokiaRequest {
   const decoded = decodeURIComponent(path)
   const parts = pathParts(/^\/*$/.test(decoded) ? (query.get('p') ?? '') : decoded)
   const [type = 'version', ...rest] = parts
-  const options = optionsOf(Object.fromEntries(query))
+  const options = parseOptions(Object.fromEntries(query))
   const hasName = type === 'read' || type === 'search'
   const mbean = hasName ? (rest[0] ?? null) : null
   const attribute = type === 'read' ? (rest[1] ?? '') : ''
@@ -43,13 +43,13 @@ export function requestOfPath(path: string, query: URLSearchParams): JolokiaRequ
       type,
       ...(mbean !== null && { mbean }),
       ...(attributes.length > 0 && { attribute: attributes.length === 1 ? attribute : attributes }),
-      ...(inner.length > 0 && { path: inner.map(escaped).join('/') }),
+      ...(inner.length > 0 && { path: inner.map(escapePathPart).join('/') }),
     },
   }
 }
 
 /** Returns null if the JSON is not a valid request. */
-export function requestOfJson(json: unknown, query: URLSearchParams): JolokiaRequest | null {
+export function parseJsonRequest(json: unknown, query: URLSearchParams): JolokiaRequest | null {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return null
   const { type, mbean, attribute, path, config } = json as Readonly<Record<string, unknown>>
   const names = Array.isArray(attribute) ? attribute : [attribute ?? []].flat()
@@ -61,7 +61,7 @@ export function requestOfJson(json: unknown, query: URLSearchParams): JolokiaReq
     attributes: attribute === '*' ? [] : names,
     isSingle: typeof attribute === 'string',
     path: typeof path === 'string' ? pathParts(path) : [],
-    options: optionsOf({ ...Object.fromEntries(query), ...(isObject && config) }),
+    options: parseOptions({ ...Object.fromEntries(query), ...(isObject && config) }),
     echo: {
       type: type.toLowerCase(),
       ...(mbean !== undefined && { mbean }),
@@ -72,7 +72,7 @@ export function requestOfJson(json: unknown, query: URLSearchParams): JolokiaReq
 }
 
 /** Reads options from JSON or from a query. Values of other types than expected are ignored. */
-function optionsOf(given: Readonly<Record<string, unknown>>): Options {
+function parseOptions(given: Readonly<Record<string, unknown>>): Options {
   const isSet = (name: string, otherwise: boolean): boolean => {
     const value = given[name]
     return otherwise ? value !== false && value !== 'false' : value === true || value === 'true'
@@ -102,4 +102,4 @@ export function pathParts(path: string): readonly string[] {
   return [...parts, part].filter(text => text !== '')
 }
 
-const escaped = (part: string): string => part.replaceAll(/[!/]/g, '!$&')
+const escapePathPart = (part: string): string => part.replaceAll(/[!/]/g, '!$&')

@@ -4,7 +4,7 @@ import type { ClusterNode } from '../../node.ts'
 import { executeRequest, errorResponse } from './agent.ts'
 import { type BeanSource, BeanTable } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
-import { requestOfJson, requestOfPath } from './requests.ts'
+import { parseJsonRequest, parsePathRequest } from './requests.ts'
 
 /** Enough for a thousand requests of 1 KiB. */
 const bodyBytesMax = 1024 * 1024
@@ -25,16 +25,16 @@ export function serveJolokia(
     })
     response.end(JSON.stringify(body))
   }
-  const reject = (status: number, why: string): void =>
-    send(status, { ...errorResponse('badRequest', why), status })
-  const beans = new BeanTable(sourcesOf(node))
-  const execute = (parsedRequest: ReturnType<typeof requestOfJson>): unknown =>
+  const reject = (status: number, reason: string): void =>
+    send(status, { ...errorResponse('badRequest', reason), status })
+  const beans = new BeanTable(beanSources(node))
+  const execute = (parsedRequest: ReturnType<typeof parseJsonRequest>): unknown =>
     parsedRequest === null
       ? errorResponse('badRequest', 'a request must be an object with a type')
       : executeRequest(parsedRequest, beans, Date.now())
   if (request.method !== 'POST') {
     try {
-      send(200, execute(requestOfPath(path.slice('/jolokia'.length), query)))
+      send(200, execute(parsePathRequest(path.slice('/jolokia'.length), query)))
     } catch (error) {
       if (!(error instanceof URIError)) throw error
       reject(400, 'the path contains invalid percent-encoding')
@@ -46,20 +46,20 @@ export function serveJolokia(
       reject(413, `the request body exceeds ${bodyBytesMax} bytes`)
       return
     }
-    const json = parsed(body)
+    const json = parseJson(body)
     if (json === undefined) reject(400, 'Invalid JSON request')
-    else if (!Array.isArray(json)) send(200, execute(requestOfJson(json, query)))
+    else if (!Array.isArray(json)) send(200, execute(parseJsonRequest(json, query)))
     else if (json.length > bulkCountMax)
       reject(413, `a bulk request may contain at most ${bulkCountMax} requests`)
     else
       send(
         200,
-        json.map(each => execute(requestOfJson(each, query))),
+        json.map(each => execute(parseJsonRequest(each, query))),
       )
   })
 }
 
-function sourcesOf({ broker, metrics }: ClusterNode): readonly BeanSource[] {
+function beanSources({ broker, metrics }: ClusterNode): readonly BeanSource[] {
   const registries = broker === null ? [metrics] : [broker.metrics.registry, metrics]
   return [
     ...registries.map(registry => ({
@@ -95,7 +95,7 @@ function readBody(request: IncomingMessage, done: (body: string | null) => void)
   )
 }
 
-function parsed(body: string): unknown {
+function parseJson(body: string): unknown {
   try {
     return JSON.parse(body) as unknown
   } catch {
