@@ -475,7 +475,7 @@ test('a crash at any operation of a pass loses no newest record and leaves a log
     const after = new Bench({ disk, config: brokersPolicy })
     after.log.config = bench.config
     after.config = bench.config
-    expect([stopAt, ...after.directory.damaged()]).toEqual([stopAt])
+    expect([stopAt, ...after.directory.corruptLogs()]).toEqual([stopAt])
     expect(after.log.logEndOffset).toBe(24)
     const found = () =>
       new Map(stored(after).map(({ key, value, offset }) => [key, `${offset}=${value}`]))

@@ -36,7 +36,7 @@ test('an empty log does no disk I/O on creation, flush, retention, close or dele
     expect(log).toMatchObject({ isOnDisk: false, sizeBytes: 0, recoveryPoint: 0, latestEpoch: -1 })
   }
   bench.directory.delete(topicId, 0)
-  bench.directory.setAside(topicId, 1, 'unknownTopic')
+  bench.directory.quarantine(topicId, 1, 'unknownTopic')
   expect([...bench.directory.logs()]).toHaveLength(logCount - 2)
   bench.directory.checkpointRecoveryPoints()
   expect(counts).toEqual(new Map())

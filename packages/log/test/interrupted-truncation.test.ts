@@ -26,7 +26,7 @@ test.each([3, 5, 7])(
     afterEachKill(toOffset, bench => {
       bench.append({}, 1)
       bench.kill('lose-all')
-      expect([...bench.directory.damaged()]).toEqual([])
+      expect([...bench.directory.corruptLogs()]).toEqual([])
       const oldOnes = headersIn(bench.readAll()).filter(one => one.partitionLeaderEpoch === 0)
       expect(oldOnes).toHaveLength(toOffset)
       expect(bench.disk.list(bench.logDirectory)).not.toContain(truncatingFileName)
@@ -38,6 +38,6 @@ test('the recovery point from before an interrupted truncation does not cover la
     bench.append({}, 1)
     bench.disk.damage(bench.path(5), content => content.subarray(0, 230))
     bench.kill('process')
-    expect([...bench.directory.damaged()]).toEqual([])
+    expect([...bench.directory.corruptLogs()]).toEqual([])
     expect(bench.log.logEndOffset).toBe(7)
   }))

@@ -31,7 +31,11 @@ describe.each([
   }
 
   const ends = ({ directory }: Bench) => {
-    expect([...directory.losses(), ...directory.damaged(), ...directory.strayFolders()]).toEqual([])
+    expect([
+      ...directory.losses(),
+      ...directory.corruptLogs(),
+      ...directory.strayFolders(),
+    ]).toEqual([])
     return topicNames.map(
       name => [...directory.logs()].find(log => log.topicName === name)?.logEndOffset,
     )

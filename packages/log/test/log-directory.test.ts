@@ -106,7 +106,7 @@ test('deleting a log while it is flushed harms nothing', async () => {
 test('logs that are not in the metadata are quarantined and never served', () => {
   bench.append()
   create(bench, 'other', 1).appendAsLeader(batch(), 0)
-  bench.directory.setAside(topicId, 0, 'unknownTopic')
+  bench.directory.quarantine(topicId, 0, 'unknownTopic')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   bench.kill('process')
   expect([...bench.directory.logs()].map(log => log.topicName)).toEqual(['other'])

@@ -49,7 +49,7 @@ export const findings = ({ directory }: Bench) => ({
   losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.previousEndOffset}`),
   gaps: [
     ...Array.from(
-      directory.damaged(),
+      directory.corruptLogs(),
       ({ remains: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
     ),
     ...directory.missingPrefixes

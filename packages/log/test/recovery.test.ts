@@ -54,13 +54,13 @@ test('corruption below the high watermark followed by valid batches is not trunc
   bench.disk.flip(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
-  const [damaged] = bench.directory.damaged()
+  const [damaged] = bench.directory.corruptLogs()
   expect(damaged).toMatchObject({ topicName, partition: 0, error: { code: 'CORRUPT' } })
   expect(damaged?.error.message).toContain('offset 7')
   const create = () => bench.log
   expect(create).toThrow(errorWith('CORRUPT'))
   expect(bench.disk.content(bench.path(5)).length).toBe(500)
-  bench.directory.setAside(topicId, 0)
+  bench.directory.quarantine(topicId, 0)
   expect(create()).toMatchObject({ logStartOffset: 0, logEndOffset: 0 })
   expect(bench.disk.list('data')).toContain(`orders-0.${topicId}-stray`)
   expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
@@ -79,7 +79,7 @@ test('corruption found by a read is reported to the listener, and the open log c
   }
   const error = errorWith('CORRUPT')
   expect(told.at(-1)).toEqual([topicId, 0, error])
-  bench.directory.setAside(topicId, 0)
+  bench.directory.quarantine(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   expect(bench.disk.list('data')).toContain(`orders-0.${topicId}-stray`)
   expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 0 })
@@ -109,7 +109,7 @@ test('durable data is never truncated, torn or not', async () => {
   bench.directory.checkpointRecoveryPoints()
   bench.disk.damage(bench.path(5), content => content.with(480, 0xee))
   bench.kill('process')
-  expect([...bench.directory.damaged()]).toHaveLength(1)
+  expect([...bench.directory.corruptLogs()]).toHaveLength(1)
 })
 
 test('recovery begins with the segment of the recovery point', async () => {
@@ -151,7 +151,7 @@ test('overlapping segments are corruption', async () => {
   const content = bench.disk.content(bench.path(5))
   bench.disk.writeFileAtomic(bench.path(3), content)
   bench.kill('process')
-  expect([...bench.directory.damaged()][0]?.error.message).toContain('overlaps')
+  expect([...bench.directory.corruptLogs()][0]?.error.message).toContain('overlaps')
 })
 
 /**
@@ -250,7 +250,7 @@ for (const kind of cacheKinds) {
           else disk.damage(path, content => change(content, prng))
         }
         const bench = new Bench({ disk, config: original.config })
-        expect([...bench.directory.damaged()]).toEqual([])
+        expect([...bench.directory.corruptLogs()]).toEqual([])
         expect({ what, ...visible(bench) }).toEqual({ what, ...expected })
       }
     }
@@ -341,7 +341,7 @@ test('a crash at any operation of the disk leaves a log that opens, holds what w
     const seen = { flushed: 0 }
     const isDead = await crashAt(disk, { stopAt, mode }, () => scenario(new Bench({ disk }), seen))
     const after = new Bench({ disk })
-    expect([mode, stopAt, ...after.directory.damaged()]).toEqual([mode, stopAt])
+    expect([mode, stopAt, ...after.directory.corruptLogs()]).toEqual([mode, stopAt])
     const { log } = after
     expect(log.logEndOffset).toBeGreaterThanOrEqual(seen.flushed)
     const bytes = after.readAll()

@@ -287,7 +287,7 @@ describe('checkpoints on a write-behind disk', () => {
     }
   })
 
-  test.each(['delete', 'setAside'] as const)(
+  test.each(['delete', 'quarantine'] as const)(
     'a directory that %s removes is not reported missing after a kill',
     async remove => {
       for (let seed = 0; seed < 10; seed++) {

@@ -437,7 +437,9 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
   await new Promise(resolve => free.close(resolve))
   const found = findCluster({
     discovery: { timeoutMs: 60_000, multiBrokerHint: 'the id 2', isContainer: true },
-    ensemble: { visit: async () => ({ absence: { zookeeper: 'expected', reason: 'silent' } }) },
+    ensemble: {
+      updateRoster: async () => ({ unavailable: { zookeeper: 'expected', reason: 'silent' } }),
+    },
     self: { nodeId: 2, ...address },
     listen: address,
     guard: await openLinkGuard(configOf(2, secret), () => {}),

@@ -27,8 +27,8 @@ export const compactionMutations = {
     rule: 'compaction removes a producer’s last batch and loses its sequence numbers (KAFKA-5413)',
     edits: [
       filter(
-        'function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {',
-        'function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {\n  if (rules.producers) return null',
+        'function replaceEmptiedBatch(header: BatchHeader, rules: FilterRules): Uint8Array | null {',
+        'function replaceEmptiedBatch(header: BatchHeader, rules: FilterRules): Uint8Array | null {\n  if (rules.producers) return null',
       ),
     ],
   },

@@ -60,8 +60,14 @@ export const journalMutations = {
     row: null,
     rule: 'an event’s timestamp depends on how many entries its node has read since startup',
     edits: [
-      derive('  #begin(stamp: Stamp): void {', '  count = 0\n  #begin(stamp: Stamp): void {'),
-      derive('this.#begin(record.stamp)', 'this.#begin({ ...record.stamp, time: this.count++ })'),
+      derive(
+        '  #startEntry(stamp: Stamp): void {',
+        '  count = 0\n  #startEntry(stamp: Stamp): void {',
+      ),
+      derive(
+        'this.#startEntry(record.stamp)',
+        'this.#startEntry({ ...record.stamp, time: this.count++ })',
+      ),
     ],
   },
 } as const satisfies Record<string, Mutation>

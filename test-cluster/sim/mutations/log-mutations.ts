@@ -32,7 +32,10 @@ export const logMutations = {
     row: 'B22',
     rule: 'an fsync that started before a truncation covers records appended after it',
     edits: [
-      flusher('for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)', ''),
+      flusher(
+        'for (const flush of this.#inFlightFlushes) flush.end = Math.min(flush.end, logEndOffset)',
+        '',
+      ),
     ],
     isBeyondSeeds: true,
     test: logTest('a truncation during a flush limits the recovery point that the flush sets'),
@@ -78,7 +81,7 @@ export const logMutations = {
   B37: {
     row: 'B37',
     rule: 'truncation does not roll back producer state (KAFKA-6003)',
-    edits: [truncation('state.producers = cut.producers ?? state.producers', '')],
+    edits: [truncation('state.producers = plan.producers ?? state.producers', '')],
     test: producersTest('truncation takes the producer state back to what it was'),
   },
   B61: {
@@ -131,7 +134,7 @@ export const logMutations = {
     rule: 'a truncation leaves the recovery point ahead of the log (KAFKA-10101)',
     edits: [
       flusher('this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)', ''),
-      truncation('context.events.recoveryPointFell(state.log)', ''),
+      truncation('context.events.logTruncated(state.log)', ''),
     ],
     focus: 'disks',
     test: interruptedTest(
@@ -146,7 +149,10 @@ export const logMutations = {
         'const { directory, isOnDisk } = log',
         'const { directory } = log\n    const isOnDisk = false',
       ),
-      directory("if (this.#disk.exists(path)) retire(this.#context, path, log, 'replaced')", ''),
+      directory(
+        "if (this.#disk.exists(path)) renameForRemoval(this.#context, path, log, 'replaced')",
+        '',
+      ),
       mayReadOnLoop,
     ],
   },

@@ -61,7 +61,7 @@ export const operatorMutations = {
     rule: 'topics whose names differ only in case share a directory on a case-insensitive disk',
     edits: [
       directoryNames(
-        'return this.#spellings.get(name.toLowerCase())?.includes(name) === false',
+        'return this.#caseVariants.get(name.toLowerCase())?.includes(name) === false',
         'return false',
       ),
     ],
@@ -105,7 +105,7 @@ export const operatorMutations = {
   deniesAtStart: {
     row: null,
     rule: 'a broker serves requests before loading metadata and reports existing topics as unknown',
-    edits: [node('if (!isAtController && !this.#gate.isOpen) {', 'if (false) {')],
+    edits: [node('if (!isAtController && !this.#startGate.isOpen) {', 'if (false) {')],
     focus: 'operators',
   },
   cutDestroys: {

@@ -44,11 +44,11 @@ export const replicationMutations = {
     rule: 'an append that hit a full disk is retried without truncating its partial write',
     edits: [
       at('server/src/node/retrying-disk.ts')(
-        'await this.truncateAsync(sizeBytes)\n      await repeat(',
-        'await repeat(',
+        'await this.truncateAsync(sizeBytes)\n      await retryWhenSpaceAvailable(',
+        'await retryWhenSpaceAvailable(',
       ),
       at('server/src/node/retrying-disk.ts')(
-        'if (isDiskFull(again)) await this.truncateAsync(sizeBytes)',
+        'if (isDiskFull(retryError)) await this.truncateAsync(sizeBytes)',
         '',
       ),
     ],

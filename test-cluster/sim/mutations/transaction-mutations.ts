@@ -80,7 +80,7 @@ export const transactionMutations = {
     edits: [
       producers(
         'if (marker !== null) return checkMarker(',
-        "if (marker !== null && terms?.markerVersion === 2 && entry?.producerEpoch === header.producerEpoch) return rejected(errorCodes.INVALID_PRODUCER_EPOCH, '')\n    if (marker !== null) return checkMarker(",
+        "if (marker !== null && options?.markerVersion === 2 && entry?.producerEpoch === header.producerEpoch) return rejected(errorCodes.INVALID_PRODUCER_EPOCH, '')\n    if (marker !== null) return checkMarker(",
       ),
     ],
   },
@@ -211,7 +211,7 @@ export const transactionMutations = {
     rule: 'compaction removes a marker whose records are still there (KAFKA-13727)',
     edits: [
       at('log/src/compaction/compaction-filter.ts')(
-        'if (rules.withData.delete(header.producerId)) return bytes',
+        'if (rules.producersWithData.delete(header.producerId)) return bytes',
         '',
       ),
     ],

@@ -246,7 +246,7 @@ export class ReplicaManager {
     this.#missing.forgetUnassigned((topicId, partition) =>
       hosted.has(partitionKey(topicId, partition)),
     )
-    for (const { topicId, partition } of [...logs.logs(), ...logs.damaged()]) {
+    for (const { topicId, partition } of [...logs.logs(), ...logs.corruptLogs()]) {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
@@ -333,7 +333,7 @@ export class ReplicaManager {
     if (hosted && this.#corruption.mayRebuild(hosted, image)) {
       this.#corruption.reserveSpaceFor(hosted)
       this.#unhost(topicId, image.partition)
-      if (hosted.hasUntruncatedLoss) this.#options.logs.setAside(topicId, image.partition, 'cut')
+      if (hosted.hasUntruncatedLoss) this.#options.logs.quarantine(topicId, image.partition, 'cut')
       this.#quarantineAndRebuild(topicId, topicName, image.partition)
     }
     const partition = this.#host(topicId, topicName, image)
@@ -446,7 +446,7 @@ export class ReplicaManager {
     partition: number,
     err?: ClusterError,
   ): void {
-    this.#options.logs.setAside(topicId, partition)
+    this.#options.logs.quarantine(topicId, partition)
     this.#corruption.onQuarantined(topicId, partition)
     const about = aboutReplica(this.#context.brokerId, { topicName: topic, partition })
     this.#context.emit({ kind: 'replica.reset', about, facts: {}, details: { err } })
@@ -470,9 +470,9 @@ export class ReplicaManager {
     this.#corruption.forget(topicId, number)
     this.#unhost(topicId, number)
     const { logs } = this.#options
-    if (action !== 'delete') logs.setAside(topicId, number, action)
+    if (action !== 'delete') logs.quarantine(topicId, number, action)
     else if (logs.log(topicId, number)) logs.delete(topicId, number)
-    else logs.setAside(topicId, number)
+    else logs.quarantine(topicId, number)
   }
 
   #resign(partition: Partition, errorCode: number): void {

@@ -13,7 +13,7 @@ function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const remains = { gaps: { needsUncleanElection: true } }
   const damaged = [{ topicId, topicName: 'orders', partition: 0, directory: 'x', error, remains }]
   logs.corruptLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
-  logs.setAside = () => void damaged.pop()
+  logs.quarantine = () => void damaged.pop()
   return damaged
 }
 

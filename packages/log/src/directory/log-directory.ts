@@ -218,7 +218,7 @@ export class LogDirectory {
     return this.#logs.values()
   }
 
-  damaged(): Iterable<CorruptLog> {
+  corruptLogs(): Iterable<CorruptLog> {
     return this.#corrupt.values()
   }
 
@@ -283,7 +283,7 @@ export class LogDirectory {
 
   /**
    * Repairs a corrupt log by dropping its corrupt records. If the log is open, it is closed first.
-   * It is listed in `damaged()` until the salvage completes. Resolves to false if the log is
+   * It is listed in `corruptLogs()` until the salvage completes. Resolves to false if the log is
    * quarantined or the directory is closed in the meantime, or if the log is already being
    * salvaged.
    * @throws ClusterError DISK_FULL or DISK_FAILED
@@ -396,7 +396,7 @@ export class LogDirectory {
    * Quarantines a log, open or not, in a stray folder, so that `create` can start an empty one to
    * replicate from the leader.
    */
-  setAside(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
+  quarantine(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
     const open = this.log(topicId, partition)
     if (open !== undefined) {
       this.#removeLog(open, reason)

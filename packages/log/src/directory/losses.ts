@@ -23,7 +23,7 @@ const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
 })
 
 /**
- * A log that is corrupt before its end and therefore not open. `setAside` quarantines it so that it
+ * A log that is corrupt before its end and therefore not open. `quarantine` quarantines it so that it
  * can be replicated again, and `salvage` repairs it.
  */
 export interface CorruptLog extends NewLog {
@@ -93,7 +93,7 @@ export function skipLostOffsets(
 interface LogLookup {
   logs(): Iterable<PartitionLog>
   log(topicId: TopicId, partition: number): PartitionLog | undefined
-  damaged(): Iterable<CorruptLog>
+  corruptLogs(): Iterable<CorruptLog>
   losses(): Iterable<Loss>
   lossOf(log: LogIdentity): Loss | undefined
 }
@@ -110,7 +110,13 @@ export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
     const loss = lost && knownLoss(lost)
     if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
   }
-  for (const { topicId, topicName, partition, previousEndOffset, remains } of directory.damaged())
+  for (const {
+    topicId,
+    topicName,
+    partition,
+    previousEndOffset,
+    remains,
+  } of directory.corruptLogs())
     yield {
       topicId,
       topicName,

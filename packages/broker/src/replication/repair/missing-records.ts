@@ -107,7 +107,7 @@ export class MissingRecords {
    */
   all(corrupt: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
     const { table } = this.#context
-    const incomplete = Array.from(this.#logs.damaged(), describeCorrupt)
+    const incomplete = Array.from(this.#logs.corruptLogs(), describeCorrupt)
     for (const open of unreadable)
       incomplete.push({ ...describeOpen(open, 1, true), isUnreadable: true })
     for (const { topicId, partition } of corrupt) {
