@@ -127,7 +127,7 @@ function decideItem(
       return failed('INVALID_REQUEST')
     if (record?.isr?.includes(successor) !== true || !isAlive(successor))
       return failed('INELIGIBLE_REPLICA')
-    // The successor's next heartbeat would move leadership back.
+    // If the successor's disk is hung, its next heartbeat would move leadership back.
     if (cluster.diskStallOf(successor)?.isHung === true) return failed('REPLICA_NOT_AVAILABLE')
     record = { ...record, leader: successor }
     if (brokerId === partition.replicas[0])

@@ -17,8 +17,8 @@ export type PartitionSet = ReadonlySet<PartitionRef>
 
 /**
  * `following` means an in-sync follower. `passive` means out of sync, or in an offline partition.
- * The replicas of a departing broker become `passive`, so each step finds the remaining ones
- * without a scan.
+ * The replicas of a broker that is being fenced become `passive`, so each step finds the remaining
+ * ones without a scan.
  */
 export type ReplicaRole = 'leading' | 'following' | 'passive'
 

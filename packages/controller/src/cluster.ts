@@ -77,8 +77,8 @@ export interface Cluster {
    */
   readonly isGone: (brokerId: BrokerId) => boolean
   /**
-   * True if the broker's current incarnation has contacted this controller. Without that, a broker
-   * that is active in the metadata may be dead.
+   * True if the broker's current incarnation has contacted this controller. Until it has, the
+   * broker may be dead although the metadata lists it as active.
    */
   readonly wasHeard: (brokerId: BrokerId) => boolean
   /**
@@ -175,7 +175,7 @@ export const isActiveIn =
 /**
  * Returns a liveness check based on this controller's own sessions. The metadata is not enough:
  * after all brokers die together it still lists them as active, and a leader elected on that basis
- * may lack records that other replicas have.
+ * may be missing records that other replicas have.
  */
 export const isAliveIn =
   ({ image, isGone, wasHeard }: Cluster): ((brokerId: BrokerId) => boolean) =>

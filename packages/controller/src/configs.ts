@@ -40,7 +40,7 @@ type Change = Resource['changes'][number]
 const minInsync = 'min.insync.replicas'
 const unclean = 'unclean.leader.election.enable'
 
-/** Checks a topic's overrides: each value by itself, then those that depend on each other. */
+/** Validates a topic's config overrides: first each value, then the constraints between them. */
 export function checkTopicConfigs(
   cluster: Cluster,
   configs: readonly { readonly name: string; readonly value: string | null }[],

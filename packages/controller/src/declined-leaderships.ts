@@ -1,12 +1,16 @@
 import { partitionKey, type TopicId } from '@trimaran/common'
 
-/** After this time the rebalance tries again, because retention may have evened out the logs. */
+/**
+ * After this time the automatic rebalance tries again, because retention may have deleted the older
+ * records that the preferred leader was missing.
+ */
 const declineMs = 3_600_000
 
 /**
- * Partitions whose preferred leader has transferred leadership to a replica with older records. The
- * automatic rebalance skips them, or leadership would move back and forth in every round. This
- * state is not replicated, so a controller failover costs one extra transfer.
+ * Partitions whose preferred leader has transferred leadership to a replica that retains older
+ * records than its own. The automatic rebalance skips them; otherwise leadership would move back
+ * and forth in every round. This state is not replicated, so a controller failover costs one extra
+ * transfer.
  */
 export class DeclinedLeaderships {
   /** Ordered by expiry. */

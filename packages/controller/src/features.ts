@@ -14,7 +14,7 @@ import { type Cluster, type Decision, failure, repeated, success } from './clust
 type Request = ControllerRequests['updateFeatures']['request']
 type Update = Request['updates'][number]
 
-/** A feature that does not exist is off, so turning it off changes nothing. */
+/** An unknown feature counts as disabled, so a request to disable it changes nothing. */
 const absent = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
 
 function problemOf(

@@ -14,8 +14,8 @@ export const isNewCluster = ({ formatVersion, configs, brokers }: Image): boolea
 /**
  * Returns the newest format that every voter, observer and registered broker supports. A node that
  * is down blocks the upgrade until it returns or is removed. The bootstrapping controller ignores
- * voters that have never connected, or a new cluster would lack features until all of them had
- * started.
+ * voters that have never connected; otherwise a new cluster would be missing features until all of
+ * them had started.
  */
 function commonFormatVersion({ image, config }: Cluster, isBootstrapping: boolean): number {
   const reported = config.formatVersions()
@@ -35,8 +35,8 @@ export function raiseFormatVersion(cluster: Cluster, isBootstrapping: boolean): 
 }
 
 /**
- * Handlers must reject requests that need a newer format with UNSUPPORTED_VERSION before this
- * point.
+ * Asserts that the cluster's metadata format supports the record. Handlers must already have
+ * rejected requests that need a newer format, with UNSUPPORTED_VERSION.
  */
 export function assertReadable(formatVersion: number, record: MetadataRecord): void {
   const isReadable = record.kind === 'formatVersion' || formatVersionOf(record) <= formatVersion

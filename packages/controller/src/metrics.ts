@@ -33,7 +33,10 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   pendingResponseCount: 0,
 })
 
-/** The cost grows with the number of brokers and deletions, but not with that of partitions. */
+/**
+ * The cost is proportional to the number of brokers and pending deletions, not to the partition
+ * count.
+ */
 export function metricsOf(
   image: Image,
   index: ClusterIndex,

@@ -5,7 +5,10 @@ import type { Electable, ElectionRules } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
 
 /**
- * Elections that compare replica reports. docs/internals/recovery-election.md specifies the rule.
+ * Elections that compare the replicas' reported logs, for a partition where no replica is known to
+ * have every committed record. docs/internals/recovery-election.md specifies the rule. A replica is
+ * "in doubt" if it is in the last known ELR (KIP-966): it had every committed record, but may have
+ * lost unsynced writes in an unclean shutdown.
  */
 
 interface Candidate extends ReplicaLog {
@@ -69,7 +72,9 @@ const isNothingCommitted = (all: readonly Candidate[]): boolean =>
   all.some(log => log.isLastInSync && log.isKnownEmpty) &&
   all.every(log => log.highWatermark === 0 && !log.isDamaged)
 
-/** Returns the replicas that are down and may have committed records that `best` lacks. */
+/**
+ * Returns the replicas that are down and may have committed records that are missing from `best`.
+ */
 function awaitedReplicas(
   { lastKnownElr = [] }: Electable,
   all: readonly Candidate[],
@@ -106,14 +111,18 @@ function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
   )
 }
 
-/** A log that retention has emptied has no epoch, so only its start shows that it is ahead. */
+/**
+ * Returns true if retention on `a` has already deleted every offset that `b` holds. A log that
+ * retention has emptied has no epoch, so only its start offset shows that it is ahead.
+ */
 const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
   a.isInDoubt && b.logStartOffset < a.logStartOffset && b.logEndOffset <= a.logStartOffset
 
 /**
- * A crash only shortens a log, so records that conflict with a replica in doubt were never
- * committed. A log that lost synced records may be an old backup, and proves nothing. The last ISR
- * member ranks highest, because the others may be left over from an earlier recovery.
+ * Ranks how far a log can be trusted when logs diverge. A crash only shortens a log, so records
+ * that conflict with a replica in doubt were never committed. A log that lost synced records may be
+ * an old backup, and proves nothing. The last ISR member ranks highest, because the others may be
+ * left over from an earlier recovery.
  */
 function authorityOf(log: Candidate): number {
   const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
@@ -148,7 +157,10 @@ function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boole
   return a === older && older.highWatermark > offset
 }
 
-/** Returns the leader, or undefined if every choice loses records that another replica has. */
+/**
+ * Chooses a leader when some logs are corrupt. Returns undefined if every choice loses records that
+ * another replica has.
+ */
 function despiteCorruption(
   all: readonly Candidate[],
   corrupt: readonly Candidate[],
@@ -175,8 +187,9 @@ const keptCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
   !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
 
 /**
- * Picks the best active replica. A corrupt log wins only if more is left of it. Without reports,
- * the last known ELR comes first, and replicas that a reassignment is adding come last.
+ * Picks the best active replica. A corrupt log wins only if it still covers more offsets than the
+ * best intact one. Without reports, the last known ELR comes first, and replicas that a
+ * reassignment is adding come last.
  */
 export function uncleanElection(partition: Electable, rules: ElectionRules): BrokerId | undefined {
   const { replicas, addingReplicas = [], lastKnownElr = [] } = partition

@@ -1,4 +1,4 @@
-/** File names of a partition are `<topic>-<number>.<suffix>`, which must stay within 255 bytes. */
+/** A partition's file names are `<topic>-<number>.<suffix>`, which must fit in 255 bytes. */
 const lengthMax = 249
 
 /** Returns Kafka's error message for an invalid topic name, or null if it is valid. */

@@ -58,7 +58,7 @@ export const pendingMembersMax = 10_000
 export const protocolsPerMemberMax = 64
 
 /**
- * Limits the total size of a member's protocols. More would not fit in the group's record
+ * Limits the total size of a member's protocol metadata. More would not fit in the group's record
  * (max.message.bytes is 1 MiB).
  */
 export const memberMetadataBytesMax = 1 << 20

@@ -269,8 +269,8 @@ export class GroupCoordinator {
       const errorCode = admit(shard, group)
       if (errorCode !== errorCodes.NONE) {
         const reject = (code: number) => reply(errorResponse(code || errorCode))
-        // A modern group's state may be ahead of the committed log, and a member must not be fenced
-        // by a record that could still be lost.
+        // The state of a consumer or share group may be ahead of the committed log, and a member
+        // must not be fenced by a record that could still be lost.
         if (group.stored.modern === null) reject(errorCode)
         else shard.whenCommitted(group.groupId, { settled: reject, stalled: reject })
         return

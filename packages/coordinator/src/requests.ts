@@ -2,8 +2,8 @@ import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import type { TransactionGuard } from '@trimaran/protocol'
 
 /**
- * Group coordinator requests, normalized to their newest versions. Fields that older versions lack
- * have defaults, and version-dependent behavior is a named flag.
+ * Group coordinator requests, normalized to their newest versions. Fields that are missing from
+ * older versions have defaults, and version-dependent behavior is a named flag.
  */
 
 export interface GroupProtocol {

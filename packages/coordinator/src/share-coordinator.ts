@@ -39,8 +39,7 @@ export class ShareCoordinator {
   }
 
   /**
-   * The operations of one share partition take effect in the order of the calls. Errors are in the
-   * result.
+   * Operations on one share partition take effect in call order. Errors are returned in the result.
    */
   serve(operation: ShareStateOperation): Promise<ShareStateResult> {
     const name = sharePartitionName(operation)

@@ -63,8 +63,8 @@ export class TransactionCoordinator {
   }
 
   /**
-   * Gives the producer a new identity, which fences all earlier ones. An ongoing transaction is
-   * aborted first.
+   * Gives the producer a new ID or epoch, which fences all earlier producers. An ongoing
+   * transaction is aborted first.
    */
   async initProducerId(request: InitProducerIdRequest): Promise<IdentityResponse> {
     const { transactionalId, transactionTimeoutMs } = request

@@ -1,6 +1,6 @@
 /**
  * Time slicing for computations that could block the event loop. Slices are measured in steps,
- * because a core does not read the clock.
+ * because the coordinator logic is deterministic and does not read the clock.
  */
 
 /**

@@ -39,8 +39,8 @@ const wildcardPrincipal = 'User:*'
 
 const { all, read, write, alter, describe, describeConfigs, alterConfigs } = aclOperations
 /**
- * Allowing any of the listed operations also allows the operation in the key. A DENY implies
- * nothing.
+ * Allowing any of the listed operations implicitly allows the operation in the key. DENY rules have
+ * no such implications.
  */
 const impliedBy: ReadonlyMap<number, readonly number[]> = new Map([
   [describe, [read, write, aclOperations.delete, alter]],

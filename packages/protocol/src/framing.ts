@@ -33,7 +33,7 @@ export class FrameReader {
   /** Size of the frame that is being received; −1 while the size itself is not complete. */
   #frameBytes = -1
 
-  /** `limitKey` is the setting behind the limit, for messages. */
+  /** `limitKey` is the config key that sets the limit, for use in error messages. */
   constructor(frameBytesMax = responseBytesMax, limitKey = 'socket.request.max.bytes') {
     this.#limitKey = limitKey
     this.#frameBytesMax = frameBytesMax

@@ -14,7 +14,7 @@ import { Writer } from './writer.ts'
 export interface RequestHeader {
   readonly apiKey: number
   readonly apiVersion: number
-  /** The id may be any int32, and the response repeats it. */
+  /** Any int32. The response echoes it. */
   readonly correlationId: number
   readonly clientId: string | null
 }

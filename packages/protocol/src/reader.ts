@@ -118,7 +118,7 @@ export class Reader {
     throw new ProtocolError('varint is longer than five bytes')
   }
 
-  /** Reads a zigzag varint, as records have them. */
+  /** Reads a zigzag varint, the encoding used in records. */
   varint(): number {
     const raw = this.uvarint()
     return (raw >>> 1) ^ -(raw & 1)

@@ -8,7 +8,7 @@
  */
 import { type Uuid, emptyBytes, zeroUuid } from '@trimaran/common'
 
-/** `3` is that version, `3+` it and all later ones, `3-5` both ends included. */
+/** `3` is exactly that version, `3+` includes all later ones, and `3-5` is an inclusive range. */
 export type VersionSpec = `${number}` | `${number}+` | `${number}-${number}`
 
 export type Scalar =
@@ -29,22 +29,21 @@ export type Scalar =
 export type Wire = Scalar | { readonly array: Field } | { readonly struct: Struct }
 
 export interface Facts {
-  /** Versions that have the field. If this is absent, all have it. */
+  /** The versions that have the field. The default is all versions. */
   readonly since?: VersionSpec
-  /** Versions in which it may be null. */
+  /** The versions in which the field may be null. */
   readonly nullable?: VersionSpec
-  /** Number among the tagged fields of its struct (KIP-482). */
+  /** The field's tag, if it is a tagged field (KIP-482). */
   readonly tag?: number
   /**
-   * The value of a field that is not on the wire. Arrays and structs have none here, and are then
-   * empty.
+   * The default value, used when the field is not on the wire. Arrays and structs default to empty.
    */
   readonly fallback?: unknown
 }
 
 /**
- * `In` is what decoding yields, `Out` what encoding takes, `Omittable` whether an encoder may leave
- * it out.
+ * `In` is the decoded type, `Out` is the encoder's input type, and `Omittable` is true if the field
+ * may be omitted when encoding.
  */
 export interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
   readonly wire: Wire
@@ -85,7 +84,7 @@ export const int8 = scalar<number>('int8', 0)
 export const int16 = scalar<number>('int16', 0)
 export const uint16 = scalar<number>('uint16', 0)
 export const int32 = scalar<number>('int32', 0)
-/** The field holds a number within ±2^53; anything else on the wire is a ProtocolError. */
+/** A number within ±2^53. Decoding any other value throws ProtocolError. */
 export const int64 = scalar<number>('int64', 0)
 /** An int64 whose values beyond ±2^53 are clamped to that range. */
 export const saturatedInt64 = scalar<number>('saturatedInt64', 0)
@@ -112,7 +111,7 @@ export const struct = <const S extends Struct>(
   facts: {},
 })
 
-/** Null is allowed in `versions` and is the fallback. */
+/** Makes the field nullable in `versions`, with null as its default value. */
 export const nullable = <In, Out, O extends boolean>(
   field: Field<In, Out, O>,
   versions: VersionSpec = '0+',
@@ -121,10 +120,7 @@ export const nullable = <In, Out, O extends boolean>(
   facts: { ...field.facts, nullable: versions, fallback: null },
 })
 
-/**
- * Sets the value that a member has when its whole struct is left out, if that is not the default of
- * its type.
- */
+/** Overrides the default value that a field gets when its enclosing struct is omitted. */
 export const withFallback = <In, Out>(
   field: Field<In, Out>,
   fallback: NoInfer<In>,
@@ -134,8 +130,8 @@ export const withFallback = <In, Out>(
 })
 
 /**
- * Puts a field on the wire only in `versions`. Elsewhere it has the fallback, by default that of
- * its type.
+ * Restricts a field to `versions`. In other versions it decodes to `fallback`, or to its type's
+ * default value.
  */
 export const since = <In, Out>(
   versions: VersionSpec,
@@ -176,18 +172,18 @@ export const api = <const Q extends Struct, const R extends Struct>(
   definition: Api<Q, R>,
 ): Api<Q, R> => definition
 
-/** The request of an API, as a server has decoded it. */
+/** A request as decoded by the server. */
 export type RequestOf<A> = A extends Api<infer Q, Struct> ? Decoded<Q> : never
-/** The response of an API, as a server gives it to the encoder. */
+/** A response as the server passes it to the encoder. */
 export type ResponseOf<A> = A extends Api<Struct, infer R> ? Encodable<R> : never
-/** The request of an API, as a client gives it to the encoder. */
+/** A request as the client passes it to the encoder. */
 export type OutgoingRequestOf<A> = A extends Api<infer Q, Struct> ? Encodable<Q> : never
-/** The response of an API, as a client has decoded it. */
+/** A response as decoded by the client. */
 export type IncomingResponseOf<A> = A extends Api<Struct, infer R> ? Decoded<R> : never
 
 export interface VersionRange {
   readonly min: number
-  /** The last version of the range; Infinity if its end is open. */
+  /** The last version of the range; Infinity if it is open-ended. */
   readonly max: number
 }
 

@@ -1,6 +1,6 @@
 import type { Hashing } from '@trimaran/common'
 
-/** The codes of the SCRAM mechanisms, as they are in requests and in the metadata. */
+/** The SCRAM mechanism codes used in requests and in the metadata. */
 export const scramMechanisms = { 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 } as const
 
 export type ScramMechanism = keyof typeof scramMechanisms
@@ -12,7 +12,7 @@ const encoder = new TextEncoder()
 
 export const scramAlgorithms = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
 
-/** Derives the two keys that a server keeps of a salted password (RFC 5802, section 3). */
+/** Derives the two keys that a server stores for a salted password (RFC 5802, section 3). */
 export function scramKeysOf(
   hashing: Hashing,
   mechanism: ScramMechanism,

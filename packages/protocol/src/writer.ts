@@ -2,11 +2,14 @@ import { assert } from '@trimaran/common'
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
 /**
- * Most requests and responses without records fit into this, and it comes from Node's own 8 KiB
- * pool.
+ * Most requests and responses without records fit in this size, which is allocated from Node's 8
+ * KiB buffer pool.
  */
 const firstChunkBytesDefault = 512
-/** Chunks double up to this: less would mean more parts per write, more would leave more unused. */
+/**
+ * The chunk size doubles up to this limit. Smaller chunks would mean more buffers per write, and
+ * larger ones would waste memory.
+ */
 const chunkBytesMax = 64 * 1024
 /**
  * Byte arrays of at least this size are passed by reference as separate chunks, which is cheaper
@@ -190,8 +193,8 @@ export class Writer {
   }
 
   /**
-   * Writes one tagged field (KIP-482); the caller writes them in order of their tags, after their
-   * count.
+   * Writes one tagged field (KIP-482). The caller must first write the field count, then the fields
+   * in ascending tag order.
    */
   taggedField(tag: number, content: Writer): void {
     this.uvarint(tag)
@@ -199,14 +202,15 @@ export class Writer {
     for (const chunk of content.finish()) this.raw(chunk)
   }
 
-  /** Returns all that was written, in order. The writer is not to be used again. */
+  /** Returns the written chunks in order. The writer must not be used afterwards. */
   finish(): readonly Uint8Array[] {
     this.#flush()
     return this.#chunks
   }
 
   /**
-   * Like `finish`, and puts the size at the start. The first thing written must have been an int32.
+   * Like `finish`, but fills in the frame size. The caller must have written an int32 placeholder
+   * first.
    */
   finishFrame(): readonly Uint8Array[] {
     this.#flush()
@@ -215,8 +219,7 @@ export class Writer {
   }
 
   /**
-   * Returns all that was written as one piece of exactly its size, which keeps no larger buffer
-   * alive.
+   * Returns the output as a single array of exactly its size, so that no larger buffer is retained.
    */
   finishOne(): Uint8Array {
     const whole = new Uint8Array(this.sizeBytes)

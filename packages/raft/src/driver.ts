@@ -54,7 +54,10 @@ export interface Proposal {
 }
 
 export interface RaftStatus {
-  /** Null until the node knows that the quorum's bootstrap is committed. */
+  /**
+   * The quorum history ID (see history-name.ts). Null until the node knows that the quorum's
+   * bootstrap is committed.
+   */
   readonly history: HistoryName | null
   /** The node is a voter of a quorum that has not been bootstrapped yet. */
   readonly isBootstrapping: boolean
@@ -70,7 +73,7 @@ export interface RaftStatus {
   readonly hasCaughtUp: boolean
   /** Why the node has withdrawn from the quorum, or null if it is participating. */
   readonly withdrawalReason: Withdrawal | null
-  /** Peers that belong to a different history, with that history's name. */
+  /** Peers that belong to a different quorum history, with that history's ID. */
   readonly strangers: ReadonlyMap<NodeId, HistoryName>
   readonly epoch: QuorumEpoch
   readonly leaderId: NodeId | null
@@ -82,9 +85,7 @@ export interface RaftStatus {
   readonly voters: readonly Voter[]
   /** Voters removed after losing their disk. They are added back once they have caught up. */
   readonly lostVoters: readonly Voter[]
-  /**
-   * The leader lists all replicas, itself included, and other nodes list none. Times are monotonic.
-   */
+  /** All replicas, including the leader itself. Empty on other nodes. Times are monotonic. */
   readonly replicas: readonly ReplicaStatus[]
 }
 
@@ -136,7 +137,7 @@ export class RaftDriver {
   #armedMs = Infinity
   #disarm: () => void = () => {}
   #stopped = false
-  /** Each of these resolves a call of `resign` that waits for the next leader. */
+  /** Callbacks that resolve the `resign` calls that are waiting for the next leader. */
   #resigning: (() => void)[] = []
   #lastRole = ''
   #lastVoters: readonly Voter[] | null = null
@@ -331,7 +332,7 @@ export class RaftDriver {
       store.write(write.content, () => this.#persisted(write.id))
     } else if (this.#writes.length > 0) this.#writes.at(-1)?.send.push(...sendAfterWrite)
     else for (const { to, message } of sendAfterWrite) network.send(to, message)
-    // This comes after the store's write, because the listener writes its own file, which may fail.
+    // Notify after the store's write, because the listener writes its own file, which may fail.
     this.#reportHistory()
     this.#notify()
     this.#arm()
@@ -444,8 +445,8 @@ export class RaftDriver {
   #reportChanges(): void {
     const { epoch, leaderId, role, nodeId, voters } = this.#raft.state
     if (voters.current !== this.#lastVoters) {
-      // A voter that loses its disk is logged twice: it leaves, and comes back with another
-      // directory.
+      // A voter that loses its disk is logged twice: when it is removed, and when it is added back
+      // with its new directory ID.
       const before = this.#lastVoters
       this.#lastVoters = voters.current
       this.#options.listener.votersChanged?.(voters.current)

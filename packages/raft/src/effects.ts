@@ -32,7 +32,7 @@ export interface Envelope {
   readonly message: Message
 }
 
-/** The listener gets these notices in order. */
+/** Notifications for the listener, which receives them in order. */
 export type Notice =
   | {
       readonly kind: 'committed'
@@ -48,7 +48,7 @@ export type Notice =
       readonly leaderId: NodeId | null
     }
 
-/** The driver must carry out these effects after one step. */
+/** The effects of one step, which the driver must execute. */
 export interface Effects {
   /** Messages to send immediately. */
   readonly send: readonly Envelope[]

@@ -26,7 +26,8 @@ type VoteResponse = Extract<Message, { kind: 'voteResponse' }>
 type EndQuorumEpoch = Extract<Message, { kind: 'endQuorumEpoch' }>
 
 /**
- * The sender's epoch is this node's or an older one, since `adoptEpoch` has adopted any newer one.
+ * Handles a vote or pre-vote request. The sender's epoch is never newer than this node's, because
+ * `adoptEpoch` runs first.
  */
 export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): void {
   const upToDate = isUpToDate(q, request)
@@ -58,8 +59,8 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return
   // A pre-vote does not count as a vote, and a vote of an older epoch does not count in this one.
   if (response.epoch !== q.epoch || response.preVote !== (role.kind === 'prospective')) return
-  // A voter that lost its disk has forgotten its entries and its votes, so its vote does not count
-  // (R16).
+  // A voter that lost its disk has lost its entries and its earlier votes, so its vote does not
+  // count (invariant R16).
   if (response.granted && q.voters.has(from, response.voterDirectoryId)) {
     role.granted.add(from)
     countVotes(q)
@@ -70,7 +71,7 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
   role.roundEndsAtMs = Math.min(role.roundEndsAtMs, q.nowMs + waitMs)
 }
 
-/** The votes are counted when a vote arrives and when the node's own becomes durable. */
+/** Counts the votes. Called when a vote arrives, and when the node's own vote becomes durable. */
 export function countVotes(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return

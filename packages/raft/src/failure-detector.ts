@@ -68,7 +68,7 @@ interface Peer {
   heardMs: number
   /** When the current gap started, in running time. */
   quietFromMs: number
-  /** `gone` means that the connection broke, so there is nothing left to detect. */
+  /** `disconnected` means that the connection broke, so there is nothing left to detect. */
   state: 'heard' | 'probed' | 'suspected' | 'gone'
   readonly past: RecentGaps
 }

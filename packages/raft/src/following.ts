@@ -8,8 +8,8 @@ import type { Follower } from './roles.ts'
 import { becomeProspective, becomeUnattached } from './transitions.ts'
 
 /**
- * The follower's side, which observers share. A follower sends one fetch at a time, and the next
- * one when the entries of the last response are durable.
+ * The follower's side of replication, which observers also use. A follower sends one fetch at a
+ * time, and sends the next once the entries of the last response are durable.
  */
 
 type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
@@ -66,7 +66,7 @@ export function onPartReceived(q: Quorum, from: NodeId): void {
   role.fetchesAtMs = Math.max(role.fetchesAtMs, q.nowMs + role.timeoutMs - parkedFetchMs(q.config))
 }
 
-/** Sends the request that is due, at the end of each step. */
+/** Runs at the end of each step, and sends the fetch or leader query that is due. */
 export function fetchIfDue(q: Quorum): void {
   const { role } = q
   if (role.kind === 'unattached') {
@@ -138,8 +138,8 @@ function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): 
 
 function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
   if (id === null) retryLater(q, role)
-  // The snapshot ends within this log's committed range but with an epoch that this log lacks, so
-  // the two conflict.
+  // The snapshot ends within this log's committed range but with an epoch that is not in this log,
+  // so the two conflict.
   else if (id.endOffset <= q.committedOffset && id.epoch > q.log.lastEpoch)
     withdrawToKeepCommitted(q, role.leaderId)
   else if (id.endOffset > q.highWatermark) role.download = { id, chunks: [], position: 0 }

@@ -20,7 +20,10 @@ export interface LogEnd {
   readonly endOffset: Offset
 }
 
-/** `part` is a new name, and `end` the end of the survivor's log. */
+/**
+ * Builds the history ID after a quorum recovery. `part` is a newly generated ID, and `end` is the
+ * end of the surviving log.
+ */
 export const recoveredName = (previous: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
   `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
 

@@ -52,7 +52,8 @@ export function admits(q: Quorum, from: NodeId, message: Message): boolean {
     q.strangers.delete(from)
     return true
   }
-  // Reply only to requests, or two nodes of different histories would loop forever.
+  // Reply only to requests. Otherwise two nodes of different histories would reply to each other
+  // forever.
   const isRequest = message.kind !== 'history' && !message.kind.endsWith('Response')
   if (isRequest && theirs !== q.history) {
     q.send(from, { kind: 'history', epoch: q.epoch, leaderId: q.liveLeaderId })
@@ -99,7 +100,7 @@ function join(q: Quorum, history: HistoryName): void {
   const isOwn = q.log.proposedHistory === history
   q.setHistory(history)
   if (isOwn) return
-  // A leader must step down before it truncates, and without a log the node is no voter.
+  // A leader must step down before it truncates, and a node without a log is not a voter.
   forgetLeader(q)
   if (q.log.endOffset > 0) q.truncate(0)
   becomeUnattached(q)

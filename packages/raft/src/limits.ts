@@ -6,13 +6,13 @@
 /** Limits that the simulator lowers so that its runs reach them. */
 export const defaultLimits = {
   /**
-   * A fetch response carries this much payload, or one entry if that one is larger: at 100 MB/s
-   * between nodes a response occupies a link for 10 ms, far below any timeout.
+   * The maximum payload of a fetch response, unless a single entry is larger. At 100 MB/s a
+   * response occupies the connection for 10 ms, far below any timeout.
    */
   fetchResponseBytesMax: 1024 * 1024,
   /**
-   * A chunk is half a fetch response, so it never delays a vote on the same link for longer than
-   * entries do.
+   * Half the size of a fetch response, so a chunk never delays a vote on the same connection longer
+   * than entries do.
    */
   snapshotChunkBytesMax: 512 * 1024,
   /**
@@ -59,7 +59,9 @@ export const observerSessionMs = 300_000
  */
 export const parkedFetchMaxMs = 500
 
-/** A leader that a majority has not fetched from for this many fetch timeouts resigns (KIP-595). */
+/**
+ * A leader resigns if a majority has not fetched from it for this many fetch timeouts (KIP-595).
+ */
 export const checkQuorumFactor = 1.5
 
 /**
@@ -92,8 +94,8 @@ export const rejectedRoundMs = 100
 export const preVoteDeferralMs = { min: 50, max: 100 } as const
 
 /**
- * Time between the attempts of a resigned leader's preferred successors, long enough for a whole
- * election.
+ * The delay between the election attempts of a resigned leader's preferred successors, long enough
+ * for one election to complete.
  */
 export const successorStepMs = 50
 

@@ -100,8 +100,8 @@ export type MessageBody =
        */
       readonly leaderId: NodeId | null
       /**
-       * With `notLeader` this is the leader's address, for a node that knows only a few addresses
-       * of the cluster.
+       * The leader's address, set with `notLeader`. The requester may know the addresses of only a
+       * few nodes.
        */
       readonly leaderAddress: HostPort | null
       readonly outcome: 'entries' | 'diverging' | 'snapshot' | 'notLeader'
@@ -111,8 +111,8 @@ export type MessageBody =
       readonly baseOffset: Offset
       readonly entries: readonly Entry[]
       /**
-       * With `diverging` this is the leader's latest epoch up to the follower's last one, and where
-       * it ends. With `snapshot` it is the snapshot to fetch instead of entries.
+       * For `diverging`: the leader's latest epoch up to the follower's last one, with its end
+       * offset. For `snapshot`: the snapshot to fetch instead of entries.
        */
       readonly hint: SnapshotId | null
     }
@@ -128,7 +128,7 @@ export type MessageBody =
       readonly fetchId: number
       readonly epoch: QuorumEpoch
       readonly leaderId: NodeId | null
-      /** False if the node has replaced this snapshot by a newer one, or does not lead. */
+      /** False if the node has replaced this snapshot with a newer one, or is not the leader. */
       readonly found: boolean
       readonly snapshotId: SnapshotId
       readonly position: number

@@ -13,7 +13,7 @@ export interface DurableVote {
   readonly led: boolean
   /** The node's history, once it knows that the bootstrap is committed. */
   readonly history?: HistoryName
-  /** The voter's identity, if it is not the configured one any more. */
+  /** The voter's directory ID, if it has replaced the configured one. */
   readonly directoryId?: Uuid
 }
 
@@ -44,18 +44,15 @@ export interface DurableState {
   readonly entries: readonly Entry[]
 }
 
-/**
- * One atomic, durable write. Each part may be absent; those that are present happen together or not
- * at all.
- */
+/** One atomic, durable write. Every field is optional. */
 export interface QuorumWrite {
   readonly vote?: DurableVote
-  /** The entries at and above this offset are removed before `append`. */
+  /** The entries at and above this offset are removed before `append` is applied. */
   readonly truncateTo?: Offset
   readonly append?: { readonly baseOffset: Offset; readonly entries: readonly Entry[] }
   /**
-   * Replaces the snapshot and removes the entries below its end. With `truncateTo` at its end it
-   * replaces the whole log.
+   * Replaces the snapshot and removes the entries below its end offset. If `truncateTo` equals that
+   * offset, the snapshot replaces the entire log.
    */
   readonly snapshot?: Snapshot
 }
@@ -66,7 +63,7 @@ export interface QuorumWrite {
  */
 export interface QuorumStore {
   /**
-   * Calls `done` when the write survives a loss of power, in the order of the writes. A failed
+   * Calls `done` once the write would survive a power loss. Writes complete in order, and a failed
    * write is fatal.
    */
   write(write: QuorumWrite, done: () => void): void
@@ -103,7 +100,10 @@ export interface RaftListener {
    * id. See `RaftStatus`.
    */
   problemChanged?(): void
-  /** These two report journal events in the middle of a step, so they must not call the driver. */
+  /**
+   * `resigning` and `truncated` report journal events in the middle of a step, so they must not
+   * call the driver.
+   */
   resigning?(facts: QuorumFacts['controller.resigned']): void
   truncated?(facts: QuorumFacts['quorum.truncated']): void
 }

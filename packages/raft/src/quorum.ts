@@ -34,9 +34,9 @@ export interface Withdrawal {
 
 /**
  * A node's Raft state and the operations that modify it. All durable changes go through this class,
- * which asserts these invariants in production too: a node votes once per epoch (R2 in
- * docs/internals/invariants.md), a leader never truncates (R4), and the high watermark never
- * decreases and nothing below it is truncated (R9).
+ * which asserts these invariants of docs/internals/invariants.md in production too: a node votes
+ * once per epoch (invariant R2), a leader never truncates (invariant R4), and the high watermark
+ * never decreases and nothing below it is truncated (invariant R9).
  */
 export class Quorum {
   readonly config: RaftConfig
@@ -52,9 +52,12 @@ export class Quorum {
    * the leader.
    */
   readonly linked = new Set<NodeId>()
-  /** Peers that belong to a different history, with that history's name. */
+  /** Peers that belong to a different quorum history, with that history's ID. */
   readonly strangers = new Map<NodeId, HistoryName>()
-  /** Null until the node knows that the quorum's bootstrap is committed. */
+  /**
+   * The quorum history ID (see history-name.ts). Null until the node knows that the quorum's
+   * bootstrap is committed.
+   */
   history: HistoryName | null
   /** The node's identity as a voter. */
   directoryId: Uuid
@@ -83,7 +86,7 @@ export class Quorum {
   votedFor: NodeId | null
   /** This node leads or has led `epoch`, perhaps before a restart. */
   led: boolean
-  /** The leader of `epoch`, once this node knows it. An epoch never has another. */
+  /** The leader of `epoch`, once this node knows it. An epoch has at most one leader. */
   leaderOfEpoch: NodeId | null = null
   snapshot: Snapshot | null
   /**
@@ -93,7 +96,7 @@ export class Quorum {
    */
   highWatermark: Offset
   /**
-   * All entries below this offset survive a loss of power here. Invariant: durableEndOffset <=
+   * All entries below this offset are durable on this node. Invariant: durableEndOffset <=
    * log.endOffset.
    */
   durableEndOffset: Offset

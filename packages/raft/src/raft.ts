@@ -92,10 +92,7 @@ export class Raft {
     return q.takeEffects()
   }
 
-  /**
-   * When the next `step` is due at the latest, in monotonic time; Infinity if nothing is due
-   * without an input.
-   */
+  /** The monotonic time by which `step` must next be called; Infinity if no timer is running. */
   get deadlineMs(): number {
     const { role } = this.#q
     switch (role.kind) {

@@ -107,9 +107,7 @@ export function onPartDelivered(q: Quorum, to: NodeId): void {
   if (replica?.hasFetched) replica.lastFetchMs = q.nowMs
 }
 
-/**
- * The high watermark may move when a voter acknowledges and when the leader's own write is durable.
- */
+/** Called when a voter acknowledges entries, and when the leader's own write becomes durable. */
 export function advanceHighWatermark(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return
@@ -161,7 +159,10 @@ function visibleEndFor(q: Quorum, nodeId: NodeId, replica: ReplicaProgress | und
   return q.voters.has(nodeId, replica?.directoryId ?? null) ? q.log.endOffset : q.highWatermark
 }
 
-/** A replica with a voter's id but another directory is not that voter. */
+/**
+ * Returns the voter's progress. A replica with the voter's node ID but a different directory ID
+ * does not count as that voter.
+ */
 function voterProgress(q: Quorum, role: Leader, nodeId: NodeId): ReplicaProgress | undefined {
   const replica = role.replicas.get(nodeId)
   return replica && q.voters.has(nodeId, replica.directoryId) ? replica : undefined

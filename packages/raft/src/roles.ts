@@ -17,7 +17,7 @@ import type { SnapshotId } from './messages.ts'
  */
 export type Role = Unattached | Follower | Prospective | Candidate | Leader | Resigned
 
-/** The node knows no leader that it could follow, and is not asking for votes. */
+/** The node has no leader to follow, and is not requesting votes. */
 export interface Unattached {
   readonly kind: 'unattached'
   /** When a voter starts an election; Infinity for an observer. */

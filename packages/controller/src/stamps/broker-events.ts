@@ -1,6 +1,6 @@
 /**
- * Broker lifecycle events. Each emitter returns the motive (reason and cause) for the records that
- * follow.
+ * Broker lifecycle events. Each emitter returns the reason and the causing event for the metadata
+ * records that follow.
  */
 import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
 import {

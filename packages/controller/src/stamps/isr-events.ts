@@ -23,7 +23,7 @@ interface Failing {
 const larger = (a: number | null, b: number | null): number | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b)
 
-/** Returns the motive of each record. */
+/** Emits the events, and returns the reason and the causing event for each record. */
 export function emitIsrChanges(
   collector: EventCollector,
   image: Image,

@@ -54,7 +54,7 @@ export class PeerObservations {
   readonly goneAtMs = new Map<NodeId, number>()
   /**
    * Nodes suspected of being unresponsive, with the time of last contact and the timeout that
-   * expired.
+   * expired (`patienceMs`).
    */
   suspects: ReadonlyMap<NodeId, { readonly sinceMs: number; readonly patienceMs: number }> =
     new Map()
@@ -114,7 +114,7 @@ export class Stamper {
     const motives = open?.motive ?? this.#motives(collector, image, trigger, records)
     const first = open?.first ?? nextOffset
     this.#open.delete(key)
-    // Pending elections from two triggers merge into one change, which keeps the first motive.
+    // Pending elections from two triggers merge into one change, which keeps the first one's cause.
     const goesOn = unfinished !== undefined && !this.#open.has(keyOf(unfinished))
     if (goesOn) this.#open.set(keyOf(unfinished), { first, motive: [motives].flat()[0] ?? {} })
     return (start, end) => ({
@@ -178,8 +178,7 @@ export class Stamper {
   }
 
   /**
-   * Emits the events that led to the records. Returns one motive for all records, or one per
-   * record.
+   * Emits the events that led to the records. Returns one cause for all records, or one per record.
    */
   #motives(
     collector: EventCollector,
@@ -300,7 +299,7 @@ export class Stamper {
 const requesterOf = (trigger: WriteTrigger): ChangeOrigin | null =>
   ('request' in trigger && 'asker' in trigger.request ? trigger.request.asker : null) ?? null
 
-/** Returns the key of the open change that `occasion` continues, or ''. */
+/** Returns the key of the open change that `trigger` continues, or ''. */
 function continuedBy(image: Image, trigger: WriteTrigger): string {
   if (trigger.kind === 'nextPart') return keyOf(trigger.change)
   if ('brokerId' in trigger) return `fence/${trigger.brokerId}`

@@ -31,7 +31,7 @@ export interface AssignorMember {
 /** The new target assignments by member ID. An unchanged target keeps its object identity. */
 export type Targets = ReadonlyMap<string, Assignment>
 
-/** Neither argument may change before the work ends. */
+/** The caller must not modify either argument until the generator has finished. */
 export type Assignor = (
   members: readonly AssignorMember[],
   partitionCounts: ReadonlyMap<TopicId, number>,

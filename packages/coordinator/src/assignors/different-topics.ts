@@ -95,7 +95,7 @@ function takeHeld(
   return taken
 }
 
-/** Returns the new share. */
+/** Adds `count` of the topic's partitions to the member, and returns its new number of them. */
 function add({ shares }: Topic, holder: Holder, count: number): number {
   const share = (shares.get(holder) ?? 0) + count
   shares.set(holder, share)

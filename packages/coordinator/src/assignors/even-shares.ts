@@ -11,7 +11,7 @@ interface Partition {
   readonly index: number
   /** Orders partitions by topic and index. */
   readonly rank: number
-  /** How many more members it needs. */
+  /** The number of members that the partition still has to be assigned to. */
   openSlots: number
 }
 

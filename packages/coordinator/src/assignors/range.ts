@@ -11,8 +11,7 @@ import {
 } from './assignor.ts'
 
 /**
- * Static members come first, so that they get the same ranges when they return under other member
- * ids.
+ * Static members come first, so that they get the same ranges when they rejoin with new member IDs.
  */
 function staticFirst({ member: a }: MemberTarget, { member: b }: MemberTarget): number {
   if (a.instanceId !== null && b.instanceId !== null) return byText(a.instanceId, b.instanceId)

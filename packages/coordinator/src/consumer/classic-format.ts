@@ -29,7 +29,7 @@ function readable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | n
   }
 }
 
-/** Leaves out the topics and partitions that do not exist. */
+/** Converts topic names to IDs, omitting topics and partitions that do not exist. */
 export const byTopicId = (
   named: ConsumerSubscription['ownedPartitions'],
   topics: TopicsView,

@@ -51,7 +51,7 @@ export class Draft {
     this.group.replay(record)
   }
 
-  /** Writes a member's progress, after asserting the ownership and epoch invariants. */
+  /** Writes a member's current assignment, after asserting the ownership and epoch invariants. */
   advance(memberId: string, progress: Progress): void {
     const { group } = this
     const before = group.progressOf(memberId)

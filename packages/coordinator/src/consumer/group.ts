@@ -59,7 +59,7 @@ function put<Value>(map: Map<string, Value>, key: string, value: Value | null): 
 /**
  * A consumer group's state, built by replaying its records (KIP-848). Records are stored
  * independently, because compaction may have removed any of them; a member exists if it has a
- * profile. The indexes let a heartbeat be handled without scanning other members.
+ * metadata record. The indexes let a heartbeat be handled without scanning other members.
  */
 export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly type = 'consumer'
@@ -68,8 +68,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly commitRules: CommitRules = commitRulesOf(this)
   readonly transient: TransientState = new TransientState()
   /**
-   * True if a member's target was written after the last target epoch. A draft restores it when it
-   * undoes records.
+   * True if a member's target was written after the last target epoch. A draft restores this flag
+   * when it rolls back its records.
    */
   hasLooseTargets = false
 

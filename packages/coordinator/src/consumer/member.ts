@@ -11,7 +11,7 @@ export interface Profile {
   readonly clientHost: string
   /** Sorted, without duplicates. */
   readonly topicNames: readonly string[]
-  /** The empty string stands for no pattern. */
+  /** The subscribed topic regex, or the empty string if there is none. */
   readonly pattern: string
   readonly rebalanceTimeoutMs: number
   readonly assignor: string | null
@@ -27,7 +27,11 @@ export interface Profile {
  */
 export type Held = ReadonlyMap<TopicId, ReadonlyMap<number, number>>
 
-/** `unknown` is a state that a later release has written. */
+/**
+ * Kafka's member states: `unrevoked` means that the member must revoke partitions, and `unreleased`
+ * that it is waiting for other members to revoke theirs. `unknown` is a state written by a later
+ * release.
+ */
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
 
 /**

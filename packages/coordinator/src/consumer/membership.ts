@@ -52,7 +52,7 @@ export const hasCapacityFor = (
 const noSubscription = { topicNames: [], pattern: '' }
 
 /**
- * Stores the profile of a new or existing member, replacing any other member with its instance ID.
+ * Stores the metadata of a new or existing member, replacing any other member with its instance ID.
  * Returns true if the subscription changed.
  */
 export function upsertMember(

@@ -16,8 +16,8 @@ import { joinEpoch, sameNames, sortedNames } from './member.ts'
 const refreshMs = 10 * 60_000
 
 /**
- * The pause between two resolutions of a pattern is at least `pauseMinMs`, and at least
- * `pauseFactor` times the duration of the last one.
+ * The backoff between two resolutions of a pattern is at least `backoffMinMs`, and at least
+ * `backoffFactor` times the duration of the last one.
  */
 const pauseMinMs = 1000
 const pauseFactor = 10

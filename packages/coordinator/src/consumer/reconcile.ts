@@ -25,7 +25,7 @@ export interface Reconciling {
   /** The partitions that the client reports owning; null if the request omits them. */
   readonly reported: TopicPartitions | null
   /**
-   * True if the client may be about to start on assigned partitions that it does not report yet.
+   * True if the client may have received assigned partitions that it does not report as owned yet.
    */
   readonly mayBeTaking?: boolean
   readonly hasNewSubscription: boolean
@@ -38,7 +38,7 @@ const mayHoldAny = (reported: TopicPartitions | null, held: Held): boolean =>
   ) ??
     true)
 
-/** Returns the member's next progress, or null if it stays as it is. */
+/** Returns the member's next assignment state, or null if it is unchanged. */
 export function reconcile(
   group: ConsumerGroup,
   member: Reconciling,
@@ -79,8 +79,8 @@ function stepOf(group: ConsumerGroup, member: Reconciling, topics: TopicsView): 
   forEachHeld(now.assigned, (topicId, partition, since) => {
     if (kept.get(topicId)?.has(partition) !== true) revoking.put(topicId, partition, since)
   })
-  // Keep the epoch until the member has revoked, or the partition would have two owners in the
-  // target epoch.
+  // Keep the epoch until the member has revoked. Otherwise the partition would have two owners in
+  // the target epoch.
   if (mayHoldAny(mayBeTaking ? null : reported, revoking))
     return { ...now, state: 'unrevoked', assigned: kept, revoking }
   // A partition that is taken back had no other owner, so keep its epoch and in-flight commits stay

@@ -152,8 +152,8 @@ function* assertCovers(
 }
 
 /**
- * The result is stored even if the group epoch has advanced, or a group with constant churn would
- * never get a target.
+ * The result is stored even if the group epoch has advanced. Otherwise a group with constant churn
+ * would never get a target.
  */
 async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<void> {
   const { groupId, transient } = group

@@ -34,8 +34,8 @@ function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
 
 /**
  * Repairs a group that was loaded with missing records. A load that takes longer than
- * `delete.retention.ms` may miss tombstones, and a repaired log may lack any record. Without this,
- * a removed member could own its partitions forever, and epochs could decrease.
+ * `delete.retention.ms` may miss tombstones, and any record may be missing from a repaired log.
+ * Without the repair, a removed member could own its partitions forever, and epochs could decrease.
  */
 function repair(host: ModernHost, groupId: string): Decision<void> {
   const group = consumerGroupOf(host, groupId)

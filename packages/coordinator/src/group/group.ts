@@ -144,7 +144,8 @@ export class ClassicGroup implements GroupSummary {
   add(member: Member): void {
     assert(!this.#members.has(member.memberId), `member ${member.memberId} joins twice`)
     if (member.groupInstanceId !== null) {
-      // An instance has at most one live member (docs/internals/invariants.md, G8).
+      // A static instance has at most one live member (invariant G8 in
+      // docs/internals/invariants.md).
       assert(
         !this.#memberIdByInstance.has(member.groupInstanceId),
         `instance ${member.groupInstanceId} joins twice`,

@@ -297,8 +297,8 @@ function takeOverAssignment(
       const skipAssignment = request.supportsSkippingAssignment && isLeader
       reply({
         ...joinResponse(group, successor),
-        // A client that cannot skip the assignment must not see itself as leader, or it would
-        // compute a new one.
+        // A client that cannot skip the assignment must not see itself as leader, because it would
+        // then compute a new assignment.
         leader: request.supportsSkippingAssignment ? (group.leaderId ?? '') : oldLeaderId,
         skipAssignment,
         members: skipAssignment ? membersForLeader(group) : [],

@@ -212,8 +212,8 @@ function ownTombstones({
 }
 
 /**
- * Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own
- * offsets, the pending ones too, so a partition that has one of those gets no tombstone.
+ * Returns tombstones for the offsets of a deleted topic. A partition gets no tombstone if its
+ * committed or pending offset belongs to a new topic with the same name.
  */
 export function topicTombstones(
   group: ClassicGroup,

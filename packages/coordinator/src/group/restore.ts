@@ -39,8 +39,8 @@ export function restoreConverted(
 }
 
 /**
- * Clears a classic group that was converted to a modern one. Members with parked requests are asked
- * to rejoin.
+ * Clears a classic group that was converted to a consumer or share group. Members with parked
+ * requests get REBALANCE_IN_PROGRESS, so that they rejoin.
  */
 export function dissolveGroup(host: GroupHost, group: ClassicGroup): void {
   failParked(group, errorCodes.REBALANCE_IN_PROGRESS)

@@ -7,15 +7,18 @@ import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 export interface StoredGroup {
   /** The record of a classic group. */
   readonly metadata: GroupMetadata | null
-  /** The consumer or share group with this ID, if any. */
+  /**
+   * The KIP-848 consumer group or share group with this ID, if any. Both types are called "modern",
+   * as in Kafka.
+   */
   readonly modern: ModernGroup | null
   /**
-   * The replayed state of each modern type that has records under this ID, most recently written
-   * last. A load may find any mix of types, but every decision leaves exactly one, counting
-   * `metadata`.
+   * The replayed state of each consumer or share group that has records under this ID, most
+   * recently written last. A load may find any mix of types, but every decision leaves exactly one,
+   * counting `metadata`.
    */
   readonly folds: readonly ModernGroup[]
-  /** The time of the last record of a modern type; −1 if there is none. */
+  /** The time of the last consumer or share group record; −1 if there is none. */
   readonly changedMs: number
   /** Maps topic → partition → offset. No inner map is empty. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>

@@ -18,7 +18,7 @@ interface DeadlinesOptions {
   readonly carryOut: (groupId: string, decision: Decision<void>) => boolean
 }
 
-/** The session and rebalance timers of a shard's modern groups. */
+/** The session and rebalance timers of a shard's consumer groups (KIP-848) and share groups. */
 export class Deadlines {
   readonly #options: DeadlinesOptions
   readonly #byGroup = new Map<string, Map<string, Entry>>()

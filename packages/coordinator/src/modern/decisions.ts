@@ -30,8 +30,8 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
 const lingerMsOf = (size: number): number => Math.min(100, Math.floor(size / 50))
 
 /**
- * Executes the decisions of a shard's modern groups, in this order: records, deadlines, effects,
- * response.
+ * Executes the decisions of a shard's consumer groups (KIP-848) and share groups, in this order:
+ * records, deadlines, effects, response.
  */
 export class Decisions implements ModernHost {
   readonly config: GroupConfig

@@ -1,7 +1,8 @@
 /**
- * The interface between the group shard and the "modern" group types, consumer and share. A modern
- * group consists of the state replayed from its records (its "fold") and functions that compute
- * decisions from that state. The types are registered in `group-types.ts`.
+ * The interface between the group shard and the "modern" group types, which is Kafka's term for
+ * consumer groups (KIP-848) and share groups (KIP-932). A modern group consists of the state
+ * replayed from its records and functions that compute decisions from that state. The types are
+ * registered in `group-types.ts`.
  */
 import type {
   LeaderEpoch,
@@ -81,7 +82,8 @@ export interface GroupType<
     isPrepared(group: Group): boolean
   }
   /**
-   * Without this, JoinGroup gets INCONSISTENT_GROUP_PROTOCOL and the other three UNKNOWN_MEMBER_ID.
+   * Handlers for classic protocol members. If omitted, JoinGroup gets INCONSISTENT_GROUP_PROTOCOL,
+   * and SyncGroup, Heartbeat and LeaveGroup get UNKNOWN_MEMBER_ID.
    */
   readonly classicMembers?: ClassicMembers<Group>
 }
@@ -121,8 +123,8 @@ export interface Decision<Response> {
    */
   readonly records?: readonly GroupRecord[]
   /**
-   * Applied together with the records. If the log rejects those, the armed deadlines among these
-   * are only restarted.
+   * Applied together with the records. If the log rejects the records, deadlines that are already
+   * armed are restarted, and no others are set.
    */
   readonly deadlines?: readonly Deadline[]
   /**
@@ -150,7 +152,7 @@ export type Deadline =
     }
   | { readonly name: string; readonly afterMs: null }
 
-/** The shard services that modern groups use. */
+/** The shard services that consumer groups and share groups use. */
 export interface ModernHost {
   readonly config: GroupConfig
   readonly random: Random

@@ -4,7 +4,10 @@ import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share/share-type.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
-/** The supported group types other than classic. Records of any other type are ignored. */
+/**
+ * The "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records of any
+ * other non-classic type are ignored.
+ */
 const groupTypes: readonly GroupType[] = [consumerType, shareType]
 
 export const typeNamed = (name: ModernTypeName): GroupType =>

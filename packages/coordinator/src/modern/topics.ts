@@ -31,7 +31,10 @@ export function topicsViewOf({ endOffset, topicsByName, topicsById }: Image): To
   }
 }
 
-/** False if the delta changes only leaders, replicas and the like, as most do. */
+/**
+ * Returns true if the delta creates, expands or deletes a topic. Most deltas change only leaders
+ * and replicas.
+ */
 export function outdatesView(view: TopicsView, delta: Delta, image: Image): boolean {
   if (delta.removedTopics.size > 0) return true
   for (const id of delta.changedTopics) {

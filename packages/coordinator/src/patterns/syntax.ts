@@ -8,7 +8,7 @@ const patternLengthMax = 10_000
 const depthMax = 500
 /** Each distinct character class takes tens of microseconds to compile. */
 const classesMax = 500
-/** RE2 has the same bound. */
+/** RE2 has the same limit. */
 const repeatCountMax = 1000
 /**
  * A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile
@@ -22,7 +22,7 @@ export class PatternError extends Error {
 
 export type Expression =
   | { readonly kind: 'character'; readonly accepts: (character: string) => boolean }
-  /** `holds` is sticky, and consumes nothing. */
+  /** `regex` is sticky, and consumes no input. */
   | { readonly kind: 'assertion'; readonly holds: RegExp }
   | { readonly kind: 'sequence' | 'choice'; readonly parts: readonly Expression[] }
   | {

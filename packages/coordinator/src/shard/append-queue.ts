@@ -55,8 +55,8 @@ export class AppendQueue {
   }
 
   /**
-   * True if an append was lost immediately. Later appends may depend on it, so none of them is
-   * written.
+   * True if an append failed synchronously with an unknown outcome. Later appends may depend on it,
+   * so none of them is written.
    */
   get isBroken(): boolean {
     return this.#isBroken

@@ -22,7 +22,10 @@ export interface SplitOptions<Rec> {
   readonly codec: RecordCodec<Rec>
   /** The log rejects larger batches. */
   readonly batchBytesMax: number
-  /** True if the records may be split between these two, which means that the log may end there. */
+  /**
+   * True if a batch boundary is allowed between these two records. After a failover the log may end
+   * at that boundary.
+   */
   readonly mayCut: (before: Rec, after: Rec) => boolean
 }
 

@@ -104,7 +104,7 @@ export class Mailbox<Subject> {
     this.#pump()
   }
 
-  /** No operation runs from now on. */
+  /** Prevents any further operation from running. */
   stop(): void {
     this.#isStopped = true
   }

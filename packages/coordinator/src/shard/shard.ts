@@ -240,7 +240,7 @@ export abstract class Shard<Rec, Subject> {
    * caller must not expose the key's state before `whenCommitted`. Returns NONE, or the log's
    * error, in which case nothing has changed.
    *
-   * Records that exceed one batch are split where `mayCut` allows, and the next leader may find
+   * Records that exceed one batch are split where `maySplit` allows, and the next leader may find
    * only the first batches. The records may wait `lingerMs` to share a batch with later ones.
    */
   writeAhead(
@@ -266,8 +266,8 @@ export abstract class Shard<Rec, Subject> {
 
   /**
    * Settles the outcome once all pipelined writes for the key are committed. If they have already
-   * timed out, the outcome is dropped unless `isKept` is set, so that requests do not pile up while
-   * replicas are missing.
+   * timed out, the outcome is dropped unless `settlesAfterTimeout` is set, so that requests do not
+   * pile up while replicas are missing.
    */
   whenCommitted(key: string, outcome: WriteOutcome, isKept = false): void {
     const isStalled = this.#pipeline.isStalled(key)

@@ -33,7 +33,7 @@ export interface LogTruncation {
 }
 
 /**
- * All operations have the same fields, so that one message between brokers carries any mix of them.
+ * All operations have the same fields, so that one inter-broker message can carry any mix of them.
  */
 export interface ShareStateOperation extends SharePartitionKey {
   /**
@@ -42,8 +42,8 @@ export interface ShareStateOperation extends SharePartitionKey {
    */
   readonly kind: 'initialize' | 'reset' | 'delete' | 'summarize' | 'read' | 'write'
   /**
-   * The leader epoch of the sender: that of the group's partition of `__consumer_offsets`, or of
-   * the topic's partition.
+   * The sender's leader epoch. A group coordinator sends the epoch of the group's
+   * `__consumer_offsets` partition, and a partition leader that of the topic partition.
    */
   readonly leaderEpoch: LeaderEpoch
   readonly stateEpoch: number

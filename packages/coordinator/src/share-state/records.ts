@@ -12,7 +12,7 @@ import { disjoint, overlaid } from './state-batches.ts'
 
 export interface ShareUpdate {
   readonly snapshotEpoch: number
-  /** Here and in `startOffset`, an update has −1 for what is unchanged. */
+  /** In an update, −1 in this field or in `startOffset` means unchanged. */
   readonly leaderEpoch: LeaderEpoch
   readonly startOffset: Offset
   readonly deliveryCompleteCount: number
@@ -100,7 +100,7 @@ export function updated(state: ShareSnapshot, update: ShareUpdate): ShareSnapsho
 }
 
 export class StoredShareStates implements StoredState<ShareStateRecord> {
-  /** The keys are those of `sharePartitionName`. */
+  /** Keyed by `sharePartitionName`. */
   readonly byName = new Map<string, StoredShareState>()
 
   replay({ kind, key, value }: ShareStateRecord): void {

@@ -121,7 +121,10 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     return isNew && this.#isFull() ? errorCodes.POLICY_VIOLATION : errorCodes.NONE
   }
 
-  /** Logs when the shard becomes full. */
+  /**
+   * Returns true if the shard has reached its limit of share partitions. Logs a warning when that
+   * first happens.
+   */
   #isFull(): boolean {
     const { size } = this.stored.byName
     const isFull = size >= sharePartitionsMax / this.#options.metadata.statePartitionCount()

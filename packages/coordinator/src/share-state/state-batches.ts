@@ -18,7 +18,7 @@ const isAhead = (newer: Delivery, older: Delivery | undefined): boolean =>
   older === undefined ||
   (!isComplete(older) && (isComplete(newer) || newer.deliveryCount > older.deliveryCount))
 
-/** Returns `newer` laid over `older`, from `startOffset` on. */
+/** Overlays `newer` on `older`, and returns the result from `startOffset` on. */
 export const overlaid = (
   older: readonly StateBatch[],
   newer: readonly StateBatch[],

@@ -95,7 +95,7 @@ export function storeTarget(
 
 /**
  * Finishes a target assignment in the background. The result is stored even if members joined or
- * left meanwhile, or a group with constant churn would never get one.
+ * left meanwhile. Otherwise a group with constant churn would never get one.
  */
 export async function finishTarget(
   host: ModernHost,

@@ -31,8 +31,8 @@ export function markDeleting(
 }
 
 /**
- * Deletes the state of the marked topics. Must run inside `serialized`. Resolves with the errors by
- * topic.
+ * Deletes the state of the marked topics. Must run inside `runSerially`. Resolves with the errors
+ * by topic.
  */
 export async function finishDeleting(
   host: ModernHost,
@@ -45,7 +45,8 @@ export async function finishDeleting(
   const topicIds = marked(shareGroupOf(host, groupId))
   const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
   if (topicIds.length === 0) return new Map()
-  // The mark's commit may have timed out. Wait for it before deleting any state.
+  // The commit of the record that marks the topics may have timed out. Wait for it before deleting
+  // any state.
   const errorCode = await step<number>(host, groupId, () => ({ response: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
   const commands = topicIds.flatMap(topicId => {

@@ -52,7 +52,7 @@ export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicSt
 }
 
 /**
- * A partition added to a subscribed topic starts at offset 0, or `latest` would skip records
+ * A partition added to a subscribed topic starts at offset 0, because `latest` would skip records
  * produced before the group noticed it. A topic's partitions are first initialized together, so any
  * later ones are such additions.
  */

@@ -79,7 +79,7 @@ const schemas: readonly RecordSchema[] = [
 export const shareKeyTypes = schemas.map(({ type }) => type)
 
 /**
- * A member of a share group has nothing to revoke or to wait for, so its state is always this one.
+ * Share group members never revoke or wait for partitions, so their stored state is always STABLE.
  */
 const stable = 0
 

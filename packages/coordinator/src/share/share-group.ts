@@ -11,7 +11,7 @@ import type {
   TopicStates,
 } from './records.ts'
 
-/** A new group has this epoch, and an empty target for it. */
+/** The epoch of a new group, whose target assignment is empty. */
 const firstEpoch = 1
 const noTopics: TopicStates = new Map()
 
@@ -22,9 +22,7 @@ export interface TransientState {
    * check.
    */
   settledVersion: number
-  /**
-   * When the share coordinators last confirmed that they have the state, by the monotonic clock.
-   */
+  /** The monotonic time at which the share coordinators last confirmed that they have the state. */
   confirmedMs: number
   /**
    * The earliest monotonic time to start the next target assignment. Infinity while one is being

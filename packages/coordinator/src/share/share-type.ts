@@ -6,7 +6,7 @@ import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord }
 import { ShareGroup } from './share-group.ts'
 import { step } from './state-changes.ts'
 
-/** How share groups plug into the group shard. */
+/** Registers share groups (KIP-932) as a group type of the shard. */
 export const shareType: GroupType<ShareRecord, ShareGroup> = {
   name: 'share',
   keyTypes: shareKeyTypes,

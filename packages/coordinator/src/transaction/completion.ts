@@ -13,7 +13,7 @@ interface CompletionOptions {
   readonly markers: MarkerSender
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
-  /** Called periodically with the partitions that still lack their markers. */
+  /** Called periodically with the partitions whose markers are still outstanding. */
   readonly onSlow: (due: readonly TransactionPartition[]) => void
   /** Called when the last marker is written, or when a partition rejects one. */
   readonly onChange: () => void

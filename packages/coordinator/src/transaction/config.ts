@@ -5,8 +5,8 @@ export interface TransactionConfig {
    */
   readonly statePartitionCount: () => number
   /**
-   * The finalized level of the feature `transaction.version` (2). The coordinator's own aborts
-   * follow it.
+   * The finalized level of the feature `transaction.version` (2). It determines the protocol
+   * version of coordinator-initiated aborts.
    */
   readonly transactionVersion: number
   /** test.transaction.first.epoch (0): the producer epoch of a new transactional ID. */

@@ -120,7 +120,7 @@ export function decideInit(
   const { producerId, producerEpoch } = current
   const isNewProducer = request.producerId === -1
   const isRepeat = isOneBehind(current, request)
-  // This comes before the abort, so that a zombie cannot end the transaction of its successor.
+  // Check before the abort, so that a zombie producer cannot end its successor's transaction.
   if (!isNewProducer && !isRepeat && identityCode(current, request) !== errorCodes.NONE) {
     return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
   }
@@ -139,7 +139,10 @@ export function decideInit(
   return spareProducerId === null ? needsProducerId : grant(spareProducerId, 0, producerId)
 }
 
-/** True if all partitions of the request are in the ongoing transaction of its identity. */
+/**
+ * True if the request's producer ID and epoch are current, and all its partitions are in the
+ * ongoing transaction.
+ */
 export const hasAllPartitions = (
   current: Transaction | null,
   request: AddPartitionsRequest,

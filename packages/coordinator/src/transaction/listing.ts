@@ -12,7 +12,7 @@ import { type Transaction, transactionStates } from './transaction.ts'
 /** Tools may filter by Kafka's two states that are never stored. */
 const stateNames: ReadonlySet<string> = new Set([...transactionStates, 'Dead', 'PrepareEpochFence'])
 
-/** A listing pauses after this many ids, which take about a millisecond. */
+/** A listing yields to the event loop after this many IDs, which take about a millisecond. */
 const idsPerSlice = 10_000
 
 type Ids = ReadonlyMap<string, Transaction>

@@ -1,8 +1,8 @@
 import type { TransactionPartition } from './requests.ts'
 
 /**
- * Partitions by topic. A set is never changed, so the committed state and the next one can share
- * its parts.
+ * Partitions by topic. Sets are immutable, so the committed state and the next state can share
+ * structure.
  */
 export type PartitionSet = ReadonlyMap<string, ReadonlySet<number>>
 
@@ -30,8 +30,8 @@ export const listPartitions = (set: PartitionSet): TransactionPartition[] =>
   )
 
 /**
- * In a record, a topic takes its name, up to 6 bytes for lengths and tags, and 4 bytes per
- * partition.
+ * Estimates the encoded size: per topic, its name, up to 6 bytes for lengths and tags, and 4 bytes
+ * per partition.
  */
 export function storedBytesOf(set: PartitionSet): number {
   let bytes = 0

@@ -10,8 +10,8 @@ import { noPartitions } from './partition-set.ts'
 import { type Transaction, transactionStates } from './transaction.ts'
 
 /**
- * A record has the whole state of its id, so compaction may drop all before it. A null value
- * deletes the id.
+ * Each record holds the full state of its transactional ID, so compaction may drop all earlier
+ * ones. A null value is a tombstone.
  */
 export interface TransactionRecord {
   readonly transactionalId: string

@@ -1,6 +1,6 @@
 /**
- * The requests and responses of the transaction coordinator. Error codes are those of the newest
- * version of each api: the handlers translate them for older clients.
+ * The requests and responses of the transaction coordinator. They use the error codes of the newest
+ * version of each API, which the handlers translate for older clients.
  */
 import type { ProducerId } from '@trimaran/common'
 
@@ -28,15 +28,15 @@ export interface InitProducerIdRequest extends TransactionRequest {
   readonly transactionTimeoutMs: number
 }
 
-/** The caller has made sure that the partitions exist. */
+/** The caller has checked that the partitions exist. */
 export interface AddPartitionsRequest extends TransactionRequest {
   readonly partitions: readonly TransactionPartition[]
   /**
-   * Nothing is added, and a partition that is not in the ongoing transaction gets
+   * If true, nothing is added, and a partition that is not in the ongoing transaction gets
    * TRANSACTION_ABORTABLE.
    */
   readonly verifyOnly: boolean
-  /** This is 2 if the leader of the partitions adds them (KIP-890), and 0 if the client does. */
+  /** 2 if the partition leader adds the partitions (KIP-890), and 0 if the client does. */
   readonly transactionVersion: number
   /**
    * The highest coordinator epoch that the partition leader has seen in this producer's markers.
@@ -49,7 +49,9 @@ export type AddPartitionsResponse = readonly number[]
 
 export interface EndTransactionRequest extends TransactionRequest {
   readonly isCommit: boolean
-  /** This is 2 if the client expects a new identity (EndTxn v5), and 0 if it keeps its own. */
+  /**
+   * 2 if the client expects an epoch bump (EndTxn v5), and 0 if it keeps its producer ID and epoch.
+   */
   readonly transactionVersion: number
 }
 

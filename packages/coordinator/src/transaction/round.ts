@@ -25,7 +25,7 @@ export interface Round {
   readonly remarks: Remark[]
 }
 
-/** Removes the requests that it has responses for from the head of `waiting`. */
+/** Decides requests from the head of `waiting`, and removes each one that gets a response. */
 export function decideRound(
   start: Transaction | null,
   waiting: WaitingRequest[],
@@ -40,7 +40,7 @@ export function decideRound(
   }
   for (let request = waiting[0]; request !== undefined; request = waiting[0]) {
     if (request.connection?.closed === true) {
-      // The client may be in its next transaction by now, which a late EndTxn would end
+      // The client may already be in its next transaction, which a late EndTxn would wrongly end
       // (KAFKA-17754).
       waiting.shift()
       request.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)

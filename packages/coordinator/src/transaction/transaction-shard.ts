@@ -12,7 +12,7 @@ import { StoredTransactions } from './stored-transactions.ts'
 import { isResting, type Transaction } from './transaction.ts'
 
 /**
- * The transactional ids of one partition of `__transaction_state`, while this broker leads that
+ * The transactional IDs of one `__transaction_state` partition, while this broker leads that
  * partition.
  */
 export class TransactionShard extends Shard<TransactionRecord, ActiveId> {

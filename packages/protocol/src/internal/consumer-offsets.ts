@@ -60,11 +60,11 @@ export const offsetCommitValue = message({
   fields: {
     /** Next offset the group will read. */
     offset: int64,
-    /** Epoch of the record before it, or -1 if it is unknown. */
+    /** Leader epoch of the last consumed record, or -1 if it is unknown. */
     leaderEpoch: since('3+', int32, -1),
     metadata: string,
     commitTimestamp: int64,
-    /** With -1, the broker's offsets.retention.minutes decides. */
+    /** -1 means that the broker's offsets.retention.minutes applies. */
     expireTimestamp: since('1', int64, -1),
     topicId: tagged(0, '4+', uuid),
   },
@@ -84,7 +84,7 @@ export const groupMetadataValue = message({
   fields: {
     protocolType: string,
     generation: int32,
-    /** Null while the group is empty, as is the leader. */
+    /** Both `protocol` and `leader` are null while the group is empty. */
     protocol: nullable(string),
     leader: nullable(string),
     currentStateTimestamp: since('2+', int64, -1),
@@ -94,9 +94,9 @@ export const groupMetadataValue = message({
         groupInstanceId: since('3+', nullable(string)),
         clientId: string,
         clientHost: string,
-        /** The timeout is in milliseconds. Version 0 yields -1, which means the session timeout. */
+        /** In milliseconds. Version 0 decodes to -1, which means the session timeout. */
         rebalanceTimeout: since('1+', int32, -1),
-        /** The timeout is in milliseconds. */
+        /** In milliseconds. */
         sessionTimeout: int32,
         subscription: bytes,
         assignment: bytes,

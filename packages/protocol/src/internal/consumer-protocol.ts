@@ -70,7 +70,7 @@ export function decodeConsumerSubscription(encoded: Uint8Array): ConsumerSubscri
   }
 }
 
-/** @throws ProtocolError if it is not an assignment */
+/** @throws ProtocolError if the input is not an assignment */
 export const decodeConsumerAssignment = (encoded: Uint8Array): ConsumerAssignment =>
   decodeForward(consumerProtocolAssignment, encoded)
 

@@ -35,8 +35,8 @@ const ownedPartitions = array(
 )
 
 /**
- * Kafka's hashes have 64 bits. One beyond ±2^53 is clamped, so it differs from ours and costs one
- * rebalance.
+ * Kafka's hashes have 64 bits. A hash beyond ±2^53 is clamped, so it differs from the one computed
+ * here and causes one extra rebalance.
  */
 const metadataHash = saturatedInt64
 
@@ -53,7 +53,10 @@ export const consumerGroupMetadataRecord = recordSchema({
   value: { epoch: int32, metadataHash: tagged(0, '0+', metadataHash) },
 })
 
-/** The hash in type 3 has replaced this record (KIP-1101). It is only ever read and deleted. */
+/**
+ * Obsolete: the metadata hash in record type 3 has replaced it (KIP-1101). This record is read and
+ * deleted, but never written.
+ */
 export const consumerGroupPartitionMetadataRecord = recordSchema({
   type: 4,
   name: 'ConsumerGroupPartitionMetadata',
@@ -173,7 +176,7 @@ export const shareGroupCurrentMemberAssignmentRecord = recordSchema({
   },
 })
 
-/** The partitions for which the share coordinator has state of the group. */
+/** The partitions for which the group has state at the share coordinator. */
 export const shareGroupStatePartitionMetadataRecord = recordSchema({
   type: 15,
   name: 'ShareGroupStatePartitionMetadata',

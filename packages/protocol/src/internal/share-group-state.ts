@@ -51,7 +51,7 @@ const snapshot = {
   },
 }
 
-/** A change since the snapshot with that epoch. A start offset of -1 is unchanged. */
+/** A delta on the snapshot with the same `snapshotEpoch`. A start offset of -1 means unchanged. */
 const update = {
   type: 1,
   name: 'ShareUpdate',
@@ -65,7 +65,10 @@ const update = {
   },
 }
 
-/** Identifies the log to which the state refers. Kafka lacks this tag, so its readers skip it. */
+/**
+ * Identifies the log to which the state refers. Kafka does not define this tag, so its readers skip
+ * it.
+ */
 const checkpoint = tagged(
   10_000,
   '0+',

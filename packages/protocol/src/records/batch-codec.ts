@@ -40,7 +40,7 @@ export interface RecordToEncode {
   readonly value?: Uint8Array | null
   readonly headers?: readonly RecordHeader[]
   readonly timestampMs: number
-  /** The default is one more than the record before. Compaction leaves gaps. */
+  /** Defaults to the record's index in the batch. Compaction leaves gaps. */
   readonly offsetDelta?: number
 }
 
@@ -49,7 +49,7 @@ export interface BatchToEncode {
   readonly baseOffset?: number
   readonly partitionLeaderEpoch?: number
   readonly compression?: Compression
-  /** The level is in the codec's own scale, for gzip and zstd. */
+  /** In the codec's own scale. Applies only to gzip and zstd. */
   readonly compressionLevel?: number
   readonly timestampType?: TimestampType
   readonly producerId?: number
@@ -58,8 +58,8 @@ export interface BatchToEncode {
   readonly isTransactional?: boolean
   readonly isControl?: boolean
   /**
-   * The default is that of the last record; compaction keeps the original one when the last records
-   * are gone.
+   * Defaults to the last record's offset delta. Compaction preserves the original value when it
+   * removes the last records.
    */
   readonly lastOffsetDelta?: number
   /**
@@ -67,8 +67,8 @@ export interface BatchToEncode {
    */
   readonly deleteHorizonMs?: number
   /**
-   * The default is the largest of the records; compaction keeps the original one when no record is
-   * left.
+   * Defaults to the largest record timestamp. Compaction preserves the original value when it
+   * removes all records.
    */
   readonly maxTimestampMs?: number
 }
@@ -139,7 +139,7 @@ function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: n
   updateCrc(bytes, 0, bytes.length)
 }
 
-/** Bytes of a record after its length. */
+/** Returns the encoded size of a record, excluding its length prefix. */
 function recordBytes(record: RecordToEncode, index: number, baseTimestampMs: number): number {
   const headers = record.headers ?? []
   let size =

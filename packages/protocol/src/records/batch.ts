@@ -17,7 +17,7 @@ import { ProtocolError } from '../errors.ts'
 import { crc32c } from './crc32c.ts'
 
 export const BATCH_OVERHEAD = 61
-/** Base offset and length: what the length field does not count. */
+/** The size of the base offset and length fields, which the batch length does not include. */
 export const LOG_OVERHEAD = 12
 export const MAGIC = 2
 export const MAGIC_AT = 16
@@ -26,7 +26,7 @@ const leaderEpochAt = 12
 export const crcAt = 17
 const maxTimestampAt = 35
 
-/** Attribute bits 0–2 hold the number of the codec; 5 to 7 have no meaning. */
+/** Attribute bits 0–2 hold the codec's index in this list. Indexes 5 to 7 are undefined. */
 export const compressions = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 export type Compression = (typeof compressions)[number]
 export const compressionMask = 0x07
@@ -67,11 +67,11 @@ export interface BatchHeader {
   readonly baseTimestampMs: number
   /** The largest timestamp of the records, or the append time if the broker set that. */
   readonly maxTimestampMs: number
-  /** The id is -1 if the producer is not idempotent. */
+  /** -1 if the producer is not idempotent. */
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
-  /** The sequence wraps after 2^31 - 1. It is -1 if the batch has no base sequence. */
+  /** Wraps after 2^31 - 1. -1 if the batch has no base sequence. */
   readonly lastSequence: number
   readonly recordCount: number
 }

@@ -14,7 +14,7 @@ import { recompress } from './recompress.ts'
 import { type ProduceRules, type BatchRejection, validateProduceBatch } from './validate.ts'
 
 export interface BatchRules extends ProduceRules {
-  /** The codec in which the topic stores batches; null keeps that of the producer. */
+  /** The codec in which the topic stores batches; null keeps the producer's codec. */
   readonly codec: Compression | null
   readonly level?: number | undefined
 }
@@ -28,11 +28,14 @@ const MiB = 1024 * 1024
  * producer sends 1 MiB, compressed.
  */
 const requestBytesMax = 256 * MiB
-/** This much can be decompressed in about 10 ms. */
+/**
+ * The limit for a job that runs inline on the event loop. This much can be decompressed in about 10
+ * ms.
+ */
 const briefBytesMax = 8 * MiB
 /**
- * Compression is slower: gzip takes 50 ms for this much. It must fit the largest request of a
- * client with default settings.
+ * The inline limit if the job also compresses, which is slower: gzip takes 50 ms for this much. It
+ * must fit the largest request of a client with default settings.
  */
 const briefCompressBytesMax = 2 * MiB
 

@@ -1,12 +1,15 @@
 import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 
-/** Below this many bytes the table is faster than the call into native code. */
+/** Below this many bytes, the lookup table is faster than a call into native code. */
 const nativeBytesMin = 200
 
 /** CRC-32C polynomial, bits reversed (RFC 3720 §12.1). */
 const polynomial = 0x82f63b78
 
-/** Eight tables of 256, one after the other: table k advances a byte by k more bytes. */
+/**
+ * Eight consecutive lookup tables of 256 entries (slicing-by-8): table k advances a byte's CRC by k
+ * more bytes.
+ */
 const tables = buildTables()
 
 function buildTables(): Int32Array {
@@ -30,7 +33,8 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
 }
 
 /**
- * Computes the CRC-32C without native code. It is exported for the test that compares both ways.
+ * Computes the CRC-32C without native code. Exported for the test that compares both
+ * implementations.
  */
 export function crc32cByTable(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1

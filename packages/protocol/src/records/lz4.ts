@@ -60,9 +60,8 @@ class Output {
 }
 
 /**
- * Returns the content of one frame. `isTransient` is that of `decompress`.
- * @throws OutputTooLargeError if it is more than `maxBytes`
- * @throws ProtocolError if it is not a frame
+ * Decompresses one frame. See `decompress` for `isTransient`. @throws OutputTooLargeError if the
+ * content exceeds `maxBytes`, and ProtocolError if the input is not a frame
  */
 export function decompressLz4Frame(
   frame: Uint8Array,

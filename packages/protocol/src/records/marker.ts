@@ -35,7 +35,7 @@ export interface TransactionMarker extends StoredMarker {
 
 /** A partition's response to a marker. */
 export interface MarkerResult {
-  /** The code is NONE only when the marker is below the high watermark. */
+  /** NONE only once the marker is below the high watermark. */
   readonly errorCode: number
   /**
    * The partition's state for the producer. Set with INVALID_PRODUCER_EPOCH and
@@ -43,7 +43,7 @@ export interface MarkerResult {
    */
   readonly producer?: {
     readonly producerEpoch: number
-    /** The epoch is −1 if the partition has no marker of this producer. */
+    /** −1 if the partition has no marker from this producer. */
     readonly coordinatorEpoch: number
     readonly hasOpenTransaction: boolean
   }

@@ -11,7 +11,7 @@ import { ProtocolError } from '../errors.ts'
  */
 export class RecordCursor {
   readonly bytes: Uint8Array
-  /** The delta is relative to the batch's base timestamp, and is rounded beyond ±2^53. */
+  /** Relative to the batch's base timestamp. Rounded beyond ±2^53. */
   timestampDelta = 0
   offsetDelta = 0
   /** The index of the key's first byte. Its length is -1 if the key is null. */

@@ -39,8 +39,8 @@ const decompressedRatioMax = 32
 const recordErrorsMax = 100
 const maxTimestampAt = 35
 /**
- * A record has at least its length, attributes, timestamp and offset deltas, two lengths and a
- * count, a byte each.
+ * The minimum size of a record: one byte each for its length, attributes, timestamp delta, offset
+ * delta, key length, value length and header count.
  */
 const recordBytesMin = 7
 /** A timestamp of -1 or less means no timestamp, and is never rejected. */

@@ -31,7 +31,7 @@ interface Engine {
   close(): void
 }
 
-/** Most clients put no more than 1 MB into a batch. */
+/** Most clients limit a batch to 1 MB. */
 const scratchBytes = 1024 * 1024
 const growthFactor = 4
 const zstdSingleSegmentBit = 0x20
@@ -98,8 +98,8 @@ export class ZlibDecoder {
       return size === output.length
     }
     const decodeUpTo = (end: number): void => {
-      // A zstd frame is complete once its input is consumed, and another write would start the
-      // next.
+      // A zstd frame is complete once its input is consumed, and another write would start the next
+      // frame.
       while (write(finish, end - at)) {
         output = grow(output, Math.min(size * growthFactor, maxBytes + 1))
         if (this.#isZstd && at === end) break
@@ -111,8 +111,9 @@ export class ZlibDecoder {
       for (const frame of zstdFrames(compressed)) {
         const sizeBefore = size
         at = frame.start
-        // Given a whole frame at once, zstd allows matches beyond the window. Consumers stream, and
-        // would fail.
+        // Given an entire frame in one write, zstd allows matches beyond the window, which
+        // streaming consumers cannot decode. Writing the first byte separately forces streaming
+        // mode.
         if (!(compressed[at + 4]! & zstdSingleSegmentBit)) write(zlib.constants.ZSTD_e_continue, 1)
         decodeUpTo(frame.end)
         checkContentSize(frame, size - sizeBefore)

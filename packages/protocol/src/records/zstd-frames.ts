@@ -6,8 +6,8 @@
 import { ProtocolError } from '../errors.ts'
 
 /**
- * Level 22 of Kafka's own clients uses a window of 2^27 bytes. The decoder touches only as much of
- * it as it outputs, which the caller bounds; the rest is only address space.
+ * Kafka's clients use a window of 2^27 bytes at level 22. The decoder touches only as much of the
+ * window as it outputs, which the caller limits; the rest is only address space.
  */
 export const zstdWindowLogMax = 27
 

@@ -6,7 +6,8 @@ import { checkQuorumFactor } from '../limits.ts'
 import { decodeVoters, noVoters } from '../voters.ts'
 
 /**
- * A broken invariant of the quorum. The message begins with its id in docs/internals/invariants.md.
+ * A violated Raft invariant. The message starts with the invariant's ID in
+ * docs/internals/invariants.md.
  */
 export class Violation extends Error {
   override readonly name = 'Violation'
@@ -32,7 +33,7 @@ class Chain {
   hashes: {
     readonly epoch: number
     readonly hash: number
-    /** The voters, if this entry names them. */
+    /** The voter set, if this is a `voters` entry. */
     readonly set: VoterSet | null
   }[] = []
   #baseSet = noVoters
@@ -185,8 +186,8 @@ export class QuorumChecker {
   }
 
   /**
-   * An operator requests that this node become a voter. A leader may add it until `addEnds` is
-   * called.
+   * Records an operator's request to add this node as a voter. A leader may add it until `addEnds`
+   * is called.
    */
   askedToAdd(nodeId: number): void {
     this.#asked.set(nodeId, (this.#asked.get(nodeId) ?? 0) + 1)
@@ -209,9 +210,9 @@ export class QuorumChecker {
   }
 
   /**
-   * R16: a leader changes one voter at a time, after all earlier changes and an entry of its own
-   * epoch are committed. A node becomes a voter only if an operator has asked for it, or if it was
-   * a voter that lost its disk.
+   * Invariant R16: a leader changes one voter at a time, after all earlier changes and an entry of
+   * its own epoch are committed. A node becomes a voter only if an operator has requested it, or if
+   * it was a voter that lost its disk.
    */
   #checkChange(node: Watched, write: QuorumWrite): void {
     const { nodeId, driver, memory } = node
@@ -264,7 +265,7 @@ export class QuorumChecker {
     node.vote = write.vote
   }
 
-  /** R12: a node sends no message before the state it reports is durable. */
+  /** Invariant R12: a node sends no message before the state it reports is durable. */
   sending(nodeId: number, to: number, message: Message): void {
     const { vote, disk } = this.#node(nodeId)
     if (message.epoch > vote.epoch) violated('R12', `node ${nodeId} names epoch ${message.epoch}`)
@@ -310,8 +311,8 @@ export class QuorumChecker {
   }
 
   /**
-   * R17: a snapshot equals the result of applying the log up to its end offset, and never rolls
-   * back applied entries.
+   * Invariant R17: a snapshot equals the result of applying the log up to its end offset, and never
+   * rolls back applied entries.
    */
   loaded(nodeId: number, snapshot: Snapshot, stateHash: number): void {
     const node = this.#node(nodeId)
@@ -370,8 +371,8 @@ export class QuorumChecker {
         violated('R11', `node ${node.nodeId} leads epoch ${epoch} again after a restart`)
       }
       this.#leaderOf.set(epoch, { nodeId: node.nodeId, incarnation: node.incarnation })
-      // An elected node may have missed later epochs, so it must only have what was committed
-      // before its own.
+      // An elected node may have missed later epochs, so it is only required to have what was
+      // committed before its own epoch.
       const end = this.#committedInEpoch.findLastIndex(committedIn => committedIn < epoch)
       if (node.memory.hashAt(end) !== this.committed[end]) {
         violated(
@@ -430,7 +431,7 @@ export class QuorumChecker {
     }
   }
 
-  /** R16: a leader is elected by the voters that its log names, and by no other node. */
+  /** Invariant R16: a leader is elected by the voters listed in its log, and by no other node. */
   #checkVotes(node: Watched, epoch: number): void {
     const voters = votersOf(node)
     const votes = this.#votesOf(epoch, node.nodeId)
@@ -467,7 +468,8 @@ export class QuorumChecker {
       nodeId,
       driver: null,
       incarnation: 0,
-      // R5: the same epoch at the same offset means the same log up to there.
+      // Invariant R5: two logs with the same epoch at the same offset are identical up to that
+      // offset.
       memory: new Chain(this.committed, (offset, epoch, hash) => {
         const key = epoch * 1_000_000 + offset
         const known = this.#byOffsetAndEpoch.get(key)

@@ -3,7 +3,7 @@ import type { Entry } from '../messages.ts'
 import type { DurableState, QuorumStore, QuorumWrite, Snapshot } from '../ports.ts'
 
 export interface QuorumStoreFixture {
-  /** Opens, or opens again after `halt`. */
+  /** Opens the store, or reopens it after `halt`. */
   open(): Promise<{ readonly store: QuorumStore; readonly durable: DurableState }>
   /** Simulates a process kill: stops the store without closing it. Durable writes survive. */
   halt(): Promise<void>

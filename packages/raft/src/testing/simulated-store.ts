@@ -2,7 +2,7 @@ import type { Clock, Random } from '@trimaran/common'
 import type { Entry } from '../messages.ts'
 import type { DurableState, DurableVote, QuorumStore, QuorumWrite, Snapshot } from '../ports.ts'
 
-/** Defines how a write changes what is durable. It is the reference for every store. */
+/** An in-memory model of the durable state, which defines the effect of a write for every store. */
 export class DurableLog {
   vote: DurableVote = { epoch: 0, votedFor: null, led: false }
   snapshot: Snapshot | null = null
