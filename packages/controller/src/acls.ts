@@ -9,7 +9,7 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Creation = ControllerRequests['createAcls']
 type Deletion = ControllerRequests['deleteAcls']
@@ -20,7 +20,7 @@ type Deletion = ControllerRequests['deleteAcls']
  */
 const comparisonsMax = 2_000_000
 
-const keyOf = (acl: Acl): string =>
+const aclKey = (acl: Acl): string =>
   JSON.stringify([
     acl.resourceType,
     acl.resourceName,
@@ -36,20 +36,22 @@ export function createAcls(
   { image, random }: Cluster,
   { acls }: Creation['request'],
 ): Decision<Creation['response']> {
-  if (acls.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (acls.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const names = new Set(acls.map(acl => acl.resourceName))
-  const known = new Set<string>()
-  for (const acl of image.acls.values()) if (names.has(acl.resourceName)) known.add(keyOf(acl))
+  const existingKeys = new Set<string>()
+  for (const acl of image.acls.values())
+    if (names.has(acl.resourceName)) existingKeys.add(aclKey(acl))
   const records: MetadataRecord[] = []
   const results = acls.map(acl => {
     const problem = aclProblem(acl)
     if (problem !== null) return failure('INVALID_REQUEST', problem)
-    const key = keyOf(acl)
-    if (!known.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
-    known.add(key)
+    const key = aclKey(acl)
+    if (!existingKeys.has(key)) records.push({ kind: 'acl', id: randomUuid(random), ...acl })
+    existingKeys.add(key)
     return success
   })
-  if (image.acls.size + records.length > securityItemsMax) return rejected(tooManyItems('ACLs'))
+  if (image.acls.size + records.length > securityItemsMax)
+    return rejectRequest(tooManyItems('ACLs'))
   return { records, response: { ...success, results } }
 }
 
@@ -58,7 +60,7 @@ export function deleteAcls(
   { image }: Cluster,
   { filters }: Deletion['request'],
 ): Decision<Deletion['response']> {
-  if (filters.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (filters.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const all = [...image.acls]
   const byName = Map.groupBy(all, ([, acl]) => acl.resourceName)
   const removed = new Set<Uuid>()
@@ -74,10 +76,10 @@ export function deleteAcls(
     const name = soleNameOf(filter)
     const candidates = name === null ? all : (byName.get(name) ?? [])
     comparisonCount += candidates.length
-    if (comparisonCount > comparisonsMax) return rejected(tooManyFilters)
+    if (comparisonCount > comparisonsMax) return rejectRequest(tooManyFilters)
     const matching = candidates.filter(([, acl]) => matchesAcl(filter, acl))
     matchCount += matching.length
-    if (matchCount > recordsPerOperationMax) return rejected(tooManyMatches)
+    if (matchCount > recordsPerOperationMax) return rejectRequest(tooManyMatches)
     for (const [id] of matching) removed.add(id)
     results.push({ ...success, acls: matching.map(([, acl]) => acl) })
   }

@@ -16,10 +16,10 @@ import {
   isFailure,
   success,
 } from './cluster.ts'
-import { changePartition, type PartitionTarget, targetIn } from './partition-changes.ts'
+import { changePartition, type PartitionTarget, defaultTarget } from './partition-changes.ts'
 
 type AlterPartition = ControllerRequests['alterPartition']
-type Item = AlterPartition['request']['partitions'][number]
+type PartitionRequest = AlterPartition['request']['partitions'][number]
 type PartitionResponse = AlterPartition['response']['partitions'][number]
 
 /**
@@ -32,10 +32,10 @@ const unknownEpoch = -1
  * Validates the request against the current metadata. Stale requests are detected by epoch, never
  * by timing. If the request has newer epochs than the metadata, this controller is the stale one.
  */
-function check(
+function validateIsrChange(
   cluster: Cluster,
   brokerId: BrokerId,
-  item: Item,
+  item: PartitionRequest,
   partition: PartitionImage,
 ): keyof typeof errorCodes {
   if (item.leaderEpoch > partition.leaderEpoch || item.partitionEpoch > partition.partitionEpoch) {
@@ -70,27 +70,27 @@ function check(
  * lost records, so it leaves both the ISR and the ELR, as after an unclean shutdown. If it is the
  * leader and no other replica can lead, the partition goes offline.
  */
-const removesItself = (brokerId: BrokerId, { newIsr }: Item): boolean =>
+const removesItself = (brokerId: BrokerId, { newIsr }: PartitionRequest): boolean =>
   newIsr.every(member => member.brokerId !== brokerId)
 
 /**
  * Brokers that are fenced or shutting down cannot join the ISR (KIP-841). Neither can a broker that
  * restarted after the leader saw it catch up, because it may have lost those records (KIP-903).
  */
-function isEligible({ image }: Cluster, member: Item['newIsr'][number]): boolean {
+function isEligible({ image }: Cluster, member: PartitionRequest['newIsr'][number]): boolean {
   const broker = image.brokers.get(member.brokerId)
   if (!isBrokerActive(broker)) return false
   if (member.brokerEpoch === unknownEpoch) return true
   return member.brokerEpoch === broker?.epoch
 }
 
-function decideItem(
+function decidePartition(
   cluster: Cluster,
   brokerId: BrokerId,
-  item: Item,
+  item: PartitionRequest,
 ): { readonly record: MetadataRecord | null; readonly response: PartitionResponse } {
   const name = { topicId: item.topicId, partition: item.partition }
-  const failed = (error: keyof typeof errorCodes) => ({
+  const errorResult = (error: keyof typeof errorCodes) => ({
     record: null,
     response: {
       ...name,
@@ -102,20 +102,20 @@ function decideItem(
     },
   })
   const topic = cluster.image.topicsById.get(item.topicId)
-  if (topic === undefined) return failed('UNKNOWN_TOPIC_ID')
+  if (topic === undefined) return errorResult('UNKNOWN_TOPIC_ID')
   const partition = partitionOf(cluster.image, item.topicId, item.partition)
-  if (partition === undefined) return failed('UNKNOWN_TOPIC_OR_PARTITION')
-  const error = check(cluster, brokerId, item, partition)
-  if (error !== 'NONE') return failed(error)
+  if (partition === undefined) return errorResult('UNKNOWN_TOPIC_OR_PARTITION')
+  const error = validateIsrChange(cluster, brokerId, item, partition)
+  if (error !== 'NONE') return errorResult(error)
   const isAlive = isAliveIn(cluster)
   const withoutLeader: PartitionTarget = {
-    ...targetIn(cluster, topic.name, id => id !== brokerId && isAlive(id)),
-    gaveUp: brokerId,
+    ...defaultTarget(cluster, topic.name, id => id !== brokerId && isAlive(id)),
+    lostReplica: brokerId,
   }
   const requested: PartitionTarget = {
     // Ignore broker sessions: these replicas have fetched from the leader, even if they have not
     // yet sent a heartbeat to a new controller.
-    ...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
+    ...defaultTarget(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
   }
@@ -124,22 +124,22 @@ function decideItem(
   const successor = item.successor ?? null
   if (successor !== null) {
     if (brokerId !== partition.leader || !removesItself(brokerId, item))
-      return failed('INVALID_REQUEST')
+      return errorResult('INVALID_REQUEST')
     if (record?.isr?.includes(successor) !== true || !isAlive(successor))
-      return failed('INELIGIBLE_REPLICA')
+      return errorResult('INELIGIBLE_REPLICA')
     // If the successor's disk is hung, its next heartbeat would move leadership back.
-    if (cluster.diskStallOf(successor)?.isHung === true) return failed('REPLICA_NOT_AVAILABLE')
+    if (cluster.diskStallOf(successor)?.isHung === true) return errorResult('REPLICA_NOT_AVAILABLE')
     record = { ...record, leader: successor }
     if (brokerId === partition.replicas[0])
-      cluster.declined.add(item.topicId, item.partition, cluster.wallMs())
+      cluster.declinedLeaderships.add(item.topicId, item.partition, cluster.wallMs())
   }
   const leader = record?.leader ?? partition.leader
   // Unless it resigned, a leader loses leadership here only if its request completed a
   // reassignment.
-  const isMoved = leader !== brokerId && !removesItself(brokerId, item)
+  const hasLostLeadership = leader !== brokerId && !removesItself(brokerId, item)
   const response = {
     ...name,
-    errorCode: isMoved ? errorCodes.NEW_LEADER_ELECTED : errorCodes.NONE,
+    errorCode: hasLostLeadership ? errorCodes.NEW_LEADER_ELECTED : errorCodes.NONE,
     leader,
     leaderEpoch: partition.leaderEpoch + (record?.leader === undefined ? 0 : 1),
     isr: record?.isr ?? partition.isr,
@@ -163,7 +163,7 @@ export function alterPartition(
   const seen = new Set<string>()
   for (const item of request.partitions) {
     const key = `${item.topicId}/${item.partition}`
-    const { record, response } = decideItem(cluster, request.brokerId, item)
+    const { record, response } = decidePartition(cluster, request.brokerId, item)
     const isRepeated = seen.has(key)
     seen.add(key)
     if (record !== null && !isRepeated) records.push(record)

@@ -3,9 +3,9 @@ import type { DiskStall } from '@trimaran/metadata'
 
 interface Session {
   readonly epoch: BrokerEpoch
-  endsMs: number
+  expiresAtMs: number
   /** False until this controller receives a registration or heartbeat from the broker. */
-  wasHeard: boolean
+  hasContacted: boolean
   /**
    * The end of the metadata that the broker has applied, as of its last heartbeat; -1 before the
    * first.
@@ -32,22 +32,28 @@ export class BrokerSessions {
   }
 
   touch(brokerId: BrokerId, epoch: BrokerEpoch, nowMs: number, metadataOffset?: Offset): void {
-    const endsMs = nowMs + this.#sessionTimeoutMs
+    const expiresAtMs = nowMs + this.#sessionTimeoutMs
     const session = this.#sessions.get(brokerId)
     if (session === undefined || session.epoch !== epoch) {
-      const fresh = { epoch, endsMs, wasHeard: true, shutdownOffset: null }
+      const fresh = { epoch, expiresAtMs, hasContacted: true, shutdownOffset: null }
       this.#sessions.set(brokerId, { ...fresh, metadataOffset: metadataOffset ?? -1 })
       return
     }
-    session.endsMs = endsMs
-    session.wasHeard = true
+    session.expiresAtMs = expiresAtMs
+    session.hasContacted = true
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset ?? -1)
   }
 
   /** Starts a session without a heartbeat. A new controller does this for every unfenced broker. */
   grant(brokerId: BrokerId, epoch: BrokerEpoch, nowMs: number): void {
-    const endsMs = nowMs + this.#sessionTimeoutMs
-    const granted = { epoch, endsMs, wasHeard: false, metadataOffset: -1, shutdownOffset: null }
+    const expiresAtMs = nowMs + this.#sessionTimeoutMs
+    const granted = {
+      epoch,
+      expiresAtMs,
+      hasContacted: false,
+      metadataOffset: -1,
+      shutdownOffset: null,
+    }
     this.#sessions.set(brokerId, granted)
   }
 
@@ -60,12 +66,12 @@ export class BrokerSessions {
    */
   isAlive(brokerId: BrokerId, epoch: BrokerEpoch, nowMs: number): boolean {
     const session = this.#sessions.get(brokerId)
-    return session?.epoch === epoch && session.wasHeard && session.endsMs > nowMs
+    return session?.epoch === epoch && session.hasContacted && session.expiresAtMs > nowMs
   }
 
-  wasHeard(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
+  hasContacted(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
     const session = this.#sessions.get(brokerId)
-    return session !== undefined && session.epoch === epoch && session.wasHeard
+    return session !== undefined && session.epoch === epoch && session.hasContacted
   }
 
   reportDiskStall(brokerId: BrokerId, stall: DiskStall | null): void {
@@ -95,7 +101,7 @@ export class BrokerSessions {
   takeExpired(nowMs: number): BrokerId[] {
     const expired: BrokerId[] = []
     for (const [brokerId, session] of this.#sessions) {
-      if (session.endsMs > nowMs) continue
+      if (session.expiresAtMs > nowMs) continue
       expired.push(brokerId)
       this.#sessions.delete(brokerId)
     }
@@ -103,14 +109,15 @@ export class BrokerSessions {
   }
 
   /** The earliest session expiry, or Infinity if there are no sessions. */
-  get nextEndMs(): number {
+  get nextExpiryMs(): number {
     let next = Infinity
-    for (const session of this.#sessions.values()) next = Math.min(next, session.endsMs)
+    for (const session of this.#sessions.values()) next = Math.min(next, session.expiresAtMs)
     return next
   }
 
   /** Renews all sessions after the controller stalled and could not read heartbeats. */
-  restartAll(nowMs: number): void {
-    for (const session of this.#sessions.values()) session.endsMs = nowMs + this.#sessionTimeoutMs
+  renewAll(nowMs: number): void {
+    for (const session of this.#sessions.values())
+      session.expiresAtMs = nowMs + this.#sessionTimeoutMs
   }
 }

@@ -20,12 +20,12 @@ import {
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
 import { failOverHungDisk } from './hung-disks.ts'
-import { electOneStep, withBroker, withoutBroker } from './partition-changes.ts'
+import { electOneStep, electAfterUnfence, removeFromLeaderAndIsr } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
 
-const rejected = (outcome: CallOutcome): Registration['response'] => ({
+const registrationError = (outcome: CallOutcome): Registration['response'] => ({
   ...outcome,
   brokerEpoch: -1,
 })
@@ -48,16 +48,16 @@ export function checkRegistration(
   const { brokerId, clusterId, incarnationId } = request
   if (clusterId !== cluster.config.clusterId) {
     const message = `Expected cluster ID ${cluster.config.clusterId}, but got cluster ID ${clusterId}.`
-    return rejected(failure('INCONSISTENT_CLUSTER_ID', message))
+    return registrationError(failure('INCONSISTENT_CLUSTER_ID', message))
   }
   const existing = cluster.image.brokers.get(brokerId)
   if (existing?.incarnationId === incarnationId) {
     return { ...success, brokerEpoch: existing.epoch }
   }
-  const isDuplicate = existing !== undefined && !isSuccessor(existing, request.logDirs)
+  const isDuplicate = existing !== undefined && !hasSameLogDirs(existing, request.logDirs)
   if (isDuplicate && sessions.isAlive(brokerId, existing.epoch, nowMs)) {
     const message = `Another broker is registered with that broker id ${brokerId}. It is running and uses a different data directory.`
-    return rejected(failure('DUPLICATE_BROKER_REGISTRATION', message))
+    return registrationError(failure('DUPLICATE_BROKER_REGISTRATION', message))
   }
   return null
 }
@@ -86,7 +86,7 @@ export function registerBroker(
   return { records: [record], response: { ...success, brokerEpoch } }
 }
 
-export const isSuccessor = (previous: BrokerImage, logDirs: readonly Uuid[]): boolean =>
+export const hasSameLogDirs = (previous: BrokerImage, logDirs: readonly Uuid[]): boolean =>
   logDirs.length > 0 && logDirs.every(directoryId => previous.logDirs.includes(directoryId))
 
 /**
@@ -97,26 +97,26 @@ export const isSuccessor = (previous: BrokerImage, logDirs: readonly Uuid[]): bo
  * If no other ISR member is alive, the partition goes offline and members that lost no data stay in
  * the ISR. Nothing is committed without a leader, so they still have every committed record.
  */
-export function endIncarnation(
+export function retireIncarnation(
   cluster: Cluster,
   previous: BrokerImage,
   { previousBrokerEpoch, logDirs, losses }: Registration['request'],
 ): MetadataRecord[] {
-  const hasNewDisk = !isSuccessor(previous, logDirs)
+  const hasNewDisk = !hasSameLogDirs(previous, logDirs)
   // A broker persists its epoch only on a clean shutdown, so a mismatch means an unclean one.
   const isUncleanShutdown = previousBrokerEpoch !== previous.epoch
-  const how = hasNewDisk ? 'gaveUp' : 'uncleanShutdown'
-  const isNamed = !hasNewDisk && losses?.brokerEpoch === previous.epoch
-  const scope = isNamed ? { isAffected: amongLosses(cluster, losses) } : {}
-  const records = withoutBroker(
+  const lossKind = hasNewDisk ? 'lostReplica' : 'uncleanShutdown'
+  const hasLossList = !hasNewDisk && losses?.brokerEpoch === previous.epoch
+  const scope = hasLossList ? { isAffected: matchesReportedLosses(cluster, losses) } : {}
+  const records = removeFromLeaderAndIsr(
     cluster,
     previous.id,
-    hasNewDisk || isUncleanShutdown ? { how, hasNewDisk, ...scope } : {},
+    hasNewDisk || isUncleanShutdown ? { lossKind: lossKind, hasNewDisk, ...scope } : {},
   )
   return [...records, ...suspendDeletions(cluster, previous.id), ...fenceRecords(previous)]
 }
 
-function amongLosses(
+function matchesReportedLosses(
   { image }: Cluster,
   { partitions }: NonNullable<Registration['request']['losses']>,
 ): (topicId: TopicId, partition: number) => boolean {
@@ -129,9 +129,9 @@ function amongLosses(
 }
 
 const fenceRecords = (broker: BrokerImage): MetadataRecord[] =>
-  broker.fenced ? [] : [change(broker, { fenced: true, inControlledShutdown: null })]
+  broker.fenced ? [] : [brokerChangeRecord(broker, { fenced: true, inControlledShutdown: null })]
 
-const change = (
+const brokerChangeRecord = (
   broker: BrokerImage,
   flags: { readonly fenced: boolean | null; readonly inControlledShutdown: boolean | null },
 ): MetadataRecord => ({
@@ -148,7 +148,7 @@ const change = (
 export function fenceBroker(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || broker.fenced) return { records: [] }
-  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerStepMax })
+  const changes = removeFromLeaderAndIsr(cluster, brokerId, { max: partitionsPerStepMax })
   if (changes.length === partitionsPerStepMax) {
     return { records: changes, unfinished: { kind: 'fence', brokerId, brokerEpoch: broker.epoch } }
   }
@@ -156,9 +156,9 @@ export function fenceBroker(cluster: Cluster, brokerId: BrokerId): ChangeStep {
 }
 
 function unfence(cluster: Cluster, broker: BrokerImage): ChangeStep {
-  const elections = withBroker(cluster, broker.id)
+  const elections = electAfterUnfence(cluster, broker.id)
   const records = [
-    change(broker, { fenced: false, inControlledShutdown: false }),
+    brokerChangeRecord(broker, { fenced: false, inControlledShutdown: false }),
     ...elections.records,
     ...resumeDeletions(cluster, broker.id),
   ]
@@ -166,27 +166,36 @@ function unfence(cluster: Cluster, broker: BrokerImage): ChangeStep {
 }
 
 /** Moves leadership to other brokers, then marks the broker as in controlled shutdown. */
-function beginShutdown(cluster: Cluster, brokerId: BrokerId): ChangeStep {
+function startControlledShutdown(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
-  const changes = withoutBroker(cluster, brokerId, { max: partitionsPerStepMax })
+  const changes = removeFromLeaderAndIsr(cluster, brokerId, { max: partitionsPerStepMax })
   return changes.length === partitionsPerStepMax
     ? { records: changes, unfinished: { kind: 'shutdown', brokerId, brokerEpoch: broker.epoch } }
-    : { records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }
+    : {
+        records: [
+          ...changes,
+          brokerChangeRecord(broker, { fenced: null, inControlledShutdown: true }),
+        ],
+      }
 }
 
 /** Computes the next step of an unfinished change. A broker restart cancels the change. */
 export function nextStep(cluster: Cluster, unfinished: UnfinishedChange): ChangeStep {
-  if (unfinished.kind === 'elect') return electOneStep(cluster, unfinished.turns)
+  if (unfinished.kind === 'elect') return electOneStep(cluster, unfinished.remainingSteps)
   const { brokerId, brokerEpoch } = unfinished
   if (cluster.image.brokers.get(brokerId)?.epoch !== brokerEpoch) return { records: [] }
   return unfinished.kind === 'fence'
     ? fenceBroker(cluster, brokerId)
-    : beginShutdown(cluster, brokerId)
+    : startControlledShutdown(cluster, brokerId)
 }
 
 /** True if all active brokers have applied everything below `offset`. */
-function isSeenByAll(cluster: Cluster, sessions: BrokerSessions, offset: number): boolean {
+function isAppliedByAllBrokers(
+  cluster: Cluster,
+  sessions: BrokerSessions,
+  offset: number,
+): boolean {
   for (const broker of cluster.image.brokers.values()) {
     if (isBrokerActive(broker) && sessions.metadataOffset(broker.id) < offset) return false
   }
@@ -203,7 +212,7 @@ export function heartbeat(
   cluster: Cluster,
   sessions: BrokerSessions,
   request: Heartbeat['request'],
-  mayBeRare: boolean,
+  allowsLongHeartbeatInterval: boolean,
 ): Decision<Heartbeat['response']> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   const broker = cluster.image.brokers.get(request.brokerId)
@@ -217,7 +226,7 @@ export function heartbeat(
     if (request.diskStall?.isHung !== true) return null
     return records.length > 0 ? cluster.nextOffset + 1 : cluster.image.endOffset
   }
-  const decided = (
+  const decisionFor = (
     step: ChangeStep,
     isFenced: boolean,
     shouldShutDown = false,
@@ -228,31 +237,33 @@ export function heartbeat(
       isCaughtUp,
       isFenced,
       shouldShutDown,
-      mayBeRare,
+      // The wire name of the flag that lets the broker send heartbeats less often.
+      mayBeRare: allowsLongHeartbeatInterval,
       requiredMetadataOffset: requiredOffset(step),
     },
   })
   /** Fencing may take several steps. The broker keeps sending heartbeats until it is fenced. */
-  const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
+  const fenceDecision = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
     const step = fenceBroker(cluster, broker.id)
     const isFenced = step.unfinished === undefined
-    return decided(step, isFenced, isFenced && shouldShutDown)
+    return decisionFor(step, isFenced, isFenced && shouldShutDown)
   }
-  const nothing: ChangeStep = { records: [] }
+  const noChange: ChangeStep = { records: [] }
   if (broker.fenced) {
-    if (request.wantShutDown) return decided(nothing, true, true)
-    const stays = request.wantFence || !isCaughtUp
-    return stays ? decided(nothing, true) : decided(unfence(cluster, broker), false)
+    if (request.wantShutDown) return decisionFor(noChange, true, true)
+    const staysFenced = request.wantFence || !isCaughtUp
+    return staysFenced ? decisionFor(noChange, true) : decisionFor(unfence(cluster, broker), false)
   }
   if (broker.inControlledShutdown) {
     const offset = sessions.shutdownOffset(broker.id, cluster.image.endOffset)
-    const isFree =
-      cluster.index.leadershipCount(broker.id) === 0 && isSeenByAll(cluster, sessions, offset)
-    return isFree ? decidedFence(true) : decided(nothing, false)
+    const mayExit =
+      cluster.index.leadershipCount(broker.id) === 0 &&
+      isAppliedByAllBrokers(cluster, sessions, offset)
+    return mayExit ? fenceDecision(true) : decisionFor(noChange, false)
   }
-  if (request.wantFence) return decidedFence(false)
-  if (request.wantShutDown) return decided(beginShutdown(cluster, broker.id), false)
-  return decided({ records: failOverHungDisk(cluster, broker.id) }, false)
+  if (request.wantFence) return fenceDecision(false)
+  if (request.wantShutDown) return decisionFor(startControlledShutdown(cluster, broker.id), false)
+  return decisionFor({ records: failOverHungDisk(cluster, broker.id) }, false)
 }
 
 /**
@@ -272,7 +283,7 @@ export function unregisterBroker(
     return { records: [], response: outcome }
   }
   const records: MetadataRecord[] = [
-    ...withoutBroker(cluster, brokerId, { how: 'gaveUp' }),
+    ...removeFromLeaderAndIsr(cluster, brokerId, { lossKind: 'lostReplica' }),
     ...abandonDeletions(cluster, brokerId),
     { kind: 'unregisterBroker', brokerId, brokerEpoch: broker.epoch },
   ]

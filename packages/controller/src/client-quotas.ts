@@ -19,11 +19,11 @@ import {
   type Decision,
   failure,
   recordsPerOperationMax,
-  repeated,
+  findDuplicates,
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Alteration = ControllerRequests['alterClientQuotas']
 type Entry = Alteration['request']['entries'][number]
@@ -51,44 +51,45 @@ export function alterClientQuotas(
   { image }: Cluster,
   { entries, validateOnly }: Alteration['request'],
 ): Decision<Alteration['response']> {
-  if (entries.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (entries.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const records: QuotaRecord[] = []
   const results: Alteration['response']['results'][number][] = []
-  for (const same of Map.groupBy(entries, ({ entity }) => identityOf(entity)).values()) {
-    const entry = same[0] as Entry
-    const decided = same.length > 1 ? duplicate(entry.entity) : recordsOf(image, entry)
+  for (const entityEntries of Map.groupBy(entries, ({ entity }) => entityKey(entity)).values()) {
+    const entry = entityEntries[0] as Entry
+    const decided =
+      entityEntries.length > 1 ? duplicateEntityMessage(entry.entity) : quotaRecords(image, entry)
     if (typeof decided !== 'string') records.push(...decided)
     const outcome =
-      typeof decided === 'string' ? failure('INVALID_REQUEST', clipped(decided)) : success
+      typeof decided === 'string' ? failure('INVALID_REQUEST', truncateMessage(decided)) : success
     results.push({ ...outcome, entity: inResponseOrder(entry.entity) })
   }
-  if (records.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const keys = new Set(records.map(({ entity }) => quotaEntityKey(entity)))
   const added = [...keys].filter(key => !image.clientQuotas.has(key))
   if (image.clientQuotas.size + added.length > securityItemsMax) {
-    return rejected(tooManyItems('entities with quotas'))
+    return rejectRequest(tooManyItems('entities with quotas'))
   }
   return { records: validateOnly ? [] : records, response: { ...success, results } }
 }
 
 /** Error messages quote the request and must fit in a protocol string. */
-const clipped = (message: string): string => message.slice(0, 2048)
+const truncateMessage = (message: string): string => message.slice(0, 2048)
 
-const identityOf = (entity: readonly QuotaComponent[]): string =>
+const entityKey = (entity: readonly QuotaComponent[]): string =>
   entity
     .map(each => JSON.stringify([each.entityType, each.entityName]))
     .toSorted()
     .join()
 
-const duplicate = (entity: readonly QuotaComponent[]): string =>
+const duplicateEntityMessage = (entity: readonly QuotaComponent[]): string =>
   `Ignoring duplicate entity ClientQuotaEntity(entries={${entity.map(each => `${each.entityType}=${each.entityName}`).join(', ')}})`
 
 /** Returns the records for the changed quotas, or an error message. */
-function recordsOf(image: Image, entry: Entry): QuotaRecord[] | string {
-  const entity = validEntity(entry.entity)
+function quotaRecords(image: Image, entry: Entry): QuotaRecord[] | string {
+  const entity = validateEntity(entry.entity)
   if (typeof entity === 'string') return entity
-  const [twice] = repeated(entry.changes.map(({ key }) => key))
-  if (twice !== undefined) return `Duplicate quota key ${twice}`
+  const [duplicate] = findDuplicates(entry.changes.map(({ key }) => key))
+  if (duplicate !== undefined) return `Duplicate quota key ${duplicate}`
   const before = image.clientQuotas.get(quotaEntityKey(entity))?.values
   const records: QuotaRecord[] = []
   for (const { key, value: text } of entry.changes) {
@@ -101,15 +102,16 @@ function recordsOf(image: Image, entry: Entry): QuotaRecord[] | string {
   return records
 }
 
-function validEntity(components: readonly QuotaComponent[]): QuotaEntity | string {
+function validateEntity(components: readonly QuotaComponent[]): QuotaEntity | string {
   for (const { entityType, entityName } of components) {
     if (!quotaEntityFields.has(entityType))
       return `Unhandled client quota entity type: ${entityType}`
     if (entityName === '') return `Empty ${entityType} not supported`
     if (isTooLong(entityName)) return nameTooLong
   }
-  const [twice] = repeated(components.map(({ entityType }) => entityType))
-  if (twice !== undefined) return `Invalid client quota entity, duplicate entity entry ${twice}`
+  const [duplicate] = findDuplicates(components.map(({ entityType }) => entityType))
+  if (duplicate !== undefined)
+    return `Invalid client quota entity, duplicate entity entry ${duplicate}`
   const entity = quotaEntityOf(components)
   if (entity === undefined || components.length === 0) return 'Invalid empty client quota entity'
   if (entity.ip === undefined) return entity

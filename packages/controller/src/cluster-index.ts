@@ -28,12 +28,18 @@ function roleOf(partition: PartitionImage | undefined, brokerId: BrokerId): Repl
   return partition.leader !== noLeader && partition.isr.includes(brokerId) ? 'following' : 'passive'
 }
 
-type State = 'leaderless' | 'imbalanced' | 'returnable' | 'withElr'
+type PartitionCategory = 'leaderless' | 'imbalanced' | 'preferredElectable' | 'withElr'
 
-const stateRules: readonly (readonly [State, (partition: PartitionImage) => boolean])[] = [
+const categoryPredicates: readonly (readonly [
+  PartitionCategory,
+  (partition: PartitionImage) => boolean,
+])[] = [
   ['leaderless', ({ leader }) => leader === noLeader],
   ['imbalanced', ({ leader, replicas }) => leader !== replicas[0]],
-  ['returnable', partition => roleOf(partition, partition.replicas[0] ?? noLeader) === 'following'],
+  [
+    'preferredElectable',
+    partition => roleOf(partition, partition.replicas[0] ?? noLeader) === 'following',
+  ],
   ['withElr', ({ elr }) => elr !== undefined],
 ]
 
@@ -52,10 +58,10 @@ export class ClusterIndex {
   #image: Image = emptyImage
   readonly #refs = new Map<TopicId, PartitionRef[]>()
   readonly #byRole = new Map<BrokerId, Record<ReplicaRole, Set<PartitionRef>>>()
-  readonly #byState: Record<State, Set<PartitionRef>> = {
+  readonly #byCategory: Record<PartitionCategory, Set<PartitionRef>> = {
     leaderless: new Set(),
     imbalanced: new Set(),
-    returnable: new Set(),
+    preferredElectable: new Set(),
     withElr: new Set(),
   }
   readonly #collisions = new Map<string, Set<string>>()
@@ -64,25 +70,25 @@ export class ClusterIndex {
   #partitionCount = 0
 
   /** Partitions in which the broker's replica has this role. */
-  hosted(brokerId: BrokerId, role: ReplicaRole): PartitionSet {
+  partitionsWithRole(brokerId: BrokerId, role: ReplicaRole): PartitionSet {
     return this.#byRole.get(brokerId)?.[role] ?? new Set()
   }
   leadershipCount(brokerId: BrokerId): number {
-    return this.hosted(brokerId, 'leading').size
+    return this.partitionsWithRole(brokerId, 'leading').size
   }
   get leaderless(): PartitionSet {
-    return this.#byState.leaderless
+    return this.#byCategory.leaderless
   }
   /** Partitions that are not led by their preferred leader. */
   get imbalanced(): PartitionSet {
-    return this.#byState.imbalanced
+    return this.#byCategory.imbalanced
   }
   /** Partitions whose preferred leader is an in-sync follower, and so can be elected. */
-  get returnable(): PartitionSet {
-    return this.#byState.returnable
+  get preferredElectable(): PartitionSet {
+    return this.#byCategory.preferredElectable
   }
   get withElr(): PartitionSet {
-    return this.#byState.withElr
+    return this.#byCategory.withElr
   }
   get partitionCount(): number {
     return this.#partitionCount
@@ -90,7 +96,7 @@ export class ClusterIndex {
   get deletingTopicCount(): number {
     return this.#deletionsByTopic.size
   }
-  ofTopic(topicId: TopicId): readonly PartitionRef[] {
+  partitionsOfTopic(topicId: TopicId): readonly PartitionRef[] {
     return this.#refs.get(topicId) ?? []
   }
   /** Brokers that still have a deletion entry for the removed topic. */
@@ -101,7 +107,7 @@ export class ClusterIndex {
     return this.#deletionsByBroker.get(brokerId) ?? new Set()
   }
   /** Existing topics whose names equal this one when dots and underscores are treated alike. */
-  colliding(topicName: string): ReadonlySet<string> {
+  collidingTopics(topicName: string): ReadonlySet<string> {
     return this.#collisions.get(collisionKey(topicName)) ?? new Set()
   }
 
@@ -109,13 +115,14 @@ export class ClusterIndex {
    * Updates the index to `image`, in time proportional to the topics that differ. `image` may be
    * older than the previous one, for example after a controller resigned with uncommitted entries.
    */
-  moveTo(image: Image): void {
+  updateTo(image: Image): void {
     const previous = this.#image
     this.#image = image
     compareMaps(previous.topicsByName, image.topicsByName, (before, after) => {
       if (before && !after)
-        toggleIn(this.#collisions, collisionKey(before.name), before.name, false)
-      if (after && !before) toggleIn(this.#collisions, collisionKey(after.name), after.name, true)
+        setMembership(this.#collisions, collisionKey(before.name), before.name, false)
+      if (after && !before)
+        setMembership(this.#collisions, collisionKey(after.name), after.name, true)
     })
     compareMaps(previous.topicsById, image.topicsById, (before, after) =>
       this.#indexTopic(before, after),
@@ -124,8 +131,8 @@ export class ClusterIndex {
       const deletion = after ?? before
       if (deletion === undefined) return
       const { topicId, brokerId } = deletion
-      toggleIn(this.#deletionsByTopic, topicId, brokerId, after !== undefined)
-      toggleIn(this.#deletionsByBroker, brokerId, topicId, after !== undefined)
+      setMembership(this.#deletionsByTopic, topicId, brokerId, after !== undefined)
+      setMembership(this.#deletionsByBroker, brokerId, topicId, after !== undefined)
     })
   }
 
@@ -153,9 +160,9 @@ export class ClusterIndex {
       const role = roleOf(after, brokerId)
       if (role && role !== roleOf(before, brokerId)) this.#rolesOf(brokerId)[role].add(ref)
     }
-    for (const [state, holds] of stateRules) {
-      if (after !== undefined && holds(after)) this.#byState[state].add(ref)
-      else if (before !== undefined && holds(before)) this.#byState[state].delete(ref)
+    for (const [state, matches] of categoryPredicates) {
+      if (after !== undefined && matches(after)) this.#byCategory[state].add(ref)
+      else if (before !== undefined && matches(before)) this.#byCategory[state].delete(ref)
     }
   }
 
@@ -169,7 +176,7 @@ export class ClusterIndex {
   }
 }
 
-function toggleIn<K, V>(sets: Map<K, Set<V>>, key: K, value: V, isMember: boolean): void {
+function setMembership<K, V>(sets: Map<K, Set<V>>, key: K, value: V, isMember: boolean): void {
   const set = sets.get(key) ?? new Set<V>()
   if (isMember) set.add(value)
   else set.delete(value)

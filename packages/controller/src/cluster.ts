@@ -64,23 +64,23 @@ export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
   readonly image: Image
   readonly index: ClusterIndex
-  readonly declined: DeclinedLeaderships
+  readonly declinedLeaderships: DeclinedLeaderships
   readonly config: ControllerConfig
   readonly random: Random
   readonly wallMs: () => number
   /** Offset of the decision's entry, which is the broker epoch of a registration. */
   readonly nextOffset: Offset
-  readonly copies: ReplicaReports
+  readonly replicaReports: ReplicaReports
   /**
    * True if the broker is disconnected, unresponsive or its session has expired. It is fenced or
    * about to be.
    */
-  readonly isGone: (brokerId: BrokerId) => boolean
+  readonly isUnreachable: (brokerId: BrokerId) => boolean
   /**
    * True if the broker's current incarnation has contacted this controller. Until it has, the
    * broker may be dead although the metadata lists it as active.
    */
-  readonly wasHeard: (brokerId: BrokerId) => boolean
+  readonly hasContacted: (brokerId: BrokerId) => boolean
   /**
    * True while the broker is being removed from its ISRs. It stays active in the metadata until the
    * last step.
@@ -110,7 +110,7 @@ export interface Decision<R> extends ChangeStep {
    * The response is delayed until the log is committed up to this offset (0 for no delay). The
    * default is everything that the controller has written.
    */
-  readonly waitsFor?: Offset
+  readonly requiredCommitOffset?: Offset
 }
 
 /**
@@ -126,7 +126,7 @@ export type UnfinishedChange =
   | {
       readonly kind: 'elect'
       /** The partitions that need an election, grouped by step. */
-      readonly turns: readonly (readonly PartitionRef[])[]
+      readonly remainingSteps: readonly (readonly PartitionRef[])[]
     }
 
 /**
@@ -178,12 +178,14 @@ export const isActiveIn =
  * may be missing records that other replicas have.
  */
 export const isAliveIn =
-  ({ image, isGone, wasHeard }: Cluster): ((brokerId: BrokerId) => boolean) =>
+  ({ image, isUnreachable, hasContacted }: Cluster): ((brokerId: BrokerId) => boolean) =>
   brokerId =>
-    isBrokerActive(image.brokers.get(brokerId)) && wasHeard(brokerId) && !isGone(brokerId)
+    isBrokerActive(image.brokers.get(brokerId)) &&
+    hasContacted(brokerId) &&
+    !isUnreachable(brokerId)
 
 /** The topic's effective configuration, ignoring per-broker overrides. */
-export const topicConfigIn = (cluster: Cluster, topicName: string): TopicConfig =>
+export const resolveTopicConfig = (cluster: Cluster, topicName: string): TopicConfig =>
   effectiveTopicConfig(cluster.image, cluster.config.staticBrokerConfig, topicName)
 
 export interface NamedPartition {
@@ -210,9 +212,9 @@ export function checkBrokerEpoch(
 }
 
 /** Returns the names that occur more than once. */
-export function repeated(names: Iterable<string>): ReadonlySet<string> {
+export function findDuplicates(names: Iterable<string>): ReadonlySet<string> {
   const seen = new Set<string>()
-  const twice = new Set<string>()
-  for (const name of names) (seen.has(name) ? twice : seen).add(name)
-  return twice
+  const duplicates = new Set<string>()
+  for (const name of names) (seen.has(name) ? duplicates : seen).add(name)
+  return duplicates
 }

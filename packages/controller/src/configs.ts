@@ -25,20 +25,25 @@ import {
   isFailure,
   type NamedPartition,
   recordsPerOperationMax,
-  repeated,
+  findDuplicates,
   success,
   tooManyRecords,
 } from './cluster.ts'
 import { checkGroup, checkGroupConfigs, GroupConfigBudget } from './group-configs.ts'
-import { changePartition, electionsFor, partitionsOf, targetIn } from './partition-changes.ts'
+import {
+  changePartition,
+  electionsFor,
+  resolvePartitions,
+  defaultTarget,
+} from './partition-changes.ts'
 import { topicNameError } from './topic-names.ts'
 
 type AlterConfigs = ControllerRequests['alterConfigs']
 type Resource = AlterConfigs['request']['resources'][number]
 type Change = Resource['changes'][number]
 
-const minInsync = 'min.insync.replicas'
-const unclean = 'unclean.leader.election.enable'
+const minInsyncKey = 'min.insync.replicas'
+const uncleanElectionKey = 'unclean.leader.election.enable'
 
 /** Validates a topic's config overrides: first each value, then the constraints between them. */
 export function checkTopicConfigs(
@@ -55,10 +60,13 @@ export function checkTopicConfigs(
     if (!parsed.ok) return failure('INVALID_CONFIG', parsed.error)
   }
   const values = new Map(configs.map(({ name, value }) => [name, value ?? '']))
-  return checkTogether(cluster, values)
+  return checkCrossConfigConstraints(cluster, values)
 }
 
-function checkTogether(cluster: Cluster, overrides: ReadonlyMap<string, string>): CallOutcome {
+function checkCrossConfigConstraints(
+  cluster: Cluster,
+  overrides: ReadonlyMap<string, string>,
+): CallOutcome {
   const numberOf = (name: string): number => {
     const def = topicConfigs.get(name) as ConfigDef
     const [synonym] = def.brokerSynonyms
@@ -101,7 +109,7 @@ function checkResource({ image, config }: Cluster, resource: Resource): CallOutc
   return failure('INVALID_REQUEST', `No broker with id ${resourceName} found.`)
 }
 
-type Changed =
+type ValueChangeResult =
   | { readonly ok: true; readonly value: string | null }
   | { readonly ok: false; readonly outcome: CallOutcome }
 
@@ -113,7 +121,7 @@ function changedValue(
   def: ConfigDef | undefined,
   change: Change,
   current: string | undefined,
-): Changed {
+): ValueChangeResult {
   const { name, operation, value } = change
   if (operation === 'delete') return { ok: true, value: null }
   if (value === null) {
@@ -150,21 +158,21 @@ function checkBrokerKey(
 ): CallOutcome {
   const def = brokerConfigDef(name)
   const isDefault = resource.resourceName === ''
-  if (name === minInsync) {
+  if (name === minInsyncKey) {
     // ELR membership depends on this value, so it must be the same on all brokers (KIP-966).
     if (!isDefault) {
-      const message = `Broker-level ${minInsync} cannot be altered while ELR is enabled; alter the cluster-wide default instead.`
+      const message = `Broker-level ${minInsyncKey} cannot be altered while ELR is enabled; alter the cluster-wide default instead.`
       return failure('INVALID_CONFIG', message)
     }
     if (value === null) {
-      const message = `Cluster-level ${minInsync} cannot be removed while ELR is enabled; set it to a new value instead.`
+      const message = `Cluster-level ${minInsyncKey} cannot be removed while ELR is enabled; set it to a new value instead.`
       return failure('INVALID_CONFIG', message)
     }
   }
-  const reject = (why: string): CallOutcome =>
+  const reject = (reason: string): CallOutcome =>
     failure(
       'INVALID_REQUEST',
-      `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${why}`,
+      `Invalid config value for resource ConfigResource(type=BROKER, name='${resource.resourceName}'): ${reason}`,
     )
   if (def?.dynamic === 'readOnly') {
     return reject(
@@ -240,7 +248,7 @@ function alterResource(
       resource.changes.map(({ name }) => name),
     )
     const isNew = before.size === 0 && after.size > 0
-    const outcome = isNew && !isFailure(checked) ? budget.take(resourceName) : checked
+    const outcome = isNew && !isFailure(checked) ? budget.reserve(resourceName) : checked
     return isFailure(outcome) ? rejected(outcome) : { records, outcome }
   }
   const outcome = checkTopicConfigs(
@@ -257,17 +265,17 @@ function* affectedPartitions(
   records: readonly MetadataRecord[],
 ): IterableIterator<NamedPartition> {
   const ofKey = records.filter(record => record.kind === 'config' && record.key === key)
-  const candidates = key === unclean ? cluster.index.leaderless : cluster.index.withElr
+  const candidates = key === uncleanElectionKey ? cluster.index.leaderless : cluster.index.withElr
   for (const record of ofKey) {
     if (record.kind !== 'config') continue
     if (record.resourceType === 'broker') {
-      yield* partitionsOf(cluster, candidates)
+      yield* resolvePartitions(cluster, candidates)
       return
     }
     const topic = cluster.image.topicsByName.get(record.resourceName)
     if (topic === undefined) continue
-    const ofTopic = cluster.index.ofTopic(topic.id).filter(ref => candidates.has(ref))
-    yield* partitionsOf(cluster, ofTopic)
+    const ofTopic = cluster.index.partitionsOfTopic(topic.id).filter(ref => candidates.has(ref))
+    yield* resolvePartitions(cluster, ofTopic)
   }
 }
 
@@ -276,23 +284,30 @@ function* affectedPartitions(
  * min.insync.replicas may clear the ELR. That is written first, because the high watermark can then
  * advance without those replicas. Newly allowed unclean elections are written last.
  */
-function withConsequences(cluster: Cluster, configs: readonly MetadataRecord[]): MetadataRecord[] {
+function withPartitionChanges(
+  cluster: Cluster,
+  configs: readonly MetadataRecord[],
+): MetadataRecord[] {
   const after = new Delta(cluster.image)
   for (const record of configs) after.replay(record)
   const changed: Cluster = { ...cluster, image: after.view }
   const keyOf = (topicId: string, partition: number): string => `${topicId}/${partition}`
   const done = new Set<string>()
-  const eligibilities: MetadataRecord[] = []
-  for (const { topicId, topicName, partition } of affectedPartitions(cluster, minInsync, configs)) {
-    const record = changePartition(topicId, partition, targetIn(changed, topicName))
+  const elrChanges: MetadataRecord[] = []
+  for (const { topicId, topicName, partition } of affectedPartitions(
+    cluster,
+    minInsyncKey,
+    configs,
+  )) {
+    const record = changePartition(topicId, partition, defaultTarget(changed, topicName))
     if (record === null) continue
     done.add(keyOf(topicId, partition.partition))
-    eligibilities.push(record)
+    elrChanges.push(record)
   }
-  const leaderless = [...affectedPartitions(cluster, unclean, configs)].filter(
+  const leaderless = [...affectedPartitions(cluster, uncleanElectionKey, configs)].filter(
     ({ topicId, partition }) => !done.has(keyOf(topicId, partition.partition)),
   )
-  return [...eligibilities, ...configs, ...electionsFor(changed, leaderless)]
+  return [...elrChanges, ...configs, ...electionsFor(changed, leaderless)]
 }
 
 /**
@@ -306,31 +321,34 @@ export function alterConfigs(
   const records: MetadataRecord[] = []
   const responses: AlterConfigs['response']['resources'][number][] = []
   const keyOf = (each: Resource): string => configKey(each.resourceType, each.resourceName)
-  const twice = repeated(resources.map(keyOf))
+  const duplicates = findDuplicates(resources.map(keyOf))
   const budget = new GroupConfigBudget(cluster.image)
   for (const resource of resources) {
     const { resourceType, resourceName } = resource
-    const decided = twice.has(keyOf(resource)) ? null : alterResource(cluster, resource, budget)
-    const isTooMuch = records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
-    if (decided !== null && !isTooMuch) records.push(...decided.records)
+    const decided = duplicates.has(keyOf(resource))
+      ? null
+      : alterResource(cluster, resource, budget)
+    const exceedsRecordLimit =
+      records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
+    if (decided !== null && !exceedsRecordLimit) records.push(...decided.records)
     const outcome =
       decided === null
         ? failure('INVALID_REQUEST', 'Each resource must appear at most once.')
-        : isTooMuch
+        : exceedsRecordLimit
           ? tooManyRecords
           : decided.outcome
     responses.push({ ...outcome, resourceType, resourceName })
   }
   if (validateOnly || records.length === 0)
     return { records: [], response: { resources: responses } }
-  return { records: withConsequences(cluster, records), response: { resources: responses } }
+  return { records: withPartitionChanges(cluster, records), response: { resources: responses } }
 }
 
 /**
  * Returns the record that sets the cluster-wide min.insync.replicas, if it is missing. ELR requires
  * the same value on all brokers (KIP-966).
  */
-export function firstConfigs({ image, config }: Cluster): MetadataRecord[] {
+export function initialConfigRecords({ image, config }: Cluster): MetadataRecord[] {
   const key = 'min.insync.replicas'
   if (image.configs.get('broker:')?.has(key) === true) return []
   const value = effectiveBrokerConfig(image, config.staticBrokerConfig, null, key) ?? '1'

@@ -24,7 +24,7 @@ import {
 import { alterPartition } from './alter-partition.ts'
 import {
   checkRegistration,
-  endIncarnation,
+  retireIncarnation,
   fenceBroker,
   heartbeat,
   nextStep,
@@ -43,24 +43,24 @@ import {
 } from './cluster.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
-import { alterConfigs, firstConfigs } from './configs.ts'
+import { alterConfigs, initialConfigRecords } from './configs.ts'
 import { DeclinedLeaderships } from './declined-leaderships.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
 import { updateFeatures } from './features.ts'
-import { assertReadable, isNewCluster, raiseFormatVersion } from './format-version.ts'
+import { assertReadable, isNewCluster, upgradeFormatVersion } from './format-version.ts'
 import { bootstrapSecurity } from './initial-security.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReplicaReports } from './replica-reports.ts'
 import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
-import { electLeaderless, withBroker } from './partition-changes.ts'
+import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { decideSecurity, securityOperations } from './security.ts'
 import {
-  type HowLost,
+  type FenceTrigger,
   type WriteTrigger,
   type StampedLog,
   Stamper,
@@ -108,7 +108,7 @@ const stallFractionOfSession = 1 / 4
  */
 const firstHeartbeatsMaxMs = 100
 
-const upkeep: WriteTrigger = { kind: 'upkeep' }
+const maintenance: WriteTrigger = { kind: 'maintenance' }
 const takeOver: WriteTrigger = { kind: 'takeOver' }
 
 const notController = (): ClusterError =>
@@ -142,16 +142,16 @@ export class Controller {
    * Disconnected nodes. Standby controllers also maintain this set, so that it is current at
    * failover.
    */
-  readonly #gone = new Set<NodeId>()
+  readonly #disconnected = new Set<NodeId>()
   readonly #observations = new PeerObservations()
   readonly #mutations: MutationQuotas
   /** Indexes the view while this controller is active, and the committed image otherwise. */
   readonly #index = new ClusterIndex()
-  readonly #declined = new DeclinedLeaderships()
+  readonly #declinedLeaderships = new DeclinedLeaderships()
   readonly #unfinished: UnfinishedChanges
   #term: Term | null = null
   /** The timer for the next session expiry or leader rebalance. */
-  #wake: { readonly atMs: number; readonly cancel: () => void } | null = null
+  #timer: { readonly atMs: number; readonly cancel: () => void } | null = null
 
   constructor(options: {
     readonly clock: Clock
@@ -186,7 +186,7 @@ export class Controller {
    */
   activate(epoch: QuorumEpoch, image: Image): void {
     this.resign()
-    this.#index.moveTo(image)
+    this.#index.updateTo(image)
     const nowMs = this.#clock.monotonicMs()
     const sessions = new BrokerSessions(this.#config.sessionTimeoutMs)
     for (const broker of image.brokers.values()) {
@@ -197,7 +197,7 @@ export class Controller {
       view: image,
       isBootstrapping: isNewCluster(image),
       sessions,
-      copies: new ReplicaReports(),
+      replicaReports: new ReplicaReports(),
       stamper: new Stamper(this.#clock, this.#log, this.#observations, epoch),
       expired: new Set(),
       hasTakenOver: false,
@@ -216,8 +216,8 @@ export class Controller {
     }
     this.#term = term
     const records = bootstrapSecurity(this.#cluster(term))
-    this.#write(term, upkeep, { records }, recordsPerOperationMax + 1)
-    this.#write(term, upkeep, { records: firstConfigs(this.#cluster(term)) })
+    this.#write(term, maintenance, { records }, recordsPerOperationMax + 1)
+    this.#write(term, maintenance, { records: initialConfigRecords(this.#cluster(term)) })
     this.#takeOver(term)
     this.#schedule()
   }
@@ -229,8 +229,8 @@ export class Controller {
   resign(): void {
     const term = this.#term
     this.#term = null
-    this.#wake?.cancel()
-    this.#wake = null
+    this.#timer?.cancel()
+    this.#timer = null
     this.#unfinished.clear()
     if (term === null) return
     term.cancelTakeOverTimer?.()
@@ -244,17 +244,17 @@ export class Controller {
   /** Called after entries have been committed and applied. */
   committed(image: Image): void {
     const term = this.#term
-    if (term === null) return this.#index.moveTo(image)
+    if (term === null) return this.#index.updateTo(image)
     term.committedEnd = Math.max(term.committedEnd, image.endOffset)
     // The image now equals the view. Using it shares memory with the rest of the node.
     if (image.endOffset >= term.pendingEnd) term.view = image
-    this.#index.moveTo(term.view)
+    this.#index.updateTo(term.view)
     term.waiters.advance(term.committedEnd)
   }
 
   /** Records a committed event, so that later stamps can reference it as their cause. */
   learn(event: ClusterEvent): void {
-    this.#observations.committed.learn(event)
+    this.#observations.committed.add(event)
   }
 
   /**
@@ -278,7 +278,7 @@ export class Controller {
     const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
     const isWritten = this.#writeStep(term, command, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())
-    const end = decision.waitsFor ?? term.pendingEnd
+    const end = decision.requiredCommitOffset ?? term.pendingEnd
     if (end <= term.committedEnd) {
       return Promise.resolve(decision.response as ResponseOf<K>)
     }
@@ -292,8 +292,9 @@ export class Controller {
    * Called when a node's connections broke and reconnecting failed. Fences the broker immediately.
    */
   peerGone(nodeId: NodeId): void {
-    if (!this.#gone.has(nodeId)) this.#observations.goneAtMs.set(nodeId, this.#clock.monotonicMs())
-    this.#gone.add(nodeId)
+    if (!this.#disconnected.has(nodeId))
+      this.#observations.disconnectedAtMs.set(nodeId, this.#clock.monotonicMs())
+    this.#disconnected.add(nodeId)
     this.#fence(nodeId, 'peerGone')
   }
 
@@ -303,26 +304,27 @@ export class Controller {
    */
   peersUnresponsive(suspects: PeerObservations['suspects']): void {
     this.#observations.suspects = new Map(suspects)
-    if (this.#term?.hasTakenOver) for (const id of suspects.keys()) this.#fence(id, 'peerSilent')
+    if (this.#term?.hasTakenOver)
+      for (const id of suspects.keys()) this.#fence(id, 'peerUnresponsive')
   }
 
   peerReachable(nodeId: NodeId): void {
-    this.#gone.delete(nodeId)
+    this.#disconnected.delete(nodeId)
   }
 
   #cluster(term: Term): Cluster {
     return {
       image: term.view,
       index: this.#index,
-      declined: this.#declined,
+      declinedLeaderships: this.#declinedLeaderships,
       config: this.#config,
       random: this.#random,
       wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
-      copies: term.copies,
-      isGone: id =>
-        this.#gone.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
-      wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
+      replicaReports: term.replicaReports,
+      isUnreachable: id =>
+        this.#disconnected.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
+      hasContacted: id => term.sessions.hasContacted(id, term.view.brokers.get(id)?.epoch),
       diskStallOf: id => term.sessions.diskStallOf(id),
       isLeaving: id => this.#unfinished.isLeaving(id, term.view.brokers.get(id)?.epoch),
     }
@@ -381,10 +383,10 @@ export class Controller {
     if (response !== null) return { records: [], response }
     const previous = term.view.brokers.get(brokerId)
     if (previous !== undefined) {
-      const ending = endIncarnation(this.#cluster(term), previous, request)
+      const retirementRecords = retireIncarnation(this.#cluster(term), previous, request)
       // These records go into separate entries. If this node loses leadership here, appending the
       // registration fails too.
-      this.#write(term, { kind: 'registerBroker', request }, { records: ending })
+      this.#write(term, { kind: 'registerBroker', request }, { records: retirementRecords })
     }
     const registered = registerBroker(this.#cluster(term), request)
     const { brokerEpoch } = registered.response
@@ -396,17 +398,17 @@ export class Controller {
     const { brokerId, brokerEpoch, metadataOffset } = request
     const before = term.view.brokers.get(brokerId)
     if (before?.epoch === brokerEpoch) {
-      const isFirst = !term.sessions.wasHeard(brokerId, brokerEpoch)
+      const isFirst = !term.sessions.hasContacted(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)
       else if (isFirst && isBrokerActive(before)) {
-        this.#writeStep(term, takeOver, withBroker(this.#cluster(term), brokerId))
+        this.#writeStep(term, takeOver, electAfterUnfence(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, upkeep, {
-      records: raiseFormatVersion(this.#cluster(term), term.isBootstrapping),
+    this.#write(term, maintenance, {
+      records: upgradeFormatVersion(this.#cluster(term), term.isBootstrapping),
     })
     this.#sweepTokens(term)
     return heartbeat(
@@ -422,25 +424,25 @@ export class Controller {
     if (nowMs < term.nextSweepMs) return
     const settings = new Settings(this.#config.staticBrokerConfig)
     term.nextSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
-    this.#write(term, upkeep, { records: sweepDelegationTokens(this.#cluster(term)) })
+    this.#write(term, maintenance, { records: sweepDelegationTokens(this.#cluster(term)) })
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
     const nowMs = this.#clock.monotonicMs()
-    this.#gone.delete(brokerId)
-    term.stamper.heard(brokerId)
+    this.#disconnected.delete(brokerId)
+    term.stamper.recordContact(brokerId)
     term.sessions.touch(brokerId, epoch, nowMs, metadataOffset)
-    const endsMs = nowMs + this.#config.sessionTimeoutMs
-    if (this.#wake === null || this.#wake.atMs > endsMs) this.#wakeAt(endsMs)
+    const expiresAtMs = nowMs + this.#config.sessionTimeoutMs
+    if (this.#timer === null || this.#timer.atMs > expiresAtMs) this.#armTimer(expiresAtMs)
   }
 
-  #fence(brokerId: BrokerId, why: HowLost): void {
+  #fence(brokerId: BrokerId, fenceTrigger: FenceTrigger): void {
     const term = this.#term
     if (term === null) return
     term.sessions.end(brokerId)
     const step = fenceBroker(this.#cluster(term), brokerId)
     if (step.records.length === 0) return
-    this.#writeStep(term, { kind: why, brokerId }, step)
+    this.#writeStep(term, { kind: fenceTrigger, brokerId }, step)
   }
 
   /**
@@ -451,7 +453,7 @@ export class Controller {
     if (this.#term !== term || term.hasTakenOver) return
     const { brokers } = term.view
     const isAwaited = ({ id, epoch, fenced }: BrokerImage): boolean =>
-      !fenced && !this.#cluster(term).isGone(id) && !term.sessions.wasHeard(id, epoch)
+      !fenced && !this.#cluster(term).isUnreachable(id) && !term.sessions.hasContacted(id, epoch)
     const nowMs = this.#clock.monotonicMs()
     if (nowMs < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
       term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () => this.#takeOver(term))
@@ -459,7 +461,7 @@ export class Controller {
     }
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
-    for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
+    for (const nodeId of this.#disconnected) this.#fence(nodeId, 'peerGone')
     this.peersUnresponsive(this.#observations.suspects)
     this.#writeStep(term, takeOver, electLeaderless(this.#cluster(term)))
   }
@@ -474,7 +476,7 @@ export class Controller {
   #writeNextStep(change: UnfinishedChange): void {
     const term = this.#term
     if (term === null) return
-    this.#writeStep(term, { kind: 'nextPart', change }, nextStep(this.#cluster(term), change))
+    this.#writeStep(term, { kind: 'nextStep', change }, nextStep(this.#cluster(term), change))
   }
 
   /**
@@ -490,9 +492,9 @@ export class Controller {
     if (this.#term !== term) return false
     const { records } = step
     if (records.length === 0) {
-      if (trigger.kind === 'nextPart' && step.unfinished !== undefined) return true
+      if (trigger.kind === 'nextStep' && step.unfinished !== undefined) return true
       // A stamp-only entry changes no metadata, so no response waits for it.
-      const stamp = term.stamper.bareStamp(term.view, trigger)
+      const stamp = term.stamper.stampEmptyEntry(term.view, trigger)
       if (stamp !== null) this.#log.append([], stamp)
       return true
     }
@@ -501,57 +503,57 @@ export class Controller {
       assertReadable(delta.view.formatVersion, record)
       delta.replay(record)
     }
-    const stampOf = term.stamper.stamps(term.view, trigger, step)
+    const stampForRange = term.stamper.stampStep(term.view, trigger, step)
     let endOffset = term.pendingEnd
     for (let at = 0; at < records.length; at += entryMax) {
       const entry = records.slice(at, at + entryMax)
-      const appended = this.#log.append(entry, stampOf(at, at + entry.length))
+      const appended = this.#log.append(entry, stampForRange(at, at + entry.length))
       if (appended === null) {
         this.resign()
         return false
       }
-      for (const record of entry) this.#written(term, record, appended.offset)
+      for (const record of entry) this.#onAppended(term, record, appended.offset)
       endOffset = appended.endOffset
     }
     term.view = delta.apply(endOffset)
-    this.#index.moveTo(term.view)
+    this.#index.updateTo(term.view)
     term.pendingEnd = endOffset
     return true
   }
 
-  #written(term: Term, record: MetadataRecord, offset: Offset): void {
+  #onAppended(term: Term, record: MetadataRecord, offset: Offset): void {
     if (record.kind === 'registerBroker') {
       const epoch: number = record.brokerEpoch
       assert(epoch === offset, 'a broker epoch is the offset of its registration')
     }
     if (record.kind !== 'partitionChange') return
     const { topicId, partition, leader = noLeader } = record
-    if (leader !== noLeader) term.copies.forget(topicId, partition)
+    if (leader !== noLeader) term.replicaReports.discard(topicId, partition)
   }
 
-  #wakeAt(atMs: number): void {
-    this.#wake?.cancel()
-    this.#wake = { atMs, cancel: this.#clock.wakeAt(atMs, () => this.#onWake(atMs)) }
+  #armTimer(atMs: number): void {
+    this.#timer?.cancel()
+    this.#timer = { atMs, cancel: this.#clock.wakeAt(atMs, () => this.#onTimer(atMs)) }
   }
 
   #schedule(): void {
     const term = this.#term
     if (term === null) return
-    const atMs = Math.min(term.sessions.nextEndMs, term.nextRebalanceMs)
-    this.#wake?.cancel()
-    this.#wake = null
-    if (atMs < Infinity) this.#wakeAt(atMs)
+    const atMs = Math.min(term.sessions.nextExpiryMs, term.nextRebalanceMs)
+    this.#timer?.cancel()
+    this.#timer = null
+    if (atMs < Infinity) this.#armTimer(atMs)
   }
 
-  #onWake(dueMs: number): void {
-    this.#wake = null
+  #onTimer(dueMs: number): void {
+    this.#timer = null
     const term = this.#term
     if (term === null) return
     const nowMs = this.#clock.monotonicMs()
     const lateMs = nowMs - dueMs
     if (lateMs > this.#config.sessionTimeoutMs * stallFractionOfSession) {
       this.#logEvent('warn', 'controller stalled', { lateMs })
-      term.sessions.restartAll(nowMs)
+      term.sessions.renewAll(nowMs)
     }
     // Mark all expired brokers before fencing any, so that no ISR shrinks to a broker that is also
     // dead.

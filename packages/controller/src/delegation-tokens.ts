@@ -19,12 +19,12 @@ const renewersLengthMax = 4_096
 
 const notFound = failure('DELEGATION_TOKEN_NOT_FOUND', 'There is no such token.')
 const expired = failure('DELEGATION_TOKEN_EXPIRED', 'The token has expired.')
-const mismatch = failure(
+const ownerMismatch = failure(
   'DELEGATION_TOKEN_OWNER_MISMATCH',
   'Only the owner and the renewers may change a token.',
 )
 
-const later = (nowMs: number, durationMs: number): number =>
+const addDuration = (nowMs: number, durationMs: number): number =>
   Math.min(nowMs + durationMs, Number.MAX_SAFE_INTEGER)
 
 const rejection = (outcome: CallOutcome): TokenDecision => ({
@@ -40,15 +40,15 @@ function respond(token: DelegationToken, records: readonly MetadataRecord[]): To
   }
 }
 
-const recorded = (token: DelegationToken): TokenDecision =>
+const storeToken = (token: DelegationToken): TokenDecision =>
   respond(token, [{ kind: 'delegationToken', ...token }])
 
 export function createDelegationToken(
   { image, wallMs }: Cluster,
   { lifetimeMs, periodMs, ...names }: Creation['request'],
 ): TokenDecision {
-  const known = image.delegationTokens.get(names.tokenId)
-  if (known !== undefined) return respond(known, [])
+  const existing = image.delegationTokens.get(names.tokenId)
+  if (existing !== undefined) return respond(existing, [])
   if (isTooLong(names.owner) || isTooLong(names.requester))
     return rejection(failure('INVALID_REQUEST', nameTooLong))
   if (names.renewers.join('').length > renewersLengthMax) {
@@ -59,19 +59,19 @@ export function createDelegationToken(
       ),
     )
   }
-  const own = [...image.delegationTokens.values()].filter(
+  const requesterTokens = [...image.delegationTokens.values()].filter(
     token => token.requester === names.requester,
   )
-  if (image.delegationTokens.size >= tokensMax || own.length >= tokensPerRequesterMax) {
+  if (image.delegationTokens.size >= tokensMax || requesterTokens.length >= tokensPerRequesterMax) {
     const limits = `The limit is ${tokensMax} tokens per cluster and ${tokensPerRequesterMax} per requester. Expire unused tokens first.`
     return rejection(failure('POLICY_VIOLATION', limits))
   }
   const nowMs = wallMs()
-  return recorded({
+  return storeToken({
     ...names,
     issueTimestampMs: nowMs,
-    expiryTimestampMs: later(nowMs, Math.min(lifetimeMs, periodMs)),
-    maxTimestampMs: later(nowMs, lifetimeMs),
+    expiryTimestampMs: addDuration(nowMs, Math.min(lifetimeMs, periodMs)),
+    maxTimestampMs: addDuration(nowMs, lifetimeMs),
   })
 }
 
@@ -79,7 +79,10 @@ const mayChange = ({ owner, renewers }: DelegationToken, principal: string): boo
   owner === principal || renewers.includes(principal)
 
 const withExpiry = (token: DelegationToken, nowMs: number, periodMs: number): TokenDecision =>
-  recorded({ ...token, expiryTimestampMs: Math.min(token.maxTimestampMs, later(nowMs, periodMs)) })
+  storeToken({
+    ...token,
+    expiryTimestampMs: Math.min(token.maxTimestampMs, addDuration(nowMs, periodMs)),
+  })
 
 export function renewDelegationToken(
   { image, wallMs }: Cluster,
@@ -89,7 +92,7 @@ export function renewDelegationToken(
   const nowMs = wallMs()
   if (token === undefined) return rejection(notFound)
   if (token.expiryTimestampMs < nowMs) return rejection(expired)
-  return mayChange(token, principal) ? withExpiry(token, nowMs, periodMs) : rejection(mismatch)
+  return mayChange(token, principal) ? withExpiry(token, nowMs, periodMs) : rejection(ownerMismatch)
 }
 
 export function expireDelegationToken(
@@ -99,7 +102,7 @@ export function expireDelegationToken(
   const token = image.delegationTokens.get(tokenId)
   const nowMs = wallMs()
   if (token === undefined) return rejection(notFound)
-  if (!mayChange(token, principal)) return rejection(mismatch)
+  if (!mayChange(token, principal)) return rejection(ownerMismatch)
   if (periodMs < 0) {
     return respond({ ...token, expiryTimestampMs: nowMs }, [
       { kind: 'removeDelegationToken', tokenId },

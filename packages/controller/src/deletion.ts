@@ -17,7 +17,7 @@ import { checkBrokerEpoch, type Cluster, type Decision, isFailure, success } fro
  * successful. A deletion on an offline broker is `ineligible`, and starts when the broker returns.
  */
 
-const inState = (
+const deletionRecord = (
   deletion: Omit<ReplicaDeletionImage, 'state'>,
   state: ReplicaDeletionRecord['state'],
 ): ReplicaDeletionRecord => ({
@@ -47,15 +47,15 @@ export function removeTopic(cluster: Cluster, topic: TopicImage): MetadataRecord
   for (const [brokerId, partitions] of partitionsByBroker) {
     const deletion = { topicId: topic.id, topicName: topic.name, brokerId, partitions }
     const broker = cluster.image.brokers.get(brokerId)
-    const isAway = broker !== undefined && !isBrokerActive(broker)
-    records.push(inState(deletion, isAway ? 'ineligible' : 'started'))
+    const isOffline = broker !== undefined && !isBrokerActive(broker)
+    records.push(deletionRecord(deletion, isOffline ? 'ineligible' : 'started'))
     // The disk of an unregistered broker does not belong to the cluster any more.
-    if (broker === undefined) records.push(inState(deletion, 'successful'))
+    if (broker === undefined) records.push(deletionRecord(deletion, 'successful'))
   }
   if ([...partitionsByBroker.keys()].some(id => cluster.image.brokers.has(id))) return records
   for (const [brokerId, partitions] of partitionsByBroker) {
     const deletion = { topicId: topic.id, topicName: topic.name, brokerId, partitions }
-    records.push(inState(deletion, 'nonExistent'))
+    records.push(deletionRecord(deletion, 'nonExistent'))
   }
   return records
 }
@@ -72,11 +72,11 @@ function deletionOf(
  * Marks one broker's deletion as successful. The last one drops all of the topic's deletion
  * entries.
  */
-function succeed(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataRecord[] {
+function completeDeletion(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataRecord[] {
   const { topicId } = deletion
   const records: MetadataRecord[] = []
-  if (deletion.state === 'ineligible') records.push(inState(deletion, 'started'))
-  if (deletion.state !== 'successful') records.push(inState(deletion, 'successful'))
+  if (deletion.state === 'ineligible') records.push(deletionRecord(deletion, 'started'))
+  if (deletion.state !== 'successful') records.push(deletionRecord(deletion, 'successful'))
   const all: ReplicaDeletionImage[] = []
   for (const brokerId of cluster.index.deletionsOfTopic(topicId)) {
     const other = deletionOf(cluster, topicId, brokerId)
@@ -84,7 +84,7 @@ function succeed(cluster: Cluster, deletion: ReplicaDeletionImage): MetadataReco
     if (brokerId !== deletion.brokerId && other.state !== 'successful') return records
     all.push(other)
   }
-  return [...records, ...all.map(each => inState(each, 'nonExistent'))]
+  return [...records, ...all.map(each => deletionRecord(each, 'nonExistent'))]
 }
 
 /** Handles a broker's deletion acknowledgement. Duplicates and unknown topics are ignored. */
@@ -97,7 +97,7 @@ export function replicasDeleted(
   const records = [...new Set(request.topicIds)].flatMap(topicId => {
     const deletion = deletionOf(cluster, topicId, request.brokerId)
     // An ineligible deletion restarts when its broker returns, and is acknowledged again then.
-    return deletion?.state === 'started' ? succeed(cluster, deletion) : []
+    return deletion?.state === 'started' ? completeDeletion(cluster, deletion) : []
   })
   return { records, response: success }
 }
@@ -114,12 +114,12 @@ function deletionsOn(cluster: Cluster, brokerId: BrokerId): ReplicaDeletionImage
 export const suspendDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataRecord[] =>
   deletionsOn(cluster, brokerId)
     .filter(deletion => deletion.state === 'started')
-    .map(deletion => inState(deletion, 'ineligible'))
+    .map(deletion => deletionRecord(deletion, 'ineligible'))
 
 export const resumeDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataRecord[] =>
   deletionsOn(cluster, brokerId)
     .filter(deletion => deletion.state === 'ineligible')
-    .map(deletion => inState(deletion, 'started'))
+    .map(deletion => deletionRecord(deletion, 'started'))
 
 /**
  * Completes the deletions of a broker that is being unregistered, since its disk leaves the
@@ -127,5 +127,5 @@ export const resumeDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataR
  */
 export const abandonDeletions = (cluster: Cluster, brokerId: BrokerId): MetadataRecord[] =>
   deletionsOn(cluster, brokerId).flatMap(deletion =>
-    deletion.state === 'successful' ? [] : succeed(cluster, deletion),
+    deletion.state === 'successful' ? [] : completeDeletion(cluster, deletion),
   )

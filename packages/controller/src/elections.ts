@@ -20,9 +20,9 @@ import {
 import {
   changePartition,
   electionsFor,
-  partitionsOf,
-  rulesOf,
-  targetIn,
+  resolvePartitions,
+  electionRules,
+  defaultTarget,
 } from './partition-changes.ts'
 import { electLeader } from './partition-state-machine.ts'
 
@@ -37,14 +37,20 @@ function isLedByCorruptReplica(
 ): boolean {
   const { leader, isr, elr = [] } = partition
   if (leader === noLeader || isr.length > 1 || elr.some(isAliveIn(cluster))) return false
-  return cluster.copies.copyOf(cluster.image, topicId, partition, leader)?.isDamaged === true
+  return (
+    cluster.replicaReports.reportedLog(cluster.image, topicId, partition, leader)?.isDamaged ===
+    true
+  )
 }
 
-function* needingElection(cluster: Cluster, kind: Kind): IterableIterator<NamedPartition> {
+function* partitionsNeedingElection(
+  cluster: Cluster,
+  kind: Kind,
+): IterableIterator<NamedPartition> {
   const { imbalanced, leaderless } = cluster.index
-  yield* partitionsOf(cluster, kind === 'preferred' ? imbalanced : leaderless)
+  yield* resolvePartitions(cluster, kind === 'preferred' ? imbalanced : leaderless)
   if (kind === 'preferred') return
-  for (const named of partitionsOf(cluster, cluster.copies.corruptLeaders())) {
+  for (const named of resolvePartitions(cluster, cluster.replicaReports.corruptLeaders())) {
     if (isLedByCorruptReplica(cluster, named.topicId, named.partition)) yield named
   }
 }
@@ -75,7 +81,7 @@ function elect(
     const message = 'Leader election not needed for topic partition.'
     return { record: null, outcome: failure('ELECTION_NOT_NEEDED', message) }
   }
-  const target = { ...targetIn(cluster, topicName), preferred: kind === 'preferred' }
+  const target = { ...defaultTarget(cluster, topicName), preferred: kind === 'preferred' }
   const record = changePartition(topicId, partition, {
     ...target,
     unclean: kind === 'unclean',
@@ -105,7 +111,7 @@ export function electLeaders(
     responses.push({ ...outcome, topic: named.topicName, partition: named.partition.partition })
   }
   if (partitions === null) {
-    for (const named of needingElection(cluster, kind)) {
+    for (const named of partitionsNeedingElection(cluster, kind)) {
       if (records.length === recordsPerOperationMax) break
       decide(named)
     }
@@ -141,8 +147,9 @@ const rebalancedPerRoundMax = 1000
 /** Moves leadership back to preferred leaders that are in sync. */
 export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  for (const named of partitionsOf(cluster, cluster.index.returnable)) {
-    if (cluster.declined.has(named.topicId, named.partition.partition, cluster.wallMs())) continue
+  for (const named of resolvePartitions(cluster, cluster.index.preferredElectable)) {
+    if (cluster.declinedLeaderships.has(named.topicId, named.partition.partition, cluster.wallMs()))
+      continue
     if (cluster.diskStallOf(named.partition.replicas[0] ?? noLeader)?.isHung === true) continue
     const { record } = elect(cluster, 'preferred', named)
     if (record !== null) records.push(record)
@@ -158,12 +165,12 @@ export function reportReplicas(
 ): Decision<ControllerRequests['reportReplicas']['response']> {
   const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   if (isFailure(outcome)) return { records: [], response: { ...outcome, blockers: [] } }
-  cluster.copies.report(cluster.image, request)
-  const leaderless = [...reported(cluster, request)]
+  cluster.replicaReports.report(cluster.image, request)
+  const leaderless = [...reportedOfflinePartitions(cluster, request)]
   const blockers = leaderless.flatMap(({ topicId, topicName, partition }) => {
     const election = electLeader(
       partition,
-      rulesOf(topicId, partition, targetIn(cluster, topicName)),
+      electionRules(topicId, partition, defaultTarget(cluster, topicName)),
     )
     if (election.kind !== 'offline') return []
     return { topicId, partition: partition.partition, ...election.blocker }
@@ -171,7 +178,7 @@ export function reportReplicas(
   return { records: electionsFor(cluster, leaderless), response: { ...outcome, blockers } }
 }
 
-function* reported(
+function* reportedOfflinePartitions(
   { image }: Cluster,
   { partitions }: ControllerRequests['reportReplicas']['request'],
 ): IterableIterator<NamedPartition> {

@@ -9,21 +9,21 @@ import {
   switchedFeatures,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
-import { type Cluster, type Decision, failure, repeated, success } from './cluster.ts'
+import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
 
 type Request = ControllerRequests['updateFeatures']['request']
 type Update = Request['updates'][number]
 
 /** An unknown feature counts as disabled, so a request to disable it changes nothing. */
-const absent = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
+const unknownFeature = { minVersion: 0, maxVersion: 0, finalizedVersion: 0 }
 
-function problemOf(
+function validateUpdate(
   { image }: Cluster,
   update: Update,
   feature: Feature | undefined,
 ): string | null {
   const { name, level, allowsDowngrade } = update
-  const { minVersion, maxVersion, finalizedVersion } = feature ?? absent
+  const { minVersion, maxVersion, finalizedVersion } = feature ?? unknownFeature
   if (level === finalizedVersion) return null
   if (level < 0) return 'A feature version cannot be less than 0.'
   if (feature === undefined) return 'The cluster does not support this feature.'
@@ -45,11 +45,11 @@ export function updateFeatures(
   cluster: Cluster,
   { updates, validateOnly }: Request,
 ): Decision<CallOutcome> {
-  const [twice] = repeated(updates.map(({ name }) => name))
-  if (twice !== undefined) {
+  const [duplicate] = findDuplicates(updates.map(({ name }) => name))
+  if (duplicate !== undefined) {
     return {
       records: [],
-      response: failure('INVALID_REQUEST', `Feature ${twice} is listed more than once.`),
+      response: failure('INVALID_REQUEST', `Feature ${duplicate} is listed more than once.`),
     }
   }
   const features = featuresOf(cluster.image, new Settings(cluster.config.staticBrokerConfig))
@@ -57,12 +57,12 @@ export function updateFeatures(
   for (const update of updates) {
     const { name, level } = update
     const feature = features.find(each => each.name === name)
-    const problem = problemOf(cluster, update, feature)
+    const problem = validateUpdate(cluster, update, feature)
     if (problem !== null) {
       const message = `Invalid update version ${level} for feature ${name}. ${problem}`
       return { records: [], response: failure('INVALID_UPDATE_VERSION', message) }
     }
-    if (level !== (feature ?? absent).finalizedVersion)
+    if (level !== (feature ?? unknownFeature).finalizedVersion)
       records.push({ kind: 'featureLevel', name, level })
   }
   return { records: validateOnly ? [] : records, response: success }

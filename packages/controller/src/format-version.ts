@@ -28,7 +28,7 @@ function commonFormatVersion({ image, config }: Cluster, isBootstrapping: boolea
 }
 
 /** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
-export function raiseFormatVersion(cluster: Cluster, isBootstrapping: boolean): MetadataRecord[] {
+export function upgradeFormatVersion(cluster: Cluster, isBootstrapping: boolean): MetadataRecord[] {
   if (cluster.image.formatVersion === newestFormatVersion) return []
   const version = commonFormatVersion(cluster, isBootstrapping)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []

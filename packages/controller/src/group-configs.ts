@@ -18,7 +18,7 @@ import { type Cluster, failure, success } from './cluster.ts'
  */
 export const groupSettingsBytesMax = 32 * 2 ** 20
 /** A map of overrides uses about 500 B, plus up to 2 B per character of the group ID. */
-const bytesOf = (groupId: string): number => 500 + 2 * groupId.length
+const estimatedBytes = (groupId: string): number => 500 + 2 * groupId.length
 /** The longest valid value, a full ISO 8601 duration, has about 90 characters without padding. */
 const valueLengthMax = 128
 
@@ -36,15 +36,15 @@ export function checkGroupConfigs(
   overrides: ReadonlyMap<string, string>,
   changed: readonly string[],
 ): CallOutcome {
-  const long = changed.find(name => (overrides.get(name)?.length ?? 0) > valueLengthMax)
+  const tooLongKey = changed.find(name => (overrides.get(name)?.length ?? 0) > valueLengthMax)
   const problem =
-    long === undefined
+    tooLongKey === undefined
       ? groupOverridesProblem(
           overrides,
           changed,
           brokerConfigLayers(image, config.staticBrokerConfig, null),
         )
-      : `The value of ${long} has more than ${valueLengthMax} characters.`
+      : `The value of ${tooLongKey} has more than ${valueLengthMax} characters.`
   return problem === null ? success : failure('INVALID_CONFIG', problem)
 }
 
@@ -60,16 +60,19 @@ export class GroupConfigBudget {
     this.#image = image
   }
 
-  take(groupId: string): CallOutcome {
-    this.#usedBytes ??= groupsWithSettings(this.#image).reduce((sum, id) => sum + bytesOf(id), 0)
-    if (this.#usedBytes + bytesOf(groupId) > groupSettingsBytesMax) {
+  reserve(groupId: string): CallOutcome {
+    this.#usedBytes ??= groupsWithSettings(this.#image).reduce(
+      (sum, id) => sum + estimatedBytes(id),
+      0,
+    )
+    if (this.#usedBytes + estimatedBytes(groupId) > groupSettingsBytesMax) {
       const limit = `${groupSettingsBytesMax / 2 ** 20} MiB`
       return failure(
         'POLICY_VIOLATION',
         `Group configs would use more than ${limit}. Delete the configs of groups that no longer exist.`,
       )
     }
-    this.#usedBytes += bytesOf(groupId)
+    this.#usedBytes += estimatedBytes(groupId)
     return success
   }
 }

@@ -1,7 +1,7 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { MetadataRecord } from '@trimaran/metadata'
 import { type Cluster, isAliveIn, partitionsPerStepMax } from './cluster.ts'
-import { changePartition, partitionsOf, targetIn } from './partition-changes.ts'
+import { changePartition, resolvePartitions, defaultTarget } from './partition-changes.ts'
 
 /**
  * Moves leadership away from a broker whose disk is hung, where another in-sync replica has a
@@ -18,10 +18,10 @@ export function failOverHungDisk(cluster: Cluster, brokerId: BrokerId): Metadata
     return isAlive(id) && (stall === null || (!stall.isHung && stall.waitMs < hung.waitMs / 4))
   }
   const records: MetadataRecord[] = []
-  const led = partitionsOf(cluster, cluster.index.hosted(brokerId, 'leading'))
+  const led = resolvePartitions(cluster, cluster.index.partitionsWithRole(brokerId, 'leading'))
   for (const { topicId, topicName, partition } of led) {
     if (!partition.isr.some(isHealthy)) continue
-    const target = { ...targetIn(cluster, topicName, isHealthy), unclean: false }
+    const target = { ...defaultTarget(cluster, topicName, isHealthy), unclean: false }
     const record = changePartition(topicId, partition, target)
     if (record !== null && (record.leader ?? noLeader) !== noLeader) records.push(record)
     if (records.length === partitionsPerStepMax) break

@@ -26,8 +26,8 @@ export function recordInitialSecurity(
 ): Decision<CallOutcome> {
   const { initialized, scramCredentials } = cluster.image
   const records: MetadataRecord[] = []
-  const settlesUsers = credentials.length > 0 || acls.length === 0
-  if (settlesUsers && !initialized.includes('scramCredentials')) {
+  const initializesUsers = credentials.length > 0 || acls.length === 0
+  if (initializesUsers && !initialized.includes('scramCredentials')) {
     records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...missingDecoyKey(cluster))
     for (const record of credentials.map(credentialRecordOf)) {
       if (!('kind' in record)) return { records: [], response: record }

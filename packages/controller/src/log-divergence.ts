@@ -5,8 +5,8 @@ import type { ReplicaLog } from './replica-reports.ts'
  * Bounds the leader epoch of the record at `offset`. A report omits the epochs of deleted records
  * and all but the most recent ones, and older releases report only the epoch of the last record.
  */
-function epochBounds(copy: ReplicaLog, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
-  const { epochStarts, latestEpoch, logEndOffset } = copy
+function epochBounds(log: ReplicaLog, offset: Offset): { min: LeaderEpoch; max: LeaderEpoch } {
+  const { epochStarts, latestEpoch, logEndOffset } = log
   const epoch =
     offset === logEndOffset - 1
       ? latestEpoch

@@ -25,13 +25,13 @@ export class MutationQuotas {
   decide<Q extends { readonly client: MutatingClient | null; readonly validateOnly?: boolean }, R>(
     cluster: Cluster,
     request: Q,
-    decide: (cluster: Cluster, request: Q, count?: CountMutations) => Decision<R>,
+    decide: (cluster: Cluster, request: Q, chargeQuota?: CountMutations) => Decision<R>,
   ): Decision<R & { readonly throttleTimeMs: number }> {
     const { client, validateOnly = false } = request
     const nowMs = this.#clock.monotonicMs()
     const bucket = client && !validateOnly ? this.#bucketOf(cluster, client, nowMs) : null
     let throttleTimeMs = 0
-    const count: CountMutations = partitionCount => {
+    const chargeQuota: CountMutations = partitionCount => {
       if (bucket === null) return success
       const isRejected = client?.isStrict === true && bucket.waitMs(nowMs) > 0
       if (!isRejected) bucket.take(partitionCount, nowMs)
@@ -41,7 +41,7 @@ export class MutationQuotas {
         ? failure('THROTTLING_QUOTA_EXCEEDED', 'The throttling quota has been exceeded.')
         : success
     }
-    const decision = decide(cluster, request, count)
+    const decision = decide(cluster, request, chargeQuota)
     return { ...decision, response: { ...decision.response, throttleTimeMs } }
   }
 
@@ -53,8 +53,8 @@ export class MutationQuotas {
       quota.value *
       settings.number('controller.quota.window.num') *
       settings.number('controller.quota.window.size.seconds')
-    const make = (): TokenBucket => new TokenBucket(quota.value, burst, nowMs)
-    const bucket = this.#buckets.get(quota.bucketKey, quota.entityKey, nowMs, make)
+    const createBucket = (): TokenBucket => new TokenBucket(quota.value, burst, nowMs)
+    const bucket = this.#buckets.get(quota.bucketKey, quota.entityKey, nowMs, createBucket)
     bucket.setRate(quota.value, burst, nowMs)
     return bucket
   }

@@ -6,13 +6,13 @@ import {
   type NamedPartition,
   type ChangeStep,
   partitionsPerStepMax,
-  topicConfigIn,
+  resolveTopicConfig,
 } from './cluster.ts'
 import type { PartitionRef } from './cluster-index.ts'
-import { standingOf } from './recovery-election.ts'
+import { checkAgainstHighWatermarks } from './recovery-election.ts'
 import { type ElectionRules, electLeader } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
-import { completed, type ReplicaAssignment } from './replica-assignment.ts'
+import { completedAssignment, type ReplicaAssignment } from './replica-assignment.ts'
 
 /**
  * The metadata classifies a partition's replicas by how far their logs can be trusted (KIP-966):
@@ -43,7 +43,7 @@ export interface PartitionTarget {
   /** False when a leader that was elected uncleanly reports that it has recovered. */
   readonly recovering?: boolean
   /** Returns a broker's report on its replica, or null if there is none. */
-  readonly copyOf: (
+  readonly reportedLog: (
     topicId: TopicId,
     partition: PartitionImage,
     brokerId: BrokerId,
@@ -62,12 +62,12 @@ export interface PartitionTarget {
    * A broker whose replica is lost, and that therefore leaves the ISR: its log has failed or is
    * corrupt, its disk was replaced, or it was unregistered.
    */
-  readonly gaveUp?: BrokerId
-  /** True if the disk of the broker in `gaveUp` was replaced. */
+  readonly lostReplica?: BrokerId
+  /** True if the disk of the broker in `lostReplica` was replaced. */
   readonly hasNewDisk?: boolean
 }
 
-const isSame = (a: readonly BrokerId[], b: readonly BrokerId[]): boolean =>
+const sameBrokers = (a: readonly BrokerId[], b: readonly BrokerId[]): boolean =>
   a.length === b.length && a.every((id, at) => id === b[at])
 
 /**
@@ -85,19 +85,19 @@ function liveIsr(
 /**
  * Removes a broker that may have lost records from the ISR. If it is the last member, an ELR member
  * replaces it, because that one has every committed record (KIP-966). With an empty ELR the broker
- * stays, and its replica is in doubt. A `gaveUp` broker can also be replaced by a member of the
- * last known ELR.
+ * stays, and its replica is in doubt. A `lostReplica` broker can also be replaced by a member of
+ * the last known ELR.
  */
-function withoutLost(
+function removeLossyReplica(
   isr: readonly BrokerId[],
   { elr = [], lastKnownElr = [] }: PartitionImage,
-  { uncleanShutdown, gaveUp }: PartitionTarget,
+  { uncleanShutdown, lostReplica }: PartitionTarget,
 ): readonly BrokerId[] {
-  const lost = gaveUp ?? uncleanShutdown
+  const lost = lostReplica ?? uncleanShutdown
   if (lost === undefined || !isr.includes(lost)) return isr
   const others = isr.filter(id => id !== lost)
   if (others.length > 0) return others
-  const successors = gaveUp === undefined ? elr : [...elr, ...lastKnownElr]
+  const successors = lostReplica === undefined ? elr : [...elr, ...lastKnownElr]
   const successor = successors.find(id => id !== lost)
   return successor === undefined ? isr : [successor]
 }
@@ -113,16 +113,16 @@ function nextLastKnownElr(
   after: Pick<PartitionImage, 'leader' | 'isr' | 'replicas'> & {
     readonly isLeaderComplete: boolean
   },
-  { uncleanShutdown, gaveUp }: PartitionTarget,
+  { uncleanShutdown, lostReplica }: PartitionTarget,
 ): readonly BrokerId[] {
   const { isr, leader, replicas, isLeaderComplete } = after
   if (leader !== noLeader && (isLeaderComplete || isr.length > 1)) return []
   const known = before.lastKnownElr ?? []
-  const lost = gaveUp ?? uncleanShutdown
-  const hadAll = lost !== undefined && [...before.isr, ...(before.elr ?? [])].includes(lost)
-  const isOneMore = hadAll && leader === noLeader && !known.includes(lost)
-  return (isOneMore ? [...known, lost] : known).filter(
-    id => replicas.includes(id) && id !== leader && (id !== gaveUp || isr.includes(id)),
+  const lost = lostReplica ?? uncleanShutdown
+  const wasComplete = lost !== undefined && [...before.isr, ...(before.elr ?? [])].includes(lost)
+  const joinsLastKnownElr = wasComplete && leader === noLeader && !known.includes(lost)
+  return (joinsLastKnownElr ? [...known, lost] : known).filter(
+    id => replicas.includes(id) && id !== leader && (id !== lostReplica || isr.includes(id)),
   )
 }
 
@@ -139,18 +139,21 @@ function nextElr(
 ): readonly BrokerId[] {
   if (isr.length >= Math.min(target.minInsyncReplicas, replicas.length)) return []
   const { elr = [], lastKnownElr = [] } = before
-  const hadAll = [...before.isr, ...elr]
+  const wasComplete = [...before.isr, ...elr]
   return replicas.filter(
     id =>
-      hadAll.includes(id) &&
+      wasComplete.includes(id) &&
       !isr.includes(id) &&
       !lastKnownElr.includes(id) &&
       id !== target.uncleanShutdown &&
-      id !== target.gaveUp,
+      id !== target.lostReplica,
   )
 }
 
-const within = (isr: readonly BrokerId[], { replicas }: ReplicaAssignment): readonly BrokerId[] =>
+const restrictToAssignment = (
+  isr: readonly BrokerId[],
+  { replicas }: ReplicaAssignment,
+): readonly BrokerId[] =>
   isr.every(id => replicas.includes(id)) ? isr : isr.filter(id => replicas.includes(id))
 
 function assignmentFields(
@@ -159,9 +162,9 @@ function assignmentFields(
 ): Partial<PartitionChangeRecord> {
   const { replicas, addingReplicas, removingReplicas } = after
   return {
-    ...(isSame(replicas, before.replicas) ? {} : { replicas }),
-    ...(isSame(addingReplicas, before.addingReplicas) ? {} : { addingReplicas }),
-    ...(isSame(removingReplicas, before.removingReplicas) ? {} : { removingReplicas }),
+    ...(sameBrokers(replicas, before.replicas) ? {} : { replicas }),
+    ...(sameBrokers(addingReplicas, before.addingReplicas) ? {} : { addingReplicas }),
+    ...(sameBrokers(removingReplicas, before.removingReplicas) ? {} : { removingReplicas }),
   }
 }
 
@@ -169,21 +172,24 @@ function assignmentFields(
  * Treats a replica that ends below another replica's high watermark as if it had shut down
  * uncleanly.
  */
-function withDoubt(
+function demoteLaggingReplica(
   topicId: TopicId,
   before: PartitionImage,
   target: PartitionTarget,
 ): PartitionTarget {
   const { leader, replicas, isr, elr = [], lastKnownElr = [] } = before
-  if (leader !== noLeader || (target.gaveUp ?? target.uncleanShutdown) !== undefined) return target
-  const copyOf = (id: BrokerId): ReplicaLog | null => target.copyOf(topicId, before, id)
+  if (leader !== noLeader || (target.lostReplica ?? target.uncleanShutdown) !== undefined)
+    return target
+  const reportedLog = (id: BrokerId): ReplicaLog | null => target.reportedLog(topicId, before, id)
   const behind = [...isr, ...elr].find(
-    id => !lastKnownElr.includes(id) && standingOf(id, replicas, copyOf) === 'behind',
+    id =>
+      !lastKnownElr.includes(id) &&
+      checkAgainstHighWatermarks(id, replicas, reportedLog) === 'behind',
   )
   return behind === undefined ? target : { ...target, uncleanShutdown: behind }
 }
 
-export const rulesOf = (
+export const electionRules = (
   topicId: TopicId,
   partition: PartitionImage,
   target: PartitionTarget,
@@ -191,7 +197,7 @@ export const rulesOf = (
   isActive: target.isActive,
   unclean: target.unclean,
   preferred: target.preferred ?? false,
-  copyOf: id => target.copyOf(topicId, partition, id),
+  reportedLog: id => target.reportedLog(topicId, partition, id),
 })
 
 /**
@@ -201,16 +207,19 @@ export const rulesOf = (
 export function changePartition(
   topicId: TopicId,
   before: PartitionImage,
-  wanted: PartitionTarget,
+  requestedTarget: PartitionTarget,
 ): PartitionChangeRecord | null {
-  const target = withDoubt(topicId, before, wanted)
+  const target = demoteLaggingReplica(topicId, before, requestedTarget)
   const elrBefore = before.elr ?? []
   const requested = liveIsr(target.isr ?? before.isr, target.isActive)
-  let isr = withoutLost(requested, before, target)
+  let isr = removeLossyReplica(requested, before, target)
   let assignment: ReplicaAssignment = target.assignment ?? before
-  assignment = completed(assignment, isr) ?? assignment
-  if (assignment !== before) isr = within(isr, assignment)
-  const election = electLeader({ ...before, ...assignment, isr }, rulesOf(topicId, before, target))
+  assignment = completedAssignment(assignment, isr) ?? assignment
+  if (assignment !== before) isr = restrictToAssignment(isr, assignment)
+  const election = electLeader(
+    { ...before, ...assignment, isr },
+    electionRules(topicId, before, target),
+  )
   let leader = before.leader
   let recovering = target.recovering ?? before.recovering
   let elr: readonly BrokerId[] | null = null
@@ -221,7 +230,7 @@ export function changePartition(
     if (election.from !== 'isr') {
       isr = [leader]
       // A reassignment to a single replica is complete when that replica leads.
-      assignment = completed(assignment, isr) ?? assignment
+      assignment = completedAssignment(assignment, isr) ?? assignment
     }
     if (election.from === 'outOfSync') {
       // The new leader's log is now authoritative, so no other replica is eligible.
@@ -233,33 +242,33 @@ export function changePartition(
   elr ??= nextElr(before, assignment.replicas, isr, target)
   const { replicas } = assignment
   // Record the data loss, because an empty log on a new disk looks like one that never had records.
-  if (target.hasNewDisk === true && leader === noLeader && isr[0] === target.gaveUp) {
+  if (target.hasNewDisk === true && leader === noLeader && isr[0] === target.lostReplica) {
     recovering = true
   }
   const isLeaderComplete = election.kind === 'elected' && election.from !== 'compared'
   lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, target)
-  const isMoved = assignment !== before
+  const hasNewAssignment = assignment !== before
   // The replica set only grows within a leader epoch. When a replica is removed, the record repeats
   // the leader to bump the epoch.
-  const beginsEpoch =
+  const bumpsEpoch =
     leader !== before.leader ||
-    (isMoved && before.replicas.some(id => !assignment.replicas.includes(id)))
+    (hasNewAssignment && before.replicas.some(id => !assignment.replicas.includes(id)))
   const record: PartitionChangeRecord = {
     kind: 'partitionChange',
     topicId,
     partition: before.partition,
-    ...(beginsEpoch ? { leader } : {}),
-    ...(isSame(isr, before.isr) ? {} : { isr }),
+    ...(bumpsEpoch ? { leader } : {}),
+    ...(sameBrokers(isr, before.isr) ? {} : { isr }),
     ...(recovering === before.recovering ? {} : { recovering }),
-    ...(isSame(elr, elrBefore) ? {} : { elr }),
-    ...(isSame(lastKnownElr, before.lastKnownElr ?? []) ? {} : { lastKnownElr }),
-    ...(isMoved ? assignmentFields(before, assignment) : {}),
+    ...(sameBrokers(elr, elrBefore) ? {} : { elr }),
+    ...(sameBrokers(lastKnownElr, before.lastKnownElr ?? []) ? {} : { lastKnownElr }),
+    ...(hasNewAssignment ? assignmentFields(before, assignment) : {}),
   }
   // A record that has only its kind, topic and partition changes nothing.
   return Object.keys(record).length === 3 ? null : record
 }
 
-export function* partitionsOf(
+export function* resolvePartitions(
   cluster: Pick<Cluster, 'image'>,
   refs: Iterable<PartitionRef>,
 ): IterableIterator<NamedPartition> {
@@ -271,18 +280,18 @@ export function* partitionsOf(
 }
 
 /** Builds the default target for a topic's partitions from its configuration. */
-export function targetIn(
+export function defaultTarget(
   cluster: Cluster,
   topicName: string,
   isActive: (brokerId: BrokerId) => boolean = isAliveIn(cluster),
 ): PartitionTarget {
-  const config = topicConfigIn(cluster, topicName)
+  const config = resolveTopicConfig(cluster, topicName)
   return {
     isActive,
     minInsyncReplicas: config.minInsyncReplicas,
     unclean: config.uncleanLeaderElectionEnable,
-    copyOf: (topicId, partition, brokerId) =>
-      cluster.copies.copyOf(cluster.image, topicId, partition, brokerId),
+    reportedLog: (topicId, partition, brokerId) =>
+      cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId),
   }
 }
 
@@ -291,12 +300,12 @@ export function targetIn(
  * `max` partitions, starting with those that the broker leads, because they are unavailable until
  * then.
  */
-export function withoutBroker(
+export function removeFromLeaderAndIsr(
   cluster: Cluster,
   brokerId: BrokerId,
   options: {
-    readonly how?: 'uncleanShutdown' | 'gaveUp'
-    /** Restricts `how` to some partitions. The default is all. */
+    readonly lossKind?: 'uncleanShutdown' | 'lostReplica'
+    /** Restricts `lossKind` to some partitions. The default is all. */
     readonly isAffected?: (topicId: TopicId, partition: number) => boolean
     readonly hasNewDisk?: boolean
     readonly max?: number
@@ -307,18 +316,20 @@ export function withoutBroker(
   const isActive = (id: BrokerId): boolean => id !== brokerId && isAlive(id)
   const records: MetadataRecord[] = []
   for (const role of ['leading', 'following', 'passive'] as const) {
-    for (const { topicId, topicName, partition } of partitionsOf(
+    for (const { topicId, topicName, partition } of resolvePartitions(
       cluster,
-      cluster.index.hosted(brokerId, role),
+      cluster.index.partitionsWithRole(brokerId, role),
     )) {
       if (records.length >= max) return records
-      const how = isAffected?.(topicId, partition.partition) === false ? undefined : options.how
+      const lossKind =
+        isAffected?.(topicId, partition.partition) === false ? undefined : options.lossKind
       const isInvolved =
-        partition.isr.includes(brokerId) || (how !== undefined && isInAnyElr(partition, brokerId))
+        partition.isr.includes(brokerId) ||
+        (lossKind !== undefined && isInAnyElr(partition, brokerId))
       if (!isInvolved) continue
       const record = changePartition(topicId, partition, {
-        ...targetIn(cluster, topicName, isActive),
-        ...(how === undefined ? {} : { [how]: brokerId, hasNewDisk }),
+        ...defaultTarget(cluster, topicName, isActive),
+        ...(lossKind === undefined ? {} : { [lossKind]: brokerId, hasNewDisk }),
       })
       if (record !== null) records.push(record)
     }
@@ -333,12 +344,14 @@ const isInAnyElr = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerI
  * Elects leaders for the offline partitions of a broker that has become active. The broker rejoins
  * other ISRs later, at their leaders' request.
  */
-export function withBroker(cluster: Cluster, brokerId: BrokerId): ChangeStep {
+export function electAfterUnfence(cluster: Cluster, brokerId: BrokerId): ChangeStep {
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id === brokerId || isAlive(id)
   const { index } = cluster
-  const leaderless = [...index.hosted(brokerId, 'passive')].filter(ref => index.leaderless.has(ref))
-  return electOneStep(cluster, inSteps(leaderless), isActive)
+  const leaderless = [...index.partitionsWithRole(brokerId, 'passive')].filter(ref =>
+    index.leaderless.has(ref),
+  )
+  return electOneStep(cluster, splitIntoSteps(leaderless), isActive)
 }
 
 /** Elects leaders for the given offline partitions, where possible. */
@@ -349,7 +362,7 @@ export function electionsFor(
 ): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of partitions) {
-    const record = changePartition(topicId, partition, targetIn(cluster, topicName, isActive))
+    const record = changePartition(topicId, partition, defaultTarget(cluster, topicName, isActive))
     if (record !== null) records.push(record)
   }
   return records
@@ -357,12 +370,12 @@ export function electionsFor(
 
 /** Elects leaders for all offline partitions, where possible. Returns the first step. */
 export function electLeaderless(cluster: Cluster): ChangeStep {
-  return electOneStep(cluster, inSteps([...cluster.index.leaderless]))
+  return electOneStep(cluster, splitIntoSteps([...cluster.index.leaderless]))
 }
 
-const inSteps = (refs: readonly PartitionRef[]): PartitionRef[][] =>
-  Array.from({ length: Math.ceil(refs.length / partitionsPerStepMax) }, (_, turn) =>
-    refs.slice(turn * partitionsPerStepMax, (turn + 1) * partitionsPerStepMax),
+const splitIntoSteps = (refs: readonly PartitionRef[]): PartitionRef[][] =>
+  Array.from({ length: Math.ceil(refs.length / partitionsPerStepMax) }, (_, step) =>
+    refs.slice(step * partitionsPerStepMax, (step + 1) * partitionsPerStepMax),
   )
 
 /**
@@ -371,12 +384,14 @@ const inSteps = (refs: readonly PartitionRef[]): PartitionRef[][] =>
  */
 export function electOneStep(
   cluster: Cluster,
-  [first = [], ...turns]: readonly (readonly PartitionRef[])[],
+  [first = [], ...remainingSteps]: readonly (readonly PartitionRef[])[],
   isActive = isAliveIn(cluster),
 ): ChangeStep {
-  const leaderless = [...partitionsOf(cluster, first)].filter(
+  const leaderless = [...resolvePartitions(cluster, first)].filter(
     ({ partition }) => partition.leader === noLeader,
   )
   const records = electionsFor(cluster, leaderless, isActive)
-  return turns.length === 0 ? { records } : { records, unfinished: { kind: 'elect', turns } }
+  return remainingSteps.length === 0
+    ? { records }
+    : { records, unfinished: { kind: 'elect', remainingSteps } }
 }

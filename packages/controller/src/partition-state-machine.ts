@@ -1,6 +1,10 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { ElectionBlocker, PartitionImage } from '@trimaran/metadata'
-import { recoveryElection, standingOf, uncleanElection } from './recovery-election.ts'
+import {
+  recoveryElection,
+  checkAgainstHighWatermarks,
+  uncleanElection,
+} from './recovery-election.ts'
 import type { ReplicaLog } from './replica-reports.ts'
 
 export type Election =
@@ -37,10 +41,10 @@ export interface ElectionRules {
   /** Elects the preferred leader if it is eligible. */
   readonly preferred: boolean
   /** Returns null if the broker has not reported on its replica. */
-  readonly copyOf: (brokerId: BrokerId) => ReplicaLog | null
+  readonly reportedLog: (brokerId: BrokerId) => ReplicaLog | null
 }
 
-export type Electable = Pick<
+export type ElectablePartition = Pick<
   PartitionImage,
   'replicas' | 'isr' | 'elr' | 'lastKnownElr' | 'leader'
 > &
@@ -58,23 +62,24 @@ export type Electable = Pick<
  *
  * For an offline partition, rules 2 and 3 skip replicas that are not `confirmed`.
  */
-export function electLeader(partition: Electable, rules: ElectionRules): Election {
+export function electLeader(partition: ElectablePartition, rules: ElectionRules): Election {
   const { replicas, isr, elr = [], lastKnownElr = [], leader } = partition
   const { isActive, unclean, preferred } = rules
   const isInSync = (id: BrokerId): boolean => isr.includes(id) && isActive(id)
   const mayLead = (id: BrokerId): boolean => isInSync(id) && !lastKnownElr.includes(id)
   const first = replicas[0]
-  const isFirstWanted = preferred && first !== undefined && first !== leader && mayLead(first)
-  if (leader !== noLeader && isInSync(leader) && !isFirstWanted) return { kind: 'kept' }
+  const movesToPreferred = preferred && first !== undefined && first !== leader && mayLead(first)
+  if (leader !== noLeader && isInSync(leader) && !movesToPreferred) return { kind: 'kept' }
   const isConfirmed = (id: BrokerId): boolean =>
-    leader !== noLeader || standingOf(id, replicas, rules.copyOf) === 'confirmed'
+    leader !== noLeader ||
+    checkAgainstHighWatermarks(id, replicas, rules.reportedLog) === 'confirmed'
   const isEligible = (id: BrokerId): boolean => elr.includes(id) && isActive(id)
   const inSync = replicas.find(id => mayLead(id) && isConfirmed(id))
   if (inSync !== undefined) return { kind: 'elected', leader: inSync, from: 'isr' }
-  if (replicas.some(mayLead)) return unconfirmed(replicas.filter(mayLead))
+  if (replicas.some(mayLead)) return blockedUntilReported(replicas.filter(mayLead))
   const eligible = replicas.find(id => isEligible(id) && isConfirmed(id))
   if (eligible !== undefined) return { kind: 'elected', leader: eligible, from: 'elr' }
-  if (replicas.some(isEligible)) return unconfirmed(replicas.filter(isEligible))
+  if (replicas.some(isEligible)) return blockedUntilReported(replicas.filter(isEligible))
   const complete = replicas.filter(
     id => elr.includes(id) || (isr.includes(id) && !lastKnownElr.includes(id)),
   )
@@ -83,14 +88,14 @@ export function electLeader(partition: Electable, rules: ElectionRules): Electio
       ? { reason: 'eligibleDown', nodes: complete }
       : recoveryElection(partition, rules)
   if (typeof result === 'number') return { kind: 'elected', leader: result, from: 'compared' }
-  const any = unclean ? uncleanElection(partition, rules) : replicas.find(isActive)
-  if (any === undefined) return { kind: 'offline', why: 'allReplicasDown', blocker: result }
-  if (unclean) return { kind: 'elected', leader: any, from: 'outOfSync' }
+  const fallback = unclean ? uncleanElection(partition, rules) : replicas.find(isActive)
+  if (fallback === undefined) return { kind: 'offline', why: 'allReplicasDown', blocker: result }
+  if (unclean) return { kind: 'elected', leader: fallback, from: 'outOfSync' }
   const why = complete.length > 0 ? 'eligibleReplicasDown' : 'copiesInDoubt'
   return { kind: 'offline', why, blocker: result }
 }
 
-const unconfirmed = (nodes: readonly BrokerId[]): Election => ({
+const blockedUntilReported = (nodes: readonly BrokerId[]): Election => ({
   kind: 'offline',
   why: 'unconfirmed',
   blocker: { reason: 'unreported', nodes },

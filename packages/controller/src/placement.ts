@@ -41,7 +41,7 @@ function shuffle(items: unknown[], random: Random): void {
  * Orders the brokers so that neighbors are in different racks. The start is random, so that
  * single-partition topics do not all land on the same broker.
  */
-function ring(image: Image, random: Random): Candidate[] {
+function rackAlternatingRing(image: Image, random: Random): Candidate[] {
   const racks = new Map<string | null, Candidate[]>()
   for (const broker of [...image.brokers.values()].toSorted((a, b) => a.id - b.id)) {
     const { id, rack } = broker
@@ -71,13 +71,13 @@ function ring(image: Image, random: Random): Candidate[] {
 
 /**
  * Places one partition. The leader goes to the broker with the fewest leaderships, and each
- * follower to the rack and broker with the fewest replicas. Active brokers are preferred. `turn`
- * breaks ties round-robin.
+ * follower to the rack and broker with the fewest replicas. Active brokers are preferred.
+ * `rotation` breaks ties round-robin.
  */
-function placeOne(
+function placePartition(
   brokers: readonly Candidate[],
   replicationFactor: number,
-  turn: number,
+  rotation: number,
   partitionsMax: number,
 ): Candidate[] {
   const chosen = new Set<Candidate>()
@@ -86,7 +86,7 @@ function placeOne(
     let best: Candidate | undefined
     let bestScore = Infinity
     for (let step = 0; step < brokers.length; step++) {
-      const candidate = brokers[(turn + step) % brokers.length] as Candidate
+      const candidate = brokers[(rotation + step) % brokers.length] as Candidate
       // The criteria are packed as digits of one score, most significant first. No digit overflows,
       // because a broker has at most one replica per partition.
       const isDown = candidate.isActive ? 0 : 1
@@ -119,7 +119,7 @@ function placeOne(
  */
 export function place(image: Image, random: Random, request: PlacementRequest): Placement {
   const { partitionCount, replicationFactor } = request
-  const brokers = ring(image, random)
+  const brokers = rackAlternatingRing(image, random)
   const hasCordoned = brokers.length < image.brokers.size
   if (!brokers.some(broker => broker.isActive)) {
     const fenced = hasCordoned ? 'cordoned, fenced' : 'fenced'
@@ -140,8 +140,8 @@ export function place(image: Image, random: Random, request: PlacementRequest): 
   for (const replicas of request.existing) replicas.forEach((id, at) => count(byId.get(id), at))
   const partitionsMax = request.existing.length + partitionCount
   const assignments: BrokerId[][] = []
-  for (let turn = 0; turn < partitionCount; turn++) {
-    const chosen = placeOne(brokers, replicationFactor, turn, partitionsMax)
+  for (let rotation = 0; rotation < partitionCount; rotation++) {
+    const chosen = placePartition(brokers, replicationFactor, rotation, partitionsMax)
     chosen.forEach(count)
     assignments.push(chosen.map(broker => broker.id))
   }

@@ -13,37 +13,45 @@ type RemoveRequest = ControllerRequests['removeRaftVoter']['request']
 export function addRaftVoter(cluster: Cluster, request: AddRequest): Decision<CallOutcome> {
   const { nodeId, directoryId, host, port, waitsForCommit } = request
   const error = validationError(cluster, request)
-  if (error !== null) return rejected(error)
+  if (error !== null) return rejectImmediately(error)
   if (directoryId === zeroUuid) {
-    return rejected(
+    return rejectImmediately(
       invalid(
         `The request for node ${nodeId} has no directory id. A voter needs both a node id and a directory id.`,
       ),
     )
   }
   const voter = { nodeId, directoryId, host, port }
-  return begin(cluster, { kind: 'add', voter }, waitsForCommit)
+  return startVoterChange(cluster, { kind: 'add', voter }, waitsForCommit)
 }
 
 export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decision<CallOutcome> {
   const { nodeId, directoryId } = request
   const error = validationError(cluster, request)
-  if (error !== null) return rejected(error)
+  if (error !== null) return rejectImmediately(error)
   const known = directoryId === zeroUuid ? null : directoryId
-  return begin(cluster, { kind: 'remove', nodeId, directoryId: known }, true)
+  return startVoterChange(cluster, { kind: 'remove', nodeId, directoryId: known }, true)
 }
 
-function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<CallOutcome> {
-  const begun = cluster.config.changeVoters(change)
-  if (typeof begun === 'string') return rejected(outcomeOf(begun, change))
-  return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
+function startVoterChange(
+  cluster: Cluster,
+  change: VoterChange,
+  awaitsCommit: boolean,
+): Decision<CallOutcome> {
+  const result = cluster.config.changeVoters(change)
+  if (typeof result === 'string') return rejectImmediately(toKafkaError(result, change))
+  return {
+    records: [],
+    response: success,
+    requiredCommitOffset: awaitsCommit ? result.endOffset : 0,
+  }
 }
 
 /** Rejections do not wait for a commit, because the quorum may be unable to make progress. */
-const rejected = (response: CallOutcome): Decision<CallOutcome> => ({
+const rejectImmediately = (response: CallOutcome): Decision<CallOutcome> => ({
   records: [],
   response,
-  waitsFor: 0,
+  requiredCommitOffset: 0,
 })
 
 const invalid = (message: string): CallOutcome => failure('INVALID_REQUEST', message)
@@ -59,7 +67,7 @@ function validationError(
   return nodeId < 0 ? invalid(`${nodeId} is not a valid node id.`) : null
 }
 
-function outcomeOf(rejection: VoterChangeError, change: VoterChange): CallOutcome {
+function toKafkaError(rejection: VoterChangeError, change: VoterChange): CallOutcome {
   const { nodeId, directoryId } = change.kind === 'add' ? change.voter : change
   const key = `node ${nodeId} with directory ${directoryId ?? 'unknown'}`
   const retriable = (message: string): CallOutcome => failure('REQUEST_TIMED_OUT', message)

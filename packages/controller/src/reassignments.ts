@@ -14,42 +14,45 @@ import {
   isFailure,
   type NamedPartition,
   recordsPerOperationMax,
-  repeated,
+  findDuplicates,
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { changePartition, type PartitionTarget, targetIn } from './partition-changes.ts'
-import { isReassigning, originalReplicas, towards } from './replica-assignment.ts'
+import { changePartition, type PartitionTarget, defaultTarget } from './partition-changes.ts'
+import { isReassigning, originalReplicas, intermediateAssignment } from './replica-assignment.ts'
 import { checkReplicas } from './topic-assignments.ts'
 
 type Alter = ControllerRequests['alterPartitionReassignments']
-type Item = Alter['request']['partitions'][number]
+type PartitionRequest = Alter['request']['partitions'][number]
 
-interface Decided {
+interface PartitionDecision {
   readonly record: PartitionChangeRecord | null
   readonly outcome: CallOutcome
 }
 
-const rejected = (outcome: CallOutcome): Decided => ({ record: null, outcome })
+const reject = (outcome: CallOutcome): PartitionDecision => ({ record: null, outcome })
 
 /** The replication factor after any ongoing reassignment completes. */
 const replicationFactorOf = ({ replicas, removingReplicas }: PartitionImage): number =>
   replicas.filter(id => !removingReplicas.includes(id)).length
 
-function begin(
+function startReassignment(
   cluster: Cluster,
   { topicId, topicName, partition }: NamedPartition,
   replicas: readonly BrokerId[],
   mayChangeFactor: boolean,
-): Decided {
+): PartitionDecision {
   const valid = checkReplicas(cluster.image, partition.partition, replicas, null)
-  if (isFailure(valid)) return rejected(valid)
+  if (isFailure(valid)) return reject(valid)
   const factor = replicationFactorOf(partition)
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`
-    return rejected(failure('INVALID_REPLICATION_FACTOR', message))
+    return reject(failure('INVALID_REPLICATION_FACTOR', message))
   }
-  const target = { ...targetIn(cluster, topicName), assignment: towards(partition, replicas) }
+  const target = {
+    ...defaultTarget(cluster, topicName),
+    assignment: intermediateAssignment(partition, replicas),
+  }
   return { record: changePartition(topicId, partition, target), outcome: success }
 }
 
@@ -57,15 +60,18 @@ function begin(
  * Cancels a reassignment. If the ISR has only adding replicas, leadership goes to an original
  * replica in the ELR. Without one, reverting requires an unclean election.
  */
-function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartition): Decided {
+function cancelReassignment(
+  cluster: Cluster,
+  { topicId, topicName, partition }: NamedPartition,
+): PartitionDecision {
   if (!isReassigning(partition)) {
     const message = 'No partition reassignment is in progress.'
-    return rejected(failure('NO_REASSIGNMENT_IN_PROGRESS', message))
+    return reject(failure('NO_REASSIGNMENT_IN_PROGRESS', message))
   }
   const replicas = originalReplicas(partition)
   const isr = partition.isr.filter(id => replicas.includes(id))
   const target: PartitionTarget = {
-    ...targetIn(cluster, topicName),
+    ...defaultTarget(cluster, topicName),
     assignment: { replicas, addingReplicas: [], removingReplicas: [] },
     isr,
   }
@@ -81,16 +87,20 @@ function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartit
   }
   const name = `${topicName}:${partition.partition}`
   if (!target.unclean || !replicas.some(isActive)) {
-    const why = target.unclean
+    const reason = target.unclean
       ? 'none of its original replicas is alive.'
       : 'it would require an unclean leader election.'
-    const message = `Unable to revert partition assignment for ${name} because ${why}`
-    return rejected(failure('INVALID_REPLICA_ASSIGNMENT', message))
+    const message = `Unable to revert partition assignment for ${name} because ${reason}`
+    return reject(failure('INVALID_REPLICA_ASSIGNMENT', message))
   }
   return { record: changePartition(topicId, partition, target), outcome: success }
 }
 
-function decide(cluster: Cluster, item: Item, mayChangeFactor: boolean): Decided {
+function decide(
+  cluster: Cluster,
+  item: PartitionRequest,
+  mayChangeFactor: boolean,
+): PartitionDecision {
   const topic = cluster.image.topicsByName.get(item.topic)
   const partition = topic?.partitions[item.partition]
   if (topic === undefined || partition === undefined) {
@@ -98,15 +108,15 @@ function decide(cluster: Cluster, item: Item, mayChangeFactor: boolean): Decided
       topic === undefined
         ? `Unable to find a topic named ${item.topic}.`
         : `Unable to find partition ${item.topic}:${item.partition}.`
-    return rejected(failure('UNKNOWN_TOPIC_OR_PARTITION', message))
+    return reject(failure('UNKNOWN_TOPIC_OR_PARTITION', message))
   }
   const named = { topicId: topic.id, topicName: topic.name, partition }
   return item.replicas === null
-    ? cancel(cluster, named)
-    : begin(cluster, named, item.replicas, mayChangeFactor)
+    ? cancelReassignment(cluster, named)
+    : startReassignment(cluster, named, item.replicas, mayChangeFactor)
 }
 
-const keyOf = ({ topic, partition }: Item): string => `${topic}/${partition}`
+const keyOf = ({ topic, partition }: PartitionRequest): string => `${topic}/${partition}`
 
 /**
  * Handles AlterPartitionReassignments (KIP-455). Partitions succeed or fail independently. A
@@ -120,11 +130,11 @@ export function alterPartitionReassignments(
   { allowReplicationFactorChange, partitions }: Alter['request'],
 ): Decision<Alter['response']> {
   const records: MetadataRecord[] = []
-  const twice = repeated(partitions.map(keyOf))
+  const duplicates = findDuplicates(partitions.map(keyOf))
   const responses = partitions.map(item => {
     const { topic, partition } = item
     const respond = (outcome: CallOutcome) => ({ ...outcome, topic, partition })
-    if (twice.has(keyOf(item))) {
+    if (duplicates.has(keyOf(item))) {
       return respond(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
     }
     if (records.length === recordsPerOperationMax) return respond(tooManyRecords)

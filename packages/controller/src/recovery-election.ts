@@ -1,7 +1,7 @@
 import type { BrokerId } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
-import type { Electable, ElectionRules } from './partition-state-machine.ts'
+import type { ElectablePartition, ElectionRules } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
 
 /**
@@ -15,17 +15,17 @@ interface Candidate extends ReplicaLog {
   readonly id: BrokerId
   /** The replica is in the last known ELR: it had every committed record before it failed. */
   readonly isInDoubt: boolean
-  readonly isLastInSync: boolean
+  readonly isLastIsrMember: boolean
 }
 
-function candidatesOf(
-  { replicas, isr, lastKnownElr = [] }: Electable,
-  { isActive, copyOf }: ElectionRules,
+function reportedCandidates(
+  { replicas, isr, lastKnownElr = [] }: ElectablePartition,
+  { isActive, reportedLog }: ElectionRules,
 ): Candidate[] {
   return replicas.flatMap(id => {
-    const log = isActive(id) ? copyOf(id) : null
+    const log = isActive(id) ? reportedLog(id) : null
     if (log === null) return []
-    return { id, isInDoubt: lastKnownElr.includes(id), isLastInSync: isr.includes(id), ...log }
+    return { id, isInDoubt: lastKnownElr.includes(id), isLastIsrMember: isr.includes(id), ...log }
   })
 }
 
@@ -41,10 +41,10 @@ const appearsComplete = (log: Candidate): boolean =>
  * the election.
  */
 export function recoveryElection(
-  partition: Electable,
+  partition: ElectablePartition,
   rules: ElectionRules,
 ): BrokerId | ElectionBlocker {
-  const all = candidatesOf(partition, rules)
+  const all = reportedCandidates(partition, rules)
   const absent = partition.replicas.filter(id => !all.some(log => log.id === id))
   const unreported = absent.filter(rules.isActive)
   if (unreported.length > 0) return { reason: 'unreported', nodes: unreported }
@@ -53,7 +53,7 @@ export function recoveryElection(
   const [best] = ranked
   if (best && isNothingCommitted(all)) return best.id
 
-  const awaited = awaitedReplicas(partition, all, absent, best)
+  const awaited = replicasToWaitFor(partition, all, absent, best)
   if (awaited !== null) return awaited
 
   const inDoubt = all.filter(log => log.isInDoubt)
@@ -61,22 +61,24 @@ export function recoveryElection(
   if (isDiskLost && all.some(log => !log.isInDoubt && (log.isDamaged || hasRecords(log))))
     return { reason: 'diskLost', nodes: idsOf(inDoubt) }
 
-  const rival = best && ranked.find(log => divergenceOffset(best, log) !== null)
-  if (best && rival) return { reason: 'diverged', nodes: idsOf([best, rival]) }
+  const diverging = best && ranked.find(log => divergenceOffset(best, log) !== null)
+  if (best && diverging) return { reason: 'diverged', nodes: idsOf([best, diverging]) }
 
   const corrupt = all.filter(log => log.isDamaged)
-  return despiteCorruption(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
+  return (
+    electAmongCorruptLogs(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
+  )
 }
 
 const isNothingCommitted = (all: readonly Candidate[]): boolean =>
-  all.some(log => log.isLastInSync && log.isKnownEmpty) &&
+  all.some(log => log.isLastIsrMember && log.isKnownEmpty) &&
   all.every(log => log.highWatermark === 0 && !log.isDamaged)
 
 /**
  * Returns the replicas that are down and may have committed records that are missing from `best`.
  */
-function awaitedReplicas(
-  { lastKnownElr = [] }: Electable,
+function replicasToWaitFor(
+  { lastKnownElr = [] }: ElectablePartition,
   all: readonly Candidate[],
   down: readonly BrokerId[],
   best: Candidate | undefined,
@@ -97,10 +99,10 @@ function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
   const intact = all.filter(log => !log.isDamaged)
   let viable = intact
   // Higher authority goes first, because a log that is overruled must not overrule others.
-  for (const witness of intact.toSorted((a, b) => authorityOf(b) - authorityOf(a))) {
-    if (!viable.includes(witness)) continue
+  for (const reference of intact.toSorted((a, b) => trustRank(b) - trustRank(a))) {
+    if (!viable.includes(reference)) continue
     viable = viable.filter(
-      log => !hasDeletedAllOf(witness, log) && !overrules(witness, log, intact),
+      log => !hasDeletedAllOf(reference, log) && !overrules(reference, log, intact),
     )
   }
   return viable.sort(
@@ -124,10 +126,10 @@ const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
  * an old backup, and proves nothing. The last ISR member ranks highest, because the others may be
  * left over from an earlier recovery.
  */
-function authorityOf(log: Candidate): number {
+function trustRank(log: Candidate): number {
   const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
   if (!log.isInDoubt || mayBeBackup) return 0
-  return log.isLastInSync ? 2 : 1
+  return log.isLastIsrMember ? 2 : 1
 }
 
 /**
@@ -135,7 +137,7 @@ function authorityOf(log: Candidate): number {
  * none, so the other log must be known to be valid up to its end.
  */
 function isVerified(log: ReplicaLog, all: readonly Candidate[], validEnd = 0): boolean {
-  const emptied = all.find(each => each.isLastInSync && each.latestEpoch < 0)
+  const emptied = all.find(each => each.isLastIsrMember && each.latestEpoch < 0)
   return Math.max(log.highWatermark, validEnd) >= (emptied?.logEndOffset ?? 0)
 }
 
@@ -149,10 +151,10 @@ function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boole
   const [newer, older] = a.latestEpoch > b.latestEpoch ? [a, b] : [b, a]
   if (newer.highWatermark > offset) return a === newer
   const sharedEnd = shareAnEpoch(a, b) ? offset : 0
-  const authority = (log: Candidate): number =>
-    isVerified(log, all, sharedEnd) ? authorityOf(log) : 0
-  if (authority(older) > authority(newer)) return a === older
-  if (authority(newer) > 0) return a === newer
+  const verifiedRank = (log: Candidate): number =>
+    isVerified(log, all, sharedEnd) ? trustRank(log) : 0
+  if (verifiedRank(older) > verifiedRank(newer)) return a === older
+  if (verifiedRank(newer) > 0) return a === newer
   // This comes last because an unclean election can invalidate an older high watermark.
   return a === older && older.highWatermark > offset
 }
@@ -161,18 +163,20 @@ function overrules(a: Candidate, b: Candidate, all: readonly Candidate[]): boole
  * Chooses a leader when some logs are corrupt. Returns undefined if every choice loses records that
  * another replica has.
  */
-function despiteCorruption(
+function electAmongCorruptLogs(
   all: readonly Candidate[],
   corrupt: readonly Candidate[],
   best: Candidate | undefined,
 ): Candidate | undefined {
   if (best && corrupt.every(log => contains(best, log))) return best
-  const torn = corrupt.filter(log => log.gaps?.needsUncleanElection === false)
-  const longest = torn.find(log => all.every(other => other === log || contains(log, other)))
+  const withUnsyncedGaps = corrupt.filter(log => log.gaps?.needsUncleanElection === false)
+  const longest = withUnsyncedGaps.find(log =>
+    all.every(other => other === log || contains(log, other)),
+  )
   if (longest) return longest
   // A hole in unsynced data counts as the end of that log, like any other lost tail.
   const isPowerLoss =
-    torn.length === corrupt.length && all.some(log => log.isInDoubt && hasRecords(log))
+    withUnsyncedGaps.length === corrupt.length && all.some(log => log.isInDoubt && hasRecords(log))
   return isPowerLoss || all.some(appearsComplete) ? best : undefined
 }
 
@@ -183,7 +187,7 @@ const contains = (a: ReplicaLog, b: ReplicaLog): boolean =>
   b.logEndOffset <= (a.gaps?.firstOffset ?? a.logEndOffset)
 
 /** The number of offsets that a log covers, including deleted ones, or −1 if that is unknown. */
-const keptCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
+const coveredOffsetCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
   !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
 
 /**
@@ -191,12 +195,16 @@ const keptCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
  * best intact one. Without reports, the last known ELR comes first, and replicas that a
  * reassignment is adding come last.
  */
-export function uncleanElection(partition: Electable, rules: ElectionRules): BrokerId | undefined {
+export function uncleanElection(
+  partition: ElectablePartition,
+  rules: ElectionRules,
+): BrokerId | undefined {
   const { replicas, addingReplicas = [], lastKnownElr = [] } = partition
-  const all = candidatesOf(partition, rules)
+  const all = reportedCandidates(partition, rules)
   let [best] = rankIntactLogs(all)
   for (const log of all) {
-    if (log.isDamaged && (best === undefined || keptCount(log) > keptCount(best))) best = log
+    if (log.isDamaged && (best === undefined || coveredOffsetCount(log) > coveredOffsetCount(best)))
+      best = log
   }
   const established = replicas.filter(id => !addingReplicas.includes(id))
   return best?.id ?? [...lastKnownElr, ...established, ...replicas].find(rules.isActive)
@@ -207,17 +215,17 @@ export function uncleanElection(partition: Electable, rules: ElectionRules): Bro
  * records undetected. A log with an older last epoch may predate an unclean election, so it is
  * ignored.
  */
-export function standingOf(
+export function checkAgainstHighWatermarks(
   id: BrokerId,
   replicas: readonly BrokerId[],
-  copyOf: ElectionRules['copyOf'],
+  reportedLog: ElectionRules['reportedLog'],
 ): 'confirmed' | 'unreported' | 'behind' {
-  const own = copyOf(id)
+  const own = reportedLog(id)
   for (const other of replicas) {
-    const witness = other === id ? null : copyOf(other)
-    if (witness === null || witness.highWatermark === 0) continue
+    const reference = other === id ? null : reportedLog(other)
+    if (reference === null || reference.highWatermark === 0) continue
     if (own === null) return 'unreported'
-    if (own.logEndOffset < witness.highWatermark && own.latestEpoch <= witness.latestEpoch)
+    if (own.logEndOffset < reference.highWatermark && own.latestEpoch <= reference.latestEpoch)
       return 'behind'
   }
   return 'confirmed'

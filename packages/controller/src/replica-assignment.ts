@@ -27,7 +27,7 @@ export const originalReplicas = ({
  * the target is in sync, because any current replica may be the only complete one, even one that an
  * earlier reassignment was adding.
  */
-export function towards(
+export function intermediateAssignment(
   current: ReplicaAssignment,
   target: readonly BrokerId[],
 ): ReplicaAssignment {
@@ -41,7 +41,7 @@ export function towards(
  * Returns the final assignment if a reassignment is in progress and all its target replicas are in
  * sync; otherwise null.
  */
-export function completed(
+export function completedAssignment(
   assignment: ReplicaAssignment,
   isr: readonly BrokerId[],
 ): ReplicaAssignment | null {

@@ -17,7 +17,7 @@ import {
 /** The reported state of a replica's log. Logs are compared by last epoch, then by end offset. */
 export type ReplicaLog = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
 
-interface Reported extends ReplicaLog {
+interface StoredReport extends ReplicaLog {
   readonly brokerEpoch: BrokerEpoch
   /**
    * The partition's leader epoch at the time of the report. Nothing is appended without a leader,
@@ -31,7 +31,7 @@ interface Reported extends ReplicaLog {
  * logs. The reports are not replicated, because brokers resend them to a new controller.
  */
 export class ReplicaReports {
-  readonly #reports = new Map<string, Map<BrokerId, Reported>>()
+  readonly #reports = new Map<string, Map<BrokerId, StoredReport>>()
   readonly #corruptLeaders = new Map<string, { topicId: TopicId; partition: number }>()
 
   report(
@@ -44,22 +44,22 @@ export class ReplicaReports {
       if (leader === brokerId && copy.isDamaged)
         this.#corruptLeaders.set(key, { topicId, partition })
       else if (leader !== noLeader) continue
-      let copies = this.#reports.get(key)
-      if (copies === undefined) this.#reports.set(key, (copies = new Map()))
-      copies.set(brokerId, { ...copy, brokerEpoch })
+      let byBroker = this.#reports.get(key)
+      if (byBroker === undefined) this.#reports.set(key, (byBroker = new Map()))
+      byBroker.set(brokerId, { ...copy, brokerEpoch })
     }
   }
 
   /** Returns null if the broker's current incarnation has not reported in this leader epoch. */
-  copyOf(
+  reportedLog(
     image: Image,
     topicId: TopicId,
     partition: PartitionImage,
     brokerId: BrokerId,
   ): ReplicaLog | null {
-    const copy = this.#reports.get(partitionKey(topicId, partition.partition))?.get(brokerId)
-    if (copy === undefined || copy.leaderEpoch !== partition.leaderEpoch) return null
-    return copy.brokerEpoch === image.brokers.get(brokerId)?.epoch ? copy : null
+    const log = this.#reports.get(partitionKey(topicId, partition.partition))?.get(brokerId)
+    if (log === undefined || log.leaderEpoch !== partition.leaderEpoch) return null
+    return log.brokerEpoch === image.brokers.get(brokerId)?.epoch ? log : null
   }
 
   /** Returns the partitions whose leader has reported a corrupt log. */
@@ -68,7 +68,7 @@ export class ReplicaReports {
   }
 
   /** Discards a partition's reports once it has a new leader. */
-  forget(topicId: TopicId, partition: number): void {
+  discard(topicId: TopicId, partition: number): void {
     this.#reports.delete(partitionKey(topicId, partition))
     this.#corruptLeaders.delete(partitionKey(topicId, partition))
   }

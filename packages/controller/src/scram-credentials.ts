@@ -8,19 +8,19 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { rejected, securityItemsMax, tooManyItems } from './security-limits.ts'
+import { rejectRequest, securityItemsMax, tooManyItems } from './security-limits.ts'
 
 type Alteration = ControllerRequests['alterScramCredentials']
 type Deletion = Alteration['request']['deletions'][number]
 type Upsertion = Alteration['request']['upsertions'][number]
 
-const noName = failure('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty')
+const emptyUsername = failure('UNACCEPTABLE_CREDENTIAL', 'Username must not be empty')
 const unknownMechanism = failure('UNSUPPORTED_SASL_MECHANISM', 'Unknown SCRAM mechanism')
-const twice = failure(
+const duplicateUser = failure(
   'DUPLICATE_RESOURCE',
   'A user credential cannot be altered twice in the same request',
 )
-const missing = failure(
+const credentialNotFound = failure(
   'RESOURCE_NOT_FOUND',
   'Attempt to delete a user credential that does not exist',
 )
@@ -34,23 +34,24 @@ export function alterScramCredentials(
   { deletions, upsertions }: Alteration['request'],
 ): Decision<Alteration['response']> {
   const { image } = cluster
-  if (deletions.length + upsertions.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (deletions.length + upsertions.length > recordsPerOperationMax)
+    return rejectRequest(tooManyRecords)
   const byUser = new Map<string, SecurityRecord | CallOutcome>()
-  const note = (user: string, change: SecurityRecord | CallOutcome): void => {
+  const addChange = (user: string, change: SecurityRecord | CallOutcome): void => {
     const before = byUser.get(user)
     if (before === undefined) byUser.set(user, change)
-    else if ('kind' in before) byUser.set(user, twice)
+    else if ('kind' in before) byUser.set(user, duplicateUser)
   }
-  for (const deletion of deletions) note(deletion.name, removalOf(image, deletion))
-  for (const upsertion of upsertions) note(upsertion.name, credentialRecordOf(upsertion))
+  for (const deletion of deletions) addChange(deletion.name, removalRecord(image, deletion))
+  for (const upsertion of upsertions) addChange(upsertion.name, credentialRecordOf(upsertion))
   const records = [...byUser.values()].filter(change => 'kind' in change)
   const added = records.filter(
     record => record.kind === 'scramCredential' && !image.scramCredentials.has(record.user),
   )
   if (image.scramCredentials.size + added.length > securityItemsMax)
-    return rejected(tooManyItems('users'))
+    return rejectRequest(tooManyItems('users'))
   if (added.length > 0) records.push(...missingDecoyKey(cluster))
-  if (records.length > recordsPerOperationMax) return rejected(tooManyRecords)
+  if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
     user,
@@ -65,14 +66,14 @@ export function alterScramCredentials(
 export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
   image.scramDecoyKey === null ? [{ kind: 'scramDecoyKey', key: random.bytes(32) }] : []
 
-function removalOf(
+function removalRecord(
   image: Image,
   { name: user, mechanism: code }: Deletion,
 ): SecurityRecord | CallOutcome {
   const mechanism = scramMechanismOf(code)
-  if (user === '') return noName
+  if (user === '') return emptyUsername
   if (mechanism === undefined) return unknownMechanism
-  if (image.scramCredentials.get(user)?.has(mechanism) !== true) return missing
+  if (image.scramCredentials.get(user)?.has(mechanism) !== true) return credentialNotFound
   return { kind: 'removeScramCredential', user, mechanism }
 }
 
@@ -81,7 +82,7 @@ export function credentialRecordOf(
 ): Extract<SecurityRecord, { kind: 'scramCredential' }> | CallOutcome {
   const { name: user, mechanism: code, ...credential } = upsertion
   const mechanism = scramMechanismOf(code)
-  if (user === '') return noName
+  if (user === '') return emptyUsername
   if (mechanism === undefined) return unknownMechanism
   const problem = credentialProblem(upsertion)
   if (problem !== null) return failure('UNACCEPTABLE_CREDENTIAL', problem)

@@ -8,14 +8,14 @@ import { type Decision, failure } from './cluster.ts'
  */
 export const securityItemsMax = 100_000
 
-export const tooManyItems = (what: string): CallOutcome =>
+export const tooManyItems = (itemName: string): CallOutcome =>
   failure(
     'POLICY_VIOLATION',
-    `The cluster would have more than ${securityItemsMax} ${what}. Remove some first.`,
+    `The cluster would have more than ${securityItemsMax} ${itemName}. Remove some first.`,
   )
 
 /** Rejects the entire request. */
-export const rejected = (
+export const rejectRequest = (
   outcome: CallOutcome,
 ): Decision<CallOutcome & { readonly results: never[] }> => ({
   records: [],

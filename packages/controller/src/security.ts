@@ -30,7 +30,7 @@ const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
 export const securityOperations = Object.keys(decisions) as readonly SecurityCall[]
 
 /** Has the fields of every security response type. */
-const notInFormat = {
+const unsupportedFormatResponse = {
   ...failure('UNSUPPORTED_VERSION', securityNotInFormat),
   results: [],
   times: null,
@@ -46,7 +46,7 @@ export function decideSecurity<K extends SecurityCall>(
   request: ControllerRequests[K]['request'],
 ): Decision<ControllerRequests[SecurityCall]['response']> {
   if (cluster.image.formatVersion < securityFormatVersion)
-    return { records: [], response: notInFormat }
+    return { records: [], response: unsupportedFormatResponse }
   const decide: Decide<K> = decisions[kind]
   return decide(cluster, request)
 }

@@ -25,7 +25,7 @@ export interface Term {
   /** True for the controller that bootstraps the cluster. */
   readonly isBootstrapping: boolean
   readonly sessions: BrokerSessions
-  readonly copies: ReplicaReports
+  readonly replicaReports: ReplicaReports
   readonly stamper: Stamper
   /**
    * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the

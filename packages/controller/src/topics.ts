@@ -11,7 +11,7 @@ import {
   failure,
   isFailure,
   recordsPerOperationMax,
-  repeated,
+  findDuplicates,
   success,
   tooManyRecords,
 } from './cluster.ts'
@@ -30,10 +30,10 @@ type DeleteTopics = ControllerRequests['deleteTopics']
 
 type Topics<Call extends { response: { topics: unknown } }> = Pick<Call['response'], 'topics'>
 
-const uncounted: CountMutations = () => success
+const noQuota: CountMutations = () => success
 const metadataTopic = '__cluster_metadata'
 
-type Planned =
+type AssignmentPlan =
   | { readonly outcome: CallOutcome; readonly assignments?: undefined }
   | { readonly outcome: CallOutcome; readonly assignments: readonly (readonly BrokerId[])[] }
 
@@ -50,17 +50,17 @@ function checkName(
   if (cluster.image.topicsByName.has(name)) {
     return failure('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   }
-  const [other] = cluster.index.colliding(name)
+  const [other] = cluster.index.collidingTopics(name)
   const collision = other ?? created.get(collisionKey(name))
   if (collision === undefined) return success
   const message = `Topic '${name}' collides with existing topic: ${collision}`
   return failure('INVALID_TOPIC_EXCEPTION', message)
 }
 
-function planManual(cluster: Cluster, topic: NewTopic): Planned {
+function planManual(cluster: Cluster, topic: NewTopic): AssignmentPlan {
   if (topic.replicationFactor !== -1 || topic.partitionCount !== -1) {
-    const what = topic.replicationFactor === -1 ? 'numPartitions' : 'replication factor'
-    const message = `A manual partition assignment was specified, but ${what} was not set to -1.`
+    const fieldName = topic.replicationFactor === -1 ? 'numPartitions' : 'replication factor'
+    const message = `A manual partition assignment was specified, but ${fieldName} was not set to -1.`
     return { outcome: failure('INVALID_REQUEST', message) }
   }
   const sorted = topic.assignments.toSorted((a, b) => a.partition - b.partition)
@@ -79,7 +79,7 @@ function planManual(cluster: Cluster, topic: NewTopic): Planned {
   return { outcome: success, assignments: sorted.map(assignment => assignment.brokerIds) }
 }
 
-function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): Planned {
+function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): AssignmentPlan {
   const { config } = cluster
   const partitionCount =
     topic.partitionCount === -1 ? config.defaultPartitionCount : topic.partitionCount
@@ -98,7 +98,7 @@ function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): 
   return planOnBrokers(cluster, { partitionCount, replicationFactor, existing: [] })
 }
 
-function planOnBrokers({ image, random }: Cluster, request: PlacementRequest): Planned {
+function planOnBrokers({ image, random }: Cluster, request: PlacementRequest): AssignmentPlan {
   const placed = place(image, random, request)
   if (placed.ok) return { outcome: success, assignments: placed.assignments }
   const message = `Unable to replicate the partition ${request.replicationFactor} time(s): ${placed.error}`
@@ -120,7 +120,7 @@ function createTopic(
 ): {
   readonly records: readonly MetadataRecord[]
   readonly outcome: CallOutcome
-  readonly planned?: Planned
+  readonly planned?: AssignmentPlan
 } {
   const name = checkName(cluster, topic.name, created)
   if (isFailure(name)) return { records: [], outcome: name }
@@ -148,11 +148,11 @@ function createTopic(
 export function createTopics(
   cluster: Cluster,
   { topics, validateOnly }: CreateTopics['request'],
-  count = uncounted,
+  chargeQuota = noQuota,
 ): Decision<Topics<CreateTopics>> {
   const records: MetadataRecord[] = []
   const responses: CreateTopics['response']['topics'][number][] = []
-  const twice = repeated(topics.map(topic => topic.name))
+  const duplicates = findDuplicates(topics.map(topic => topic.name))
   const responded = new Set<string>()
   const created = new Map<string, string>()
   for (const topic of topics) {
@@ -162,7 +162,7 @@ export function createTopics(
       partitionCount: -1,
       replicationFactor: -1,
     }
-    if (twice.has(topic.name)) {
+    if (duplicates.has(topic.name)) {
       if (responded.has(topic.name)) continue
       responded.add(topic.name)
       responses.push({ ...failure('INVALID_REQUEST', 'Duplicate topic name.'), ...failed })
@@ -171,7 +171,7 @@ export function createTopics(
     const decided = createTopic(cluster, topic, recordsPerOperationMax - records.length, created)
     const [first] = decided.records
     const partitionCount = decided.planned?.assignments?.length ?? -1
-    const outcome = first === undefined ? decided.outcome : count(partitionCount)
+    const outcome = first === undefined ? decided.outcome : chargeQuota(partitionCount)
     if (first?.kind !== 'topic' || isFailure(outcome)) {
       responses.push({ ...outcome, ...failed })
       continue
@@ -189,9 +189,13 @@ export function createTopics(
   return { records: validateOnly ? [] : records, response: { topics: responses } }
 }
 
-type MorePartitions = CreatePartitions['request']['topics'][number]
+type NewPartitionsRequest = CreatePartitions['request']['topics'][number]
 
-function planMore(cluster: Cluster, topic: TopicImage, request: MorePartitions): Planned {
+function planNewPartitions(
+  cluster: Cluster,
+  topic: TopicImage,
+  request: NewPartitionsRequest,
+): AssignmentPlan {
   const current = topic.partitions.length
   const additional = request.count - current
   if (additional <= 0) {
@@ -224,26 +228,26 @@ function planMore(cluster: Cluster, topic: TopicImage, request: MorePartitions):
 export function createPartitions(
   cluster: Cluster,
   { topics, validateOnly }: CreatePartitions['request'],
-  count = uncounted,
+  chargeQuota = noQuota,
 ): Decision<Topics<CreatePartitions>> {
   const records: MetadataRecord[] = []
   const outcomes = new Map<string, CallOutcome>()
-  const twice = repeated(topics.map(topic => topic.name))
+  const duplicates = findDuplicates(topics.map(topic => topic.name))
   for (const request of topics) {
     const { name } = request
     const topic = cluster.image.topicsByName.get(name)
-    if (twice.has(name)) {
+    if (duplicates.has(name)) {
       outcomes.set(name, failure('INVALID_REQUEST', 'Duplicate topic name.'))
     } else if (topic === undefined) {
       const message = `This server does not host the topic '${name}'.`
       outcomes.set(name, failure('UNKNOWN_TOPIC_OR_PARTITION', message))
     } else {
-      const { outcome, assignments = [] } = planMore(cluster, topic, request)
-      const isTooMuch = records.length + assignments.length > recordsPerOperationMax
-      const planned = isTooMuch ? tooManyRecords : outcome
-      const counted = isFailure(planned) ? planned : count(assignments.length)
-      outcomes.set(name, counted)
-      if (isFailure(counted)) continue
+      const { outcome, assignments = [] } = planNewPartitions(cluster, topic, request)
+      const exceedsRecordLimit = records.length + assignments.length > recordsPerOperationMax
+      const planned = exceedsRecordLimit ? tooManyRecords : outcome
+      const quotaOutcome = isFailure(planned) ? planned : chargeQuota(assignments.length)
+      outcomes.set(name, quotaOutcome)
+      if (isFailure(quotaOutcome)) continue
       for (const [at, replicas] of assignments.entries()) {
         const number = topic.partitions.length + at
         records.push(newPartitionRecord(cluster.image, topic.id, number, replicas))
@@ -275,25 +279,25 @@ function findTopic(
 export function deleteTopics(
   cluster: Cluster,
   { topics }: DeleteTopics['request'],
-  count = uncounted,
+  chargeQuota = noQuota,
 ): Decision<Topics<DeleteTopics>> {
   const records: MetadataRecord[] = []
   const disabled = failure('TOPIC_DELETION_DISABLED', 'Topic deletion is disabled.')
   const found = topics.map(request => ({ request, topic: findTopic(cluster, request) }))
-  const twice = repeated(found.flatMap(({ topic }) => ('id' in topic ? [topic.id] : [])))
+  const duplicates = findDuplicates(found.flatMap(({ topic }) => ('id' in topic ? [topic.id] : [])))
   const responses = found.map(({ request, topic }) => {
     const name = request.name ?? ('id' in topic ? topic.name : null)
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
     const respond = (outcome: CallOutcome) => ({ ...outcome, name, topicId })
     if (!cluster.config.deleteTopicEnable) return respond(disabled)
     if (!('id' in topic)) return respond(topic)
-    if (twice.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))
+    if (duplicates.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))
     if (records.length + removalRecordCount(topic) > recordsPerOperationMax) {
       return respond(tooManyRecords)
     }
-    const counted = count(topic.partitions.length)
-    if (!isFailure(counted)) records.push(...removeTopic(cluster, topic))
-    return respond(counted)
+    const quotaOutcome = chargeQuota(topic.partitions.length)
+    if (!isFailure(quotaOutcome)) records.push(...removeTopic(cluster, topic))
+    return respond(quotaOutcome)
   })
   return { records, response: { topics: responses } }
 }

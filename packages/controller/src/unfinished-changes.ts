@@ -18,8 +18,11 @@ export class UnfinishedChanges {
   add(change: UnfinishedChange): void {
     if (change.kind === 'elect') {
       const known = this.#queue.get(change.kind)
-      const earlier = known?.kind === 'elect' ? known.turns : []
-      this.#queue.set(change.kind, { ...change, turns: [...earlier, ...change.turns] })
+      const earlier = known?.kind === 'elect' ? known.remainingSteps : []
+      this.#queue.set(change.kind, {
+        ...change,
+        remainingSteps: [...earlier, ...change.remainingSteps],
+      })
     } else this.#queue.set(keyOf(change.kind, change.brokerId, change.brokerEpoch), change)
     this.#scheduleStep()
   }

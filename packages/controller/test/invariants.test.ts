@@ -124,17 +124,19 @@ const partitionSet = (set): string[] =>
   [...set].map(({ topicId, partition }) => `${topicId}/${partition}`).toSorted()
 
 const describeIndex = (index: ClusterIndex, image: Image): unknown => ({
-  hosted: [1, 2, 3, 4].map(id =>
-    ['leading', 'following', 'passive'].map(role => partitionSet(index.hosted(id, role))),
+  partitionsWithRole: [1, 2, 3, 4].map(id =>
+    ['leading', 'following', 'passive'].map(role =>
+      partitionSet(index.partitionsWithRole(id, role)),
+    ),
   ),
   leaderless: partitionSet(index.leaderless),
   imbalanced: partitionSet(index.imbalanced),
-  returnable: partitionSet(index.returnable),
+  preferredElectable: partitionSet(index.preferredElectable),
   withElr: partitionSet(index.withElr),
   partitionCount: index.partitionCount,
   deletions: [1, 2, 3, 4].map(id => [...index.deletionsOfBroker(id)].toSorted()),
   topics: index.deletingTopicCount,
-  names: [...image.topicsByName.keys()].map(name => [...index.colliding(name)].toSorted()),
+  names: [...image.topicsByName.keys()].map(name => [...index.collidingTopics(name)].toSorted()),
 })
 
 const topicNames = ['a.b', 'a_b', 'c', 'd'] as const
@@ -295,7 +297,7 @@ test('the index is always that of the image, also when it goes back to an earlie
       images.push(cluster.image)
       const image = random.chance(1, 5) ? random.pick(images) : cluster.image
       const fresh = new ClusterIndex()
-      for (const each of [index, fresh]) each.moveTo(image)
+      for (const each of [index, fresh]) each.updateTo(image)
       expect(describeIndex(index, image)).toEqual(describeIndex(fresh, image))
     }
   }

@@ -37,7 +37,7 @@ test.each(rows)('election: %s', row => {
       isActive: id => up.includes(id),
       unclean: unclean === 'yes',
       preferred: preferred === 'yes',
-      copyOf: () => null,
+      reportedLog: () => null,
     },
   )
   const text = {

@@ -1,12 +1,12 @@
 import type { Clock, LeaderEpoch, LogEvent, Random, EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
-import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
+import { describeGroup, groupError, toListedGroup, listFilter } from './group/describe.ts'
 import type { GroupSummary, GroupTypeName } from './group/summary.ts'
-import { type Holding, holdingsOf } from './holdings.ts'
+import { type Holding, assignmentsOf } from './holdings.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
-import { join, joinRequestError, takePending } from './group/join.ts'
+import { join, joinRequestError, removePendingMember } from './group/join.ts'
 import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
 import {
@@ -116,7 +116,7 @@ export class GroupCoordinator {
   /**
    * Runs one operation in a group's mailbox. `errorResponse` builds the response for an error code.
    */
-  #inGroup<R>(
+  #runInMailbox<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
     operate: Operate<R>,
@@ -154,7 +154,7 @@ export class GroupCoordinator {
    * Runs a classic protocol request, either in a classic group or for a classic member of a
    * consumer group.
    */
-  #asMember<R>(
+  #runClassicRequest<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
     inClassic: Operate<R>,
@@ -164,13 +164,13 @@ export class GroupCoordinator {
       group: ModernGroup,
     ) => Decision<R>,
   ): Promise<R> {
-    return this.#inGroup(groupId, errorResponse, (shard, group, reply) => {
+    return this.#runInMailbox(groupId, errorResponse, (shard, group, reply) => {
       const { modern } = group.stored
       const members = modern?.isEmpty === false ? typeNamed(modern.type).classicMembers : undefined
       if (modern === null || members === undefined) inClassic(shard, group, reply)
       else {
         const decision = inModern(members, shard.decisions, modern)
-        shard.decisions.carryOut(groupId, decision, reply, code => reply(errorResponse(code)))
+        shard.decisions.execute(groupId, decision, reply, code => reply(errorResponse(code)))
       }
     })
   }
@@ -179,11 +179,11 @@ export class GroupCoordinator {
     const { groupId, memberId } = request
     const errorCode = groupIdError(groupId) || joinRequestError(request, this.#options.config)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(joinError(errorCode, memberId))
-    return this.#asMember(
+    return this.#runClassicRequest(
       groupId,
       code => joinError(code, memberId),
       (shard, group, reply) => {
-        const code = makeClassic(shard, group, memberId)
+        const code = convertToClassic(shard, group, memberId)
         if (code !== errorCodes.NONE) reply(joinError(code, memberId))
         else join(shard, group, request, reply)
       },
@@ -194,7 +194,7 @@ export class GroupCoordinator {
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(syncError(errorCode))
-    return this.#asMember(
+    return this.#runClassicRequest(
       request.groupId,
       syncError,
       (shard, group, reply) => sync(shard, group, request, reply),
@@ -209,7 +209,7 @@ export class GroupCoordinator {
     const errorResponse = (code: number) => ({
       errorCode: code === errorCodes.COORDINATOR_LOAD_IN_PROGRESS ? errorCodes.NONE : code,
     })
-    return this.#asMember(
+    return this.#runClassicRequest(
       request.groupId,
       errorResponse,
       (shard, group, reply) => reply({ errorCode: heartbeat(shard, group, request) }),
@@ -221,7 +221,7 @@ export class GroupCoordinator {
     const errorResponse = (errorCode: number): LeaveGroupResponse => ({ errorCode, members: [] })
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(errorResponse(errorCode))
-    return this.#asMember(
+    return this.#runClassicRequest(
       request.groupId,
       errorResponse,
       (shard, group, reply) => leave(shard, group, request, reply),
@@ -288,7 +288,7 @@ export class GroupCoordinator {
         ),
       )
     }
-    return this.#inGroup(request.groupId, errorResponse, operate, {
+    return this.#runInMailbox(request.groupId, errorResponse, operate, {
       requester: transaction?.requester,
     })
   }
@@ -341,7 +341,7 @@ export class GroupCoordinator {
 
   holdingsOf(groupId: string): Holding[] {
     const shard = this.#shards.of(groupId)
-    return shard?.availability === errorCodes.NONE ? holdingsOf(shard, groupId) : []
+    return shard?.availability === errorCodes.NONE ? assignmentsOf(shard, groupId) : []
   }
 
   /** The topics that a group has offsets for, and those that its members subscribe to. */
@@ -364,7 +364,7 @@ export class GroupCoordinator {
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (!group.isVacant && passes(group.summary)) groups.push(listed(group.summary))
+        if (!group.isVacant && passes(group.summary)) groups.push(toListedGroup(group.summary))
       }
     }
     return { errorCode: errorCodes.NONE, groups }
@@ -380,7 +380,7 @@ export class GroupCoordinator {
       if (errorCode !== errorCodes.NONE) return { errorCode }
     }
     const errorResponse = (errorCode: number) => ({ errorCode })
-    return this.#inGroup(groupId, errorResponse, deleteGroup, { waitsForWrites: true })
+    return this.#runInMailbox(groupId, errorResponse, deleteGroup, { waitsForWrites: true })
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
@@ -401,7 +401,7 @@ export class GroupCoordinator {
         )
       shard.write(group.groupId, decision.records, { settled, stalled: settled })
     }
-    return this.#inGroup(request.groupId, errorResponse, operate, { waitsForWrites: true })
+    return this.#runInMailbox(request.groupId, errorResponse, operate, { waitsForWrites: true })
   }
 
   /** Deletes all groups' offsets for the topic, because its name may be reused. */
@@ -456,7 +456,7 @@ export class GroupCoordinator {
  * Returns NONE if JoinGroup can proceed as a classic group. An empty consumer group is converted
  * and keeps its offsets.
  */
-function makeClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
+function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
   const {
     groupId,
     stored: { modern },
@@ -486,7 +486,7 @@ const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, repl
     // The group was used again after its deletion started, so the client must retry.
     reply({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
   } else {
-    for (const memberId of group.pendingMembers.keys()) takePending(shard, group, memberId)
+    for (const memberId of group.pendingMembers.keys()) removePendingMember(shard, group, memberId)
     const records = groupTombstones(group)
     const settled = (errorCode: number) => {
       shard.decisions.onDeleted(groupId)

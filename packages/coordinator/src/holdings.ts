@@ -17,7 +17,7 @@ export interface Holding {
   readonly target: Topics
 }
 
-export function holdingsOf(shard: GroupShard, groupId: string): Holding[] {
+export function assignmentsOf(shard: GroupShard, groupId: string): Holding[] {
   const host = shard.decisions
   const summary = host.summaryOf(groupId)
   if (summary?.type === 'consumer')
@@ -28,20 +28,23 @@ export function holdingsOf(shard: GroupShard, groupId: string): Holding[] {
     }))
   if (summary?.type === 'share')
     return describeShareGroup(host, groupId).members.map(({ memberId, assignment }) =>
-      settled(memberId, assignment.topicPartitions),
+      reconciledAssignment(memberId, assignment.topicPartitions),
     )
   return describeGroup(shard.peek(groupId)).members.map(({ memberId, memberAssignment }) =>
-    settled(memberId, summary?.protocolType === 'consumer' ? decoded(memberAssignment) : []),
+    reconciledAssignment(
+      memberId,
+      summary?.protocolType === 'consumer' ? decodeTopics(memberAssignment) : [],
+    ),
   )
 }
 
-const settled = (memberId: string, assigned: Topics): Holding => ({
+const reconciledAssignment = (memberId: string, assigned: Topics): Holding => ({
   memberId,
   assigned,
   target: assigned,
 })
 
-const decoded = (assignment: Uint8Array): Topics =>
+const decodeTopics = (assignment: Uint8Array): Topics =>
   readAssignment(assignment)?.assignedPartitions.map(({ topic, partitions }) => ({
     topicName: topic,
     partitions,

@@ -2,13 +2,13 @@ import { type Clock, within } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { ModernHost } from './modern/group-type.ts'
-import { describedError, describeShareGroup } from './share/describe.ts'
+import { describeGroupError, describeShareGroup } from './share/describe.ts'
 import {
   heartbeat,
   heartbeatError,
   isStateMissing,
   resumeHeartbeat,
-  shapeProblem,
+  validateRequest,
 } from './share/heartbeat.ts'
 import { initialize } from './share/initialization.ts'
 import {
@@ -34,7 +34,7 @@ import type {
  * How long a heartbeat waits for its partitions' share state to be initialized, including the
  * creation of the state topic.
  */
-const heldMsMax = 1000
+const initializationWaitMsMax = 1000
 
 /**
  * Entry points for share group requests. The promises never reject; errors are returned in the
@@ -51,23 +51,23 @@ export class ShareGroups {
 
   async heartbeat(request: ShareHeartbeatRequest): Promise<ShareHeartbeatResponse> {
     const { groupId } = request
-    const problem = shapeProblem(request)
+    const problem = validateRequest(request)
     if (problem !== null) return heartbeatError(errorCodes.INVALID_REQUEST, problem)
     const response = await this.#coordinator.decide(groupId, heartbeatError, host =>
       heartbeat(host, request),
     )
-    if (!('heldBy' in response)) return response
-    const host = response.heldBy
+    if (!('deferredOn' in response)) return response
+    const host = response.deferredOn
     // An initialization that was already in progress may not include this member's topics.
     const initialized = initialize(host, groupId).then(() =>
       isStateMissing(host, groupId) ? initialize(host, groupId) : undefined,
     )
-    await within(this.#clock, heldMsMax, initialized)
+    await within(this.#clock, initializationWaitMsMax, initialized)
     return host.run(groupId, heartbeatError, () => resumeHeartbeat(host, request))
   }
 
   describe(groupId: string): Promise<DescribedShareGroup> {
-    const errorResponse = (errorCode: number) => describedError(groupId, errorCode)
+    const errorResponse = (errorCode: number) => describeGroupError(groupId, errorCode)
     if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
     return this.#coordinator.decide(groupId, errorResponse, host => ({
       response: describeShareGroup(host, groupId),

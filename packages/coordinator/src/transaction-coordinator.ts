@@ -25,7 +25,7 @@ import type {
   TransactionCounts,
 } from './transaction/requests.ts'
 import { TransactionShard } from './transaction/transaction-shard.ts'
-import { isResting } from './transaction/transaction.ts'
+import { isIdleState } from './transaction/transaction.ts'
 
 /**
  * Coordinates the transactional IDs whose `__transaction_state` partition this broker leads. It
@@ -124,8 +124,11 @@ export class TransactionCoordinator {
     const transaction = shard.stored.get(transactionalId)
     if (transaction === null)
       return describeTransactionError(transactionalId, errorCodes.TRANSACTIONAL_ID_NOT_FOUND)
-    const due = shard.subjectOf(transactionalId)?.completion?.due
-    const topics = due === undefined ? transaction.partitions : withPartitions(noPartitions, due)
+    const pendingPartitions = shard.subjectOf(transactionalId)?.completion?.pendingPartitions
+    const topics =
+      pendingPartitions === undefined
+        ? transaction.partitions
+        : withPartitions(noPartitions, pendingPartitions)
     return {
       errorCode: errorCodes.NONE,
       transactionalId,
@@ -142,7 +145,7 @@ export class TransactionCoordinator {
   describeOpen(): DescribeTransactionResponse[] {
     return [...this.#shards.values()]
       .flatMap(shard => [...shard.subjects()])
-      .filter(({ stored }) => stored !== null && !isResting(stored))
+      .filter(({ stored }) => stored !== null && !isIdleState(stored))
       .map(active => this.describe(active.transactionalId))
   }
 

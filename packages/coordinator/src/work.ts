@@ -12,7 +12,7 @@ export type Work<Result> = Generator<void, Result>
 /** A step takes some tens of nanoseconds, so a slice takes about a millisecond. */
 const stepsPerSlice = 20_000
 
-export class Steps {
+export class StepCounter {
   #total = 0
   #sliceEnd = stepsPerSlice
 
@@ -21,7 +21,7 @@ export class Steps {
   }
 
   /** Counts completed steps. Returns true if the slice is over and the caller must yield. */
-  endSlice(steps: number): boolean {
+  shouldYield(steps: number): boolean {
     this.#total += steps
     if (this.#total < this.#sliceEnd) return false
     this.#sliceEnd = this.#total + stepsPerSlice

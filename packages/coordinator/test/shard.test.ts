@@ -13,7 +13,7 @@ class WordShard extends Shard<string, string> {
   protected newSubject(key: string): string {
     return key
   }
-  protected isResting(): boolean {
+  protected isEvictable(): boolean {
     return true
   }
   protected onLoaded(): void {}
@@ -137,7 +137,7 @@ test('a pipelined write is replayed immediately, and every response for its key 
   expect(trace).toEqual(['one', 'read of b', 'two', 'ONE', 'read of a'])
   await log.clock.run(2)
   expect(trace.at(-1)).toBe('TWO')
-  expect(shard.isAhead('a')).toBe(false)
+  expect(shard.hasUncommittedWrites('a')).toBe(false)
 })
 
 test('writes after the first in an event loop iteration share batches, and none is split', async () => {

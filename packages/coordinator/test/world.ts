@@ -22,7 +22,7 @@ import {
   type OffsetsLog,
   type SyncGroupRequest,
 } from '../src/index.ts'
-import type { TopicFacts, TopicsView } from '../src/modern/topics.ts'
+import type { TopicInfo, TopicsView } from '../src/modern/topics.ts'
 import { beating, commitCode, committing, joining, marking, syncing, text } from './requests.ts'
 
 const messageBytesMax = 1 << 20
@@ -168,12 +168,12 @@ export class SimLog {
 
 /** The topics of a test. A name that is created again gets another id. */
 export class SimTopics {
-  readonly #byName = new Map<string, TopicFacts>()
+  readonly #byName = new Map<string, TopicInfo>()
   #created = 0
   view: TopicsView = this.#viewAt(0)
 
   /** Creates the topic, or grows it. */
-  set(name: string, partitionCount: number): TopicFacts {
+  set(name: string, partitionCount: number): TopicInfo {
     const id = this.#byName.get(name)?.id ?? uuidFromBytes(new Prng(++this.#created, 7).bytes(16))
     const topic = { id, name, partitionCount }
     this.#byName.set(name, topic)
@@ -181,7 +181,7 @@ export class SimTopics {
     return topic
   }
 
-  delete(name: string): TopicFacts {
+  delete(name: string): TopicInfo {
     const topic = must(this.#byName.get(name), 'the topic exists')
     this.#byName.delete(name)
     this.view = this.#viewAt(this.view.version + 1)

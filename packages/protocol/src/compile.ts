@@ -121,9 +121,9 @@ function decodeValue(context: Context, field: Field): string {
   if (typeof wire === 'string') {
     context.lines.push(`const v${id} = r.${scalarMethod(context, field, wire)}()`)
   } else if ('array' in wire) {
-    const least = Math.max(1, minEncodedBytes(context, wire.array))
+    const minimum = Math.max(1, minEncodedBytes(context, wire.array))
     context.lines.push(
-      `const n${id} = r.${lengthMethod(context, nullable)}(${least})`,
+      `const n${id} = r.${lengthMethod(context, nullable)}(${minimum})`,
       `const v${id} = ${nullable ? `n${id} < 0 ? null : []` : '[]'}`,
       `for (let i${id} = 0; i${id} < n${id}; i${id}++) {`,
     )
@@ -131,8 +131,8 @@ function decodeValue(context: Context, field: Field): string {
     context.lines.push(`v${id}.push(${element})`, '}')
   } else if (nullable) {
     // A null struct is -1, but 0 in a tagged field.
-    const least = field.facts.tag === undefined ? 0 : 1
-    context.lines.push(`let v${id} = null`, `if (r.int8() >= ${least}) {`)
+    const minimum = field.facts.tag === undefined ? 0 : 1
+    context.lines.push(`let v${id} = null`, `if (r.int8() >= ${minimum}) {`)
     const value = decodeStruct(context, wire.struct)
     context.lines.push(`v${id} = ${value}`, '}')
   } else {
@@ -243,7 +243,7 @@ function encodeTagged(
   for (const [name, field] of fields) {
     const member = orFallback(context, field, `${value}.${name}`)
     const flag = `p${context.names++}`
-    lines.push(`const ${flag} = ${differsSource(field, member)} ? 1 : 0`)
+    lines.push(`const ${flag} = ${isNonDefaultSource(field, member)} ? 1 : 0`)
     present.push({ field, member, flag })
   }
   lines.push(`${w}.uvarint(${present.length === 0 ? '0' : present.map(p => p.flag).join(' + ')})`)
@@ -258,7 +258,7 @@ function encodeTagged(
 /**
  * Returns the condition under which a tagged field must be written: its value is not its fallback.
  */
-function differsSource(field: Field, value: string): string {
+function isNonDefaultSource(field: Field, value: string): string {
   const { wire, facts } = field
   if (facts.fallback === null) return `${value} !== null`
   const orNull = facts.nullable === undefined ? '' : `${value} === null || `
@@ -268,7 +268,7 @@ function differsSource(field: Field, value: string): string {
   const members = Object.entries(wire.struct).map(([name, member]) => {
     const part = `${value}.${name}`
     const omitted = member.facts.since === undefined ? '' : `${part} !== undefined && `
-    return `(${omitted}${differsSource(member, part)})`
+    return `(${omitted}${isNonDefaultSource(member, part)})`
   })
   return `(${orNull}${members.join(' || ')})`
 }
@@ -311,7 +311,7 @@ ${source.encode}
 }
 
 /** Compiles each version of a message on its first use. */
-function lazily<S extends Struct>(definition: Message<S>): (version: number) => Codec<S> {
+function lazyCompiler<S extends Struct>(definition: Message<S>): (version: number) => Codec<S> {
   const compiled: (Codec<S> | undefined)[] = []
   return version => {
     let codec = compiled[version]
@@ -338,8 +338,8 @@ export function codecsOf<Q extends Struct, R extends Struct>(
   if (codecs === undefined) {
     const { name, versions, flexible, request, response } = definition
     codecs = {
-      request: lazily({ name: `${name}.request`, versions, flexible, fields: request }),
-      response: lazily({ name: `${name}.response`, versions, flexible, fields: response }),
+      request: lazyCompiler({ name: `${name}.request`, versions, flexible, fields: request }),
+      response: lazyCompiler({ name: `${name}.response`, versions, flexible, fields: response }),
     }
     known.set(definition, codecs)
   }
@@ -349,7 +349,7 @@ export function codecsOf<Q extends Struct, R extends Struct>(
 export function codecOf<S extends Struct>(definition: Message<S>, version: number): Codec<S> {
   let codecs = known.get(definition) as ((version: number) => Codec<S>) | undefined
   if (codecs === undefined) {
-    codecs = lazily(definition)
+    codecs = lazyCompiler(definition)
     known.set(definition, codecs)
   }
   return codecs(version)

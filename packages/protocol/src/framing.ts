@@ -98,9 +98,9 @@ export class FrameReader {
         used++
       }
     }
-    const whole = this.#chunks.splice(0, used)
+    const consumed = this.#chunks.splice(0, used)
     const frame = Buffer.concat(parts, count)
-    for (const chunk of whole) release(chunk)
+    for (const chunk of consumed) release(chunk)
     return markOwned(frame)
   }
 

@@ -28,7 +28,7 @@ export type Scalar =
 
 export type Wire = Scalar | { readonly array: Field } | { readonly struct: Struct }
 
-export interface Facts {
+export interface FieldOptions {
   /** The versions that have the field. The default is all versions. */
   readonly since?: VersionSpec
   /** The versions in which the field may be null. */
@@ -47,7 +47,7 @@ export interface Facts {
  */
 export interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
   readonly wire: Wire
-  readonly facts: Facts
+  readonly facts: FieldOptions
   readonly __in?: In
   readonly __out?: Out
   readonly __omittable?: Omittable

@@ -222,13 +222,13 @@ export class Writer {
    * Returns the output as a single array of exactly its size, so that no larger buffer is retained.
    */
   finishOne(): Uint8Array {
-    const whole = new Uint8Array(this.sizeBytes)
+    const result = new Uint8Array(this.sizeBytes)
     let at = 0
     for (const chunk of this.finish()) {
-      whole.set(chunk, at)
+      result.set(chunk, at)
       at += chunk.length
     }
-    return whole
+    return result
   }
 
   #text(value: string, sizeBytes: number): void {

@@ -1,6 +1,6 @@
 /** Java's clients decompress each block on its own, into a buffer of the frame's block size. */
 import { expect, test } from 'vitest'
-import { lz4BlocksFault } from '../src/records/lz4-header.ts'
+import { lz4BlocksError } from '../src/records/lz4-header.ts'
 import { decompressLz4Frame } from '../src/records/lz4.ts'
 
 const headers = { independent: '04224d18604082', linked: '04224d184040c0' }
@@ -31,6 +31,6 @@ test('a block may not decompress to more than the block size of its frame', () =
 
 test('no data may follow an empty uncompressed block, where Java ends the frame', () => {
   const [data, empty] = [uncompressed('61'), uncompressed('')]
-  expect(lz4BlocksFault(frameOf([data, empty]))).toBeNull()
-  expect(lz4BlocksFault(frameOf([empty, data]))).toContain('empty block')
+  expect(lz4BlocksError(frameOf([data, empty]))).toBeNull()
+  expect(lz4BlocksError(frameOf([empty, data]))).toContain('empty block')
 })

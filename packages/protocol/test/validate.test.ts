@@ -13,7 +13,7 @@ import {
   verifyBatchCrc,
 } from '../src/index.ts'
 import { updateCrc } from '../src/records/batch.ts'
-import { lz4BlocksFault, lz4HeaderFault } from '../src/records/lz4-header.ts'
+import { lz4BlocksError, lz4HeaderError } from '../src/records/lz4-header.ts'
 import { frameCorpus } from './frame-corpus.ts'
 
 const nowMs = 1_700_000_000_000
@@ -220,7 +220,7 @@ describe('records', () => {
     { name: 'without the size of the content', header: '04224d18604082' },
     { name: 'with it', header: '04224d186c4005000000000000002c' },
   ])('an lz4 header $name has the checksum of its format', ({ header }) => {
-    expect(lz4HeaderFault(Buffer.from(header, 'hex'))).toBeNull()
+    expect(lz4HeaderError(Buffer.from(header, 'hex'))).toBeNull()
   })
 
   test('every codec rejects truncated frames and wrong checksums', () => {
@@ -236,8 +236,8 @@ describe('records', () => {
       frame.writeUInt32LE(0x80000000 + blockBytes, 7)
       return frame
     }
-    expect(lz4BlocksFault(frameOf(65_536))).toBeNull()
-    expect(lz4BlocksFault(frameOf(65_537))).toContain('larger')
+    expect(lz4BlocksError(frameOf(65_536))).toBeNull()
+    expect(lz4BlocksError(frameOf(65_537))).toContain('larger')
   })
 
   test('zstd data may be in several frames, and something else must not follow', () => {

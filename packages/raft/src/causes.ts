@@ -18,10 +18,10 @@ import { decodeLeaderChange } from './voters.ts'
 export type Resignation = QuorumFacts['controller.resigned']
 
 /** Observes the steps of one node, and records how it lost its last leader. */
-export class LeaderWatch {
+export class LeaderObserver {
   /** Null until the node has won an election. */
   election: WonElection | null = null
-  #leader: { readonly id: NodeId; heardMs: number } | null = null
+  #leader: { readonly id: NodeId; lastContactMs: number } | null = null
   /** Null while the node is in contact with its leader. */
   #loss: { readonly reason: WonElection['reason']; readonly atMs: number } | null = null
 
@@ -29,23 +29,23 @@ export class LeaderWatch {
    * `before` is the node's role before the step. Returns why the node has stopped leading, if it
    * has in this step.
    */
-  stepped(q: Quorum, input: Input, before: Role): Resignation | null {
+  observeStep(q: Quorum, input: Input, before: Role): Resignation | null {
     const { role, nowMs } = q
     if (role.kind === 'leader') {
-      if (before.kind !== 'leader') this.#won(q, before)
+      if (before.kind !== 'leader') this.#recordElectionWon(q, before)
       return null
     }
     if (before.kind === 'leader') {
-      const resignation = resignationOf(q, before)
-      const isAlone = resignation.reason === 'noMajority'
-      this.#leader = { id: q.nodeId, heardMs: nowMs }
-      this.#loss = { reason: isAlone ? 'noMajority' : 'challenged', atMs: nowMs }
-      return before.announced ? resignation : null
+      const resignation = resignationFacts(q, before)
+      const hasLostMajority = resignation.reason === 'noMajority'
+      this.#leader = { id: q.nodeId, lastContactMs: nowMs }
+      this.#loss = { reason: hasLostMajority ? 'noMajority' : 'challenged', atMs: nowMs }
+      return before.isEpochCommitted ? resignation : null
     }
     const sender = input.kind === 'message' ? input.from : null
     if (role.kind === 'follower' && role.leaderId === sender) {
-      if (this.#leader?.id === sender) this.#leader.heardMs = nowMs
-      else this.#leader = { id: sender, heardMs: nowMs }
+      if (this.#leader?.id === sender) this.#leader.lastContactMs = nowMs
+      else this.#leader = { id: sender, lastContactMs: nowMs }
       this.#loss = null
     } else this.#recordLoss(q, input, before)
     return null
@@ -56,28 +56,29 @@ export class LeaderWatch {
     if (leader === null) return
     if (input.kind === 'peerGone' && input.nodeId === leader.id) {
       this.#loss ??= { reason: 'linkBroken', atMs: q.nowMs }
-    } else if (input.kind === 'peerSilent' && input.nodeId === leader.id) {
-      this.#loss ??= { reason: 'silent', atMs: leader.heardMs }
+    } else if (input.kind === 'peerUnresponsive' && input.nodeId === leader.id) {
+      this.#loss ??= { reason: 'silent', atMs: leader.lastContactMs }
     }
     if (this.#loss !== null || before.kind !== 'follower' || q.role === before) return
     if (input.kind === 'message' && input.from === leader.id) {
       this.#loss = { reason: 'resigned', atMs: q.nowMs }
-    } else if (q.nowMs - leader.heardMs >= q.config.fetchTimeoutMs / 2) {
+    } else if (q.nowMs - leader.lastContactMs >= q.config.fetchTimeoutMs / 2) {
       // A leader responds to a fetch within a quarter of the timeout, so it is unresponsive and
       // another voter timed out first.
-      this.#loss = { reason: 'silent', atMs: leader.heardMs }
+      this.#loss = { reason: 'silent', atMs: leader.lastContactMs }
     } else this.#loss = { reason: 'challenged', atMs: q.nowMs }
   }
 
-  #won(q: Quorum, before: Role): void {
+  #recordElectionWon(q: Quorum, before: Role): void {
     const votes = before.kind === 'candidate' ? [...before.granted] : [q.nodeId]
-    const former = this.#leader?.id ?? null
+    const previous = this.#leader?.id ?? null
     const reason = this.#loss?.reason ?? 'started'
-    const isGone = reason === 'challenged' && former !== null && q.unreachable.has(former)
+    const isUnreachable =
+      reason === 'challenged' && previous !== null && q.unreachable.has(previous)
     this.election = {
-      former,
+      former: previous,
       // Another voter may have seen the link break first.
-      reason: isGone ? 'linkBroken' : reason,
+      reason: isUnreachable ? 'linkBroken' : reason,
       votes: votes.sort((a, b) => a - b),
       lostAtMs: this.#loss?.atMs ?? null,
       wonAtMs: q.nowMs,
@@ -85,17 +86,17 @@ export class LeaderWatch {
   }
 }
 
-function resignationOf(q: Quorum, led: Leader): Resignation {
-  const isSilent = (id: NodeId): boolean =>
-    q.nowMs - (led.replicas.get(id)?.lastFetchMs ?? -Infinity) >= q.config.fetchTimeoutMs
-  const reason = q.leaving
+function resignationFacts(q: Quorum, leaderRole: Leader): Resignation {
+  const isUnresponsive = (id: NodeId): boolean =>
+    q.nowMs - (leaderRole.replicas.get(id)?.lastFetchMs ?? -Infinity) >= q.config.fetchTimeoutMs
+  const reason = q.isLeaving
     ? 'stopping'
     : q.role.kind !== 'resigned'
       ? 'deposed'
       : q.isVoter
         ? 'noMajority'
         : 'removed'
-  return { epoch: led.epoch, reason, silent: q.peers.filter(isSilent) }
+  return { epoch: leaderRole.epoch, reason, silent: q.peers.filter(isUnresponsive) }
 }
 
 /**
@@ -131,7 +132,7 @@ function votersChangeAt(q: Quorum, offset: Offset): QuorumChange[] {
   const removed = former.filter(id => !voters.includes(id))
   if (added.length + removed.length === 0) return []
   const isLost = idsOf(after.lost).some(id => removed.includes(id))
-  const isBack = idsOf(before.lost).some(id => added.includes(id))
-  const reason = isLost ? 'diskLost' : isBack ? 'diskReplaced' : 'asked'
+  const isReplaced = idsOf(before.lost).some(id => added.includes(id))
+  const reason = isLost ? 'diskLost' : isReplaced ? 'diskReplaced' : 'asked'
   return [{ kind: 'voters', voters, added, removed, reason }]
 }

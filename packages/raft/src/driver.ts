@@ -11,7 +11,7 @@ import type {
   VoterChange,
   VoterChangeError,
 } from '@trimaran/common'
-import { changesAtEnd, LeaderWatch } from './causes.ts'
+import { changesAtEnd, LeaderObserver } from './causes.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
 import type { HistoryName } from './history-name.ts'
 import { isBootstrapping } from './history.ts'
@@ -117,7 +117,7 @@ type Committed = Extract<Notice, { kind: 'committed' }>
 export class RaftDriver {
   readonly #raft: Raft
   readonly #options: RaftDriverOptions
-  readonly #watch = new LeaderWatch()
+  readonly #observer = new LeaderObserver()
   readonly #notices: Notice[] = []
   #notifying = false
   #hasCaughtUp = false
@@ -142,44 +142,44 @@ export class RaftDriver {
   #lastRole = ''
   #lastVoters: readonly Voter[] | null = null
   #lastCheckpoint: QuorumCheckpoint | null = null
-  #lastProblem: string
+  #lastProblemKey: string
   #lastDirectoryId: Uuid
 
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#raft = new Raft(options)
-    this.#bytesLeft = this.#bytesPerTurn
-    this.#lastProblem = this.#problem
+    this.#bytesLeft = this.#bytesPerIteration
+    this.#lastProblemKey = this.#problemKey
     this.#lastDirectoryId = this.#raft.state.directoryId
   }
 
-  get #bytesPerTurn(): number {
-    return (this.#options.limits ?? defaultLimits).committedBytesPerTurn
+  get #bytesPerIteration(): number {
+    return (this.#options.limits ?? defaultLimits).committedBytesPerIteration
   }
 
   start(): void {
-    this.#feed({ kind: 'start' })
+    this.#step({ kind: 'start' })
   }
 
   receive(from: NodeId, message: Message): void {
-    this.#feed({ kind: 'message', from, message })
+    this.#step({ kind: 'message', from, message })
   }
 
   peerGone(nodeId: NodeId): void {
-    this.#feed({ kind: 'peerGone', nodeId })
+    this.#step({ kind: 'peerGone', nodeId })
   }
 
   peerUnresponsive(nodeId: NodeId): void {
-    this.#feed({ kind: 'peerSilent', nodeId })
+    this.#step({ kind: 'peerUnresponsive', nodeId })
   }
 
   peerReachable(nodeId: NodeId): void {
-    this.#feed({ kind: 'peerReachable', nodeId })
+    this.#step({ kind: 'peerReachable', nodeId })
   }
 
   /** The peer rejected the connection because it has a different cluster id. */
   peerOfOtherCluster(nodeId: NodeId): void {
-    this.#feed({ kind: 'peerOfOtherCluster', nodeId })
+    this.#step({ kind: 'peerOfOtherCluster', nodeId })
   }
 
   /**
@@ -187,12 +187,12 @@ export class RaftDriver {
    * it finishes.
    */
   lookingUp(nodeId: NodeId): void {
-    this.#feed({ kind: 'lookingUp', nodeId })
+    this.#step({ kind: 'lookingUp', nodeId })
   }
 
   /** Part of a large message was received from the peer or delivered to it. */
   messageMoved(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
-    this.#feed({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
+    this.#step({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
   }
 
   /** Returns null if this node is not the leader, or if no entry of its epoch is committed yet. */
@@ -200,8 +200,8 @@ export class RaftDriver {
     if (this.#stopped) return null
     const { epoch, log } = this.#raft.state
     const baseOffset = log.endOffset
-    if (!this.#raft.leads) return null
-    this.#feed({ kind: 'propose', payloads })
+    if (!this.#raft.isActiveLeader) return null
+    this.#step({ kind: 'propose', payloads })
     return { epoch, baseOffset, endOffset: baseOffset + payloads.length }
   }
 
@@ -211,11 +211,11 @@ export class RaftDriver {
    */
   changeVoters(change: VoterChange): Proposal | VoterChangeError {
     if (this.#stopped) return 'notLeading'
-    const rejection = this.#raft.rejectionOf(change, this.#options.clock.monotonicMs())
+    const rejection = this.#raft.validateVoterChange(change, this.#options.clock.monotonicMs())
     if (rejection !== null) return rejection
     const { epoch, log } = this.#raft.state
     const baseOffset = log.endOffset
-    this.#feed({ kind: 'changeVoters', change })
+    this.#step({ kind: 'changeVoters', change })
     // The step validates the change again at a slightly later time, and may have rejected it.
     if (log.endOffset === baseOffset) return 'lagging'
     return { epoch, baseOffset, endOffset: baseOffset + 1 }
@@ -226,7 +226,7 @@ export class RaftDriver {
    * the current snapshot is newer.
    */
   saveSnapshot(state: Uint8Array, endOffset: Offset): void {
-    this.#feed({ kind: 'saveSnapshot', state, endOffset })
+    this.#step({ kind: 'saveSnapshot', state, endOffset })
   }
 
   /**
@@ -237,7 +237,7 @@ export class RaftDriver {
     const { clock, config } = this.#options
     const mustTransferLeadership =
       this.#raft.state.role.kind === 'leader' && this.#raft.state.peers.length > 0
-    this.#feed({ kind: 'resign' })
+    this.#step({ kind: 'resign' })
     if (!mustTransferLeadership || this.#stopped) return Promise.resolve()
     return new Promise(resolve => {
       const cancel = clock.wakeAt(clock.monotonicMs() + config.electionTimeoutMs, resolve)
@@ -253,7 +253,7 @@ export class RaftDriver {
     this.#stopped = true
     this.#disarm()
     this.#cancelDeferredNotify?.()
-    this.#settleResigning()
+    this.#resolveResignations()
   }
 
   get status(): RaftStatus {
@@ -263,10 +263,10 @@ export class RaftDriver {
       isBootstrapping: isBootstrapping(q),
       directoryId: q.directoryId,
       isVoter: q.isVoter,
-      hasHeardLeader: q.hasHeardLeader,
+      hasHeardLeader: q.hasContactedLeader,
       hasCaughtUp: this.#hasCaughtUp,
       withdrawalReason: q.withdrawal,
-      strangers: q.strangers,
+      strangers: q.foreignPeers,
       epoch: q.epoch,
       leaderId: q.leaderId,
       role: q.role.kind,
@@ -302,7 +302,7 @@ export class RaftDriver {
 
   /** The changes made by the control entries after the last proposal in the log. */
   changesAtEnd(): readonly QuorumChange[] {
-    return changesAtEnd(this.#raft.state, this.#watch.election)
+    return changesAtEnd(this.#raft.state, this.#observer.election)
   }
 
   /** Tests and tools may read the core, but must not change its state. */
@@ -316,7 +316,7 @@ export class RaftDriver {
     return voters.length === 0 ? line : `${line}\n${describeMajority(voters)}`
   }
 
-  #feed(input: Input): void {
+  #step(input: Input): void {
     if (this.#stopped) return
     const { clock, network, store } = this.#options
     const { role, log } = this.#raft.state
@@ -344,7 +344,7 @@ export class RaftDriver {
       const { send } = this.#writes.shift() as { send: Envelope[] }
       for (const { to, message } of send) this.#options.network.send(to, message)
     }
-    this.#feed({ kind: 'persisted', writeId })
+    this.#step({ kind: 'persisted', writeId })
   }
 
   #notify(): void {
@@ -384,7 +384,7 @@ export class RaftDriver {
     const { clock } = this.#options
     this.#cancelDeferredNotify = clock.wakeAt(clock.monotonicMs(), () => {
       this.#cancelDeferredNotify = null
-      this.#bytesLeft = this.#bytesPerTurn
+      this.#bytesLeft = this.#bytesPerIteration
       this.#notify()
     })
   }
@@ -406,12 +406,12 @@ export class RaftDriver {
         break
       case 'leaderChanged':
         listener.leaderChanged(notice.epoch, notice.leaderId)
-        if (notice.leaderId !== null) this.#settleResigning()
+        if (notice.leaderId !== null) this.#resolveResignations()
         break
     }
   }
 
-  #settleResigning(): void {
+  #resolveResignations(): void {
     for (const settle of this.#resigning.splice(0)) settle()
   }
 
@@ -425,7 +425,7 @@ export class RaftDriver {
         ? () => {}
         : this.#options.clock.wakeAt(deadlineMs, () => {
             this.#armedMs = Infinity
-            this.#feed({ kind: 'deadline' })
+            this.#step({ kind: 'deadline' })
           })
   }
 
@@ -435,7 +435,7 @@ export class RaftDriver {
     { write }: Effects,
   ): void {
     const { listener } = this.#options
-    const resignation = this.#watch.stepped(this.#raft.state, input, before.role)
+    const resignation = this.#observer.observeStep(this.#raft.state, input, before.role)
     if (resignation !== null) listener.resigning?.(resignation)
     const { truncateTo: to = Infinity, snapshot } = write?.content ?? {}
     if (to < before.endOffset && snapshot === undefined && input.kind === 'message')
@@ -462,9 +462,9 @@ export class RaftDriver {
     this.#options.logEvent?.('info', 'quorum role changed', fields)
   }
 
-  get #problem(): string {
-    const { withdrawal, strangers, directoryId } = this.#raft.state
-    return `${withdrawal?.cause} ${strangers.size} ${directoryId}`
+  get #problemKey(): string {
+    const { withdrawal, foreignPeers, directoryId } = this.#raft.state
+    return `${withdrawal?.cause} ${foreignPeers.size} ${directoryId}`
   }
 
   #reportHistory(): void {
@@ -482,9 +482,9 @@ export class RaftDriver {
       const reason = 'it has lost entries or a vote, or predates a quorum recovery'
       this.#options.logEvent?.('warn', 'metadata log counts as a new disk', { directoryId, reason })
     }
-    const problem = this.#problem
-    if (problem === this.#lastProblem) return
-    this.#lastProblem = problem
+    const problem = this.#problemKey
+    if (problem === this.#lastProblemKey) return
+    this.#lastProblemKey = problem
     listener.problemChanged?.()
   }
 

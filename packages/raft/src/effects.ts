@@ -15,7 +15,7 @@ export type Input =
    * The peer has been unresponsive for much longer than usual, although its connection is still
    * open.
    */
-  | { readonly kind: 'peerSilent'; readonly nodeId: NodeId }
+  | { readonly kind: 'peerUnresponsive'; readonly nodeId: NodeId }
   | { readonly kind: 'peerReachable'; readonly nodeId: NodeId }
   /** The peer rejected the connection because it has a different cluster id. */
   | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }

@@ -1,7 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import { compareLogs } from './history-name.ts'
 import { mustDelayBootstrap } from './history.ts'
-import { preVoteDeferralMs, lostRoundBackoffMs, rejectedRoundMs, staggerMs } from './limits.ts'
+import { preVoteDeferralMs, lostElectionBackoffMs, rejectedRoundMs, staggerMs } from './limits.ts'
 import type { Message, MessageBody } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import {
@@ -93,7 +93,7 @@ export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoc
 }
 
 export function onPeerGone(q: Quorum, nodeId: NodeId): void {
-  q.linked.delete(nodeId)
+  q.connected.delete(nodeId)
   onPeerLost(q, nodeId)
 }
 
@@ -119,7 +119,7 @@ export function onPeerLost(q: Quorum, nodeId: NodeId): void {
 
 export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   q.unreachable.delete(nodeId)
-  q.linked.add(nodeId)
+  q.connected.add(nodeId)
   resendTo(q, nodeId)
 }
 
@@ -137,7 +137,7 @@ export function resendTo(q: Quorum, nodeId: NodeId): void {
         q.send(nodeId, { kind: 'beginQuorumEpoch', epoch: q.epoch })
       break
     case 'follower':
-      if (role.leaderId === nodeId) role.fetchesAtMs = q.nowMs
+      if (role.leaderId === nodeId) role.nextFetchAtMs = q.nowMs
       break
     case 'unattached':
       if (role.leaderQueryAtMs !== Infinity) role.leaderQueryAtMs = q.nowMs
@@ -151,7 +151,7 @@ export function resendTo(q: Quorum, nodeId: NodeId): void {
  * Starts a pre-vote when the timer of the current role expires: after a lost election, a fetch
  * timeout, or an unattached voter's wait.
  */
-export function onElectionTime(q: Quorum): void {
+export function onElectionTimer(q: Quorum): void {
   const { role } = q
   switch (role.kind) {
     case 'unattached':
@@ -161,7 +161,7 @@ export function onElectionTime(q: Quorum): void {
     case 'prospective':
     case 'candidate':
       if (q.nowMs < role.roundEndsAtMs) break
-      q.losses++
+      q.lostElectionCount++
       becomeProspective(q)
       break
     case 'follower':
@@ -185,8 +185,8 @@ function hasMatchingDirectory(
   from: NodeId,
   { candidateDirectoryId }: VoteRequest,
 ): boolean {
-  const named = q.voters.current.some(voter => voter.nodeId === from)
-  return !named || q.voters.has(from, candidateDirectoryId)
+  const isInVoterSet = q.voters.current.some(voter => voter.nodeId === from)
+  return !isInVoterSet || q.voters.has(from, candidateDirectoryId)
 }
 
 function mayVote(q: Quorum, from: NodeId): boolean {
@@ -224,7 +224,7 @@ function deferOwnElection(q: Quorum): void {
  */
 function startElectionSoon(q: Quorum): void {
   if (!q.mayStartElection || hasLiveLeader(q, null)) return
-  const atMs = q.nowMs + q.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
+  const atMs = q.nowMs + q.random.between(lostElectionBackoffMs.min, lostElectionBackoffMs.max)
   const { role } = q
   if (role.kind === 'unattached' && role.electionAtMs !== Infinity) {
     role.electionAtMs = Math.min(role.electionAtMs, atMs)
@@ -237,11 +237,11 @@ function canStillWin(
   q: Quorum,
   role: { readonly granted: ReadonlySet<NodeId>; readonly rejected: ReadonlySet<NodeId> },
 ): boolean {
-  const open = q.voters.current.filter(
+  const possibleVoters = q.voters.current.filter(
     ({ nodeId }) =>
       nodeId === q.nodeId ||
       role.granted.has(nodeId) ||
       (!role.rejected.has(nodeId) && !q.unreachable.has(nodeId)),
   )
-  return open.length >= q.majority
+  return possibleVoters.length >= q.majority
 }

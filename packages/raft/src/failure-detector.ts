@@ -28,14 +28,14 @@ const outageMs = 9_000
  */
 const checkIntervalMs = 125
 /** A peer's timeout is this multiple of its typical longest gap between messages. */
-const margin = 2
+const timeoutFactor = 2
 const halfLifeMs = 120_000
 const gapsMax = 8
 
 export interface Suspicion {
   /** When the last message from the peer arrived, in monotonic time. */
   readonly sinceMs: number
-  /** The timeout that the peer exceeded. */
+  /** The timeout that the peer exceeded, named after the `broker.fenced` event field. */
   readonly patienceMs: number
 }
 
@@ -46,7 +46,7 @@ class RecentGaps {
   add(lengthMs: number, nowMs: number): void {
     if (lengthMs < probeAfterMs || lengthMs >= outageMs) return
     this.#gaps = [...this.#gaps, { lengthMs, endMs: nowMs }]
-      .sort((a, b) => decayed(b, nowMs) - decayed(a, nowMs))
+      .sort((a, b) => decayedLengthMs(b, nowMs) - decayedLengthMs(a, nowMs))
       .slice(0, gapsMax)
   }
 
@@ -54,23 +54,23 @@ class RecentGaps {
    * Ignores a single long gap as an outlier, so that it does not slow the next failover. A second
    * one counts.
    */
-  usualMs(nowMs: number): number {
+  typicalMs(nowMs: number): number {
     const at = (this.#gaps[0]?.lengthMs ?? 0) >= suspicionTimeoutMinMs ? 1 : 0
     const gap = this.#gaps[at]
-    return gap === undefined ? 0 : decayed(gap, nowMs)
+    return gap === undefined ? 0 : decayedLengthMs(gap, nowMs)
   }
 }
 
-const decayed = (gap: { lengthMs: number; endMs: number }, nowMs: number): number =>
+const decayedLengthMs = (gap: { lengthMs: number; endMs: number }, nowMs: number): number =>
   gap.lengthMs * 2 ** ((gap.endMs - nowMs) / halfLifeMs)
 
 interface Peer {
-  heardMs: number
+  lastContactMs: number
   /** When the current gap started, in running time. */
-  quietFromMs: number
+  gapStartMs: number
   /** `disconnected` means that the connection broke, so there is nothing left to detect. */
-  state: 'heard' | 'probed' | 'suspected' | 'gone'
-  readonly past: RecentGaps
+  state: 'alive' | 'probed' | 'suspected' | 'disconnected'
+  readonly recentGaps: RecentGaps
 }
 
 export interface DetectorEffects {
@@ -107,16 +107,16 @@ export class FailureDetector {
     const peer = this.#peers.get(nodeId)
     if (peer === undefined) return false
     const runningMs = this.#runningMs(nowMs)
-    if (peer.state !== 'gone') peer.past.add(runningMs - peer.quietFromMs, nowMs)
-    peer.heardMs = nowMs
-    peer.quietFromMs = runningMs
-    peer.state = 'heard'
+    if (peer.state !== 'disconnected') peer.recentGaps.add(runningMs - peer.gapStartMs, nowMs)
+    peer.lastContactMs = nowMs
+    peer.gapStartMs = runningMs
+    peer.state = 'alive'
     return this.#suspects.delete(nodeId)
   }
 
   gone(nodeId: NodeId): void {
     const peer = this.#peers.get(nodeId)
-    if (peer !== undefined) peer.state = 'gone'
+    if (peer !== undefined) peer.state = 'disconnected'
   }
 
   /** `watched` are the peers from which this node expects messages. */
@@ -128,7 +128,7 @@ export class FailureDetector {
     this.#watch(watched, nowMs, runningMs)
     const probe: NodeId[] = []
     for (const [nodeId, peer] of this.#peers) {
-      if (peer.state !== 'heard' || runningMs - peer.quietFromMs < probeAfterMs) continue
+      if (peer.state !== 'alive' || runningMs - peer.gapStartMs < probeAfterMs) continue
       peer.state = 'probed'
       probe.push(nodeId)
     }
@@ -152,13 +152,18 @@ export class FailureDetector {
     }
     for (const nodeId of watched) {
       if (this.#peers.has(nodeId)) continue
-      const past = new RecentGaps()
-      this.#peers.set(nodeId, { heardMs: nowMs, quietFromMs: runningMs, state: 'heard', past })
+      const recentGaps = new RecentGaps()
+      this.#peers.set(nodeId, {
+        lastContactMs: nowMs,
+        gapStartMs: runningMs,
+        state: 'alive',
+        recentGaps: recentGaps,
+      })
     }
   }
 
   #isMajorityUnresponsive(): boolean {
-    const missed = [...this.#peers.values()].filter(({ state }) => state !== 'heard')
+    const missed = [...this.#peers.values()].filter(({ state }) => state !== 'alive')
     return missed.length > (this.#peers.size + 1) / 2
   }
 
@@ -166,11 +171,11 @@ export class FailureDetector {
     const suspected: NodeId[] = []
     for (const [nodeId, peer] of this.#peers) {
       if (peer.state !== 'probed') continue
-      const usualMs = Math.max(peer.past.usualMs(nowMs), this.#pauses.usualMs(nowMs))
-      const patienceMs = Math.round(Math.max(suspicionTimeoutMinMs, margin * usualMs))
-      if (runningMs - peer.quietFromMs < patienceMs) continue
+      const typicalMs = Math.max(peer.recentGaps.typicalMs(nowMs), this.#pauses.typicalMs(nowMs))
+      const patienceMs = Math.round(Math.max(suspicionTimeoutMinMs, timeoutFactor * typicalMs))
+      if (runningMs - peer.gapStartMs < patienceMs) continue
       peer.state = 'suspected'
-      this.#suspects.set(nodeId, { sinceMs: peer.heardMs, patienceMs })
+      this.#suspects.set(nodeId, { sinceMs: peer.lastContactMs, patienceMs })
       suspected.push(nodeId)
     }
     return suspected
@@ -178,10 +183,10 @@ export class FailureDetector {
 
   #nextCheckInMs(runningMs: number): number {
     let inMs = this.#peers.size === 0 ? Infinity : probeAfterMs
-    for (const { state, quietFromMs } of this.#peers.values()) {
+    for (const { state, gapStartMs } of this.#peers.values()) {
       if (state === 'probed') inMs = Math.min(inMs, checkIntervalMs)
-      else if (state === 'heard')
-        inMs = Math.min(inMs, Math.ceil(quietFromMs + probeAfterMs - runningMs))
+      else if (state === 'alive')
+        inMs = Math.min(inMs, Math.ceil(gapStartMs + probeAfterMs - runningMs))
     }
     // Rounding can leave a peer due but unprobed, and a zero delay would then loop forever.
     return Math.max(1, inMs)

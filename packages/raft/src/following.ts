@@ -1,6 +1,6 @@
 import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
 import { withdrawToKeepCommitted } from './history.ts'
-import { leaderQueryBackoffMs, lostRoundBackoffMs } from './limits.ts'
+import { leaderQueryBackoffMs, lostElectionBackoffMs } from './limits.ts'
 import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import { parkedFetchMs } from './replication.ts'
@@ -39,7 +39,7 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
       truncateDiverging(q, role, response.hint)
       break
     case 'snapshot':
-      beginDownload(q, role, response.hint)
+      startSnapshotDownload(q, role, response.hint)
       break
   }
 }
@@ -48,11 +48,11 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
  * Handles any response from the leader: resets the fetch timeout and schedules the next request.
  */
 export function recordLeaderContact(q: Quorum, role: Follower): void {
-  q.losses = 0
-  q.hasHeardLeader = true
+  q.lostElectionCount = 0
+  q.hasContactedLeader = true
   role.hasFetched = true
   role.timesOutAtMs = q.nowMs + role.timeoutMs
-  role.fetchesAtMs = q.nowMs
+  role.nextFetchAtMs = q.nowMs
 }
 
 /**
@@ -63,7 +63,10 @@ export function onPartReceived(q: Quorum, from: NodeId): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId) return
   role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
-  role.fetchesAtMs = Math.max(role.fetchesAtMs, q.nowMs + role.timeoutMs - parkedFetchMs(q.config))
+  role.nextFetchAtMs = Math.max(
+    role.nextFetchAtMs,
+    q.nowMs + role.timeoutMs - parkedFetchMs(q.config),
+  )
 }
 
 /** Runs at the end of each step, and sends the fetch or leader query that is due. */
@@ -73,9 +76,9 @@ export function fetchIfDue(q: Quorum): void {
     if (q.nowMs >= role.leaderQueryAtMs) queryForLeader(q)
     return
   }
-  if (role.kind !== 'follower' || q.nowMs < role.fetchesAtMs) return
+  if (role.kind !== 'follower' || q.nowMs < role.nextFetchAtMs) return
   role.fetchId = q.nextFetchId()
-  role.fetchesAtMs = q.nowMs + fetchRetryMs(q)
+  role.nextFetchAtMs = q.nowMs + fetchRetryMs(q)
   if (role.download === null) {
     q.sendWhenDurable(role.leaderId, fetchRequest(q, role.fetchId, q.highWatermark))
     return
@@ -98,7 +101,7 @@ const fetchRetryMs = (q: Quorum): number =>
 
 function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void {
   const { baseOffset, entries } = response
-  if (baseOffset !== q.log.endOffset || !epochsFit(q, entries)) {
+  if (baseOffset !== q.log.endOffset || !areEpochsValid(q, entries)) {
     retryLater(q, role)
     return
   }
@@ -111,7 +114,7 @@ function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void
     q.highWatermark >= response.highWatermark && q.log.epochBefore(q.highWatermark) === q.epoch
 }
 
-function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
+function areEpochsValid(q: Quorum, entries: FetchResponse['entries']): boolean {
   let epoch = q.log.lastEpoch
   for (const entry of entries) {
     if (entry.epoch < epoch || entry.epoch > q.epoch) return false
@@ -128,7 +131,7 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
  * (KIP-595).
  */
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
-  const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
+  const target = hint === null ? q.log.endOffset : q.log.truncationOffset(hint)
   const isInSnapshot = hint !== null && q.log.endOffsetForEpoch(hint.epoch) === null
   if (isInSnapshot) withdrawToKeepCommitted(q, role.leaderId)
   else if (target >= q.log.endOffset) retryLater(q, role)
@@ -136,7 +139,7 @@ function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): 
   else q.truncate(target)
 }
 
-function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
+function startSnapshotDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
   if (id === null) retryLater(q, role)
   // The snapshot ends within this log's committed range but with an epoch that is not in this log,
   // so the two conflict.
@@ -148,7 +151,8 @@ function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
 
 /** Backs off after an invalid response, to avoid a tight retry loop. */
 function retryLater(q: Quorum, role: Follower): void {
-  role.fetchesAtMs = q.nowMs + q.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
+  role.nextFetchAtMs =
+    q.nowMs + q.random.between(lostElectionBackoffMs.min, lostElectionBackoffMs.max)
 }
 
 /** An observer without a leader queries the known nodes round-robin, with exponential backoff. */
@@ -162,11 +166,11 @@ function queryForLeader(q: Quorum): void {
     ...bootstrapVoters.map(voter => voter.nodeId),
   ])
   known.delete(q.nodeId)
-  if (known.size === 0) for (const nodeId of q.linked) known.add(nodeId)
+  if (known.size === 0) for (const nodeId of q.connected) known.add(nodeId)
   const to = [...known][role.leaderQueryCount % Math.max(1, known.size)]
-  const once = q.random.between(leaderQueryBackoffMs.min, leaderQueryBackoffMs.max)
+  const baseMs = q.random.between(leaderQueryBackoffMs.min, leaderQueryBackoffMs.max)
   const rounds = Math.floor(role.leaderQueryCount / Math.max(1, known.size))
-  role.leaderQueryAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs)
+  role.leaderQueryAtMs = q.nowMs + backoffMs(baseMs, rounds, q.config.electionBackoffMaxMs)
   role.leaderQueryCount++
   // A high watermark of −1 makes a leader respond immediately.
   if (to !== undefined) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1))

@@ -1,7 +1,7 @@
 import type { Offset, QuorumEpoch } from '@trimaran/common'
 
 /**
- * Identifies a history: one bootstrap of a quorum and everything committed since. The name has one
+ * Identifies a history: one bootstrap of a quorum and everything committed since. The ID has one
  * part for the bootstrap, such as `20260301T091500250Z_x7Rk2mQa`, and one more after a dot for each
  * recovery from quorum loss. A recovery part ends with the last epoch and end offset of the
  * surviving log: `…_x7Rk2mQa.20260412T120000000Z_Lp0wE3sD+7+1520`. Parts start with a timestamp, so
@@ -10,7 +10,7 @@ import type { Offset, QuorumEpoch } from '@trimaran/common'
 export type HistoryName = string
 
 /**
- * Represents a history bootstrapped with metadata format 1, which had no names. It sorts before all
+ * Represents a history bootstrapped with metadata format 1, which had no IDs. It sorts before all
  * others.
  */
 export const unnamedHistory: HistoryName = '0_unnamed'
@@ -42,7 +42,11 @@ export const compareLogs = (a: LogEnd, b: LogEnd): number =>
  * True if a log of history `previous` that ends at `end` has entries that were dropped by a
  * recovery leading to `name`.
  */
-export function isLeftBehindBy(name: HistoryName, previous: HistoryName, end: LogEnd): boolean {
+export function hasEntriesDroppedByRecovery(
+  name: HistoryName,
+  previous: HistoryName,
+  end: LogEnd,
+): boolean {
   return name
     .slice(previous.length + 1)
     .split('.')

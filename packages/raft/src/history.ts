@@ -3,7 +3,7 @@ import {
   compareLogs,
   continues,
   type HistoryName,
-  isLeftBehindBy,
+  hasEntriesDroppedByRecovery,
   prevails,
   shareBootstrap,
   unnamedHistory,
@@ -14,7 +14,7 @@ import { becomeResigned, becomeUnattached } from './transitions.ts'
 
 /**
  * Epochs and offsets are meaningful only within one history: two independently bootstrapped quorums
- * both have an epoch 1. The first leader therefore writes a history name into its first entry, each
+ * both have an epoch 1. The first leader therefore writes a history ID into its first entry, each
  * node adopts the name permanently when that entry is committed, and every message carries it. Two
  * nodes communicate only if they have the same name, or neither has one yet.
  */
@@ -43,13 +43,13 @@ export function checkStore(q: Quorum): void {
  * Returns whether the message belongs to this node's history. A node without a history joins the
  * sender's.
  */
-export function admits(q: Quorum, from: NodeId, message: Message): boolean {
+export function acceptMessage(q: Quorum, from: NodeId, message: Message): boolean {
   const { history: theirs = null } = message
-  // Nodes with metadata format 1 send no history name, and are trusted for compatibility.
+  // Nodes with metadata format 1 send no history ID, and are trusted for compatibility.
   if (theirs === null) return q.withdrawal === null
   if (theirs !== '') onPeerHistory(q, from, theirs, message)
   if (q.withdrawal === null && theirs === (q.history ?? '')) {
-    q.strangers.delete(from)
+    q.foreignPeers.delete(from)
     return true
   }
   // Reply only to requests. Otherwise two nodes of different histories would reply to each other
@@ -61,17 +61,17 @@ export function admits(q: Quorum, from: NodeId, message: Message): boolean {
   return false
 }
 
-function onPeerHistory(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): void {
-  const own = q.history
-  if (q.withdrawal !== null || theirs === own) return
-  if (own === null) join(q, theirs)
-  else if (continues(theirs, own)) followRecovery(q, from, own, theirs)
-  else if (!continues(own, theirs)) {
-    q.strangers.set(from, theirs)
+function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, message: Message): void {
+  const ownHistory = q.history
+  if (q.withdrawal !== null || peerHistory === ownHistory) return
+  if (ownHistory === null) join(q, peerHistory)
+  else if (continues(peerHistory, ownHistory)) followRecovery(q, from, ownHistory, peerHistory)
+  else if (!continues(ownHistory, peerHistory)) {
+    q.foreignPeers.set(from, peerHistory)
     const hasLeader =
       message.kind === 'beginQuorumEpoch' || ('leaderId' in message && message.leaderId !== null)
-    if (hasLeader && mustYield(q, from, own, theirs, message)) {
-      withdraw(q, { cause: 'otherHistory', peer: from, history: theirs })
+    if (hasLeader && mustYield(q, from, ownHistory, peerHistory, message)) {
+      withdraw(q, { cause: 'otherHistory', peer: from, history: peerHistory })
     }
   }
 }
@@ -84,12 +84,13 @@ function onPeerHistory(q: Quorum, from: NodeId, theirs: HistoryName, message: Me
 function mustYield(
   q: Quorum,
   from: NodeId,
-  own: HistoryName,
-  theirs: HistoryName,
+  ownHistory: HistoryName,
+  peerHistory: HistoryName,
   { knowsReceiver }: Message,
 ): boolean {
-  const isConclusive = !shareBootstrap(own, theirs) && knowsReceiver !== q.knows(from)
-  return isConclusive ? knowsReceiver : prevails(theirs, own)
+  const isConclusive =
+    !shareBootstrap(ownHistory, peerHistory) && knowsReceiver !== q.hasKnownVoter(from)
+  return isConclusive ? knowsReceiver : prevails(peerHistory, ownHistory)
 }
 
 /**
@@ -107,12 +108,17 @@ function join(q: Quorum, history: HistoryName): void {
 }
 
 /** Follows a quorum recovery that an operator performed on a surviving node. */
-function followRecovery(q: Quorum, from: NodeId, own: HistoryName, theirs: HistoryName): void {
-  if (isLeftBehindBy(theirs, own, q.log)) {
-    withdraw(q, { cause: 'aheadOfRecovery', peer: from, history: theirs })
+function followRecovery(
+  q: Quorum,
+  from: NodeId,
+  ownHistory: HistoryName,
+  peerHistory: HistoryName,
+): void {
+  if (hasEntriesDroppedByRecovery(peerHistory, ownHistory, q.log)) {
+    withdraw(q, { cause: 'aheadOfRecovery', peer: from, history: peerHistory })
     return
   }
-  q.setHistory(theirs)
+  q.setHistory(peerHistory)
   // Until the node has the new snapshot, its log lists the old voters, which must not elect a
   // leader among themselves.
   if (q.log.endOffset > 0) q.renewDirectoryId()
@@ -126,10 +132,10 @@ function forgetLeader(q: Quorum): void {
 }
 
 /** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
-function withdraw(q: Quorum, why: Withdrawal): void {
-  q.leaving = true
+function withdraw(q: Quorum, withdrawal: Withdrawal): void {
+  q.isLeaving = true
   if (q.role.kind === 'leader') becomeResigned(q)
-  q.withdrawal = why
+  q.withdrawal = withdrawal
   q.become({
     kind: 'unattached',
     electionAtMs: Infinity,

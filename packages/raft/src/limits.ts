@@ -24,7 +24,7 @@ export const defaultLimits = {
    * Committed payload delivered to the listener per event loop iteration, or one entry if that is
    * larger. This is about 600 metadata records, which take about 10 ms to apply.
    */
-  committedBytesPerTurn: 64 * 1024,
+  committedBytesPerIteration: 64 * 1024,
   /**
    * How long voters with empty logs wait for all configured voters before a majority bootstraps the
    * quorum.
@@ -79,7 +79,7 @@ export const staggerMs = { min: 0, max: 30 } as const
  * Backoff after a lost election. The range doubles with each further loss, up to
  * `electionBackoffMaxMs`.
  */
-export const lostRoundBackoffMs = { min: 20, max: 80 } as const
+export const lostElectionBackoffMs = { min: 20, max: 80 } as const
 
 /**
  * How long an election continues after a rejection. It can still be won, but waiting a full

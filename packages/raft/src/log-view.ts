@@ -52,7 +52,7 @@ export class LogView {
   }
 
   /**
-   * The history name written by the first leader, committed or not. Null if no leader has written
+   * The history ID written by the first leader, committed or not. Null if no leader has written
    * an entry.
    */
   get proposedHistory(): HistoryName | null {
@@ -139,7 +139,7 @@ export class LogView {
    * `fetchOffset` with an entry of `lastFetchedEpoch`. Returns null if it is a prefix of this log,
    * or too old to compare.
    */
-  divergenceOf(fetchOffset: Offset, lastFetchedEpoch: QuorumEpoch): SnapshotId | null {
+  findDivergence(fetchOffset: Offset, lastFetchedEpoch: QuorumEpoch): SnapshotId | null {
     if (fetchOffset < this.#startOffset) return null
     const end = this.endOffsetForEpoch(lastFetchedEpoch)
     if (end === null) return null
@@ -149,7 +149,7 @@ export class LogView {
   /**
    * On a follower, returns the truncation offset for the diverging epoch that the leader reported.
    */
-  sharedEnd(divergence: SnapshotId): Offset {
+  truncationOffset(divergence: SnapshotId): Offset {
     const own = this.endOffsetForEpoch(divergence.epoch)
     // The epoch is older than all known epochs, so only the snapshot is certain to match.
     if (own === null) return this.#startOffset

@@ -16,9 +16,9 @@ import { encodeVoters } from './voters.ts'
  *   committed, adds the new one.
  */
 
-export function rejectionOf(q: Quorum, change: VoterChange): VoterChangeError | null {
+export function validateVoterChange(q: Quorum, change: VoterChange): VoterChangeError | null {
   const { role } = q
-  if (role.kind !== 'leader' || !role.announced) return 'notLeading'
+  if (role.kind !== 'leader' || !role.isEpochCommitted) return 'notLeading'
   if (!mayChange(q, role)) return 'changePending'
   return change.kind === 'add'
     ? checkAddVoter(q, role, change.voter)
@@ -41,7 +41,7 @@ export function votersAfter(q: Quorum, change: VoterChange): VoterSet {
  */
 export function changeVotersIfDue(q: Quorum, role: Leader): boolean {
   if (!mayChange(q, role)) return false
-  const set = withDirectories(q, role) ?? withoutLost(q, role) ?? withReturned(q, role)
+  const set = fillInDirectoryIds(q, role) ?? removeLostVoter(q, role) ?? restoreLostVoter(q, role)
   if (set === null) return false
   appendVoters(q, role, set)
   return true
@@ -50,12 +50,12 @@ export function changeVotersIfDue(q: Quorum, role: Leader): boolean {
 /** The new set takes effect immediately, so check right away that a majority of it is fetching. */
 export function appendVoters(q: Quorum, role: Leader, set: VoterSet): void {
   q.append({ epoch: q.epoch, kind: 'voters', payload: encodeVoters(set) })
-  role.checksQuorumAtMs = q.nowMs
+  role.checkQuorumAtMs = q.nowMs
 }
 
 /** Raft §4.1: one change at a time, and none before an entry of the leader's epoch is committed. */
 function mayChange(q: Quorum, role: Leader): boolean {
-  return role.announced && q.voters.lastChangeOffset < q.highWatermark
+  return role.isEpochCommitted && q.voters.lastChangeOffset < q.highWatermark
 }
 
 function checkAddVoter(q: Quorum, role: Leader, voter: Voter): VoterChangeError | null {
@@ -89,7 +89,7 @@ function checkRemoveVoter(
 }
 
 /** Fills in unknown directory ids from the voters' fetch requests. */
-function withDirectories(q: Quorum, role: Leader): VoterSet | null {
+function fillInDirectoryIds(q: Quorum, role: Leader): VoterSet | null {
   const { voters: before, lost } = q.voters.currentSet
   const voters = before.map(voter => {
     if (voter.directoryId !== null) return voter
@@ -106,9 +106,9 @@ function withDirectories(q: Quorum, role: Leader): VoterSet | null {
  * Moves a voter to `lost` once it has caught up with a different directory id than the one in the
  * log.
  */
-function withoutLost(q: Quorum, role: Leader): VoterSet | null {
+function removeLostVoter(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
-  const gone = voters.find(({ nodeId }) => {
+  const lostVoter = voters.find(({ nodeId }) => {
     const replica = role.replicas.get(nodeId)
     return (
       replica?.directoryId != null &&
@@ -116,15 +116,15 @@ function withoutLost(q: Quorum, role: Leader): VoterSet | null {
       isCaughtUp(q, replica)
     )
   })
-  if (gone === undefined) return null
-  return { voters: voters.filter(voter => voter !== gone), lost: [...lost, gone] }
+  if (lostVoter === undefined) return null
+  return { voters: voters.filter(voter => voter !== lostVoter), lost: [...lost, lostVoter] }
 }
 
 /**
  * Adds back a lost voter that has caught up. Lost voters are listed in the log, so a new leader can
  * finish a replacement that the previous one started.
  */
-function withReturned(q: Quorum, role: Leader): VoterSet | null {
+function restoreLostVoter(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
   for (const { nodeId, host, port } of lost) {
     if (voters.some(voter => voter.nodeId === nodeId)) continue

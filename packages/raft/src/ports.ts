@@ -119,7 +119,7 @@ export interface RaftConfig {
   readonly directoryId: Uuid
   /** Generated on every process start. */
   readonly incarnationId: Uuid
-  /** The history name to use if this node bootstraps the quorum. */
+  /** The history ID to use if this node bootstraps the quorum. */
   readonly newHistory: HistoryName
   /**
    * Delay before bootstrapping, which gives an existing quorum that this node belonged to time to

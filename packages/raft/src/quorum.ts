@@ -2,7 +2,7 @@ import { assert, backoffMs, randomUuid } from '@trimaran/common'
 import type { HostPort, NodeId, Offset, QuorumEpoch, Random, Uuid, Voter } from '@trimaran/common'
 import { type Effects, Outbox } from './effects.ts'
 import { type HistoryName, unnamedHistory } from './history-name.ts'
-import { type Limits, lostRoundBackoffMs } from './limits.ts'
+import { type Limits, lostElectionBackoffMs } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
 import type { Entry, Message, MessageBody } from './messages.ts'
@@ -14,7 +14,13 @@ import type {
   Snapshot,
 } from './ports.ts'
 import type { Role } from './roles.ts'
-import { decodeVoters, encodeVoters, incarnationIn, noVoters, VoterHistory } from './voters.ts'
+import {
+  decodeVoters,
+  encodeVoters,
+  snapshotIncarnationId,
+  noVoters,
+  VoterHistory,
+} from './voters.ts'
 
 /** Why a node has withdrawn from the quorum. */
 export interface Withdrawal {
@@ -51,9 +57,9 @@ export class Quorum {
    * Peers whose connection is known to be up. A node that knows no other nodes queries these for
    * the leader.
    */
-  readonly linked = new Set<NodeId>()
+  readonly connected = new Set<NodeId>()
   /** Peers that belong to a different quorum history, with that history's ID. */
-  readonly strangers = new Map<NodeId, HistoryName>()
+  readonly foreignPeers = new Map<NodeId, HistoryName>()
   /**
    * The quorum history ID (see history-name.ts). Null until the node knows that the quorum's
    * bootstrap is committed.
@@ -62,7 +68,7 @@ export class Quorum {
   /** The node's identity as a voter. */
   directoryId: Uuid
   withdrawal: Withdrawal | null = null
-  hasHeardLeader = false
+  hasContactedLeader = false
   /** At some point since startup, the node had all committed entries. */
   hasCaughtUp = false
   /** After this time, a majority of the voters may bootstrap the quorum without the rest. */
@@ -101,9 +107,9 @@ export class Quorum {
    */
   durableEndOffset: Offset
   /** Elections lost since this node last had contact with a leader. */
-  losses = 0
+  lostElectionCount = 0
   /** A graceful shutdown is in progress, so this node starts no more elections. */
-  leaving = false
+  isLeaving = false
   /**
    * The latest epoch on disk. No message may carry a later one, because a crash would roll it back.
    */
@@ -119,7 +125,7 @@ export class Quorum {
   }[] = []
   #nextFetchId = 1
   /** The epoch and leader last reported to the listener. */
-  #announced: { readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
+  #lastReported: { readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
 
   constructor(options: {
     readonly config: RaftConfig
@@ -140,7 +146,7 @@ export class Quorum {
     this.log = new LogView(
       durable.snapshot?.id ?? null,
       durable.entries,
-      incarnationIn(durable.snapshot),
+      snapshotIncarnationId(durable.snapshot),
     )
     this.voters = new VoterHistory(
       durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters),
@@ -149,7 +155,7 @@ export class Quorum {
     this.highWatermark = snapshotEnd
     this.durableEndOffset = this.log.endOffset
     this.#durableEpoch = this.epoch
-    this.#announced = { epoch: this.epoch, leaderId: null }
+    this.#lastReported = { epoch: this.epoch, leaderId: null }
     this.directoryId = durable.vote.directoryId ?? config.directoryId
     // A format 1 store does not record what is committed, so its entries are assumed to be, which
     // preserves them.
@@ -164,11 +170,11 @@ export class Quorum {
   }
 
   get isVoter(): boolean {
-    return this.#isNamedIn(this.voters.current)
+    return this.#isListedIn(this.voters.current)
   }
 
   /** True if the node has replaced its configured directory id after losing data. */
-  get isRenewed(): boolean {
+  get hasRenewedDirectoryId(): boolean {
     return this.directoryId !== this.config.directoryId
   }
 
@@ -176,9 +182,9 @@ export class Quorum {
    * A voter entry without a directory id matches only the node's original id, not one renewed after
    * data loss.
    */
-  #isNamedIn(voters: readonly Voter[]): boolean {
+  #isListedIn(voters: readonly Voter[]): boolean {
     const named = voters.find(({ nodeId }) => nodeId === this.nodeId)?.directoryId
-    return named === this.directoryId || (named === null && !this.isRenewed)
+    return named === this.directoryId || (named === null && !this.hasRenewedDirectoryId)
   }
 
   /** The store's durable position. Null until the store has a history. */
@@ -201,7 +207,7 @@ export class Quorum {
   get mayStartElection(): boolean {
     if (this.isVoter) return true
     const isPending = this.voters.lastChangeOffset >= this.highWatermark
-    return isPending && this.#isNamedIn(this.voters.previousSet.voters)
+    return isPending && this.#isListedIn(this.voters.previousSet.voters)
   }
 
   get peers(): readonly NodeId[] {
@@ -253,14 +259,14 @@ export class Quorum {
   }
 
   #withHistory(to: NodeId, message: MessageBody): Message {
-    return { ...message, history: this.history ?? '', knowsReceiver: this.knows(to) }
+    return { ...message, history: this.history ?? '', knowsReceiver: this.hasKnownVoter(to) }
   }
 
   /** True if the node is a current or lost voter of this history with a known directory id. */
-  knows(nodeId: NodeId): boolean {
+  hasKnownVoter(nodeId: NodeId): boolean {
     const { voters, lost } = this.voters.currentSet
-    const isIt = (voter: Voter): boolean => voter.nodeId === nodeId && voter.directoryId !== null
-    return voters.some(isIt) || lost.some(isIt)
+    const matches = (voter: Voter): boolean => voter.nodeId === nodeId && voter.directoryId !== null
+    return voters.some(matches) || lost.some(matches)
   }
 
   setHistory(history: HistoryName): void {
@@ -301,7 +307,7 @@ export class Quorum {
     assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
     assert(!this.led, 'a node never leads an epoch twice')
     this.led = true
-    this.hasHeardLeader = true
+    this.hasContactedLeader = true
     this.leaderOfEpoch = this.nodeId
     this.#persistVote()
   }
@@ -314,11 +320,12 @@ export class Quorum {
     const before = this.role
     this.role = role
     if (before.kind !== 'leader' || role.kind === 'leader') return
-    for (const [nodeId, parked] of before.parked) this.send(nodeId, this.notLeader(parked.fetchId))
-    if (before.announced) this.out.notice({ kind: 'resigned', epoch: before.epoch })
+    for (const [nodeId, parked] of before.parked)
+      this.send(nodeId, this.notLeaderResponse(parked.fetchId))
+    if (before.isEpochCommitted) this.out.notice({ kind: 'resigned', epoch: before.epoch })
   }
 
-  notLeader(fetchId: number): MessageBody {
+  notLeaderResponse(fetchId: number): MessageBody {
     return {
       kind: 'fetchResponse',
       fetchId,
@@ -369,7 +376,7 @@ export class Quorum {
     // Only a leader with metadata format 1 sends a snapshot to a node without a history.
     if (this.history === null) this.setHistory(unnamedHistory)
     this.snapshot = snapshot
-    this.log.restartAfter(id, incarnationIn(snapshot))
+    this.log.restartAfter(id, snapshotIncarnationId(snapshot))
     this.voters.restart(voters)
     this.out.truncate(id.endOffset)
     this.out.saveSnapshot(snapshot)
@@ -398,8 +405,8 @@ export class Quorum {
 
   /** Returns a random backoff after a lost election, which grows with each loss. */
   backoffMs(): number {
-    const once = this.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
-    return backoffMs(once, this.losses, this.config.electionBackoffMaxMs)
+    const baseMs = this.random.between(lostElectionBackoffMs.min, lostElectionBackoffMs.max)
+    return backoffMs(baseMs, this.lostElectionCount, this.config.electionBackoffMaxMs)
   }
 
   /**
@@ -429,8 +436,8 @@ export class Quorum {
 
   takeEffects(): Effects {
     const { epoch, leaderId } = this
-    if (this.#announced.epoch !== epoch || this.#announced.leaderId !== leaderId) {
-      this.#announced = { epoch, leaderId }
+    if (this.#lastReported.epoch !== epoch || this.#lastReported.leaderId !== leaderId) {
+      this.#lastReported = { epoch, leaderId }
       this.out.notice({ kind: 'leaderChanged', epoch, leaderId })
     }
     const effects = this.out.take(this.#nextWriteId)
@@ -453,7 +460,7 @@ export class Quorum {
       votedFor,
       led,
       ...(history !== null && { history }),
-      ...(this.isRenewed && { directoryId }),
+      ...(this.hasRenewedDirectoryId && { directoryId }),
     })
   }
 

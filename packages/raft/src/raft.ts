@@ -3,7 +3,7 @@ import type { NodeId, Random, VoterChange, VoterChangeError } from '@trimaran/co
 import type { Effects, Input } from './effects.ts'
 import {
   countVotes,
-  onElectionTime,
+  onElectionTimer,
   onEndQuorumEpoch,
   onPeerGone,
   onPeerLost,
@@ -14,7 +14,7 @@ import {
 } from './election.ts'
 import { fetchIfDue, onFetchResponse, onPartReceived } from './following.ts'
 import {
-  admits,
+  acceptMessage,
   checkStore,
   isBootstrapping,
   withdrawToKeepCommitted,
@@ -22,7 +22,7 @@ import {
   onPeerOfOtherCluster,
 } from './history.ts'
 import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
-import { rejectionOf } from './membership.ts'
+import { validateVoterChange } from './membership.ts'
 import type { Message } from './messages.ts'
 import type { DurableState, RaftConfig } from './ports.ts'
 import { Quorum } from './quorum.ts'
@@ -30,7 +30,7 @@ import {
   advanceHighWatermark,
   changeVoters,
   onFetchRequest,
-  onLeaderTime,
+  onLeaderTimer,
   onPartDelivered,
   propose,
 } from './replication.ts'
@@ -64,15 +64,15 @@ export class Raft {
   /**
    * True if this node accepts proposals: it is the leader, and an entry of its epoch is committed.
    */
-  get leads(): boolean {
+  get isActiveLeader(): boolean {
     const { role } = this.#q
-    return role.kind === 'leader' && role.announced
+    return role.kind === 'leader' && role.isEpochCommitted
   }
 
   /** Returns why this voter change cannot start now, or null if it can. */
-  rejectionOf(change: VoterChange, nowMs: number): VoterChangeError | null {
+  validateVoterChange(change: VoterChange, nowMs: number): VoterChangeError | null {
     this.#q.nowMs = nowMs
-    return rejectionOf(this.#q, change)
+    return validateVoterChange(this.#q, change)
   }
 
   /** Callers may read the state, but only `step` may change it. */
@@ -83,11 +83,11 @@ export class Raft {
   step(input: Input, nowMs: number): Effects {
     const q = this.#q
     q.nowMs = nowMs
-    this.#take(input)
+    this.#dispatch(input)
     // Timers are checked after the input, so that a message that waited while the process was
     // paused still counts.
-    onElectionTime(q)
-    onLeaderTime(q)
+    onElectionTimer(q)
+    onLeaderTimer(q)
     fetchIfDue(q)
     return q.takeEffects()
   }
@@ -99,12 +99,12 @@ export class Raft {
       case 'unattached':
         return Math.min(role.electionAtMs, role.leaderQueryAtMs)
       case 'follower':
-        return Math.min(role.timesOutAtMs, role.fetchesAtMs)
+        return Math.min(role.timesOutAtMs, role.nextFetchAtMs)
       case 'prospective':
       case 'candidate':
         return role.roundEndsAtMs
       case 'leader': {
-        const soonest = Math.min(role.checksQuorumAtMs, role.remindsVotersAtMs)
+        const soonest = Math.min(role.checkQuorumAtMs, role.beginEpochResendAtMs)
         // The first parked fetch has the earliest deadline.
         for (const parked of role.parked.values()) return Math.min(soonest, parked.deadlineMs)
         return soonest
@@ -124,7 +124,7 @@ export class Raft {
     )
   }
 
-  #take(input: Input): void {
+  #dispatch(input: Input): void {
     const q = this.#q
     switch (input.kind) {
       case 'start':
@@ -147,7 +147,7 @@ export class Raft {
       case 'peerGone':
         onPeerGone(q, input.nodeId)
         break
-      case 'peerSilent':
+      case 'peerUnresponsive':
         onPeerLost(q, input.nodeId)
         break
       case 'peerReachable':
@@ -169,7 +169,7 @@ export class Raft {
         saveSnapshot(q, input.state, input.endOffset)
         break
       case 'resign':
-        q.leaving = true
+        q.isLeaving = true
         if (q.role.kind === 'leader') becomeResigned(q)
         else if (q.role.kind !== 'follower' && q.withdrawal === null) becomeUnattached(q)
         break
@@ -187,7 +187,7 @@ function start(q: Quorum): void {
   if (q.snapshot !== null) q.out.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
   // The configured voters of a new cluster all write the same entry 0, so that their logs name
   // voters before any election.
-  const isNew = q.log.endOffset === 0 && q.history === null && !q.isRenewed
+  const isNew = q.log.endOffset === 0 && q.history === null && !q.hasRenewedDirectoryId
   if (isNew && bootstrapVoters.some(voter => voter.nodeId === nodeId)) {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
@@ -201,7 +201,7 @@ function start(q: Quorum): void {
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {
   q.unreachable.delete(from)
-  if (!admits(q, from, message)) return
+  if (!acceptMessage(q, from, message)) return
   adoptEpoch(q, from, message)
   if (q.withdrawal !== null) return
   switch (message.kind) {
@@ -217,10 +217,10 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
     case 'beginQuorumEpoch':
       // `adoptEpoch` has handled a current leader. A stale leader gets the newer epoch from this
       // response.
-      if (message.epoch < q.epoch) q.send(from, q.notLeader(0))
+      if (message.epoch < q.epoch) q.send(from, q.notLeaderResponse(0))
       break
     case 'endQuorumEpoch':
-      if (message.epoch < q.epoch) q.send(from, q.notLeader(0))
+      if (message.epoch < q.epoch) q.send(from, q.notLeaderResponse(0))
       else onEndQuorumEpoch(q, from, message)
       break
     case 'fetchRequest':
@@ -251,7 +251,7 @@ function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
     q.setEpoch(message.epoch)
     if (known === null) becomeUnattached(q)
     else becomeFollower(q, known)
-  } else if (message.epoch === q.epoch && known !== null && lacksLeader(q)) {
+  } else if (message.epoch === q.epoch && known !== null && hasNoLeader(q)) {
     // An epoch can have a second leader only if voters were restored from backups that predate the
     // first.
     if ((q.leaderOfEpoch ?? known) === known) becomeFollower(q, known)
@@ -276,6 +276,6 @@ function leaderNamedBy(from: NodeId, message: Message): NodeId | null {
   }
 }
 
-function lacksLeader({ role }: Quorum): boolean {
+function hasNoLeader({ role }: Quorum): boolean {
   return role.kind === 'unattached' || role.kind === 'prospective' || role.kind === 'candidate'
 }

@@ -1,7 +1,7 @@
 import { nextRunMs, type NodeId, type Offset, type VoterChange } from '@trimaran/common'
 import { checkQuorumFactor, observerSessionMs, parkedFetchMaxMs } from './limits.ts'
 import { majorityReached } from './majority.ts'
-import { appendVoters, votersAfter, changeVotersIfDue, rejectionOf } from './membership.ts'
+import { appendVoters, votersAfter, changeVotersIfDue, validateVoterChange } from './membership.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { RaftConfig } from './ports.ts'
 import type { Quorum } from './quorum.ts'
@@ -25,15 +25,15 @@ export const parkedFetchMs = (config: RaftConfig): number =>
  */
 export function propose(q: Quorum, payloads: readonly Uint8Array[]): void {
   const { role } = q
-  if (role.kind !== 'leader' || !role.announced) return
+  if (role.kind !== 'leader' || !role.isEpochCommitted) return
   for (const payload of payloads) q.append({ epoch: q.epoch, kind: 'data', payload })
-  wakeVoters(q, role)
+  completeVoterFetches(q, role)
 }
 
 export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): void {
   const { role } = q
   if (role.kind !== 'leader' || request.epoch !== q.epoch) {
-    q.send(from, q.notLeader(request.fetchId))
+    q.send(from, q.notLeaderResponse(request.fetchId))
     return
   }
   const replica = recordContact(q, role, from, request.replicaDirectoryId)
@@ -46,7 +46,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   const divergence =
     divergenceAtEntryZero(q, from, request) ??
     divergenceInSameEpoch(q, request) ??
-    q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch)
+    q.log.findDivergence(fetchOffset, request.lastFetchedEpoch)
   if (divergence !== null) {
     respond(q, from, { fetchId, fetchOffset, outcome: 'diverging', hint: divergence })
     return
@@ -59,10 +59,10 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   advanceHighWatermark(q)
   if (q.role !== role) {
     // This fetch has committed the removal of this leader, so it has resigned.
-    q.send(from, q.notLeader(fetchId))
+    q.send(from, q.notLeaderResponse(fetchId))
     return
   }
-  if (changeVotersIfDue(q, role)) wakeVoters(q, role)
+  if (changeVotersIfDue(q, role)) completeVoterFetches(q, role)
   const visibleEnd = visibleEndFor(q, from, replica)
   if (fetchOffset < visibleEnd || request.highWatermark < q.highWatermark) {
     respondEntries(q, from, fetchId, fetchOffset)
@@ -123,8 +123,8 @@ export function advanceHighWatermark(q: Quorum): void {
   if (reached <= q.highWatermark) return
   q.setHighWatermark(reached)
   q.hasCaughtUp = true
-  if (!role.announced) {
-    role.announced = true
+  if (!role.isEpochCommitted) {
+    role.isEpochCommitted = true
     q.out.notice({ kind: 'leading', epoch: q.epoch })
   }
   for (const nodeId of role.parked.keys()) completeParkedFetch(q, role, nodeId)
@@ -135,20 +135,20 @@ export function advanceHighWatermark(q: Quorum): void {
 /** Starts a voter change requested by an operator, if it is allowed. */
 export function changeVoters(q: Quorum, change: VoterChange): void {
   const { role } = q
-  if (role.kind !== 'leader' || rejectionOf(q, change) !== null) return
+  if (role.kind !== 'leader' || validateVoterChange(q, change) !== null) return
   appendVoters(q, role, votersAfter(q, change))
-  wakeVoters(q, role)
+  completeVoterFetches(q, role)
 }
 
-export function onLeaderTime(q: Quorum): void {
+export function onLeaderTimer(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return
   for (const [nodeId, parked] of role.parked) {
     if (parked.deadlineMs > q.nowMs) break
     completeParkedFetch(q, role, nodeId)
   }
-  if (q.nowMs >= role.remindsVotersAtMs) remindVoters(q, role)
-  if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role)
+  if (q.nowMs >= role.beginEpochResendAtMs) resendBeginQuorumEpoch(q, role)
+  if (q.nowMs >= role.checkQuorumAtMs) checkQuorum(q, role)
 }
 
 /**
@@ -199,9 +199,9 @@ function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): 
  * that epoch.
  */
 function divergenceInSameEpoch(q: Quorum, request: FetchRequest): SnapshotId | null {
-  const { lastFetchedEpoch, lastFetchedIncarnationId: theirs } = request
+  const { lastFetchedEpoch, lastFetchedIncarnationId: followerIncarnationId } = request
   const own = q.log.incarnationOf(lastFetchedEpoch)
-  if (own === null || theirs === null || own === theirs) return null
+  if (own === null || followerIncarnationId === null || own === followerIncarnationId) return null
   const epoch = lastFetchedEpoch - 1
   return q.log.endOffsetForEpoch(epoch) ?? { epoch, endOffset: q.log.startOffset }
 }
@@ -213,7 +213,7 @@ function needsSnapshot(q: Quorum, { fetchOffset, lastFetchedEpoch }: FetchReques
   )
 }
 
-function wakeVoters(q: Quorum, role: Leader): void {
+function completeVoterFetches(q: Quorum, role: Leader): void {
   for (const nodeId of q.peers) completeParkedFetch(q, role, nodeId)
 }
 
@@ -265,9 +265,9 @@ function respond(
  * Voters that lost their disks get it too: if the quorum has grown, their config may not list the
  * leader, so they would never contact it.
  */
-function remindVoters(q: Quorum, role: Leader): void {
+function resendBeginQuorumEpoch(q: Quorum, role: Leader): void {
   const intervalMs = q.config.fetchTimeoutMs / 2
-  role.remindsVotersAtMs = nextRunMs(q.nowMs, intervalMs)
+  role.beginEpochResendAtMs = nextRunMs(q.nowMs, intervalMs)
   for (const peer of [...q.peers, ...q.lostPeers]) {
     const replica = role.replicas.get(peer)
     if (replica?.hasFetched && q.nowMs - replica.lastFetchMs < intervalMs) continue
@@ -284,8 +284,8 @@ function checkQuorum(q: Quorum, role: Leader): void {
   const contacts = q.voters.current.map(({ nodeId }) =>
     nodeId === q.nodeId ? q.nowMs : (voterProgress(q, role, nodeId)?.lastFetchMs ?? 0),
   )
-  role.checksQuorumAtMs = majorityReached(contacts) + timeoutMs
-  if (role.checksQuorumAtMs <= q.nowMs) {
+  role.checkQuorumAtMs = majorityReached(contacts) + timeoutMs
+  if (role.checkQuorumAtMs <= q.nowMs) {
     becomeResigned(q)
     return
   }

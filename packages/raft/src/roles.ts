@@ -44,7 +44,7 @@ export interface Follower {
    */
   readonly timeoutMs: number
   timesOutAtMs: number
-  fetchesAtMs: number
+  nextFetchAtMs: number
   /** Id of the fetch whose response is awaited. */
   fetchId: number
   download: SnapshotDownload | null
@@ -77,7 +77,7 @@ export interface Leader {
    * True once an entry of this epoch is committed and the `leading` notice is queued for the
    * listener.
    */
-  announced: boolean
+  isEpochCommitted: boolean
   /**
    * The progress of the other voters and of the observers. The leader itself is not in this map.
    */
@@ -88,9 +88,9 @@ export interface Leader {
    */
   readonly parked: Map<NodeId, ParkedFetch>
   /** When the leader next checks that a majority still fetches from it. */
-  checksQuorumAtMs: number
+  checkQuorumAtMs: number
   /** When the leader next announces its epoch to voters that do not fetch. */
-  remindsVotersAtMs: number
+  beginEpochResendAtMs: number
 }
 
 /**

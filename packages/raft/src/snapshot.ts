@@ -42,9 +42,9 @@ export function onFetchSnapshotRequest(
 ): void {
   const { role, snapshot } = q
   const { fetchId, snapshotId, position } = request
-  const leads = role.kind === 'leader' && request.epoch === q.epoch
-  const found = leads && snapshot !== null && sameId(snapshot.id, snapshotId)
-  if (leads) {
+  const isLeader = role.kind === 'leader' && request.epoch === q.epoch
+  const found = isLeader && snapshot !== null && sameId(snapshot.id, snapshotId)
+  if (isLeader) {
     const replica = recordContact(q, role, from, null)
     if (found) replica.downloadingSinceMs ??= q.nowMs
   }
@@ -73,14 +73,14 @@ export function onFetchSnapshotResponse(
   if (download === null || response.fetchId !== role.fetchId) return
   recordLeaderContact(q, role)
   const { chunk, position, sizeBytes } = response
-  const fits =
+  const isValidChunk =
     response.found &&
     sameId(response.snapshotId, download.id) &&
     position === download.position &&
     sizeBytes <= snapshotBytesMax &&
     position + chunk.length <= sizeBytes &&
     (chunk.length > 0 || position === sizeBytes)
-  if (!fits) {
+  if (!isValidChunk) {
     // The leader has a newer snapshot or has stepped down. The next fetch response will show which.
     role.download = null
     return

@@ -7,10 +7,10 @@ import { encodeLeaderChange } from './voters.ts'
 /** Role transitions, with the actions taken on entering each role. */
 
 export function becomeUnattached(q: Quorum, electionInMs: number = q.electionTimeoutMs()): void {
-  const stands = q.mayStartElection && !q.leaving
+  const mayRun = q.mayStartElection && !q.isLeaving
   q.become({
     kind: 'unattached',
-    electionAtMs: stands ? q.nowMs + electionInMs : Infinity,
+    electionAtMs: mayRun ? q.nowMs + electionInMs : Infinity,
     leaderQueryAtMs: q.mayStartElection ? Infinity : q.nowMs,
     leaderQueryCount: 0,
   })
@@ -30,14 +30,14 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
   // soon, with backoff.
   const linkIsBroken = q.unreachable.has(leaderId)
   const timesOutInMs = linkIsBroken ? q.backoffMs() : timeoutMs
-  if (linkIsBroken) q.losses++
+  if (linkIsBroken) q.lostElectionCount++
   q.become({
     kind: 'follower',
     leaderId,
     hasFetched: false,
     timeoutMs,
     timesOutAtMs: q.nowMs + timesOutInMs,
-    fetchesAtMs: q.nowMs,
+    nextFetchAtMs: q.nowMs,
     fetchId: 0,
     download: null,
   })
@@ -48,7 +48,7 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
  * the pre-vote.
  */
 export function becomeProspective(q: Quorum): void {
-  if (!q.mayStartElection || q.leaving) {
+  if (!q.mayStartElection || q.isLeaving) {
     becomeUnattached(q)
     return
   }
@@ -92,7 +92,7 @@ export function requestVote(q: Quorum, peer: NodeId): void {
 
 export function becomeLeader(q: Quorum): void {
   q.markLed()
-  q.losses = 0
+  q.lostElectionCount = 0
   const epochStartOffset = q.log.endOffset
   const others = q.voters.current.filter(voter => voter.nodeId !== q.nodeId)
   const replicas = new Map(
@@ -102,11 +102,11 @@ export function becomeLeader(q: Quorum): void {
     kind: 'leader',
     epoch: q.epoch,
     epochStartOffset,
-    announced: false,
+    isEpochCommitted: false,
     replicas,
     parked: new Map(),
-    checksQuorumAtMs: q.nowMs + checkQuorumFactor * q.config.fetchTimeoutMs,
-    remindsVotersAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
+    checkQuorumAtMs: q.nowMs + checkQuorumFactor * q.config.fetchTimeoutMs,
+    beginEpochResendAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
   })
   // Entries of older epochs commit only together with one of this epoch, so the leader appends one
   // immediately.
@@ -131,7 +131,7 @@ export function becomeResigned(q: Quorum): void {
   }
   q.become({
     kind: 'resigned',
-    electionAtMs: q.leaving ? Infinity : q.nowMs + q.electionTimeoutMs(),
+    electionAtMs: q.isLeaving ? Infinity : q.nowMs + q.electionTimeoutMs(),
   })
 }
 
@@ -141,7 +141,7 @@ export function becomeResigned(q: Quorum): void {
  */
 export function runAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const at = preferredSuccessors.indexOf(q.nodeId)
-  if (at === 0 && q.isVoter && !q.leaving) {
+  if (at === 0 && q.isVoter && !q.isLeaving) {
     becomeCandidate(q)
     return
   }

@@ -89,7 +89,9 @@ export function encodeVoters(
  * Returns the incarnation id of the leader of a snapshot's last epoch, which is stored with the
  * snapshot's voters.
  */
-export function incarnationIn(snapshot: { readonly voters: Uint8Array } | null): Uuid | null {
+export function snapshotIncarnationId(
+  snapshot: { readonly voters: Uint8Array } | null,
+): Uuid | null {
   const decoded = snapshot === null ? null : decodeJson(snapshot.voters)
   const incarnationId = isObject(decoded) ? decoded['incarnationId'] : null
   return typeof incarnationId === 'string' ? incarnationId : null

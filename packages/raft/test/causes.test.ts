@@ -1,17 +1,17 @@
 import { expect, test } from 'vitest'
-import { changesAtEnd, LeaderWatch } from '../src/causes.ts'
+import { changesAtEnd, LeaderObserver } from '../src/causes.ts'
 import { fetchTimeoutMs, Lab } from './lab.ts'
 
 /** A quorum that node 1 leads, with a watch on each node as its driver has it. */
 function watched(options = {}) {
   const lab = new Lab({ voters: [1, 2, 3], ...options })
-  const watches = new Map([...lab.nodes.keys()].map(id => [id, new LeaderWatch()]))
+  const watches = new Map([...lab.nodes.keys()].map(id => [id, new LeaderObserver()]))
   const resignations = []
   const step = lab.step.bind(lab)
   lab.step = (nodeId, input) => {
     const { role } = lab.state(nodeId)
     step(nodeId, input)
-    const resignation = watches.get(nodeId).stepped(lab.state(nodeId), input, role)
+    const resignation = watches.get(nodeId).observeStep(lab.state(nodeId), input, role)
     if (resignation !== null) resignations.push(resignation)
   }
   const untold = (nodeId = lab.leaders()[0]) =>

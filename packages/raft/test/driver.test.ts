@@ -27,7 +27,7 @@ function rig(
     disk?: DurableLog
     store?: (disk: DurableLog) => QuorumStore
     onTold?: (rig: Rig, line: string) => void
-    committedBytesPerTurn?: number
+    committedBytesPerIteration?: number
   } = {},
 ): Rig {
   const { voters = [1], disk = new DurableLog(), onTold = () => {} } = options
@@ -82,7 +82,8 @@ function rig(
     listener,
     limits: {
       ...defaultLimits,
-      committedBytesPerTurn: options.committedBytesPerTurn ?? defaultLimits.committedBytesPerTurn,
+      committedBytesPerIteration:
+        options.committedBytesPerIteration ?? defaultLimits.committedBytesPerIteration,
       bootstrapWaitMs: 0,
     },
     logEvent: (level, phrase, fields) => made.roles.push([level, phrase, fields]),
@@ -128,7 +129,7 @@ test('a quorum of one leads at once and commits what it is given', () => {
 
 test('a large commit reaches the listener in bounded parts, and no notice overtakes it', () => {
   const perTurn = 2 * (entryOverheadBytes + 1)
-  const { clock, told, driver } = rig({ committedBytesPerTurn: perTurn })
+  const { clock, told, driver } = rig({ committedBytesPerIteration: perTurn })
   clock.advance(150)
   const before = told.length
   driver.propose(['a', 'b', 'c', 'd', 'e'].map(encode))
@@ -145,7 +146,7 @@ test('a large commit reaches the listener in bounded parts, and no notice overta
 })
 
 test('a stopped driver drops its deferred notices', () => {
-  const { clock, told, driver } = rig({ committedBytesPerTurn: 1 })
+  const { clock, told, driver } = rig({ committedBytesPerIteration: 1 })
   clock.advance(150)
   driver.propose(['a', 'b', 'c'].map(encode))
   const before = told.length
@@ -367,7 +368,7 @@ test('a node has not caught up while its listener waits for a part of the commit
   first.driver.stop()
   const seen = []
   const onTold = ({ driver }, line) => line.includes('=c') && seen.push(driver.status.hasCaughtUp)
-  const { clock, driver } = rig({ disk: first.disk, committedBytesPerTurn: 1, onTold })
+  const { clock, driver } = rig({ disk: first.disk, committedBytesPerIteration: 1, onTold })
   clock.advance(150)
   expect([...seen, driver.status.hasCaughtUp]).toEqual([false, true])
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import {
   continues,
-  isLeftBehindBy,
+  hasEntriesDroppedByRecovery,
   prevails,
   recoveredName,
   unnamedHistory,
@@ -37,8 +37,12 @@ test('a recovery continues what it came from, and nothing else', () => {
 
 test('a log is left behind if any recovery on the way had a shorter one', () => {
   const twice = recoveredName(recovered, '20260501T000000000Z_c', { lastEpoch: 7, endOffset: 90 })
-  expect(isLeftBehindBy(recovered, first, { lastEpoch: 7, endOffset: 100 })).toBe(false)
-  expect(isLeftBehindBy(recovered, first, { lastEpoch: 6, endOffset: 500 })).toBe(false)
-  expect(isLeftBehindBy(recovered, first, { lastEpoch: 7, endOffset: 101 })).toBe(true)
-  expect(isLeftBehindBy(twice, first, { lastEpoch: 7, endOffset: 95 })).toBe(true)
+  expect(hasEntriesDroppedByRecovery(recovered, first, { lastEpoch: 7, endOffset: 100 })).toBe(
+    false,
+  )
+  expect(hasEntriesDroppedByRecovery(recovered, first, { lastEpoch: 6, endOffset: 500 })).toBe(
+    false,
+  )
+  expect(hasEntriesDroppedByRecovery(recovered, first, { lastEpoch: 7, endOffset: 101 })).toBe(true)
+  expect(hasEntriesDroppedByRecovery(twice, first, { lastEpoch: 7, endOffset: 95 })).toBe(true)
 })

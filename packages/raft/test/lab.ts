@@ -94,7 +94,7 @@ export class Lab {
    * Requests a voter change from a leader, as an operator would. Returns null if it has started.
    */
   changeVoters(nodeId: NodeId, change: VoterChange): VoterChangeError | null {
-    const refusal = this.node(nodeId).raft.rejectionOf(change, this.nowMs)
+    const refusal = this.node(nodeId).raft.validateVoterChange(change, this.nowMs)
     if (refusal === null) this.step(nodeId, { kind: 'changeVoters', change })
     return refusal
   }

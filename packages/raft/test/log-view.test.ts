@@ -51,9 +51,9 @@ test('divergence leads every follower to a prefix of its leader’s log and trun
       const shared = followerEpochs.findIndex((epoch, at) => epoch !== leaderEpochs[at])
       const sharedEnd = shared < 0 ? followerEpochs.length : shared
       for (let round = 0; ; round++) {
-        const divergence = leader.divergenceOf(follower.endOffset, follower.lastEpoch)
+        const divergence = leader.findDivergence(follower.endOffset, follower.lastEpoch)
         if (divergence === null) break
-        const end = follower.sharedEnd(divergence)
+        const end = follower.truncationOffset(divergence)
         expect(end).toBeLessThan(follower.endOffset)
         expect(end).toBeGreaterThanOrEqual(sharedEnd)
         follower.truncate(end)

@@ -10,7 +10,7 @@ import {
   isBrokerActive,
   type Motive,
 } from '@trimaran/metadata'
-import { isSuccessor } from '../brokers.ts'
+import { hasSameLogDirs } from '../brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
@@ -18,20 +18,20 @@ import { aboutNode, type EventCollector } from './event-collector.ts'
  * Minimum interval between events for a disk that stays slow, because each one is written to every
  * voter's disk.
  */
-export const slowDiskQuietMs = 60_000
+export const slowDiskEventIntervalMs = 60_000
 
 export function emitFenced(
   collector: EventCollector,
   broker: BrokerImage,
-  why: {
+  details: {
     readonly reason: FenceReason
     readonly cause: EventId | null
-    readonly heardMs?: number | undefined
+    readonly lastContactMs?: number | undefined
     readonly patienceMs?: number | undefined
   },
 ): Motive {
-  const { reason, cause, heardMs, patienceMs } = why
-  const silentMs = heardMs === undefined ? null : Math.round(collector.nowMs - heardMs)
+  const { reason, cause, lastContactMs, patienceMs } = details
+  const silentMs = lastContactMs === undefined ? null : Math.round(collector.nowMs - lastContactMs)
   const replicaStates = isBrokerActive(broker)
     ? (['online', 'offline'] as const)
     : (['offline'] as const)
@@ -45,12 +45,12 @@ export function emitRegistered(
   previousBroker: BrokerImage | undefined,
   { brokerId, logDirs, previousBrokerEpoch }: ControllerRequests['registerBroker']['request'],
 ): Motive {
-  const ending = previousBroker?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
+  const shutdownKind = previousBroker?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
   const previous =
     previousBroker === undefined
       ? 'none'
-      : isSuccessor(previousBroker, logDirs)
-        ? ending
+      : hasSameLogDirs(previousBroker, logDirs)
+        ? shutdownKind
         : 'newDisk'
   const about = aboutNode(brokerId)
   const cause = collector.emit({ kind: 'broker.registered', about, facts: { previous } })
@@ -110,11 +110,11 @@ export function shouldReportDisk(
 ): boolean {
   const last = recent.lastInEffect('disk.reported', brokerId, ['broker.registered'])
   if (last === undefined) return true
-  const isQuiet = Math.abs(time - last.time) >= slowDiskQuietMs
-  if (report.state === 'slow') return isQuiet
+  const hasIntervalPassed = Math.abs(time - last.time) >= slowDiskEventIntervalMs
+  if (report.state === 'slow') return hasIntervalPassed
   const { state, usableBytes } = last.facts
   if (report.state === 'full' && state !== 'full') return true
   const [before, now] = [usableBytes ?? Infinity, report.usableBytes ?? Infinity]
   // If free space has grown substantially, emit an event to reset the baseline.
-  return report.state === 'low' && (now < before / 2 || (isQuiet && now > before * 2))
+  return report.state === 'low' && (now < before / 2 || (hasIntervalPassed && now > before * 2))
 }

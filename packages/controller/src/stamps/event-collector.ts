@@ -14,21 +14,21 @@ export class EventCollector {
   readonly #offset: Offset
   readonly #requester: ChangeOrigin | null
 
-  constructor(clock: Clock, recent: RecentEvents, offset: Offset, asker: ChangeOrigin | null) {
+  constructor(clock: Clock, recent: RecentEvents, offset: Offset, requester: ChangeOrigin | null) {
     this.recent = recent
     this.time = Math.round(clock.wallMs())
     this.nowMs = clock.monotonicMs()
     this.#offset = offset
-    this.#requester = asker
+    this.#requester = requester
   }
 
   /** Converts a monotonic time to wall time. */
-  timeOf(monotonicMs: number): number {
+  toWallTime(monotonicMs: number): number {
     return this.time - Math.round(this.nowMs - monotonicMs)
   }
 
   /** The event fields that identify the requesting client. */
-  get requested(): { readonly by: string | null; readonly facts: Asked } {
+  get requesterFields(): { readonly by: string | null; readonly facts: Asked } {
     if (this.#requester === null) return { by: null, facts: {} }
     const { principal, clientId, host } = this.#requester
     return { by: principal, facts: { client: { id: clientId, host } } }
@@ -37,7 +37,7 @@ export class EventCollector {
   emit(event: StampedEvent): EventId {
     const id = replicatedEventId(this.#offset, this.events.length)
     this.events.push(event)
-    this.recent.learn({ ...event, id, time: event.time ?? this.time })
+    this.recent.add({ ...event, id, time: event.time ?? this.time })
     return id
   }
 }
@@ -47,18 +47,18 @@ export const aboutNode = (node: NodeId): { readonly nodes: readonly NodeId[] } =
 })
 
 /** A `node.lost` event that this controller has emitted. */
-export interface Loss {
+export interface NodeLostEvent {
   readonly id: EventId
   readonly time: number
 }
 
-export function emitLoss(
+export function emitNodeLost(
   collector: EventCollector,
   node: NodeId,
   reason: 'linkBroken' | 'silent',
   atMs: number,
-): Loss {
-  const time = collector.timeOf(atMs)
+): NodeLostEvent {
+  const time = collector.toWallTime(atMs)
   const id = collector.emit({ kind: 'node.lost', about: aboutNode(node), facts: { reason }, time })
   return { id, time }
 }

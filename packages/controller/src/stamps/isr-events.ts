@@ -1,7 +1,7 @@
 /** Events that explain the ISR changes requested by leaders. */
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
-import { slowDiskQuietMs } from './broker-events.ts'
+import { slowDiskEventIntervalMs } from './broker-events.ts'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
 type Request = ControllerRequests['alterPartition']['request']
@@ -11,16 +11,16 @@ type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 
  * Requests within this window (the default `replica.lag.time.max.ms`) share one event. Each leader
  * detects a lagging follower on its own timer, and a request holds at most 500 partitions.
  */
-const sameEventMs = 30_000
+const eventDedupWindowMs = 30_000
 
-interface Failing {
+interface ReplicaFailure {
   readonly node: BrokerId
   readonly reason: Reason
   lagMs: number | null
   lagRecords: number | null
 }
 
-const larger = (a: number | null, b: number | null): number | null =>
+const maxOrNull = (a: number | null, b: number | null): number | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b)
 
 /** Emits the events, and returns the reason and the causing event for each record. */
@@ -33,8 +33,8 @@ export function emitIsrChanges(
   const items = new Map(
     request.partitions.toReversed().map(item => [partitionKey(item.topicId, item.partition), item]),
   )
-  const failings = new Map<string, Failing>()
-  const subjects = records.map((record): Failing | Motive => {
+  const failures = new Map<string, ReplicaFailure>()
+  const subjects = records.map((record): ReplicaFailure | Motive => {
     if (record.kind !== 'partitionChange') return {}
     const topic = image.topicsById.get(record.topicId)
     const before = topic?.partitions[record.partition]
@@ -45,23 +45,25 @@ export function emitIsrChanges(
     if (node === undefined) {
       const added = requested.find(id => !before.isr.includes(id))
       if (added === undefined) return { reason: 'unknown' }
-      const isMoving = before.addingReplicas.includes(added)
-      const move = isMoving ? collector.recent.last('reassign.started', topic.name) : undefined
-      return { reason: 'caughtUp', cause: move?.id ?? causeOfCatchingUp(collector, added) }
+      const isAddingReplica = before.addingReplicas.includes(added)
+      const reassignment = isAddingReplica
+        ? collector.recent.last('reassign.started', topic.name)
+        : undefined
+      return { reason: 'caughtUp', cause: reassignment?.id ?? causeOfCatchingUp(collector, added) }
     }
     const { reason = 'unknown', lagMs = null, lagRecords = null } = item.trouble ?? {}
     const key = `${node}/${reason}`
-    const failing = failings.get(key) ?? { node, reason, lagMs, lagRecords }
-    failing.lagMs = larger(failing.lagMs, lagMs)
-    failing.lagRecords = larger(failing.lagRecords, lagRecords)
-    failings.set(key, failing)
-    return failing
+    const failure = failures.get(key) ?? { node, reason, lagMs, lagRecords }
+    failure.lagMs = maxOrNull(failure.lagMs, lagMs)
+    failure.lagRecords = maxOrNull(failure.lagRecords, lagRecords)
+    failures.set(key, failure)
+    return failure
   })
-  const motives = new Map<Failing | Motive, Motive>()
-  for (const failing of failings.values()) {
-    motives.set(failing, { reason: failing.reason, cause: emitFailing(collector, failing) })
+  const causes = new Map<ReplicaFailure | Motive, Motive>()
+  for (const failure of failures.values()) {
+    causes.set(failure, { reason: failure.reason, cause: emitReplicaFailure(collector, failure) })
   }
-  return subjects.map(subject => motives.get(subject) ?? subject)
+  return subjects.map(subject => causes.get(subject) ?? subject)
 }
 
 const isRecent = (
@@ -78,24 +80,27 @@ function causeOfCatchingUp(collector: EventCollector, node: BrokerId): EventId {
     'replica.failing',
     'broker.fenced',
   ])
-  if (emitted !== undefined && isRecent(collector, emitted, sameEventMs)) return emitted.id
+  if (emitted !== undefined && isRecent(collector, emitted, eventDedupWindowMs)) return emitted.id
   return collector.emit({ kind: 'replica.caughtUp', about: aboutNode(node), facts: {} })
 }
 
-function emitFailing(collector: EventCollector, { node, ...facts }: Failing): EventId {
+function emitReplicaFailure(
+  collector: EventCollector,
+  { node, ...facts }: ReplicaFailure,
+): EventId {
   const { recent } = collector
   const emitted = recent.lastInEffect('replica.failing', node, [
     'replica.caughtUp',
     'broker.unfenced',
   ])
-  if (emitted?.facts.reason === facts.reason && isRecent(collector, emitted, sameEventMs))
+  if (emitted?.facts.reason === facts.reason && isRecent(collector, emitted, eventDedupWindowMs))
     return emitted.id
   const disk = recent.lastInEffect('disk.reported', node, ['broker.registered', 'replica.caughtUp'])
   const isFull = facts.reason === 'diskFull' && disk?.facts.state === 'full'
   const isSlow =
     facts.reason === 'lagging' &&
     disk?.facts.state === 'slow' &&
-    isRecent(collector, disk, 2 * slowDiskQuietMs)
+    isRecent(collector, disk, 2 * slowDiskEventIntervalMs)
   return collector.emit({
     kind: 'replica.failing',
     about: aboutNode(node),

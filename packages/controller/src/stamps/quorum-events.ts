@@ -6,11 +6,16 @@ import type {
   QuorumLeaderReason,
   WonElection,
 } from '@trimaran/common'
-import { aboutNode, type Loss, type EventCollector, emitLoss } from './event-collector.ts'
+import {
+  aboutNode,
+  type NodeLostEvent,
+  type EventCollector,
+  emitNodeLost,
+} from './event-collector.ts'
 
 type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
 
-/** Adds a lost previous leader to `losses`, so that its fencing references the same event. */
+/** Adds a lost previous leader to `lostNodes`, so that its fencing references the same event. */
 export function emitQuorumChanges(
   collector: EventCollector,
   changes: readonly QuorumChange[],
@@ -19,17 +24,17 @@ export function emitQuorumChanges(
     /** True if the current request may have caused the last change. */
     readonly isRequested: boolean
     readonly voters: readonly NodeId[]
-    readonly losses: Map<NodeId, Loss>
+    readonly lostNodes: Map<NodeId, NodeLostEvent>
   },
 ): void {
   // Changes that earlier leaders did not report happened before the current election.
   const wonAtMs = changes.findLast(change => change.kind === 'leader')?.election?.wonAtMs
-  let time = wonAtMs === undefined ? collector.time : collector.timeOf(wonAtMs)
+  let time = wonAtMs === undefined ? collector.time : collector.toWallTime(wonAtMs)
   for (const change of changes) {
     if (change.kind === 'voters') {
       const { voters, added, removed, reason } = change
       const isRequested = term.isRequested && reason === 'asked' && change === changes.at(-1)
-      const { by, facts } = isRequested ? collector.requested : { by: null, facts: {} }
+      const { by, facts } = isRequested ? collector.requesterFields : { by: null, facts: {} }
       collector.emit({
         kind: 'quorum.voters',
         about: { nodes: [...added, ...removed] },
@@ -48,7 +53,7 @@ export function emitQuorumChanges(
         about: aboutNode(change.leader),
         facts: { epoch: change.epoch },
         cause: emitElection(collector, change, change.election, term),
-        time: collector.timeOf(term.activeAtMs),
+        time: collector.toWallTime(term.activeAtMs),
       })
       time = collector.time
     }
@@ -59,15 +64,18 @@ function emitElection(
   collector: EventCollector,
   { leader, epoch, isFirst }: LeaderChange,
   { former, votes, lostAtMs, wonAtMs, ...election }: WonElection,
-  { voters, losses }: { readonly voters: readonly NodeId[]; readonly losses: Map<NodeId, Loss> },
+  {
+    voters,
+    lostNodes,
+  }: { readonly voters: readonly NodeId[]; readonly lostNodes: Map<NodeId, NodeLostEvent> },
 ): EventId {
   let reason: QuorumLeaderReason = isFirst ? 'founded' : election.reason
   let cause: EventId | null = null
   if (former !== null && lostAtMs !== null) {
     const stopping = collector.recent.lastInEffect('broker.stopping', former, ['broker.registered'])
     if (reason === 'linkBroken' || reason === 'silent') {
-      const loss = emitLoss(collector, former, reason, lostAtMs)
-      losses.set(former, loss)
+      const loss = emitNodeLost(collector, former, reason, lostAtMs)
+      lostNodes.set(former, loss)
       cause = loss.id
     } else if (!voters.includes(former)) reason = 'removed'
     else if (stopping !== undefined && former !== leader) {
@@ -80,7 +88,7 @@ function emitElection(
     about: { nodes: former === null || former === leader ? [leader] : [leader, former] },
     facts: { leader, epoch, former, reason, votes },
     cause,
-    time: collector.timeOf(wonAtMs),
+    time: collector.toWallTime(wonAtMs),
     cost: lostAtMs === null ? {} : { pauseMs: Math.round(wonAtMs - lostAtMs) },
   })
 }

@@ -1,11 +1,11 @@
 import type { ClusterEvent, EventId, NodeId, ReplicatedFacts } from '@trimaran/common'
 
 type Kind = keyof ReplicatedFacts
-export type Recent<K extends Kind> = Pick<
+export type RecentEvent<K extends Kind> = Pick<
   Extract<ClusterEvent, { kind: K }>,
   'kind' | 'id' | 'time' | 'facts'
 >
-type Learned = Pick<ClusterEvent, 'kind' | 'id' | 'time' | 'facts' | 'about'>
+type RecordedEvent = Pick<ClusterEvent, 'kind' | 'id' | 'time' | 'facts' | 'about'>
 
 /**
  * At about 200 bytes per entry, this is 2 MB. An evicted event can no longer be referenced as a
@@ -14,7 +14,7 @@ type Learned = Pick<ClusterEvent, 'kind' | 'id' | 'time' | 'facts' | 'about'>
 const entriesMax = 10_000
 
 /** The event kinds that later events may reference as their cause. */
-const ofNodes: ReadonlySet<string> = new Set<Kind>([
+const nodeEventKinds: ReadonlySet<string> = new Set<Kind>([
   'broker.registered',
   'broker.unfenced',
   'broker.stopping',
@@ -24,23 +24,23 @@ const ofNodes: ReadonlySet<string> = new Set<Kind>([
   'disk.reported',
   'controller.active',
 ])
-const ofTopics: ReadonlySet<string> = new Set<Kind>([
+const topicEventKinds: ReadonlySet<string> = new Set<Kind>([
   'reassign.started',
   'topic.deleted',
   'partition.offline',
 ])
 
-const placeOf = (id: EventId): number[] => id.slice(1).split('.').map(Number)
+const parseEventId = (id: EventId): number[] => id.slice(1).split('.').map(Number)
 
 function isAfter(a: EventId, b: EventId): boolean {
-  const [offsetA = 0, indexA = 0] = placeOf(a)
-  const [offsetB = 0, indexB = 0] = placeOf(b)
+  const [offsetA = 0, indexA = 0] = parseEventId(a)
+  const [offsetB = 0, indexB = 0] = parseEventId(b)
   return offsetA === offsetB ? indexA > indexB : offsetA > offsetB
 }
 
 /** The newest event of each kind for each node and topic. */
 export class RecentEvents {
-  readonly #events = new Map<string, Recent<Kind>>()
+  readonly #events = new Map<string, RecentEvent<Kind>>()
   readonly #older: RecentEvents | undefined
 
   /** Lookups that miss fall back to `older`. */
@@ -48,13 +48,13 @@ export class RecentEvents {
     this.#older = older
   }
 
-  learn({ kind, id, time, facts, about }: Learned): void {
-    const subjects = ofNodes.has(kind)
+  add({ kind, id, time, facts, about }: RecordedEvent): void {
+    const subjects = nodeEventKinds.has(kind)
       ? about.nodes
-      : ofTopics.has(kind)
+      : topicEventKinds.has(kind)
         ? about.topics?.map(({ name }) => name)
         : []
-    const event = { kind, id, time, facts } as Recent<Kind>
+    const event = { kind, id, time, facts } as RecentEvent<Kind>
     for (const subject of subjects ?? []) {
       const key = `${kind}/${subject}`
       this.#events.delete(key)
@@ -66,8 +66,8 @@ export class RecentEvents {
     }
   }
 
-  last<K extends Kind>(kind: K, subject: NodeId | string): Recent<K> | undefined {
-    const own = this.#events.get(`${kind}/${subject}`) as Recent<K> | undefined
+  last<K extends Kind>(kind: K, subject: NodeId | string): RecentEvent<K> | undefined {
+    const own = this.#events.get(`${kind}/${subject}`) as RecentEvent<K> | undefined
     return own ?? this.#older?.last(kind, subject)
   }
 
@@ -76,7 +76,7 @@ export class RecentEvents {
     kind: K,
     node: NodeId,
     endedBy: readonly Kind[],
-  ): Recent<K> | undefined {
+  ): RecentEvent<K> | undefined {
     const event = this.last(kind, node)
     if (event === undefined) return undefined
     const isEnded = endedBy.some(other => isAfter(this.last(other, node)?.id ?? event.id, event.id))

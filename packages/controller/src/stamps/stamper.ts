@@ -21,16 +21,16 @@ import {
 import { emitIsrChanges } from './isr-events.ts'
 import { emitQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
-import { aboutNode, type Loss, EventCollector, emitLoss } from './event-collector.ts'
+import { aboutNode, type NodeLostEvent, EventCollector, emitNodeLost } from './event-collector.ts'
 
-export type HowLost = 'peerGone' | 'peerSilent' | 'sessionTimeout'
+export type FenceTrigger = 'peerGone' | 'peerUnresponsive' | 'sessionTimeout'
 
 /** The request or event that triggers a controller write. */
 export type WriteTrigger =
   | Command
-  | { readonly kind: HowLost; readonly brokerId: BrokerId }
-  | { readonly kind: 'nextPart'; readonly change: UnfinishedChange }
-  | { readonly kind: 'takeOver' | 'rebalance' | 'upkeep' }
+  | { readonly kind: FenceTrigger; readonly brokerId: BrokerId }
+  | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
+  | { readonly kind: 'takeOver' | 'rebalance' | 'maintenance' }
 
 /** The part of the metadata log that `Stamper` uses. */
 export interface StampedLog {
@@ -42,7 +42,7 @@ export interface StampedLog {
 }
 
 /** Returns the stamp for the entry that holds records `start` to `end` of a step. */
-export type StampOf = (start: number, end: number) => Stamp
+export type StampForRange = (start: number, end: number) => Stamp
 
 /**
  * State that standby controllers also keep, so that a new controller can attribute causes
@@ -51,7 +51,7 @@ export type StampOf = (start: number, end: number) => Stamp
 export class PeerObservations {
   readonly committed = new RecentEvents()
   /** When each node last disconnected, in monotonic time. */
-  readonly goneAtMs = new Map<NodeId, number>()
+  readonly disconnectedAtMs = new Map<NodeId, number>()
   /**
    * Nodes suspected of being unresponsive, with the time of last contact and the timeout that
    * expired (`patienceMs`).
@@ -63,7 +63,7 @@ export class PeerObservations {
 /** A change that is written in several steps. */
 interface OpenChange {
   readonly first: Offset
-  readonly motive: Motive
+  readonly recordCause: Motive
 }
 
 const keyOf = (change: UnfinishedChange): string =>
@@ -73,6 +73,9 @@ const keyOf = (change: UnfinishedChange): string =>
  * Builds the stamps for one controller term. A stamp precedes each metadata entry and records when
  * and why it was written, for the journal. Stamps never affect the controller's decisions.
  * Uncommitted events are discarded with the term.
+ *
+ * Stored stamp fields: `motives` are the causes of the records, `asker` is the requesting client,
+ * and `goesOn` means that the change continues in the next entry.
  */
 export class Stamper {
   readonly #clock: Clock
@@ -81,9 +84,9 @@ export class Stamper {
   readonly #epoch: QuorumEpoch
   readonly #activeAtMs: number
   readonly #recent: RecentEvents
-  readonly #heardMs = new Map<BrokerId, number>()
+  readonly #lastContactMs = new Map<BrokerId, number>()
   /** Nodes that were reported as lost and have not reconnected. */
-  readonly #losses = new Map<NodeId, Loss>()
+  readonly #lostNodes = new Map<NodeId, NodeLostEvent>()
   readonly #open = new Map<string, OpenChange>()
   /** A registration is written in two steps; only the first emits its event. */
   #lastRegistration: object | null = null
@@ -97,38 +100,43 @@ export class Stamper {
     this.#recent = new RecentEvents(observations.committed)
   }
 
-  heard(brokerId: BrokerId): void {
-    this.#heardMs.set(brokerId, this.#clock.monotonicMs())
-    this.#losses.delete(brokerId)
+  recordContact(brokerId: BrokerId): void {
+    this.#lastContactMs.set(brokerId, this.#clock.monotonicMs())
+    this.#lostNodes.delete(brokerId)
   }
 
   /**
    * Stamps a non-empty step, whose entries must be appended next. `image` is the metadata before
    * the step.
    */
-  stamps(image: Image, trigger: WriteTrigger, { records, unfinished }: ChangeStep): StampOf {
+  stampStep(
+    image: Image,
+    trigger: WriteTrigger,
+    { records, unfinished }: ChangeStep,
+  ): StampForRange {
     const { nextOffset } = this.#log
-    const { collector, base } = this.#begin(nextOffset, trigger)
-    const key = continuedBy(image, trigger)
+    const { collector, base } = this.#startStamp(nextOffset, trigger)
+    const key = continuedChangeKey(image, trigger)
     const open = this.#open.get(key)
-    const motives = open?.motive ?? this.#motives(collector, image, trigger, records)
+    const motives = open?.recordCause ?? this.#emitCauses(collector, image, trigger, records)
     const first = open?.first ?? nextOffset
     this.#open.delete(key)
     // Pending elections from two triggers merge into one change, which keeps the first one's cause.
-    const goesOn = unfinished !== undefined && !this.#open.has(keyOf(unfinished))
-    if (goesOn) this.#open.set(keyOf(unfinished), { first, motive: [motives].flat()[0] ?? {} })
+    const hasMoreSteps = unfinished !== undefined && !this.#open.has(keyOf(unfinished))
+    if (hasMoreSteps)
+      this.#open.set(keyOf(unfinished), { first, recordCause: [motives].flat()[0] ?? {} })
     return (start, end) => ({
       ...base,
       ...(start === 0 && collector.events.length > 0 && { events: collector.events }),
-      ...motiveFields(Array.isArray(motives) ? motives.slice(start, end) : [motives]),
+      ...causeFields(Array.isArray(motives) ? motives.slice(start, end) : [motives]),
       ...((start > 0 || open !== undefined) && { first }),
-      ...((goesOn || end < records.length) && { goesOn: true }),
+      ...((hasMoreSteps || end < records.length) && { goesOn: true }),
     })
   }
 
   /** Returns the stamp for an entry without records, or null if there are no events to write. */
-  bareStamp(image: Image, trigger: WriteTrigger): Stamp | null {
-    const key = trigger.kind === 'nextPart' ? keyOf(trigger.change) : ''
+  stampEmptyEntry(image: Image, trigger: WriteTrigger): Stamp | null {
+    const key = trigger.kind === 'nextStep' ? keyOf(trigger.change) : ''
     const open = this.#open.get(key)
     const disk = this.#newDiskReport(image, trigger)
     const changes = this.#log.untoldChanges()
@@ -138,7 +146,7 @@ export class Stamper {
     const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'takeOver')
     if (open === undefined && disk === null && !isUnreported) return null
     this.#open.delete(key)
-    const { collector, base } = this.#begin(this.#log.nextOffset, trigger)
+    const { collector, base } = this.#startStamp(this.#log.nextOffset, trigger)
     if (disk !== null) {
       const { state, usableBytes, totalBytes, waitMs } = disk.report
       const facts = { state, usableBytes, totalBytes, waitMs }
@@ -158,21 +166,21 @@ export class Stamper {
     return isReportable ? { brokerId, report } : null
   }
 
-  #begin(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
-    const asker = requesterOf(trigger)
-    const collector = new EventCollector(this.#clock, this.#recent, offset, asker)
+  #startStamp(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
+    const requester = requesterOf(trigger)
+    const collector = new EventCollector(this.#clock, this.#recent, offset, requester)
     const changes = this.#log.untoldChanges()
     if (changes.length > 0) {
       const isRequested = trigger.kind === 'addRaftVoter' || trigger.kind === 'removeRaftVoter'
       const term = { activeAtMs: this.#activeAtMs, voters: this.#log.voterIds, isRequested }
-      emitQuorumChanges(collector, changes, { ...term, losses: this.#losses })
+      emitQuorumChanges(collector, changes, { ...term, lostNodes: this.#lostNodes })
     }
     const { nodeId: node } = this.#log
     const base = {
       time: collector.time,
       node,
       epoch: this.#epoch,
-      ...(asker !== null && { asker }),
+      ...(requester !== null && { asker: requester }),
     }
     return { collector, base }
   }
@@ -180,16 +188,16 @@ export class Stamper {
   /**
    * Emits the events that led to the records. Returns one cause for all records, or one per record.
    */
-  #motives(
+  #emitCauses(
     collector: EventCollector,
     image: Image,
     trigger: WriteTrigger,
     records: readonly MetadataRecord[],
   ): Motive | Motive[] {
-    const { by, facts } = collector.requested
+    const { by, facts } = collector.requesterFields
     switch (trigger.kind) {
       case 'peerGone':
-      case 'peerSilent':
+      case 'peerUnresponsive':
       case 'sessionTimeout':
         return this.#emitLost(collector, image.brokers.get(trigger.brokerId), trigger.kind)
       case 'heartbeat':
@@ -222,11 +230,11 @@ export class Stamper {
         return { reason: 'rebalance', cause }
       }
       case 'takeOver':
-      case 'nextPart':
-        return { reason: 'newController', cause: this.#activation }
+      case 'nextStep':
+        return { reason: 'newController', cause: this.#activationEventId }
       case 'reportReplicas':
       case 'replicasDeleted':
-        return records.map(record => this.#motiveOfReport(image, trigger.request.brokerId, record))
+        return records.map(record => this.#causeOfReport(image, trigger.request.brokerId, record))
       case 'alterConfigs':
         return { reason: 'configChanged' }
       case 'alterPartitionReassignments':
@@ -236,26 +244,37 @@ export class Stamper {
     }
   }
 
-  get #activation(): string | null {
+  get #activationEventId(): string | null {
     return this.#recent.last('controller.active', this.#log.nodeId)?.id ?? null
   }
 
-  #emitLost(collector: EventCollector, broker: BrokerImage | undefined, how: HowLost): Motive {
+  #emitLost(
+    collector: EventCollector,
+    broker: BrokerImage | undefined,
+    fenceTrigger: FenceTrigger,
+  ): Motive {
     if (broker === undefined) return {}
     const { id } = broker
-    const suspicion = how === 'peerSilent' ? this.#observations.suspects.get(id) : undefined
-    const heardMs = suspicion?.sinceMs ?? this.#heardMs.get(id)
-    const isGone = how === 'peerGone'
-    const atMs = isGone ? this.#observations.goneAtMs.get(id) : (heardMs ?? this.#activeAtMs)
+    const suspicion =
+      fenceTrigger === 'peerUnresponsive' ? this.#observations.suspects.get(id) : undefined
+    const lastContactMs = suspicion?.sinceMs ?? this.#lastContactMs.get(id)
+    const isDisconnected = fenceTrigger === 'peerGone'
+    const atMs = isDisconnected
+      ? this.#observations.disconnectedAtMs.get(id)
+      : (lastContactMs ?? this.#activeAtMs)
     const loss =
-      this.#losses.get(id) ??
-      emitLoss(collector, id, isGone ? 'linkBroken' : 'silent', atMs ?? collector.nowMs)
-    const reason = isGone ? 'linkBroken' : how === 'peerSilent' ? 'silent' : how
+      this.#lostNodes.get(id) ??
+      emitNodeLost(collector, id, isDisconnected ? 'linkBroken' : 'silent', atMs ?? collector.nowMs)
+    const reason = isDisconnected
+      ? 'linkBroken'
+      : fenceTrigger === 'peerUnresponsive'
+        ? 'silent'
+        : fenceTrigger
     return {
       ...emitFenced(collector, broker, {
         reason,
         cause: loss.id,
-        heardMs,
+        lastContactMs: lastContactMs,
         patienceMs: suspicion?.patienceMs,
       }),
       lostAt: loss.time,
@@ -282,7 +301,7 @@ export class Stamper {
   }
 
   /** A broker's report either completes a topic deletion or unblocks an election. */
-  #motiveOfReport(image: Image, reporter: BrokerId, record: MetadataRecord): Motive {
+  #causeOfReport(image: Image, reporter: BrokerId, record: MetadataRecord): Motive {
     const recent = this.#recent
     if (record.kind === 'replicaDeletion') {
       return { cause: recent.last('topic.deleted', record.topicName)?.id ?? null }
@@ -290,8 +309,8 @@ export class Stamper {
     const topic = 'topicId' in record ? image.topicsById.get(record.topicId) : undefined
     const offline = recent.last('partition.offline', topic?.name ?? '')
     const unfenced = recent.last('broker.unfenced', reporter)
-    const isBack = unfenced !== undefined && unfenced.time >= (offline?.time ?? -Infinity)
-    const cause = (isBack ? unfenced : offline)?.id ?? this.#activation
+    const hasReturned = unfenced !== undefined && unfenced.time >= (offline?.time ?? -Infinity)
+    const cause = (hasReturned ? unfenced : offline)?.id ?? this.#activationEventId
     return { reason: 'copiesReported', cause, certainty: 'probable' }
   }
 }
@@ -300,8 +319,8 @@ const requesterOf = (trigger: WriteTrigger): ChangeOrigin | null =>
   ('request' in trigger && 'asker' in trigger.request ? trigger.request.asker : null) ?? null
 
 /** Returns the key of the open change that `trigger` continues, or ''. */
-function continuedBy(image: Image, trigger: WriteTrigger): string {
-  if (trigger.kind === 'nextPart') return keyOf(trigger.change)
+function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
+  if (trigger.kind === 'nextStep') return keyOf(trigger.change)
   if ('brokerId' in trigger) return `fence/${trigger.brokerId}`
   if (trigger.kind !== 'heartbeat') return ''
   const { brokerId, wantFence } = trigger.request
@@ -310,12 +329,12 @@ function continuedBy(image: Image, trigger: WriteTrigger): string {
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`
 }
 
-function motiveFields(ofRecords: readonly Motive[]): Pick<Stamp, 'motives' | 'motiveOf'> {
+function causeFields(ofRecords: readonly Motive[]): Pick<Stamp, 'motives' | 'motiveOf'> {
   const indexes = new Map<string, number>()
   const motives: Motive[] = []
-  const motiveOf = ofRecords.map(motive => {
-    const key = `${motive.reason}/${motive.cause}`
-    if (!indexes.has(key)) indexes.set(key, motives.push(motive) - 1)
+  const motiveOf = ofRecords.map(recordCause => {
+    const key = `${recordCause.reason}/${recordCause.cause}`
+    if (!indexes.has(key)) indexes.set(key, motives.push(recordCause) - 1)
     return indexes.get(key) ?? 0
   })
   return motives.length > 1 ? { motives, motiveOf } : { motives }

@@ -143,12 +143,12 @@ export function check(elect: typeof electLeader, bounds: Bounds) {
   for (const group of groups) {
     const { reports, inDoubtCount } = group
     const isActive = (id: number): boolean => reports[id] !== null
-    const copyOf = (id: number): ReplicaLog | null => reports[id]?.copy ?? null
+    const reportedLog = (id: number): ReplicaLog | null => reports[id]?.copy ?? null
     const isSafe = (id: number): boolean => isActive(id) && (group.unsafe & (1 << id)) === 0
     // The assignment order breaks ties, so each pair of replicas is tried in both orders.
     const leaders = [ids, ids.toReversed()].flatMap(replicas => {
       const partition = { replicas, isr: [0], lastKnownElr: ids.slice(0, inDoubtCount), leader: -1 }
-      const election = elect(partition, { isActive, copyOf, unclean: false, preferred: false })
+      const election = elect(partition, { isActive, reportedLog, unclean: false, preferred: false })
       return election.kind === 'elected' ? [election.leader] : []
     })
     if (!leaders.every(isSafe)) unsafe.push(`${describe(group)} -> ${leaders.join()}`)

@@ -3,7 +3,7 @@
  * and topic order.
  */
 import type { TopicId } from '@trimaran/common'
-import type { Steps, Work } from '../work.ts'
+import type { StepCounter, Work } from '../work.ts'
 
 /** Partitions by topic, ascending. A topic without partitions has no entry. */
 export type Assignment = ReadonlyMap<TopicId, readonly number[]>
@@ -25,7 +25,7 @@ export interface AssignorMember {
    * Orders members by their next heartbeat, which is the earliest they can be asked to revoke a
    * partition.
    */
-  readonly turn?: number
+  readonly nextHeartbeatOrder?: number
 }
 
 /** The new target assignments by member ID. An unchanged target keeps its object identity. */
@@ -44,11 +44,11 @@ export interface MemberTarget {
 }
 
 /** Compares UTF-16 code units, as Java does. */
-export const byText = (a: string, b: string): number => (a < b ? -1 : Number(a > b))
+export const compareStrings = (a: string, b: string): number => (a < b ? -1 : Number(a > b))
 
-export const emptyTargetsOf = (members: readonly AssignorMember[]): MemberTarget[] =>
+export const createEmptyTargets = (members: readonly AssignorMember[]): MemberTarget[] =>
   members
-    .toSorted((a, b) => byText(a.memberId, b.memberId))
+    .toSorted((a, b) => compareStrings(a.memberId, b.memberId))
     .map(member => ({ member, target: new Map() }))
 
 export function assign({ target }: MemberTarget, topicId: TopicId, partition: number): void {
@@ -61,21 +61,23 @@ export interface Subscribers {
   /** Subscribers by topic, ordered by topic ID. Each list keeps the order of the input members. */
   readonly byTopic: ReadonlyMap<TopicId, readonly MemberTarget[]>
   /** The common subscriber list if all members have the same subscription; otherwise null. */
-  readonly ofAll: readonly MemberTarget[] | null
+  readonly commonSubscribers: readonly MemberTarget[] | null
 }
 
-export function* subscribersOf(
+export function* groupSubscribers(
   assignees: readonly MemberTarget[],
   assignable: ReadonlyMap<TopicId, unknown>,
-  steps: Steps,
+  steps: StepCounter,
 ): Work<Subscribers> {
   // Skip members with an unresolved pattern, so that they do not make the subscriptions look
   // heterogeneous.
   const subscribed = assignees.filter(({ member }) => member.topics.size > 0)
   const isAssignable = (topicId: TopicId) => assignable.has(topicId)
   if (yield* haveEqualTopics(subscribed, steps)) {
-    const topicIds = [...(subscribed[0]?.member.topics ?? [])].filter(isAssignable).sort(byText)
-    return { byTopic: new Map(topicIds.map(id => [id, subscribed])), ofAll: subscribed }
+    const topicIds = [...(subscribed[0]?.member.topics ?? [])]
+      .filter(isAssignable)
+      .sort(compareStrings)
+    return { byTopic: new Map(topicIds.map(id => [id, subscribed])), commonSubscribers: subscribed }
   }
   const byTopic = new Map<TopicId, MemberTarget[]>()
   for (const assignee of subscribed) {
@@ -84,35 +86,41 @@ export function* subscribersOf(
       if (subscribers !== undefined) subscribers.push(assignee)
       else if (isAssignable(topicId)) byTopic.set(topicId, [assignee])
     }
-    if (steps.endSlice(assignee.member.topics.size)) yield
+    if (steps.shouldYield(assignee.member.topics.size)) yield
   }
-  return { byTopic: new Map([...byTopic].sort(([a], [b]) => byText(a, b))), ofAll: null }
+  return {
+    byTopic: new Map([...byTopic].sort(([a], [b]) => compareStrings(a, b))),
+    commonSubscribers: null,
+  }
 }
 
-function* haveEqualTopics(assignees: readonly MemberTarget[], steps: Steps): Work<boolean> {
+function* haveEqualTopics(assignees: readonly MemberTarget[], steps: StepCounter): Work<boolean> {
   const first = assignees[0]?.member.topics ?? new Set()
   for (const { member } of assignees) {
     if (member.topics === first) continue
     if (member.topics.size !== first.size) return false
     for (const topicId of member.topics) if (!first.has(topicId)) return false
-    if (steps.endSlice(first.size)) yield
+    if (steps.shouldYield(first.size)) yield
   }
   return true
 }
 
-export function* targetsOf(assignees: readonly MemberTarget[], steps: Steps): Work<Targets> {
+export function* finalizeTargets(
+  assignees: readonly MemberTarget[],
+  steps: StepCounter,
+): Work<Targets> {
   const targets = new Map<string, Assignment>()
   for (const { member, target } of assignees) {
-    let isAsBefore = target.size === member.target.size
+    let isUnchanged = target.size === member.target.size
     for (const [topicId, partitions] of target) {
       partitions.sort((a, b) => a - b)
       const before = member.target.get(topicId)
-      isAsBefore &&=
+      isUnchanged &&=
         before?.length === partitions.length && partitions.every((each, at) => each === before[at])
-      if (steps.endSlice(stepsPerList + partitions.length)) yield
+      if (steps.shouldYield(stepsPerList + partitions.length)) yield
     }
-    targets.set(member.memberId, isAsBefore ? member.target : target)
-    if (steps.endSlice(stepsPerList)) yield
+    targets.set(member.memberId, isUnchanged ? member.target : target)
+    if (steps.shouldYield(stepsPerList)) yield
   }
   return targets
 }

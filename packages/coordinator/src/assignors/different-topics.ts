@@ -4,7 +4,7 @@
  * same topic.
  */
 import { Heap, must, type TopicId } from '@trimaran/common'
-import type { Steps, Work } from '../work.ts'
+import type { StepCounter, Work } from '../work.ts'
 import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 /** The same limit as Kafka's. The next assignment continues with any remaining imbalance. */
@@ -12,7 +12,7 @@ const roundsMax = 16
 /** The cost, in steps, of updating a heap of a few thousand members. */
 const stepsPerMove = 10
 
-interface Holder {
+interface MemberLoad {
   readonly assignee: MemberTarget
   readonly rank: number
   /** The member's partition count across all topics. */
@@ -22,25 +22,25 @@ interface Holder {
 interface Topic {
   readonly topicId: TopicId
   readonly count: number
-  readonly subscribers: readonly Holder[]
+  readonly subscribers: readonly MemberLoad[]
   /** The number of partitions per subscriber. Subscribers with none may be absent. */
-  readonly shares: Map<Holder, number>
+  readonly shares: Map<MemberLoad, number>
 }
 
 interface Entry {
-  readonly holder: Holder
+  readonly holder: MemberLoad
   load: number
   place: number
 }
 
-const isLighter = (a: Entry, b: Entry): boolean =>
+const isLessLoaded = (a: Entry, b: Entry): boolean =>
   (a.load - b.load || a.holder.rank - b.holder.rank) < 0
 
 export function* balanceDifferentTopics(
   assignees: readonly MemberTarget[],
   byTopic: ReadonlyMap<TopicId, readonly MemberTarget[]>,
   partitionCounts: ReadonlyMap<TopicId, number>,
-  steps: Steps,
+  steps: StepCounter,
 ): Work<void> {
   const holders = new Map(
     assignees.map((assignee, rank) => [assignee, { assignee, rank, load: 0 }]),
@@ -57,9 +57,9 @@ export function* balanceDifferentTopics(
     }
     const isTaken = new Uint8Array(topic.count)
     for (const holder of topic.subscribers) {
-      const kept = takeHeld(holder.assignee, topicId, isTaken, topic.count).length
-      if (kept > 0) add(topic, holder, kept)
-      if (steps.endSlice(stepsPerList + kept)) yield
+      const kept = claimPrevious(holder.assignee, topicId, isTaken, topic.count).length
+      if (kept > 0) addPartitions(topic, holder, kept)
+      if (steps.shouldYield(stepsPerList + kept)) yield
     }
     topics.push(topic)
   }
@@ -73,13 +73,13 @@ export function* balanceDifferentTopics(
   for (const topic of topics) yield* assignRemaining(topic, steps)
   for (let round = 0, moves = 1; moves > 0 && round < roundsMax; round++) {
     moves = 0
-    for (const topic of topics) moves += yield* level(topic, steps)
+    for (const topic of topics) moves += yield* rebalanceTopic(topic, steps)
   }
   for (const topic of topics) yield* choosePartitions(topic, steps)
 }
 
 /** Claims up to `countMax` of the member's previous partitions that are still unclaimed. */
-function takeHeld(
+function claimPrevious(
   assignee: MemberTarget,
   topicId: TopicId,
   isTaken: Uint8Array,
@@ -96,7 +96,7 @@ function takeHeld(
 }
 
 /** Adds `count` of the topic's partitions to the member, and returns its new number of them. */
-function add({ shares }: Topic, holder: Holder, count: number): number {
+function addPartitions({ shares }: Topic, holder: MemberLoad, count: number): number {
   const share = (shares.get(holder) ?? 0) + count
   shares.set(holder, share)
   holder.load += count
@@ -104,29 +104,29 @@ function add({ shares }: Topic, holder: Holder, count: number): number {
 }
 
 function* heapOf(
-  holders: Iterable<Holder>,
+  holders: Iterable<MemberLoad>,
   isBefore: (a: Entry, b: Entry) => boolean,
-  steps: Steps,
+  steps: StepCounter,
 ): Work<Heap<Entry>> {
   const heap = new Heap(isBefore)
   for (const holder of holders) {
     heap.put({ holder, load: holder.load, place: -1 })
-    if (steps.endSlice(2)) yield
+    if (steps.shouldYield(2)) yield
   }
   return heap
 }
 
-function* assignRemaining(topic: Topic, steps: Steps): Work<void> {
+function* assignRemaining(topic: Topic, steps: StepCounter): Work<void> {
   let rest = topic.count
   for (const share of topic.shares.values()) rest -= share
   if (rest === 0) return
-  const lightest = yield* heapOf(topic.subscribers, isLighter, steps)
+  const lightest = yield* heapOf(topic.subscribers, isLessLoaded, steps)
   for (; rest > 0; rest--) {
-    const taker = must(lightest.first, 'a topic has a subscriber')
-    taker.load++
-    add(topic, taker.holder, 1)
-    lightest.put(taker)
-    if (steps.endSlice(stepsPerMove)) yield
+    const recipient = must(lightest.first, 'a topic has a subscriber')
+    recipient.load++
+    addPartitions(topic, recipient.holder, 1)
+    lightest.put(recipient)
+    if (steps.shouldYield(stepsPerMove)) yield
   }
 }
 
@@ -134,46 +134,51 @@ function* assignRemaining(topic: Topic, steps: Steps): Work<void> {
  * Moves the topic's partitions from the most to the least loaded members while that improves the
  * balance. Returns the number of moves.
  */
-function* level(topic: Topic, steps: Steps): Work<number> {
+function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
   let [least, most] = [Infinity, 0]
   for (const { load } of topic.subscribers) least = Math.min(least, load)
   for (const [{ load }, share] of topic.shares) if (share > 0) most = Math.max(most, load)
-  if (steps.endSlice(topic.subscribers.length)) yield
+  if (steps.shouldYield(topic.subscribers.length)) yield
   if (most - least < 2) return 0
   // The maximum load only falls and the minimum only rises, so no member both gives and takes. Its
   // entry in the other heap therefore needs no update.
-  const givers = topic.subscribers.filter(
+  const donors = topic.subscribers.filter(
     holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
   )
-  const heaviest = yield* heapOf(givers, (a, b) => isLighter(b, a), steps)
-  const lightest = yield* heapOf(topic.subscribers, isLighter, steps)
+  const heaviest = yield* heapOf(donors, (a, b) => isLessLoaded(b, a), steps)
+  const lightest = yield* heapOf(topic.subscribers, isLessLoaded, steps)
   for (let moves = 0; ; moves++) {
-    const giver = heaviest.first
-    const taker = lightest.first
-    if (giver === undefined || taker === undefined || giver.load - taker.load < 2) return moves
-    giver.load--
-    if (add(topic, giver.holder, -1) > 0) heaviest.put(giver)
-    else heaviest.remove(giver)
-    taker.load++
-    add(topic, taker.holder, 1)
-    lightest.put(taker)
-    if (steps.endSlice(2 * stepsPerMove)) yield
+    const donor = heaviest.first
+    const recipient = lightest.first
+    if (donor === undefined || recipient === undefined || donor.load - recipient.load < 2)
+      return moves
+    donor.load--
+    if (addPartitions(topic, donor.holder, -1) > 0) heaviest.put(donor)
+    else heaviest.remove(donor)
+    recipient.load++
+    addPartitions(topic, recipient.holder, 1)
+    lightest.put(recipient)
+    if (steps.shouldYield(2 * stepsPerMove)) yield
   }
 }
 
-function* choosePartitions({ topicId, count, shares }: Topic, steps: Steps): Work<void> {
+function* choosePartitions({ topicId, count, shares }: Topic, steps: StepCounter): Work<void> {
   const isTaken = new Uint8Array(count)
   for (const [{ assignee }, share] of shares) {
-    for (const partition of takeHeld(assignee, topicId, isTaken, share))
+    for (const partition of claimPrevious(assignee, topicId, isTaken, share))
       assign(assignee, topicId, partition)
-    if (steps.endSlice(stepsPerList + share)) yield
+    if (steps.shouldYield(stepsPerList + share)) yield
   }
   let free = -1
   for (const [{ assignee }, share] of shares) {
-    for (let has = assignee.target.get(topicId)?.length ?? 0; has < share; has++) {
+    for (
+      let assignedCount = assignee.target.get(topicId)?.length ?? 0;
+      assignedCount < share;
+      assignedCount++
+    ) {
       free = isTaken.indexOf(0, free + 1)
       assign(assignee, topicId, free)
     }
-    if (steps.endSlice(stepsPerList + share)) yield
+    if (steps.shouldYield(stepsPerList + share)) yield
   }
 }

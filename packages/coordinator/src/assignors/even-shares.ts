@@ -3,7 +3,7 @@
  * members).
  */
 import { must, type TopicId } from '@trimaran/common'
-import type { Steps, Work } from '../work.ts'
+import type { StepCounter, Work } from '../work.ts'
 import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 interface Partition {
@@ -21,45 +21,50 @@ interface Allocation {
 }
 
 /**
- * Assigns each partition to `sharing` members, so that the members' partition counts differ by at
- * most one. Members keep their previous partitions where possible. `sharing` is 1, or the smallest
- * number that leaves no member idle.
+ * Assigns each partition to `membersPerPartition` members, so that the members' partition counts
+ * differ by at most one. Members keep their previous partitions where possible.
+ * `membersPerPartition` is 1, or the smallest number that leaves no member idle.
  */
 export function* assignEvenly(
   assignees: readonly MemberTarget[],
   topics: ReadonlyMap<TopicId, readonly number[]>,
-  sharing: number,
-  steps: Steps,
+  membersPerPartition: number,
+  steps: StepCounter,
 ): Work<void> {
   const all: Partition[] = []
   const byTopic = new Map<TopicId, Partition[]>()
   for (const [topicId, indexes] of topics) {
     const byIndex: Partition[] = []
     for (const index of indexes) {
-      all.push((byIndex[index] = { topicId, index, rank: all.length, openSlots: sharing }))
-      if (steps.endSlice(2)) yield
+      all.push(
+        (byIndex[index] = { topicId, index, rank: all.length, openSlots: membersPerPartition }),
+      )
+      if (steps.shouldYield(2)) yield
     }
     byTopic.set(topicId, byIndex)
   }
   const allocations: Allocation[] = []
   for (const assignee of assignees) {
-    const partitions = heldBy(assignee, byTopic)
+    const partitions = previousPartitions(assignee, byTopic)
     allocations.push({ assignee, partitions })
-    if (steps.endSlice(stepsPerList * (1 + partitions.length))) yield
+    if (steps.shouldYield(stepsPerList * (1 + partitions.length))) yield
   }
-  const places = all.length * sharing
-  const quota = Math.floor(places / assignees.length)
-  yield* keep(allocations, quota, places % assignees.length, steps)
-  yield* fill(allocations, quota, all, steps)
+  const slotCount = all.length * membersPerPartition
+  const quota = Math.floor(slotCount / assignees.length)
+  yield* retainPrevious(allocations, quota, slotCount % assignees.length, steps)
+  yield* assignRemaining(allocations, quota, all, steps)
   for (const { assignee, partitions } of allocations) {
     for (const { topicId, index } of partitions) {
       assign(assignee, topicId, index)
-      if (steps.endSlice(stepsPerList)) yield
+      if (steps.shouldYield(stepsPerList)) yield
     }
   }
 }
 
-function heldBy({ member }: MemberTarget, byTopic: ReadonlyMap<TopicId, Partition[]>): Partition[] {
+function previousPartitions(
+  { member }: MemberTarget,
+  byTopic: ReadonlyMap<TopicId, Partition[]>,
+): Partition[] {
   const held: Partition[] = []
   // Iterate over the smaller map: heterogeneous share groups call this once per topic, and must not
   // scan a whole target each time.
@@ -78,47 +83,47 @@ function heldBy({ member }: MemberTarget, byTopic: ReadonlyMap<TopicId, Partitio
  * members whose next heartbeat is furthest away keep the extra partitions, so a new member of a
  * large group waits only a fraction of a heartbeat interval.
  */
-function byClaim(a: Allocation, b: Allocation): number {
-  const turnOfA = a.assignee.member.turn ?? 0
-  const turnOfB = b.assignee.member.turn ?? 0
+function byRetentionPriority(a: Allocation, b: Allocation): number {
+  const orderOfA = a.assignee.member.nextHeartbeatOrder ?? 0
+  const orderOfB = b.assignee.member.nextHeartbeatOrder ?? 0
   return (
     a.partitions.length - b.partitions.length ||
-    Number(turnOfA < turnOfB) - Number(turnOfA > turnOfB)
+    Number(orderOfA < orderOfB) - Number(orderOfA > orderOfB)
   )
 }
 
 /** Lets each member keep up to `quota` previous partitions, and `extras` members one more. */
-function* keep(
+function* retainPrevious(
   allocations: readonly Allocation[],
   quota: number,
   extras: number,
-  steps: Steps,
+  steps: StepCounter,
 ): Work<void> {
-  for (const allocation of allocations.toSorted(byClaim)) {
+  for (const allocation of allocations.toSorted(byRetentionPriority)) {
     const held = allocation.partitions.filter(({ openSlots: room }) => room > 0)
     const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
     allocation.partitions = held.filter((_, at) => (at * count) % held.length < count)
     for (const partition of allocation.partitions) partition.openSlots--
-    if (steps.endSlice(stepsPerList + held.length)) yield
+    if (steps.shouldYield(stepsPerList + held.length)) yield
   }
 }
 
 /**
  * Assigns the remaining partitions round-robin, so that each topic is spread across the members.
  */
-function* fill(
+function* assignRemaining(
   allocations: readonly Allocation[],
   quota: number,
   all: readonly Partition[],
-  steps: Steps,
+  steps: StepCounter,
 ): Work<void> {
-  const turns = allocations.filter(({ partitions }) => partitions.length < quota)
+  const queue = allocations.filter(({ partitions }) => partitions.length < quota)
   const withoutExtra = allocations.filter(({ partitions }) => partitions.length <= quota).reverse()
-  let turn = 0
+  let next = 0
   for (const partition of all) {
     for (; partition.openSlots > 0; partition.openSlots--) {
-      const allocation = turns[turn]
+      const allocation = queue[next]
       if (allocation === undefined) {
         // When partitions are shared the quota is one, and some remaining members may already have
         // this partition.
@@ -126,10 +131,10 @@ function* fill(
         must(withoutExtra[at], 'every open slot is assigned to a member').partitions.push(partition)
         withoutExtra.splice(at, 1)
       } else {
-        turn++
-        if (allocation.partitions.push(partition) < quota) turns.push(allocation)
+        next++
+        if (allocation.partitions.push(partition) < quota) queue.push(allocation)
       }
-      if (steps.endSlice(2)) yield
+      if (steps.shouldYield(2)) yield
     }
   }
 }

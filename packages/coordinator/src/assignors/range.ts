@@ -1,20 +1,21 @@
-import { Steps } from '../work.ts'
+import { StepCounter } from '../work.ts'
 import {
   type Assignor,
-  byText,
+  compareStrings,
   assign,
   type MemberTarget,
-  emptyTargetsOf,
+  createEmptyTargets,
   stepsPerList,
-  subscribersOf,
-  targetsOf,
+  groupSubscribers,
+  finalizeTargets,
 } from './assignor.ts'
 
 /**
  * Static members come first, so that they get the same ranges when they rejoin with new member IDs.
  */
 function staticFirst({ member: a }: MemberTarget, { member: b }: MemberTarget): number {
-  if (a.instanceId !== null && b.instanceId !== null) return byText(a.instanceId, b.instanceId)
+  if (a.instanceId !== null && b.instanceId !== null)
+    return compareStrings(a.instanceId, b.instanceId)
   return Number(a.instanceId === null) - Number(b.instanceId === null)
 }
 
@@ -24,9 +25,9 @@ function staticFirst({ member: a }: MemberTarget, { member: b }: MemberTarget): 
  * target is ignored.
  */
 export const range: Assignor = function* (members, partitionCounts) {
-  const steps = new Steps()
-  const assignees = emptyTargetsOf(members).sort(staticFirst)
-  const { byTopic } = yield* subscribersOf(assignees, partitionCounts, steps)
+  const steps = new StepCounter()
+  const assignees = createEmptyTargets(members).sort(staticFirst)
+  const { byTopic } = yield* groupSubscribers(assignees, partitionCounts, steps)
   for (const [topicId, subscribers] of byTopic) {
     const count = partitionCounts.get(topicId) ?? 0
     const quota = Math.floor(count / subscribers.length)
@@ -35,8 +36,8 @@ export const range: Assignor = function* (members, partitionCounts) {
       if (partition === count) break
       const end = partition + quota + Number(at < count % subscribers.length)
       while (partition < end) assign(assignee, topicId, partition++)
-      if (steps.endSlice(stepsPerList + quota)) yield
+      if (steps.shouldYield(stepsPerList + quota)) yield
     }
   }
-  return yield* targetsOf(assignees, steps)
+  return yield* finalizeTargets(assignees, steps)
 }

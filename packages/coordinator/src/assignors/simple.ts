@@ -1,13 +1,13 @@
 import type { TopicId } from '@trimaran/common'
-import { Steps, type Work } from '../work.ts'
+import { StepCounter, type Work } from '../work.ts'
 import {
   type Assignment,
   type AssignorMember,
   type MemberTarget,
-  emptyTargetsOf,
-  subscribersOf,
+  createEmptyTargets,
+  groupSubscribers,
   type Targets,
-  targetsOf,
+  finalizeTargets,
 } from './assignor.ts'
 import { assignEvenly } from './even-shares.ts'
 
@@ -18,8 +18,8 @@ import { assignEvenly } from './even-shares.ts'
  * state is initialized.
  */
 export function* simple(members: readonly AssignorMember[], assignable: Assignment): Work<Targets> {
-  const steps = new Steps()
-  const assignees = emptyTargetsOf(members)
+  const steps = new StepCounter()
+  const assignees = createEmptyTargets(members)
   function* share(subscribers: readonly MemberTarget[], topicIds: readonly TopicId[]): Work<void> {
     const topics = new Map(topicIds.map(topicId => [topicId, assignable.get(topicId) ?? []]))
     let count = 0
@@ -27,8 +27,8 @@ export function* simple(members: readonly AssignorMember[], assignable: Assignme
     if (count > 0)
       yield* assignEvenly(subscribers, topics, Math.ceil(subscribers.length / count), steps)
   }
-  const { byTopic, ofAll } = yield* subscribersOf(assignees, assignable, steps)
-  if (ofAll !== null) yield* share(ofAll, [...byTopic.keys()])
+  const { byTopic, commonSubscribers } = yield* groupSubscribers(assignees, assignable, steps)
+  if (commonSubscribers !== null) yield* share(commonSubscribers, [...byTopic.keys()])
   else for (const [topicId, subscribers] of byTopic) yield* share(subscribers, [topicId])
-  return yield* targetsOf(assignees, steps)
+  return yield* finalizeTargets(assignees, steps)
 }

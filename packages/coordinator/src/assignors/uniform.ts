@@ -1,5 +1,5 @@
-import { Steps } from '../work.ts'
-import { type Assignor, emptyTargetsOf, subscribersOf, targetsOf } from './assignor.ts'
+import { StepCounter } from '../work.ts'
+import { type Assignor, createEmptyTargets, groupSubscribers, finalizeTargets } from './assignor.ts'
 import { balanceDifferentTopics } from './different-topics.ts'
 import { assignEvenly } from './even-shares.ts'
 
@@ -9,18 +9,19 @@ import { assignEvenly } from './even-shares.ts'
  * follows its hash table order.
  */
 export const uniform: Assignor = function* (members, partitionCounts) {
-  const steps = new Steps()
-  const assignees = emptyTargetsOf(members)
-  const { byTopic, ofAll } = yield* subscribersOf(assignees, partitionCounts, steps)
-  if (ofAll === null) yield* balanceDifferentTopics(assignees, byTopic, partitionCounts, steps)
+  const steps = new StepCounter()
+  const assignees = createEmptyTargets(members)
+  const { byTopic, commonSubscribers } = yield* groupSubscribers(assignees, partitionCounts, steps)
+  if (commonSubscribers === null)
+    yield* balanceDifferentTopics(assignees, byTopic, partitionCounts, steps)
   else {
     const topics = new Map<string, number[]>()
     for (const topicId of byTopic.keys()) {
       const count = partitionCounts.get(topicId) ?? 0
       topics.set(topicId, [...Array(count).keys()])
-      if (steps.endSlice(count)) yield
+      if (steps.shouldYield(count)) yield
     }
-    yield* assignEvenly(ofAll, topics, 1, steps)
+    yield* assignEvenly(commonSubscribers, topics, 1, steps)
   }
-  return yield* targetsOf(assignees, steps)
+  return yield* finalizeTargets(assignees, steps)
 }

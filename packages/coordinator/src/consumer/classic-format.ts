@@ -16,11 +16,11 @@ import { storedStringLengthMax } from '../config.ts'
 import type { Member } from '../group/member.ts'
 import type { Partitions } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
-import { type Profile, sortedNames, type TopicPartitions } from './member.ts'
+import { type MemberMetadata, sortedNames, type TopicPartitions } from './member.ts'
 
 const assignmentVersionMax = 3
 
-function readable<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | null {
+function tryDecode<T>(decode: (bytes: Uint8Array) => T, bytes: Uint8Array): T | null {
   try {
     return decode(bytes)
   } catch (error) {
@@ -62,7 +62,7 @@ type ClassicMember = Pick<
 export function readClassicMember(
   member: ClassicMember,
   topics: TopicsView,
-): { readonly profile: Profile; readonly reported: TopicPartitions } | null {
+): { readonly memberMetadata: MemberMetadata; readonly reported: TopicPartitions } | null {
   const {
     groupInstanceId: instanceId,
     clientId,
@@ -71,13 +71,13 @@ export function readClassicMember(
     rebalanceTimeoutMs,
     protocols,
   } = member
-  const subscription = readable(decodeConsumerSubscription, protocols[0]?.metadata ?? emptyBytes)
+  const subscription = tryDecode(decodeConsumerSubscription, protocols[0]?.metadata ?? emptyBytes)
   if (subscription === null) return null
   const rackId = subscription.rackId || null
   if ([rackId ?? '', ...subscription.topics].some(text => text.length > storedStringLengthMax))
     return null
   return {
-    profile: {
+    memberMetadata: {
       instanceId,
       rackId,
       clientId,
@@ -96,11 +96,11 @@ export function readClassicMember(
 export const readAssignment = (bytes: Uint8Array): ConsumerAssignment | null =>
   bytes.length === 0
     ? { assignedPartitions: [], userData: null }
-    : readable(decodeConsumerAssignment, bytes)
+    : tryDecode(decodeConsumerAssignment, bytes)
 
 /** Encodes the partitions in the version of the member's own subscription. */
-export function assignmentFor(
-  { classic }: Profile,
+export function encodeAssignment(
+  { classic }: MemberMetadata,
   partitions: Partitions,
   topics: TopicsView,
 ): Uint8Array {
@@ -109,7 +109,8 @@ export function assignmentFor(
     return topic === undefined ? [] : [{ topic, partitions: each }]
   })
   const version =
-    readable(bytes => new Reader(bytes).int16(), classic?.protocols[0]?.metadata ?? emptyBytes) ?? 0
+    tryDecode(bytes => new Reader(bytes).int16(), classic?.protocols[0]?.metadata ?? emptyBytes) ??
+    0
   return encodeConsumerAssignment(
     { assignedPartitions, userData: null },
     Math.max(0, Math.min(version, assignmentVersionMax)),

@@ -7,7 +7,7 @@ import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { storedStringLengthMax } from '../config.ts'
 import { newMemberId } from '../group/join.ts'
-import { ownProtocols, rebalanceTimeoutOf } from '../group/member.ts'
+import { copyProtocols, rebalanceTimeoutOf } from '../group/member.ts'
 import { joinError, syncError } from '../group/rebalance.ts'
 import type { ClassicMembers, Decision, ModernHost } from '../modern/group-type.ts'
 import type {
@@ -19,20 +19,20 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from '../requests.ts'
-import { assignmentFor, readClassicMember } from './classic-format.ts'
-import { endOrDowngrade } from './downgrade.ts'
+import { encodeAssignment, readClassicMember } from './classic-format.ts'
+import { finishOrDowngrade } from './downgrade.ts'
 import { Draft } from './draft.ts'
 import type { ConsumerGroup } from './group.ts'
 import { partitionsOf } from './member.ts'
 import {
   armRebalanceDeadline,
   armSession,
-  endRebalanceDeadline,
+  cancelRebalanceDeadline,
   upsertMember,
   hasRebalanceDeadline,
   hasCapacityFor,
   identityRejection,
-  remove,
+  removeMember,
 } from './membership.ts'
 import { reconcile } from './reconcile.ts'
 import { refreshTarget } from './targets.ts'
@@ -42,13 +42,14 @@ export const classicMembers: ClassicMembers<ConsumerGroup> = { join, sync, heart
 function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): number {
   const { memberId, groupInstanceId, protocolType, protocols } = request
   const isSupported =
-    protocolType === 'consumer' && protocols.some(({ name }) => group.allClassicOffer(name))
+    protocolType === 'consumer' &&
+    protocols.some(({ name }) => group.allClassicMembersSupport(name))
   if (!isSupported || settings.migrationPolicy === 'disabled')
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (!hasCapacityFor(group, settings.maxSize, memberId, groupInstanceId))
     return errorCodes.GROUP_MAX_SIZE_REACHED
   // Issued member IDs are not stored, so a dynamic member may join with any unused ID.
-  const isNew = memberId === '' || (groupInstanceId === null && !group.profiles.has(memberId))
+  const isNew = memberId === '' || (groupInstanceId === null && !group.members.has(memberId))
   if (isNew)
     return memberId.length > storedStringLengthMax + uuidSuffixLength
       ? errorCodes.UNKNOWN_MEMBER_ID
@@ -65,13 +66,13 @@ function memberErrorCode(
 ): number {
   const rejection = identityRejection(group, memberId, groupInstanceId)
   if (rejection !== null) return rejection.errorCode
-  return group.profiles.get(memberId)?.classic === null
+  return group.members.get(memberId)?.classic === null
     ? errorCodes.UNKNOWN_MEMBER_ID
     : errorCodes.NONE
 }
 
 function generationErrorCode(group: ConsumerGroup, request: HeartbeatRequest): number {
-  const isCurrent = request.generationId === group.progressOf(request.memberId).epoch
+  const isCurrent = request.generationId === group.currentAssignmentOf(request.memberId).epoch
   return (
     memberErrorCode(group, request) || (isCurrent ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION)
   )
@@ -86,32 +87,31 @@ function join(
   const errorCode = joinErrorCode(draft, request)
   if (errorCode !== errorCodes.NONE) return { response: joinError(errorCode, request.memberId) }
   const memberId = request.memberId || newMemberId(host, request)
-  const groupInstanceId =
-    request.groupInstanceId ?? group.profiles.get(memberId)?.instanceId ?? null
+  const groupInstanceId = request.groupInstanceId ?? group.members.get(memberId)?.instanceId ?? null
   if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
     return { response: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
-  const protocols = ownProtocols(request)
+  const protocols = copyProtocols(request)
   const read = readClassicMember(
     { ...request, groupInstanceId, protocols, rebalanceTimeoutMs: rebalanceTimeoutOf(request) },
     draft.topics,
   )
   if (read === null)
     return { response: joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, request.memberId) }
-  const isReplacing = (group.holderOf(groupInstanceId) ?? memberId) !== memberId
-  const hasNewSubscription = upsertMember(draft, memberId, read.profile, request.reason)
+  const isReplacing = (group.staticMemberId(groupInstanceId) ?? memberId) !== memberId
+  const hasNewSubscription = upsertMember(draft, memberId, read.memberMetadata, request.reason)
   refreshTarget(draft)
   const next = reconcile(group, { memberId, ...read, hasNewSubscription }, draft.topics)
-  if (next !== null) draft.advance(memberId, next)
+  if (next !== null) draft.writeCurrentAssignment(memberId, next)
   armSession(draft, memberId)
   armRebalanceDeadline(draft, memberId, 'sync')
   const response: JoinGroupResponse = {
     ...joinError(errorCodes.NONE, memberId),
-    generationId: group.progressOf(memberId).epoch,
+    generationId: group.currentAssignmentOf(memberId).epoch,
     protocolType: group.protocolType,
     protocolName: must(protocols[0], 'a subscription was read').name,
   }
   if (!isReplacing) return draft.end(response)
-  return endOrDowngrade(draft, response, ({ generation, protocolName }) => ({
+  return finishOrDowngrade(draft, response, ({ generation, protocolName }) => ({
     ...response,
     generationId: generation,
     protocolName,
@@ -126,9 +126,9 @@ function sync(
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
   if (errorCode !== errorCodes.NONE) return { response: syncError(errorCode) }
-  const profile = must(group.profiles.get(memberId), 'the member is known')
+  const memberMetadata = must(group.members.get(memberId), 'the member is known')
   const { protocolType } = group
-  const protocols = profile.classic?.protocols ?? []
+  const protocols = memberMetadata.classic?.protocols ?? []
   // A member that joined before the group was converted names the protocol that the classic group
   // had selected.
   const protocolName = request.protocolName ?? protocols[0]?.name ?? null
@@ -137,14 +137,14 @@ function sync(
     !protocols.some(({ name }) => name === protocolName)
   )
     return { response: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
-  const { epoch, state, assigned } = group.progressOf(memberId)
+  const { epoch, state, assigned } = group.currentAssignmentOf(memberId)
   const draft = new Draft(host, group)
   armSession(draft, memberId)
   const isOutdated = epoch < group.targetEpoch && state !== 'unrevoked'
   if (isOutdated || state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'join')
-  else endRebalanceDeadline(draft, memberId)
+  else cancelRebalanceDeadline(draft, memberId)
   if (isOutdated) return draft.end(syncError(errorCodes.REBALANCE_IN_PROGRESS))
-  const assignment = assignmentFor(profile, partitionsOf(assigned), draft.topics)
+  const assignment = encodeAssignment(memberMetadata, partitionsOf(assigned), draft.topics)
   return draft.end({ errorCode, protocolType, protocolName, assignment })
 }
 
@@ -169,12 +169,15 @@ function heartbeat(
  * pause consumption (KAFKA-20272).
  */
 function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
-  const { epoch, state } = group.progressOf(memberId)
+  const { epoch, state } = group.currentAssignmentOf(memberId)
   if (epoch < group.targetEpoch || state === 'unrevoked') return true
-  const profile = must(group.profiles.get(memberId), 'the member is known')
+  const memberMetadata = must(group.members.get(memberId), 'the member is known')
   return (
-    reconcile(group, { memberId, profile, reported: null, hasNewSubscription: false }, topics) !==
-    null
+    reconcile(
+      group,
+      { memberId, memberMetadata, reported: null, hasNewSubscription: false },
+      topics,
+    ) !== null
   )
 }
 
@@ -186,12 +189,12 @@ function leave(
 ): Decision<LeaveGroupResponse> {
   const draft = new Draft(host, group)
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
-    const leaving = memberId || (group.holderOf(groupInstanceId) ?? '')
+    const leaving = memberId || (group.staticMemberId(groupInstanceId) ?? '')
     const errorCode =
       identityRejection(group, leaving, groupInstanceId)?.errorCode ?? errorCodes.NONE
-    if (errorCode === errorCodes.NONE) remove(draft, leaving, 'left', reason)
+    if (errorCode === errorCodes.NONE) removeMember(draft, leaving, 'left', reason)
     return { memberId, groupInstanceId, errorCode }
   })
   const response = { errorCode: errorCodes.NONE, members }
-  return draft.isBumped ? endOrDowngrade(draft, response) : draft.end(response)
+  return draft.isEpochBumped ? finishOrDowngrade(draft, response) : draft.end(response)
 }

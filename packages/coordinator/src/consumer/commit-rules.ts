@@ -3,7 +3,7 @@ import type { CommitRules } from '../group/summary.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import type { CommitOffsetsRequest } from '../requests.ts'
 import type { ConsumerGroup } from './group.ts'
-import { ownedSince, type Profile } from './member.ts'
+import { assignmentEpochOf, type MemberMetadata } from './member.ts'
 
 type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
 
@@ -13,47 +13,48 @@ type Commit = Pick<CommitOffsetsRequest, 'memberId' | 'generationId' | 'topics'>
  * heartbeat (KIP-1251).
  */
 function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): boolean {
-  const progress = group.progressOf(commit.memberId)
+  const current = group.currentAssignmentOf(commit.memberId)
   const epoch = commit.generationId
-  if (epoch >= progress.epoch) return epoch === progress.epoch
+  if (epoch >= current.epoch) return epoch === current.epoch
   return commit.topics.every(({ name, topicId = topics.byName(name)?.id, partitions }) =>
     partitions.every(({ partition }) => {
-      const since = topicId === undefined ? undefined : ownedSince(progress, topicId, partition)
+      const since =
+        topicId === undefined ? undefined : assignmentEpochOf(current, topicId, partition)
       return since !== undefined && since <= epoch
     }),
   )
 }
 
-const staleEpochError = ({ classic }: Profile): number =>
+const staleEpochError = ({ classic }: MemberMetadata): number =>
   classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
 
 export const commitRulesOf = (group: ConsumerGroup): CommitRules => ({
   admitCommit(request, topics) {
     // Admin clients may commit only to an empty group.
     if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE
-    const profile = group.profiles.get(request.memberId)
-    if (profile === undefined) return errorCodes.UNKNOWN_MEMBER_ID
-    if (profile.classic === null && !request.knowsGroupIdNotFound)
+    const memberMetadata = group.members.get(request.memberId)
+    if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    if (memberMetadata.classic === null && !request.knowsGroupIdNotFound)
       return errorCodes.UNSUPPORTED_VERSION
-    return mayCommit(group, request, topics) ? errorCodes.NONE : staleEpochError(profile)
+    return mayCommit(group, request, topics) ? errorCodes.NONE : staleEpochError(memberMetadata)
   },
 
   admitTransactionalCommit(request, topics) {
     const { generationId, memberId, groupInstanceId } = request
     // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
-    const namesNoMember = memberId === '' && groupInstanceId === null
-    if (generationId < 0 && (namesNoMember || group.isEmpty)) return errorCodes.NONE
-    if (!group.profiles.has(memberId)) return errorCodes.UNKNOWN_MEMBER_ID
+    const hasNoMemberId = memberId === '' && groupInstanceId === null
+    if (generationId < 0 && (hasNoMemberId || group.isEmpty)) return errorCodes.NONE
+    if (!group.members.has(memberId)) return errorCodes.UNKNOWN_MEMBER_ID
     // Producers do not handle STALE_MEMBER_EPOCH.
     return mayCommit(group, request, topics) ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION
   },
 
   admitFetch({ memberId, memberEpoch = -1 }) {
     if (!memberId && memberEpoch < 0) return errorCodes.NONE
-    const profile = group.profiles.get(memberId ?? '')
-    if (profile === undefined) return errorCodes.UNKNOWN_MEMBER_ID
-    return memberEpoch === group.progressOf(memberId ?? '').epoch
+    const memberMetadata = group.members.get(memberId ?? '')
+    if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID
+    return memberEpoch === group.currentAssignmentOf(memberId ?? '').epoch
       ? errorCodes.NONE
-      : staleEpochError(profile)
+      : staleEpochError(memberMetadata)
   },
 })

@@ -36,9 +36,10 @@ export function describe(host: ModernHost, groupId: string): DescribeConsumerGro
     groupEpoch: group.epoch,
     assignmentEpoch: group.targetEpoch,
     assignorName: group.preferredAssignor(host.config.settingsOf(groupId).consumer.assignors),
-    members: Array.from(group.profiles, ([memberId, profile]) => {
-      const { instanceId, rackId, clientId, clientHost, topicNames, pattern, classic } = profile
-      const { epoch, assigned, revoking } = group.progressOf(memberId)
+    members: Array.from(group.members, ([memberId, memberMetadata]) => {
+      const { instanceId, rackId, clientId, clientHost, topicNames, pattern, classic } =
+        memberMetadata
+      const { epoch, assigned, revoking } = group.currentAssignmentOf(memberId)
       return {
         memberId,
         instanceId,

@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupMetadata } from '../group/records.ts'
 import type { Decision } from '../modern/group-type.ts'
-import { assignmentFor } from './classic-format.ts'
+import { encodeAssignment } from './classic-format.ts'
 import type { Draft } from './draft.ts'
 import { memberFactsOf, emitConverted } from './events.ts'
 import { partitionsOf } from './member.ts'
@@ -13,7 +13,7 @@ import { partitionsOf } from './member.ts'
  * Ends a decision that removed a member. `asClassic` builds the response if the group is
  * downgraded.
  */
-export function endOrDowngrade<Response>(
+export function finishOrDowngrade<Response>(
   draft: Draft,
   response: Response,
   asClassic: (metadata: GroupMetadata) => Response = () => response,
@@ -50,29 +50,29 @@ function classicMetadataOf(draft: Draft): GroupMetadata | null {
   const { migrationPolicy } = draft.settings
   if (!draft.leavesOnlyClassic || group.size > host.config.maxSize) return null
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'downgrade') return null
-  const [first] = group.profiles
+  const [first] = group.members
   const protocolName = first?.[1].classic?.protocols.find(({ name }) =>
-    group.allClassicOffer(name),
+    group.allClassicMembersSupport(name),
   )?.name
   if (first === undefined || protocolName === undefined) return null
-  const isSettled = group.state === 'Stable' && !draft.isBumped
+  const isReconciled = group.state === 'Stable' && !draft.isEpochBumped
   return {
     protocolType: 'consumer',
     // Reconciled members still have the epoch from before this decision.
-    generation: draft.isBumped ? group.epoch - 1 : group.epoch,
+    generation: draft.isEpochBumped ? group.epoch - 1 : group.epoch,
     protocolName,
     // A null leader makes the group rebalance when it is loaded.
-    leader: isSettled ? first[0] : null,
+    leader: isReconciled ? first[0] : null,
     currentStateTimestampMs: host.wallMs(),
-    members: Array.from(group.profiles, ([memberId, profile]) => {
+    members: Array.from(group.members, ([memberId, memberMetadata]) => {
       const {
         instanceId: groupInstanceId,
         clientId,
         clientHost,
         rebalanceTimeoutMs,
         classic,
-      } = profile
-      const { assigned, revoking } = group.progressOf(memberId)
+      } = memberMetadata
+      const { assigned, revoking } = group.currentAssignmentOf(memberId)
       return {
         memberId,
         groupInstanceId,
@@ -82,7 +82,7 @@ function classicMetadataOf(draft: Draft): GroupMetadata | null {
         sessionTimeoutMs: classic?.sessionTimeoutMs ?? 0,
         subscription:
           classic?.protocols.find(({ name }) => name === protocolName)?.metadata ?? emptyBytes,
-        assignment: assignmentFor(profile, partitionsOf(assigned, revoking), topics),
+        assignment: encodeAssignment(memberMetadata, partitionsOf(assigned, revoking), topics),
       }
     }),
   }

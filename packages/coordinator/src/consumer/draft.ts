@@ -2,9 +2,9 @@ import { assert, type LogEvent } from '@trimaran/common'
 import type { ConsumerGroupSettings } from '@trimaran/metadata'
 import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
 import type { TopicsView } from '../modern/topics.ts'
-import { type Cause, eventsOf } from './events.ts'
+import { type EpochBumpCause, rebalanceEmitter } from './events.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
-import { forEachHeld, type Progress } from './member.ts'
+import { forEachOwned, type CurrentAssignment } from './member.ts'
 import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
 
 /**
@@ -22,23 +22,23 @@ export class Draft {
   /** These run once the records are committed. */
   readonly effects: (() => void)[] = []
   /** The reasons for a rebalance, for the journal. */
-  readonly causes: Cause[] = []
-  readonly #lines: Parameters<LogEvent>[] = []
+  readonly causes: EpochBumpCause[] = []
+  readonly #logLines: Parameters<LogEvent>[] = []
   readonly #records: ConsumerRecord[] = []
   readonly #overwritten: ConsumerRecord[] = []
-  readonly #hadLooseTargets: boolean
+  readonly #hadUnsealedTargets: boolean
   readonly #sizeBefore: number
   readonly #wasAllClassic: boolean
-  #isBumped = false
+  #isEpochBumped = false
 
   constructor(host: ModernHost, group: ConsumerGroup) {
     this.host = host
     this.group = group
     this.topics = host.topics()
     this.settings = host.config.settingsOf(group.groupId).consumer
-    this.#hadLooseTargets = group.hasLooseTargets
+    this.#hadUnsealedTargets = group.hasUnsealedTargets
     this.#sizeBefore = group.size
-    this.#wasAllClassic = group.classicSize === group.size
+    this.#wasAllClassic = group.classicMemberCount === group.size
   }
 
   /** Skips tombstones for keys that do not exist. */
@@ -52,44 +52,44 @@ export class Draft {
   }
 
   /** Writes a member's current assignment, after asserting the ownership and epoch invariants. */
-  advance(memberId: string, progress: Progress): void {
+  writeCurrentAssignment(memberId: string, current: CurrentAssignment): void {
     const { group } = this
-    const before = group.progressOf(memberId)
+    const before = group.currentAssignmentOf(memberId)
     assert(
-      progress.epoch <= Math.max(group.targetEpoch, before.epoch),
+      current.epoch <= Math.max(group.targetEpoch, before.epoch),
       'a member epoch does not exceed the target epoch',
     )
-    forEachHeld(progress.assigned, (topicId, partition) => {
+    forEachOwned(current.assigned, (topicId, partition) => {
       const owner = group.ownerOf(topicId, partition)
       const isKept = before.assigned.get(topicId)?.has(partition) === true
       assert(isKept || (owner ?? memberId) === memberId, 'a partition has one owner')
     })
-    this.write('consumerProgress', memberId, progress)
+    this.write('consumerCurrentAssignment', memberId, current)
   }
 
   /**
    * Bumps the group epoch because the assignor's input changed. The epoch increases at most once
    * per decision.
    */
-  bump(cause: Cause): void {
+  bumpGroupEpoch(cause: EpochBumpCause): void {
     const { epoch, metadataHash } = this.group
     this.causes.push(cause)
-    if (!this.#isBumped) this.write('consumerEpoch', '', { epoch: epoch + 1, metadataHash })
-    this.#isBumped = true
+    if (!this.#isEpochBumped) this.write('consumerEpoch', '', { epoch: epoch + 1, metadataHash })
+    this.#isEpochBumped = true
   }
 
   /** True if this decision removed the last consumer protocol member and classic members remain. */
   get leavesOnlyClassic(): boolean {
-    const { classicSize, size } = this.group
-    return !this.#wasAllClassic && size > 0 && classicSize === size
+    const { classicMemberCount, size } = this.group
+    return !this.#wasAllClassic && size > 0 && classicMemberCount === size
   }
 
-  get isBumped(): boolean {
-    return this.#isBumped
+  get isEpochBumped(): boolean {
+    return this.#isEpochBumped
   }
 
   /** Runs `start` right after the log has accepted or rejected this decision. */
-  afterwards(start: (group: ConsumerGroup) => void): void {
+  afterAppend(start: (group: ConsumerGroup) => void): void {
     const { host } = this
     const { groupId } = this.group
     const decide = () => {
@@ -106,22 +106,22 @@ export class Draft {
     phrase: string,
     fields: Readonly<Record<string, string | number | null>> = {},
   ): void {
-    this.#lines.push([level, phrase, { groupId: this.group.groupId, ...fields }])
+    this.#logLines.push([level, phrase, { groupId: this.group.groupId, ...fields }])
   }
 
   writeLog(): void {
-    for (const line of this.#lines) this.host.logEvent(...line)
+    for (const line of this.#logLines) this.host.logEvent(...line)
   }
 
   end<Response>(response: Response): Decision<Response> {
     const { group, deadlines, effects } = this
     const records = this.#records
     const isChanged = records.length > 0
-    if (this.#lines.length > 0) effects.push(() => this.writeLog())
+    if (this.#logLines.length > 0) effects.push(() => this.writeLog())
     if (isChanged || this.causes.length > 0)
-      effects.push(eventsOf(this.host, group, this.causes, this.#sizeBefore))
+      effects.push(rebalanceEmitter(this.host, group, this.causes, this.#sizeBefore))
     for (const record of this.#overwritten.toReversed()) group.replay(record)
-    group.hasLooseTargets = this.#hadLooseTargets
+    group.hasUnsealedTargets = this.#hadUnsealedTargets
     return {
       response,
       deadlines,

@@ -4,14 +4,14 @@
  * meanwhile.
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
-import { truncate, factsOf, removedMax } from '../group/group-events.ts'
+import { truncate, memberEventFacts, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
-import type { Profile } from './member.ts'
+import type { MemberMetadata } from './member.ts'
 
-export interface Cause {
+export interface EpochBumpCause {
   readonly reason: RebalanceReason
-  readonly member?: { readonly memberId: string; readonly profile: Profile }
+  readonly member?: { readonly memberId: string; readonly memberMetadata: MemberMetadata }
   /** The change removes the member from the group. */
   readonly isRemoval?: boolean
   /** The reason that the client supplied (KIP-800). */
@@ -21,17 +21,20 @@ export interface Cause {
 
 const type = 'consumer'
 
-export const memberFactsOf = ({ memberId, profile }: NonNullable<Cause['member']>) =>
-  factsOf({ ...profile, memberId, groupInstanceId: profile.instanceId })
+export const memberFactsOf = ({
+  memberId,
+  memberMetadata,
+}: NonNullable<EpochBumpCause['member']>) =>
+  memberEventFacts({ ...memberMetadata, memberId, groupInstanceId: memberMetadata.instanceId })
 
 /**
  * Captures the group's state after a decision, and returns a callback that emits its events on
  * commit.
  */
-export function eventsOf(
+export function rebalanceEmitter(
   host: ModernHost,
   group: ConsumerGroup,
-  causes: readonly Cause[],
+  causes: readonly EpochBumpCause[],
   membersBefore: number,
 ): () => void {
   const { groupId, epoch, state, size: members } = group
@@ -40,14 +43,14 @@ export function eventsOf(
     // A group's first decision is drafted on a temporary instance, so look up the stored one.
     const { transient } = consumerGroupOf(host, groupId) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
-      const who = member === undefined ? null : memberFactsOf(member)
+      const memberFacts = member === undefined ? null : memberFactsOf(member)
       if (transient.rebalance === null) {
         const facts = {
           type,
           generation: epoch - 1,
           members,
           reason,
-          member: who,
+          member: memberFacts,
           clientReason: clientReason ? truncate(clientReason) : null,
         }
         const eventId = host.emit({ kind: 'group.rebalancing', about, cause, facts })
@@ -60,10 +63,10 @@ export function eventsOf(
         }
       } else if (
         isRemoval === true &&
-        who !== null &&
+        memberFacts !== null &&
         transient.rebalance.removed.length < removedMax
       )
-        transient.rebalance.removed.push({ ...who, reason })
+        transient.rebalance.removed.push({ ...memberFacts, reason })
     }
     const { rebalance } = transient
     if (rebalance === null || (state !== 'Stable' && state !== 'Empty')) return
@@ -84,7 +87,7 @@ export function eventsOf(
   }
 }
 
-export const emitMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
+export const emitCoordinatorMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
   host.emit({
     kind: 'group.moved',
     about: { group: groupId },

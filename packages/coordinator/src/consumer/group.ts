@@ -5,25 +5,31 @@ import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'
 import { commitRulesOf } from './commit-rules.ts'
 import {
-  forEachHeld,
+  forEachOwned,
   hasName,
-  noProgress,
-  type Profile,
-  type Progress,
+  initialAssignment,
+  type MemberMetadata,
+  type CurrentAssignment,
   sameNames,
 } from './member.ts'
-import type { ConsumerKind, ConsumerRecord, GroupEpoch, Matches, TargetEpoch } from './records.ts'
+import type {
+  ConsumerKind,
+  ConsumerRecord,
+  GroupEpoch,
+  ResolvedPattern,
+  TargetEpoch,
+} from './records.ts'
 
 /** A new group is at this epoch with an empty target, so its first member gets epoch 2. */
 export const firstEpoch = 1
 
 /** The latest resolution of a pattern against the topic list. */
-export interface Matching {
+export interface PatternResolution {
   /** The version is −1 until a result is stored. */
   topicsVersion: number
   /** Monotonic time; Infinity while the resolution is in progress. */
   endedMs: number
-  tookMs: number
+  durationMs: number
   /** The error to return to the pattern's subscribers, if it cannot be resolved. */
   problem: string | null
 }
@@ -37,9 +43,9 @@ export class TransientState {
    * computed in the background.
    */
   nextTargetMs = -Infinity
-  readonly matchings: Map<string, Matching> = new Map()
+  readonly patternResolutions: Map<string, PatternResolution> = new Map()
   /** Serializes the resolution of the group's patterns. */
-  lastMatching: Promise<void> = Promise.resolve()
+  lastResolution: Promise<void> = Promise.resolve()
   rebalance: Rebalance | null = null
 }
 
@@ -71,15 +77,15 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * True if a member's target was written after the last target epoch. A draft restores this flag
    * when it rolls back its records.
    */
-  hasLooseTargets = false
+  hasUnsealedTargets = false
 
   #epoch: GroupEpoch | null = null
   #targetEpoch: TargetEpoch | null = null
   #legacy: Uint8Array | null = null
-  readonly #profiles = new Map<string, Profile>()
+  readonly #members = new Map<string, MemberMetadata>()
   readonly #targets = new Map<string, Partitions>()
-  readonly #progress = new Map<string, Progress>()
-  readonly #matches = new Map<string, Matches>()
+  readonly #currentAssignments = new Map<string, CurrentAssignment>()
+  readonly #matches = new Map<string, ResolvedPattern>()
 
   readonly #owners = new Map<TopicId, Map<number, string>>()
   readonly #memberIdByInstance = new Map<string, string>()
@@ -92,7 +98,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly #assignors = new Counts<string>()
   readonly #classicProtocols = new Counts<string>()
   readonly #stableByEpoch = new Counts<number>()
-  #classicSize = 0
+  #classicMemberCount = 0
   #lastNames: readonly string[] = []
 
   constructor(groupId: string) {
@@ -125,32 +131,32 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * True if a large target assignment may be only partly written, so that members' targets are from
    * two epochs.
    */
-  get mayBeTorn(): boolean {
-    return this.hasLooseTargets && this.needsTarget
+  get isTargetPartlyWritten(): boolean {
+    return this.hasUnsealedTargets && this.needsTarget
   }
 
-  get profiles(): ReadonlyMap<string, Profile> {
-    return this.#profiles
+  get members(): ReadonlyMap<string, MemberMetadata> {
+    return this.#members
   }
 
   get targets(): ReadonlyMap<string, Partitions> {
     return this.#targets
   }
 
-  get matches(): ReadonlyMap<string, Matches> {
+  get matches(): ReadonlyMap<string, ResolvedPattern> {
     return this.#matches
   }
 
   memberIds(): Iterable<string> {
-    return this.profiles.keys()
+    return this.members.keys()
   }
 
   get size(): number {
-    return this.#profiles.size
+    return this.#members.size
   }
 
-  get classicSize(): number {
-    return this.#classicSize
+  get classicMemberCount(): number {
+    return this.#classicMemberCount
   }
 
   get isEmpty(): boolean {
@@ -158,7 +164,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   }
 
   get isVacant(): boolean {
-    const entries = this.size + this.#targets.size + this.#progress.size + this.#matches.size
+    const entries =
+      this.size + this.#targets.size + this.#currentAssignments.size + this.#matches.size
     return entries === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#legacy) === null
   }
 
@@ -168,15 +175,15 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.#stableByEpoch.get(this.targetEpoch) === this.size ? 'Stable' : 'Reconciling'
   }
 
-  progressOf(memberId: string): Progress {
-    return this.#progress.get(memberId) ?? noProgress
+  currentAssignmentOf(memberId: string): CurrentAssignment {
+    return this.#currentAssignments.get(memberId) ?? initialAssignment
   }
 
   ownerOf(topicId: TopicId, partition: number): string | undefined {
     return this.#owners.get(topicId)?.get(partition)
   }
 
-  holderOf(instanceId: string | null): string | undefined {
+  staticMemberId(instanceId: string | null): string | undefined {
     return instanceId === null ? undefined : this.#memberIdByInstance.get(instanceId)
   }
 
@@ -185,7 +192,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   }
 
   /** A pattern subscribes to nothing until it is resolved. */
-  subscribes({ topicNames, pattern }: Profile, name: string): boolean {
+  subscribes({ topicNames, pattern }: MemberMetadata, name: string): boolean {
     return hasName(topicNames, name) || hasName(this.#matches.get(pattern)?.topicNames ?? [], name)
   }
 
@@ -204,8 +211,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return offered.reduce((best, name) => (votes(name) > votes(best) ? name : best))
   }
 
-  allClassicOffer(protocolName: string): boolean {
-    return (this.#classicProtocols.get(protocolName) ?? 0) === this.#classicSize
+  allClassicMembersSupport(protocolName: string): boolean {
+    return (this.#classicProtocols.get(protocolName) ?? 0) === this.#classicMemberCount
   }
 
   /** Returns the current record for this key, or a tombstone. */
@@ -224,12 +231,12 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         return this.#epoch
       case 'consumerTargetEpoch':
         return this.#targetEpoch
-      case 'consumerProfile':
-        return this.#profiles.get(key)
+      case 'consumerMember':
+        return this.#members.get(key)
       case 'consumerTarget':
         return this.#targets.get(key)
-      case 'consumerProgress':
-        return this.#progress.get(key)
+      case 'consumerCurrentAssignment':
+        return this.#currentAssignments.get(key)
       case 'consumerPattern':
         return this.#matches.get(key)
       case 'consumerLegacy':
@@ -241,16 +248,16 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 
   tombstones(): ConsumerRecord[] {
     const { groupId } = this
-    const ending = (kind: ConsumerKind, keys: Iterable<string>) =>
+    const tombstonesFor = (kind: ConsumerKind, keys: Iterable<string>) =>
       Array.from(keys, (key): ConsumerRecord => ({ kind, groupId, key, value: null }))
     return [
-      ...ending('consumerProgress', this.#progress.keys()),
-      ...ending('consumerTarget', this.#targets.keys()),
-      ...ending('consumerTargetEpoch', this.#targetEpoch === null ? [] : ['']),
-      ...ending('consumerProfile', this.#profiles.keys()),
-      ...ending('consumerPattern', this.#matches.keys()),
-      ...ending('consumerLegacy', this.#legacy === null ? [] : ['']),
-      ...ending('consumerEpoch', ['']),
+      ...tombstonesFor('consumerCurrentAssignment', this.#currentAssignments.keys()),
+      ...tombstonesFor('consumerTarget', this.#targets.keys()),
+      ...tombstonesFor('consumerTargetEpoch', this.#targetEpoch === null ? [] : ['']),
+      ...tombstonesFor('consumerMember', this.#members.keys()),
+      ...tombstonesFor('consumerPattern', this.#matches.keys()),
+      ...tombstonesFor('consumerLegacy', this.#legacy === null ? [] : ['']),
+      ...tombstonesFor('consumerEpoch', ['']),
     ]
   }
 
@@ -261,21 +268,21 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         break
       case 'consumerTargetEpoch':
         this.#targetEpoch = value
-        this.hasLooseTargets = false
+        this.hasUnsealedTargets = false
         break
-      case 'consumerProfile':
-        this.#indexProfile(key, -1)
-        put(this.#profiles, key, value && this.#sharingNames(value))
-        this.#indexProfile(key, 1)
+      case 'consumerMember':
+        this.#indexMember(key, -1)
+        put(this.#members, key, value && this.#internTopicNames(value))
+        this.#indexMember(key, 1)
         break
       case 'consumerTarget':
         put(this.#targets, key, value)
-        this.hasLooseTargets ||= value !== null
+        this.hasUnsealedTargets ||= value !== null
         break
-      case 'consumerProgress':
-        this.#indexProgress(key, -1)
-        put(this.#progress, key, value)
-        this.#indexProgress(key, 1)
+      case 'consumerCurrentAssignment':
+        this.#indexAssignment(key, -1)
+        put(this.#currentAssignments, key, value)
+        this.#indexAssignment(key, 1)
         break
       case 'consumerPattern':
         for (const name of this.#matches.get(key)?.topicNames ?? []) this.#topics.add(name, -1)
@@ -294,32 +301,33 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * Most members have the same subscription. Sharing one array saves memory and speeds up the
    * assignor's comparisons.
    */
-  #sharingNames(profile: Profile): Profile {
-    if (!sameNames(profile.topicNames, this.#lastNames)) this.#lastNames = profile.topicNames
-    return { ...profile, topicNames: this.#lastNames }
+  #internTopicNames(memberMetadata: MemberMetadata): MemberMetadata {
+    if (!sameNames(memberMetadata.topicNames, this.#lastNames))
+      this.#lastNames = memberMetadata.topicNames
+    return { ...memberMetadata, topicNames: this.#lastNames }
   }
 
-  #indexProfile(memberId: string, by: 1 | -1): void {
-    const profile = this.#profiles.get(memberId)
-    if (profile === undefined) return
-    const { instanceId, topicNames, pattern, assignor, classic } = profile
+  #indexMember(memberId: string, by: 1 | -1): void {
+    const memberMetadata = this.#members.get(memberId)
+    if (memberMetadata === undefined) return
+    const { instanceId, topicNames, pattern, assignor, classic } = memberMetadata
     // During a load, a static member's replacement may be replayed before the old member's
     // tombstone (KAFKA-20747).
-    if (instanceId !== null && (by === 1 || this.holderOf(instanceId) === memberId))
+    if (instanceId !== null && (by === 1 || this.staticMemberId(instanceId) === memberId))
       put(this.#memberIdByInstance, instanceId, by === 1 ? memberId : null)
     for (const name of topicNames) this.#topics.add(name, by)
     if (pattern !== '') this.#patterns.add(pattern, by)
     if (assignor !== null) this.#assignors.add(assignor, by)
     if (classic === null) return
-    this.#classicSize += by
+    this.#classicMemberCount += by
     for (const name of new Set(classic.protocols.map(protocol => protocol.name)))
       this.#classicProtocols.add(name, by)
   }
 
-  #indexProgress(memberId: string, by: 1 | -1): void {
-    const progress = this.#progress.get(memberId)
-    if (progress === undefined) return
-    if (progress.state === 'stable') this.#stableByEpoch.add(progress.epoch, by)
+  #indexAssignment(memberId: string, by: 1 | -1): void {
+    const current = this.#currentAssignments.get(memberId)
+    if (current === undefined) return
+    if (current.state === 'stable') this.#stableByEpoch.add(current.epoch, by)
     const index = (topicId: TopicId, partition: number) => {
       const owners = this.#owners.get(topicId)
       if (by === 1) {
@@ -332,8 +340,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         if (owners.size === 0) this.#owners.delete(topicId)
       }
     }
-    forEachHeld(progress.assigned, index)
-    forEachHeld(progress.revoking, index)
+    forEachOwned(current.assigned, index)
+    forEachOwned(current.revoking, index)
   }
 }
 

@@ -6,32 +6,32 @@ import { randomUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
 import { patternProblem } from '../patterns/pattern.ts'
-import { endOrDowngrade } from './downgrade.ts'
+import { finishOrDowngrade } from './downgrade.ts'
 import { Draft } from './draft.ts'
 import { ConsumerGroup, consumerGroupOf } from './group.ts'
 import {
-  awayEpoch,
-  forEachHeld,
-  Holding,
+  staticLeaveEpoch,
+  forEachOwned,
+  OwnedPartitionsBuilder,
   joinEpoch,
   leaveEpoch,
-  listOf,
-  nothingHeld,
-  ownedSince,
+  toTopicPartitions,
+  noOwnedPartitions,
+  assignmentEpochOf,
   partitionsOf,
-  type Profile,
-  sameHeld,
+  type MemberMetadata,
+  sameOwned,
   sortedNames,
 } from './member.ts'
 import {
   armRebalanceDeadline,
   armSession,
-  endRebalanceDeadline,
+  cancelRebalanceDeadline,
   upsertMember,
   hasCapacityFor,
   identityRejection,
   type MemberRejection,
-  remove,
+  removeMember,
   unknownMember,
 } from './membership.ts'
 import { refreshPattern } from './patterns.ts'
@@ -62,8 +62,9 @@ const reject = ({ errorCode, message }: MemberRejection): Decision<Response> => 
 })
 
 /** Handles a request that has passed `requestProblem` validation. */
-export function heartbeat(host: ModernHost, given: Request): Decision<Response> {
-  const request = given.memberId === '' ? { ...given, memberId: randomUuid(host.random) } : given
+export function heartbeat(host: ModernHost, received: Request): Decision<Response> {
+  const request =
+    received.memberId === '' ? { ...received, memberId: randomUuid(host.random) } : received
   const { groupId, memberEpoch, serverAssignor } = request
   const assignors: readonly string[] = host.config.settingsOf(groupId).consumer.assignors
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
@@ -80,7 +81,7 @@ export function heartbeat(host: ModernHost, given: Request): Decision<Response> 
         (group === undefined ? createGroup(draft) : null) ??
         memberRejection(draft, request))
   if (rejection === null)
-    return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(stay(draft, request))
+    return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(joinOrUpdate(draft, request))
   // Only the temporary instance of a new group can have been modified, so there is nothing to roll
   // back.
   return reject(rejection)
@@ -101,11 +102,10 @@ function missingGroup(
 }
 
 function patternRejection(group: ConsumerGroup, request: Request): MemberRejection | null {
-  const pattern =
-    request.subscribedTopicRegex ?? group.profiles.get(request.memberId)?.pattern ?? ''
+  const pattern = request.subscribedTopicRegex ?? group.members.get(request.memberId)?.pattern ?? ''
   if (pattern === '') return null
   const problem = group.usesPattern(pattern)
-    ? (group.transient.matchings.get(pattern)?.problem ?? null)
+    ? (group.transient.patternResolutions.get(pattern)?.problem ?? null)
     : patternProblem(pattern)
   if (problem === null) return null
   return {
@@ -122,15 +122,15 @@ function memberRejection({ group, settings }: Draft, request: Request): MemberRe
     const message = `Group ${group.groupId} has reached its maximum of ${settings.maxSize} members (group.consumer.max.size).`
     return { errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, message }
   }
-  const holder = group.holderOf(instanceId) ?? memberId
+  const instanceOwner = group.staticMemberId(instanceId) ?? memberId
   // A classic static member cannot release its instance ID, so it can always be replaced.
   if (
-    holder === memberId ||
-    group.progressOf(holder).epoch === awayEpoch ||
-    group.profiles.get(holder)?.classic !== null
+    instanceOwner === memberId ||
+    group.currentAssignmentOf(instanceOwner).epoch === staticLeaveEpoch ||
+    group.members.get(instanceOwner)?.classic !== null
   )
     return null
-  const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by member ${holder}.`
+  const message = `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by member ${instanceOwner}.`
   return { errorCode: errorCodes.UNRELEASED_INSTANCE_ID, message }
 }
 
@@ -138,63 +138,63 @@ function epochRejection(
   group: ConsumerGroup,
   { memberId, memberEpoch, topicPartitions }: Request,
 ): MemberRejection | null {
-  if (group.profiles.get(memberId)?.classic !== null) return unknownMember(group.groupId, memberId)
-  const progress = group.progressOf(memberId)
-  const fenced = (why: string): MemberRejection => ({
+  if (group.members.get(memberId)?.classic !== null) return unknownMember(group.groupId, memberId)
+  const current = group.currentAssignmentOf(memberId)
+  const fenced = (reason: string): MemberRejection => ({
     errorCode: errorCodes.FENCED_MEMBER_EPOCH,
-    message: `${why} The member must abandon all its partitions and rejoin.`,
+    message: `${reason} The member must abandon all its partitions and rejoin.`,
   })
-  if (progress.state === 'unknown' && topicPartitions?.length !== 0)
+  if (current.state === 'unknown' && topicPartitions?.length !== 0)
     return fenced('The member is in a state that this release does not support.')
-  if (memberEpoch === progress.epoch) return null
+  if (memberEpoch === current.epoch) return null
   const hasMissedResponse =
-    memberEpoch < progress.epoch &&
-    memberEpoch === progress.previousEpoch &&
+    memberEpoch < current.epoch &&
+    memberEpoch === current.previousEpoch &&
     (topicPartitions ?? []).every(({ topicId, partitions }) =>
-      partitions.every(partition => ownedSince(progress, topicId, partition) !== undefined),
+      partitions.every(partition => assignmentEpochOf(current, topicId, partition) !== undefined),
     )
   if (hasMissedResponse) return null
-  const relation = memberEpoch > progress.epoch ? 'greater' : 'smaller'
+  const relation = memberEpoch > current.epoch ? 'greater' : 'smaller'
   return fenced(
-    `The member has a ${relation} epoch (${memberEpoch}) than the one known by the group coordinator (${progress.epoch}).`,
+    `The member has a ${relation} epoch (${memberEpoch}) than the one known by the group coordinator (${current.epoch}).`,
   )
 }
 
 function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Response> {
   const response = { ...consumerHeartbeatError(errorCodes.NONE), memberId, memberEpoch }
   if (memberEpoch === leaveEpoch) {
-    remove(draft, memberId, 'left')
-    return endOrDowngrade(draft, response)
+    removeMember(draft, memberId, 'left')
+    return finishOrDowngrade(draft, response)
   }
-  const before = draft.group.progressOf(memberId)
-  if (before.epoch === awayEpoch) return draft.end(response)
+  const before = draft.group.currentAssignmentOf(memberId)
+  if (before.epoch === staticLeaveEpoch) return draft.end(response)
   // The partitions stay reserved until the session expires. The replacement member starts at epoch
   // 0.
-  const assigned = new Holding()
-  forEachHeld(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
-  draft.advance(memberId, {
-    epoch: awayEpoch,
+  const assigned = new OwnedPartitionsBuilder()
+  forEachOwned(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
+  draft.writeCurrentAssignment(memberId, {
+    epoch: staticLeaveEpoch,
     previousEpoch: before.epoch,
     state: 'stable',
     assigned,
-    revoking: nothingHeld,
+    revoking: noOwnedPartitions,
   })
-  endRebalanceDeadline(draft, memberId)
+  cancelRebalanceDeadline(draft, memberId)
   return draft.end(response)
 }
 
-function stay(draft: Draft, request: Request): Response {
+function joinOrUpdate(draft: Draft, request: Request): Response {
   const { group, topics } = draft
   const { memberId, memberEpoch, topicPartitions: reported } = request
-  const profile = profileOf(group, request)
-  const hasNewSubscription = upsertMember(draft, memberId, profile)
+  const memberMetadata = updatedMetadata(group, request)
+  const hasNewSubscription = upsertMember(draft, memberId, memberMetadata)
   const awaitsPattern = refreshPattern(draft, {
     memberId,
-    pattern: profile.pattern,
+    pattern: memberMetadata.pattern,
     mayDescribe: request.mayDescribe,
   })
   refreshTarget(draft)
-  const before = group.progressOf(memberId)
+  const before = group.currentAssignmentOf(memberId)
   // If the client missed a response, resend it without advancing. Otherwise a second lost response
   // would leave it two epochs behind.
   const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
@@ -202,44 +202,50 @@ function stay(draft: Draft, request: Request): Response {
     ? null
     : reconcile(
         group,
-        { memberId, profile, reported, mayBeTaking: memberEpoch !== joinEpoch, hasNewSubscription },
+        {
+          memberId,
+          memberMetadata,
+          reported,
+          mayOwnUnreported: memberEpoch !== joinEpoch,
+          hasNewSubscription,
+        },
         topics,
       )
-  if (next !== null) draft.advance(memberId, next)
+  if (next !== null) draft.writeCurrentAssignment(memberId, next)
   if (next?.state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'revocation')
-  else if (next !== null || memberEpoch === joinEpoch) endRebalanceDeadline(draft, memberId)
+  else if (next !== null || memberEpoch === joinEpoch) cancelRebalanceDeadline(draft, memberId)
   if (next?.state === 'unreleased' && before.state !== 'unreleased')
     draft.log('debug', 'member waiting for a partition', { memberId })
   armSession(draft, memberId)
   const { epoch, state, assigned } = next ?? before
   // After a lost response, librdkafka may send an acknowledgement that is not a full request.
   const mayHaveMissed = state === 'unrevoked' && reported !== null
-  const hasChanged = next !== null && !sameHeld(before.assigned, assigned)
+  const hasChanged = next !== null && !sameOwned(before.assigned, assigned)
   return {
     errorCode: errorCodes.NONE,
     errorMessage: null,
     memberId,
     memberEpoch: epoch,
-    heartbeatIntervalMs: intervalOf(
+    heartbeatIntervalMs: nextHeartbeatIntervalMs(
       draft,
       request,
       state === 'unreleased',
       awaitsPattern || isBehind,
     ),
     assignment:
-      hasChanged || isBehind || mayHaveMissed || isFull(request)
-        ? { topicPartitions: listOf(partitionsOf(assigned)) }
+      hasChanged || isBehind || mayHaveMissed || isFullRequest(request)
+        ? { topicPartitions: toTopicPartitions(partitionsOf(assigned)) }
         : null,
   }
 }
 
 /** Clients send all fields when they join, and after a request has failed. */
-const isFull = (request: Request): boolean =>
+const isFullRequest = (request: Request): boolean =>
   request.rebalanceTimeoutMs !== -1 &&
   request.topicPartitions !== null &&
   (request.subscribedTopicNames ?? request.subscribedTopicRegex) !== null
 
-function profileOf(group: ConsumerGroup, request: Request): Profile {
+function updatedMetadata(group: ConsumerGroup, request: Request): MemberMetadata {
   const {
     instanceId,
     rackId,
@@ -248,11 +254,11 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
     rebalanceTimeoutMs,
     subscribedTopicNames: names,
   } = request
-  const own = group.profiles.get(request.memberId)
+  const stored = group.members.get(request.memberId)
   // A join carries the member's full state, so only the instance ID is kept from before.
-  const before = request.memberEpoch === joinEpoch ? undefined : own
+  const before = request.memberEpoch === joinEpoch ? undefined : stored
   return {
-    instanceId: instanceId ?? own?.instanceId ?? null,
+    instanceId: instanceId ?? stored?.instanceId ?? null,
     rackId: rackId ?? before?.rackId ?? null,
     clientId,
     clientHost,
@@ -271,7 +277,7 @@ function profileOf(group: ConsumerGroup, request: Request): Profile {
  * short one. The others back off as the last target assignment ages, because members tend to join
  * in bursts.
  */
-function intervalOf(
+function nextHeartbeatIntervalMs(
   draft: Draft,
   { clientSoftware = '' }: Request,
   awaitsOwner: boolean,
@@ -283,11 +289,11 @@ function intervalOf(
     ? librdkafkaIntervalMinMs
     : fastIntervalMinMs
   const fastMs = Math.max(minMs, group.size * fastIntervalMsPerMember)
-  const bounded = (ms: number) => Math.min(configuredMs, Math.max(fastMs, Math.ceil(ms)))
+  const clamp = (ms: number) => Math.min(configuredMs, Math.max(fastMs, Math.ceil(ms)))
   const targetAgeMs = Math.abs(host.wallMs() - group.targetTimestampMs)
   // The current owner is asked to revoke within one interval. If it takes much longer it is stuck,
   // so stop polling fast.
-  if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return bounded(0)
-  if (group.needsTarget) return bounded(nextTargetInMs(draft))
-  return group.size === 1 ? configuredMs : bounded(targetAgeMs / 2)
+  if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return clamp(0)
+  if (group.needsTarget) return clamp(nextTargetInMs(draft))
+  return group.size === 1 ? configuredMs : clamp(targetAgeMs / 2)
 }

@@ -4,7 +4,7 @@ import type { Partitions } from '../modern/target.ts'
 import type { GroupProtocol } from '../requests.ts'
 
 /** The metadata that a member sent when it joined or in later heartbeats. */
-export interface Profile {
+export interface MemberMetadata {
   readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
@@ -25,7 +25,7 @@ export interface Profile {
 /**
  * Maps topic → partition → the epoch at which the member got it (KIP-1251). No inner map is empty.
  */
-export type Held = ReadonlyMap<TopicId, ReadonlyMap<number, number>>
+export type OwnedPartitions = ReadonlyMap<TopicId, ReadonlyMap<number, number>>
 
 /**
  * Kafka's member states: `unrevoked` means that the member must revoke partitions, and `unreleased`
@@ -37,13 +37,13 @@ export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown'
 /**
  * A member's current assignment and reconciliation state. It owns both `assigned` and `revoking`.
  */
-export interface Progress {
+export interface CurrentAssignment {
   readonly epoch: number
   /** The epoch that the client still has if it missed the last response. */
   readonly previousEpoch: number
   readonly state: MemberState
-  readonly assigned: Held
-  readonly revoking: Held
+  readonly assigned: OwnedPartitions
+  readonly revoking: OwnedPartitions
 }
 
 export type TopicPartitions = readonly {
@@ -54,20 +54,20 @@ export type TopicPartitions = readonly {
 export const joinEpoch = 0
 export const leaveEpoch = -1
 /** The epoch of a static member that has left temporarily. */
-export const awayEpoch = -2
+export const staticLeaveEpoch = -2
 
-export const nothingHeld: Held = new Map()
+export const noOwnedPartitions: OwnedPartitions = new Map()
 
-export const noProgress: Progress = {
+export const initialAssignment: CurrentAssignment = {
   epoch: joinEpoch,
   previousEpoch: leaveEpoch,
   state: 'stable',
-  assigned: nothingHeld,
-  revoking: nothingHeld,
+  assigned: noOwnedPartitions,
+  revoking: noOwnedPartitions,
 }
 
-/** A builder for `Held`. */
-export class Holding extends Map<TopicId, Map<number, number>> {
+/** A builder for `OwnedPartitions`. */
+export class OwnedPartitionsBuilder extends Map<TopicId, Map<number, number>> {
   put(topicId: TopicId, partition: number, epoch: number): void {
     const partitions = this.get(topicId)
     if (partitions === undefined) this.set(topicId, new Map([[partition, epoch]]))
@@ -75,37 +75,37 @@ export class Holding extends Map<TopicId, Map<number, number>> {
   }
 }
 
-export function forEachHeld(
-  held: Held,
+export function forEachOwned(
+  owned: OwnedPartitions,
   visit: (topicId: TopicId, partition: number, epoch: number) => void,
 ): void {
-  for (const [topicId, partitions] of held) {
+  for (const [topicId, partitions] of owned) {
     for (const [partition, epoch] of partitions) visit(topicId, partition, epoch)
   }
 }
 
 /** The epoch at which the member got the partition; undefined if it does not own it. */
-export const ownedSince = (
-  { assigned, revoking }: Progress,
+export const assignmentEpochOf = (
+  { assigned, revoking }: CurrentAssignment,
   topicId: TopicId,
   partition: number,
 ): number | undefined =>
   assigned.get(topicId)?.get(partition) ?? revoking.get(topicId)?.get(partition)
 
-export function partitionsOf(...parts: readonly Held[]): Partitions {
+export function partitionsOf(...parts: readonly OwnedPartitions[]): Partitions {
   const all = new Map<TopicId, number[]>()
-  for (const held of parts) {
-    for (const [topicId, partitions] of held)
+  for (const owned of parts) {
+    for (const [topicId, partitions] of owned)
       all.set(topicId, [...(all.get(topicId) ?? []), ...partitions.keys()])
   }
   for (const partitions of all.values()) partitions.sort((a, b) => a - b)
   return all
 }
 
-export const listOf = (partitions: Partitions): TopicPartitions =>
+export const toTopicPartitions = (partitions: Partitions): TopicPartitions =>
   Array.from(partitions, ([topicId, each]) => ({ topicId, partitions: each }))
 
-export function sameHeld(a: Held, b: Held): boolean {
+export function sameOwned(a: OwnedPartitions, b: OwnedPartitions): boolean {
   if (a.size !== b.size) return false
   for (const [topicId, mine] of a) {
     const theirs = b.get(topicId)

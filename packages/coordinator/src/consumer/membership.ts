@@ -6,8 +6,8 @@ import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { Draft } from './draft.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
-import { noProgress, type Profile, sameNames } from './member.ts'
-import { endOrDowngrade } from './downgrade.ts'
+import { initialAssignment, type MemberMetadata, sameNames } from './member.ts'
+import { finishOrDowngrade } from './downgrade.ts'
 
 export interface MemberRejection {
   readonly errorCode: number
@@ -26,17 +26,17 @@ export function identityRejection(
   instanceId: string | null,
 ): MemberRejection | null {
   if (instanceId === null)
-    return group.profiles.has(memberId) ? null : unknownMember(group.groupId, memberId)
-  const holder = group.holderOf(instanceId)
-  if (holder === undefined)
+    return group.members.has(memberId) ? null : unknownMember(group.groupId, memberId)
+  const instanceOwner = group.staticMemberId(instanceId)
+  if (instanceOwner === undefined)
     return {
       errorCode: errorCodes.UNKNOWN_MEMBER_ID,
       message: `Instance id ${instanceId} is unknown.`,
     }
-  if (holder === memberId) return null
+  if (instanceOwner === memberId) return null
   return {
     errorCode: errorCodes.FENCED_INSTANCE_ID,
-    message: `Static member ${memberId} with instance id ${instanceId} was fenced by member ${holder}.`,
+    message: `Static member ${memberId} with instance id ${instanceId} was fenced by member ${instanceOwner}.`,
   }
 }
 
@@ -47,7 +47,9 @@ export const hasCapacityFor = (
   memberId: string,
   instanceId: string | null,
 ): boolean =>
-  group.size < maxSize || group.profiles.has(memberId) || group.holderOf(instanceId) !== undefined
+  group.size < maxSize ||
+  group.members.has(memberId) ||
+  group.staticMemberId(instanceId) !== undefined
 
 const noSubscription = { topicNames: [], pattern: '' }
 
@@ -58,26 +60,27 @@ const noSubscription = { topicNames: [], pattern: '' }
 export function upsertMember(
   draft: Draft,
   memberId: string,
-  profile: Profile,
+  memberMetadata: MemberMetadata,
   clientReason: string | null = null,
 ): boolean {
   const { group, settings } = draft
-  const predecessor = group.holderOf(profile.instanceId) ?? memberId
-  const before = group.profiles.get(predecessor)
-  if (predecessor === memberId && before !== undefined && sameProfile(before, profile)) return false
+  const predecessor = group.staticMemberId(memberMetadata.instanceId) ?? memberId
+  const before = group.members.get(predecessor)
+  if (predecessor === memberId && before !== undefined && sameMetadata(before, memberMetadata))
+    return false
   const assignorBefore = group.preferredAssignor(settings.assignors)
-  if (predecessor === memberId) draft.write('consumerProfile', memberId, profile)
-  else replaceStaticMember(draft, predecessor, memberId, profile)
+  if (predecessor === memberId) draft.write('consumerMember', memberId, memberMetadata)
+  else replaceStaticMember(draft, predecessor, memberId, memberMetadata)
   const { topicNames, pattern } = before ?? noSubscription
   releasePattern(draft, pattern)
-  const hasNewNames = !sameNames(topicNames, profile.topicNames)
-  const hasNewPattern = pattern !== profile.pattern
+  const hasNewNames = !sameNames(topicNames, memberMetadata.topicNames)
+  const hasNewPattern = pattern !== memberMetadata.pattern
   // An unresolved first pattern bumps the group epoch later, when it is resolved.
-  const isKnown = pattern !== '' || group.matches.has(profile.pattern)
+  const isKnown = pattern !== '' || group.matches.has(memberMetadata.pattern)
   const bump = (reason: RebalanceReason) =>
-    draft.bump({
+    draft.bumpGroupEpoch({
       reason: before === undefined ? 'joined' : reason,
-      member: { memberId, profile },
+      member: { memberId, memberMetadata },
       clientReason,
     })
   if (hasNewNames || (hasNewPattern && isKnown)) bump('subscriptionChanged')
@@ -85,7 +88,7 @@ export function upsertMember(
   return hasNewNames || hasNewPattern
 }
 
-function sameProfile(a: Profile, b: Profile): boolean {
+function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
   const fields = [
     'instanceId',
     'rackId',
@@ -116,49 +119,54 @@ function replaceStaticMember(
   draft: Draft,
   oldMemberId: string,
   memberId: string,
-  profile: Profile,
+  memberMetadata: MemberMetadata,
 ): void {
   const { group } = draft
-  if (group.profiles.has(memberId)) remove(draft, memberId, 'replaced')
+  if (group.members.has(memberId)) removeMember(draft, memberId, 'replaced')
   const target = group.targets.get(oldMemberId) ?? null
-  const { assigned } = group.progressOf(oldMemberId)
-  erase(draft, oldMemberId)
-  draft.write('consumerProfile', memberId, profile)
+  const { assigned } = group.currentAssignmentOf(oldMemberId)
+  writeMemberTombstones(draft, oldMemberId)
+  draft.write('consumerMember', memberId, memberMetadata)
   draft.write('consumerTarget', memberId, target)
-  draft.advance(memberId, { ...noProgress, assigned })
+  draft.writeCurrentAssignment(memberId, { ...initialAssignment, assigned })
   draft.log('info', 'static member replaced', {
-    instanceId: profile.instanceId,
+    instanceId: memberMetadata.instanceId,
     oldMemberId,
     memberId,
   })
 }
 
-function erase(draft: Draft, memberId: string): void {
-  draft.write('consumerProgress', memberId, null)
+function writeMemberTombstones(draft: Draft, memberId: string): void {
+  draft.write('consumerCurrentAssignment', memberId, null)
   draft.write('consumerTarget', memberId, null)
-  draft.write('consumerProfile', memberId, null)
+  draft.write('consumerMember', memberId, null)
   draft.deadlines.push({ name: sessionName(memberId), afterMs: null })
-  endRebalanceDeadline(draft, memberId)
+  cancelRebalanceDeadline(draft, memberId)
 }
 
 function releasePattern(draft: Draft, pattern: string): void {
   if (pattern === '' || draft.group.usesPattern(pattern)) return
   draft.write('consumerPattern', pattern, null)
-  draft.group.transient.matchings.delete(pattern)
+  draft.group.transient.patternResolutions.delete(pattern)
 }
 
-/** Removes a member and frees its partitions. The decision must end with `endOrDowngrade`. */
-export function remove(
+/** Removes a member and frees its partitions. The decision must end with `finishOrDowngrade`. */
+export function removeMember(
   draft: Draft,
   memberId: string,
   reason: RebalanceReason,
   clientReason: string | null = null,
 ): void {
   const { group } = draft
-  const profile = must(group.profiles.get(memberId), 'a member is removed once')
-  erase(draft, memberId)
-  releasePattern(draft, profile.pattern)
-  draft.bump({ reason, member: { memberId, profile }, isRemoval: true, clientReason })
+  const memberMetadata = must(group.members.get(memberId), 'a member is removed once')
+  writeMemberTombstones(draft, memberId)
+  releasePattern(draft, memberMetadata.pattern)
+  draft.bumpGroupEpoch({
+    reason,
+    member: { memberId, memberMetadata },
+    isRemoval: true,
+    clientReason,
+  })
   // An empty group gets no heartbeat to trigger an assignment, and its next member must not wait
   // for one (KAFKA-20442).
   if (group.isEmpty) {
@@ -189,36 +197,41 @@ function fence(
   host: ModernHost,
   groupId: string,
   memberId: string,
-  missed: keyof typeof reasons,
+  deadlineKind: keyof typeof reasons,
 ): Decision<void> {
   const group = consumerGroupOf(host, groupId)
-  if (group?.profiles.has(memberId) !== true) return noDecision
+  if (group?.members.has(memberId) !== true) return noDecision
   const draft = new Draft(host, group)
-  remove(draft, memberId, reasons[missed])
-  draft.log('info', 'member fenced', { memberId, reason: missed })
-  return endOrDowngrade(draft, undefined)
+  removeMember(draft, memberId, reasons[deadlineKind])
+  draft.log('info', 'member fenced', { memberId, reason: deadlineKind })
+  return finishOrDowngrade(draft, undefined)
 }
 
-function arm(draft: Draft, memberId: string, missed: keyof typeof reasons, afterMs: number): void {
+function arm(
+  draft: Draft,
+  memberId: string,
+  deadlineKind: keyof typeof reasons,
+  afterMs: number,
+): void {
   const { host } = draft
   const { groupId } = draft.group
-  const expired = () => fence(host, groupId, memberId, missed)
+  const expired = () => fence(host, groupId, memberId, deadlineKind)
   draft.deadlines.push({
-    name: (missed === 'session' ? sessionName : rebalanceName)(memberId),
+    name: (deadlineKind === 'session' ? sessionName : rebalanceName)(memberId),
     afterMs,
     expired,
   })
 }
 
 export function armSession(draft: Draft, memberId: string): void {
-  const classic = draft.group.profiles.get(memberId)?.classic
+  const classic = draft.group.members.get(memberId)?.classic
   arm(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
 export function armRebalanceDeadline(draft: Draft, memberId: string, action: PendingAction): void {
   const { rebalanceTimeoutMs } = must(
-    draft.group.profiles.get(memberId),
+    draft.group.members.get(memberId),
     'only a member has a rebalance deadline',
   )
   arm(draft, memberId, action, rebalanceTimeoutMs)
@@ -227,16 +240,16 @@ export function armRebalanceDeadline(draft: Draft, memberId: string, action: Pen
 export const hasRebalanceDeadline = ({ host, group }: Draft, memberId: string): boolean =>
   host.isArmed(group.groupId, rebalanceName(memberId))
 
-export function endRebalanceDeadline(draft: Draft, memberId: string): void {
+export function cancelRebalanceDeadline(draft: Draft, memberId: string): void {
   draft.deadlines.push({ name: rebalanceName(memberId), afterMs: null })
 }
 
 /** Starts all members' timers after a load or a conversion. */
 export function armAllDeadlines(draft: Draft): void {
   const { group } = draft
-  for (const [memberId, { classic }] of group.profiles) {
+  for (const [memberId, { classic }] of group.members) {
     armSession(draft, memberId)
-    if (group.progressOf(memberId).state === 'unrevoked')
+    if (group.currentAssignmentOf(memberId).state === 'unrevoked')
       armRebalanceDeadline(draft, memberId, classic === null ? 'revocation' : 'join')
   }
 }

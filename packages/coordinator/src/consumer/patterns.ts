@@ -1,12 +1,12 @@
 /** Resolves regex subscriptions against all topic names, outside the group's mailbox. */
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
-import { inSlices } from '../modern/slices.ts'
+import { runInSlices } from '../modern/slices.ts'
 import { namesMatching, PatternError } from '../patterns/pattern.ts'
-import { Steps, type Work } from '../work.ts'
+import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
-import type { Cause } from './events.ts'
-import { type ConsumerGroup, consumerGroupOf, type Matching } from './group.ts'
+import type { EpochBumpCause } from './events.ts'
+import { type ConsumerGroup, consumerGroupOf, type PatternResolution } from './group.ts'
 import { joinEpoch, sameNames, sortedNames } from './member.ts'
 
 /**
@@ -19,8 +19,8 @@ const refreshMs = 10 * 60_000
  * The backoff between two resolutions of a pattern is at least `backoffMinMs`, and at least
  * `backoffFactor` times the duration of the last one.
  */
-const pauseMinMs = 1000
-const pauseFactor = 10
+const backoffMinMs = 1000
+const backoffFactor = 10
 
 /** The cost, in steps, of one authorization check. */
 const stepsPerCheck = 50
@@ -33,11 +33,13 @@ export interface Subscriber {
 
 function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean {
   if (!group.usesPattern(pattern)) return false
-  const last = group.transient.matchings.get(pattern)
+  const last = group.transient.patternResolutions.get(pattern)
   if (last === undefined) return true
   const sinceMs = host.monotonicMs() - last.endedMs
   const isOutdated = last.topicsVersion !== host.topics().version
-  return sinceMs >= (isOutdated ? Math.max(pauseMinMs, pauseFactor * last.tookMs) : refreshMs)
+  return (
+    sinceMs >= (isOutdated ? Math.max(backoffMinMs, backoffFactor * last.durationMs) : refreshMs)
+  )
 }
 
 /** Starts resolving the pattern if that is due. Returns true if a result is pending. */
@@ -45,14 +47,19 @@ export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
   const { host, group } = draft
   const { pattern } = subscriber
   if (!isDue(host, group, pattern))
-    return group.transient.matchings.get(pattern)?.endedMs === Infinity
-  draft.afterwards(stored => {
+    return group.transient.patternResolutions.get(pattern)?.endedMs === Infinity
+  draft.afterAppend(stored => {
     if (!isDue(host, stored, pattern)) return
     const { transient } = stored
-    const matching: Matching = { topicsVersion: -1, endedMs: Infinity, tookMs: 0, problem: null }
-    transient.matchings.set(pattern, matching)
-    transient.lastMatching = transient.lastMatching.then(() =>
-      resolve(host, stored, subscriber, matching),
+    const resolution: PatternResolution = {
+      topicsVersion: -1,
+      endedMs: Infinity,
+      durationMs: 0,
+      problem: null,
+    }
+    transient.patternResolutions.set(pattern, resolution)
+    transient.lastResolution = transient.lastResolution.then(() =>
+      resolve(host, stored, subscriber, resolution),
     )
   })
   return true
@@ -62,20 +69,20 @@ async function resolve(
   host: ModernHost,
   group: ConsumerGroup,
   subscriber: Subscriber,
-  matching: Matching,
+  resolution: PatternResolution,
 ): Promise<void> {
   const { pattern } = subscriber
-  const isWanted = () =>
+  const isStillCurrent = () =>
     consumerGroupOf(host, group.groupId) === group &&
-    group.transient.matchings.get(pattern) === matching
-  if (!isWanted()) return
+    group.transient.patternResolutions.get(pattern) === resolution
+  if (!isStillCurrent()) return
   const startedMs = host.monotonicMs()
   const topics = host.topics()
-  const result = await inSlices(host, visibleMatches(subscriber, topics.names()))
-  matching.tookMs = host.monotonicMs() - startedMs
+  const result = await runInSlices(host, visibleMatches(subscriber, topics.names()))
+  resolution.durationMs = host.monotonicMs() - startedMs
   const decide = (topicNames: readonly string[]): Decision<number> => {
     const before = group.matches.get(pattern)
-    if (!isWanted() || (before !== undefined && sameNames(before.topicNames, topicNames)))
+    if (!isStillCurrent() || (before !== undefined && sameNames(before.topicNames, topicNames)))
       return { response: errorCodes.NONE }
     const draft = new Draft(host, group)
     draft.write('consumerPattern', pattern, {
@@ -84,21 +91,21 @@ async function resolve(
       timestampMs: host.wallMs(),
     })
     // As in Kafka, a new pattern without matches changes no assignment and keeps the group epoch.
-    if (before !== undefined) draft.bump({ reason: 'topicsChanged' })
-    else if (topicNames.length > 0) draft.bump(firstCause(group, subscriber))
+    if (before !== undefined) draft.bumpGroupEpoch({ reason: 'topicsChanged' })
+    else if (topicNames.length > 0) draft.bumpGroupEpoch(firstCause(group, subscriber))
     draft.log('info', 'regex resolved', { topics: topicNames.length })
     return draft.end(errorCodes.NONE)
   }
-  const end = (errorCode: number): void => {
+  const finishResolution = (errorCode: number): void => {
     const isTooLarge = errorCode === errorCodes.UNKNOWN_SERVER_ERROR
     if (isTooLarge)
-      matching.problem = 'it matches more topics than fit into a record of __consumer_offsets'
-    if (isTooLarge || errorCode === errorCodes.NONE) matching.topicsVersion = topics.version
-    matching.endedMs = host.monotonicMs()
+      resolution.problem = 'it matches more topics than fit into a record of __consumer_offsets'
+    if (isTooLarge || errorCode === errorCodes.NONE) resolution.topicsVersion = topics.version
+    resolution.endedMs = host.monotonicMs()
   }
   if (result instanceof PatternError) {
-    matching.problem = result.message
-    end(errorCodes.NONE)
+    resolution.problem = result.message
+    finishResolution(errorCodes.NONE)
   } else
     void host
       .run(
@@ -106,18 +113,18 @@ async function resolve(
         errorCode => errorCode,
         () => decide(result),
       )
-      .then(end)
+      .then(finishResolution)
 }
 
 /**
  * A member that subscribes only by pattern bumps the group epoch on resolution, not when it joins.
  */
-function firstCause(group: ConsumerGroup, { memberId }: Subscriber): Cause {
-  const profile = group.profiles.get(memberId)
-  const isNew = group.progressOf(memberId).previousEpoch === joinEpoch
+function firstCause(group: ConsumerGroup, { memberId }: Subscriber): EpochBumpCause {
+  const memberMetadata = group.members.get(memberId)
+  const isNew = group.currentAssignmentOf(memberId).previousEpoch === joinEpoch
   return {
     reason: isNew ? 'joined' : 'subscriptionChanged',
-    ...(profile && { member: { memberId, profile } }),
+    ...(memberMetadata && { member: { memberId, memberMetadata } }),
   }
 }
 
@@ -126,11 +133,11 @@ function* visibleMatches(
   names: Iterable<string>,
 ): Work<readonly string[] | PatternError> {
   try {
-    const steps = new Steps()
+    const steps = new StepCounter()
     const visible: string[] = []
     for (const name of yield* namesMatching(pattern, names)) {
       if (mayDescribe(name)) visible.push(name)
-      if (steps.endSlice(stepsPerCheck)) yield
+      if (steps.shouldYield(stepsPerCheck)) yield
     }
     return sortedNames(visible)
   } catch (error) {

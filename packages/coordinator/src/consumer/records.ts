@@ -3,8 +3,8 @@
  * tombstone.
  */
 import {
-  consumerGroupCurrentMemberAssignmentRecord as progressSchema,
-  consumerGroupMemberMetadataRecord as profileSchema,
+  consumerGroupCurrentMemberAssignmentRecord as currentAssignmentSchema,
+  consumerGroupMemberMetadataRecord as memberSchema,
   consumerGroupMetadataRecord as epochSchema,
   consumerGroupPartitionMetadataRecord as legacySchema,
   consumerGroupRegularExpressionRecord as patternSchema,
@@ -16,12 +16,12 @@ import {
 import type { Partitions } from '../modern/target.ts'
 import type { EncodedRecord } from '../shard/stored-state.ts'
 import {
-  type Held,
-  Holding,
-  listOf,
+  type OwnedPartitions,
+  OwnedPartitionsBuilder,
+  toTopicPartitions,
   type MemberState,
-  type Profile,
-  type Progress,
+  type MemberMetadata,
+  type CurrentAssignment,
   sortedNames,
 } from './member.ts'
 
@@ -37,7 +37,7 @@ export interface TargetEpoch {
   readonly timestampMs: number
 }
 
-export interface Matches {
+export interface ResolvedPattern {
   /** Sorted. */
   readonly topicNames: readonly string[]
   readonly version: number
@@ -55,10 +55,10 @@ interface Keyed<Kind, Value> {
 export type ConsumerRecord =
   | Keyed<'consumerEpoch', GroupEpoch>
   | Keyed<'consumerTargetEpoch', TargetEpoch>
-  | Keyed<'consumerProfile', Profile>
+  | Keyed<'consumerMember', MemberMetadata>
   | Keyed<'consumerTarget', Partitions>
-  | Keyed<'consumerProgress', Progress>
-  | Keyed<'consumerPattern', Matches>
+  | Keyed<'consumerCurrentAssignment', CurrentAssignment>
+  | Keyed<'consumerPattern', ResolvedPattern>
   /** Kafka wrote this record before 4.1. It is kept only so that it is deleted with its group. */
   | Keyed<'consumerLegacy', Uint8Array>
 
@@ -68,10 +68,10 @@ export type ValueOf<Kind extends ConsumerKind> = Extract<ConsumerRecord, { kind:
 export const consumerKeyTypes: readonly number[] = [
   epochSchema,
   legacySchema,
-  profileSchema,
+  memberSchema,
   targetEpochSchema,
   targetSchema,
-  progressSchema,
+  currentAssignmentSchema,
   patternSchema,
 ].map(schema => schema.type)
 
@@ -96,20 +96,20 @@ export function encodeConsumerRecord(record: ConsumerRecord): EncodedRecord {
             assignmentTimestamp: value.timestampMs,
           }),
       }
-    case 'consumerProfile':
+    case 'consumerMember':
       return {
-        key: profileSchema.encodeKey({ groupId, memberId }),
-        value: value && encodeProfile(value),
+        key: memberSchema.encodeKey({ groupId, memberId }),
+        value: value && encodeMemberMetadata(value),
       }
     case 'consumerTarget':
       return {
         key: targetSchema.encodeKey({ groupId, memberId }),
-        value: value && targetSchema.encodeValue({ topicPartitions: listOf(value) }),
+        value: value && targetSchema.encodeValue({ topicPartitions: toTopicPartitions(value) }),
       }
-    case 'consumerProgress':
+    case 'consumerCurrentAssignment':
       return {
-        key: progressSchema.encodeKey({ groupId, memberId }),
-        value: value && encodeProgress(value),
+        key: currentAssignmentSchema.encodeKey({ groupId, memberId }),
+        value: value && encodeCurrentAssignment(value),
       }
     case 'consumerPattern':
       return {
@@ -159,11 +159,11 @@ export function decodeConsumerRecord(
       }
       return { kind: 'consumerTargetEpoch', ...ofGroup(targetEpochSchema), value }
     }
-    case profileSchema.type:
+    case memberSchema.type:
       return {
-        kind: 'consumerProfile',
-        ...ofMember(profileSchema),
-        value: bytes && decodeProfile(bytes),
+        kind: 'consumerMember',
+        ...ofMember(memberSchema),
+        value: bytes && decodeMemberMetadata(bytes),
       }
     case targetSchema.type:
       return {
@@ -171,11 +171,11 @@ export function decodeConsumerRecord(
         ...ofMember(targetSchema),
         value: bytes && decodeTarget(bytes),
       }
-    case progressSchema.type:
+    case currentAssignmentSchema.type:
       return {
-        kind: 'consumerProgress',
-        ...ofMember(progressSchema),
-        value: bytes && decodeProgress(bytes),
+        kind: 'consumerCurrentAssignment',
+        ...ofMember(currentAssignmentSchema),
+        value: bytes && decodeCurrentAssignment(bytes),
       }
     case patternSchema.type: {
       const { groupId, regularExpression } = patternSchema.decodeKey(key)
@@ -194,8 +194,14 @@ export function decodeConsumerRecord(
   }
 }
 
-const encodeProfile = ({ topicNames, pattern, assignor, classic, ...rest }: Profile): Uint8Array =>
-  profileSchema.encodeValue({
+const encodeMemberMetadata = ({
+  topicNames,
+  pattern,
+  assignor,
+  classic,
+  ...rest
+}: MemberMetadata): Uint8Array =>
+  memberSchema.encodeValue({
     ...rest,
     subscribedTopicNames: topicNames,
     subscribedTopicRegex: pattern,
@@ -206,8 +212,8 @@ const encodeProfile = ({ topicNames, pattern, assignor, classic, ...rest }: Prof
     },
   })
 
-function decodeProfile(bytes: Uint8Array): Profile {
-  const stored = profileSchema.decodeValue(bytes)
+function decodeMemberMetadata(bytes: Uint8Array): MemberMetadata {
+  const stored = memberSchema.decodeValue(bytes)
   const { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs } = stored
   const classic = stored.classicMemberMetadata
   return {
@@ -238,33 +244,41 @@ const decodeTarget = (bytes: Uint8Array): Partitions =>
       .map(({ topicId, partitions }) => [topicId, partitions.toSorted((a, b) => a - b)]),
   )
 
-function encodeProgress({ epoch, previousEpoch, state, assigned, revoking }: Progress): Uint8Array {
-  const listed = (held: Held) =>
+function encodeCurrentAssignment({
+  epoch,
+  previousEpoch,
+  state,
+  assigned,
+  revoking,
+}: CurrentAssignment): Uint8Array {
+  const toWire = (held: OwnedPartitions) =>
     Array.from(held, ([topicId, epochs]) => ({
       topicId,
       partitions: [...epochs.keys()],
       assignmentEpochs: [...epochs.values()],
     }))
-  return progressSchema.encodeValue({
+  return currentAssignmentSchema.encodeValue({
     memberEpoch: epoch,
     previousMemberEpoch: previousEpoch,
     state: state === 'unknown' ? unknownStateCode : states.indexOf(state),
-    assignedPartitions: listed(assigned),
-    partitionsPendingRevocation: listed(revoking),
+    assignedPartitions: toWire(assigned),
+    partitionsPendingRevocation: toWire(revoking),
   })
 }
 
-function decodeProgress(bytes: Uint8Array): Progress {
-  const stored = progressSchema.decodeValue(bytes)
-  const held = (listed: RecordValueOf<typeof progressSchema>['assignedPartitions']): Held => {
-    const holding = new Holding()
-    for (const { topicId, partitions, assignmentEpochs } of listed) {
+function decodeCurrentAssignment(bytes: Uint8Array): CurrentAssignment {
+  const stored = currentAssignmentSchema.decodeValue(bytes)
+  const held = (
+    toWire: RecordValueOf<typeof currentAssignmentSchema>['assignedPartitions'],
+  ): OwnedPartitions => {
+    const builder = new OwnedPartitionsBuilder()
+    for (const { topicId, partitions, assignmentEpochs } of toWire) {
       // Records from before KIP-1251 have no assignment epochs, so only the current member epoch
       // may commit.
       for (const [at, partition] of partitions.entries())
-        holding.put(topicId, partition, assignmentEpochs?.[at] ?? Math.max(stored.memberEpoch, 0))
+        builder.put(topicId, partition, assignmentEpochs?.[at] ?? Math.max(stored.memberEpoch, 0))
     }
-    return holding
+    return builder
   }
   return {
     epoch: stored.memberEpoch,

@@ -2,13 +2,13 @@
 import { assert, must, type TopicId } from '@trimaran/common'
 import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
-import { inSlices } from '../modern/slices.ts'
+import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { Steps, type Work } from '../work.ts'
+import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
 import { type ConsumerGroup, consumerGroupOf } from './group.ts'
-import type { Profile } from './member.ts'
+import type { MemberMetadata } from './member.ts'
 import { sessionName } from './membership.ts'
 
 /**
@@ -27,7 +27,7 @@ const intervalMsPerMember = 0.2
 /** The backoff before recomputing a target that the log rejected. */
 const retryMs = 1000
 
-interface Computed {
+interface ComputedTarget {
   readonly epoch: number
   readonly metadataHash: number
   readonly assignor: string
@@ -47,23 +47,23 @@ export function nextTargetInMs({ host, group, settings }: Draft): number {
  */
 export function refreshTarget(draft: Draft): void {
   const { host, group } = draft
-  noticeTopics(draft)
+  bumpEpochIfTopicsChanged(draft)
   if (!group.needsTarget) return
   const delayMs = nextTargetInMs(draft)
   if (delayMs > 0 || host.monotonicMs() < group.transient.nextTargetMs) {
-    if (draft.isBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
+    if (draft.isEpochBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
   const first = group.size <= smallGroupSizeMax ? compute(host, group).next() : undefined
   if (first?.done === true) store(draft, first.value)
-  else draft.afterwards(stored => void computeInSlices(host, stored))
+  else draft.afterAppend(stored => void computeInSlices(host, stored))
 }
 
 /**
  * Bumps the group epoch if the subscribed topics changed since the last target. A pending target
  * will see the change anyway.
  */
-function noticeTopics(draft: Draft): void {
+function bumpEpochIfTopicsChanged(draft: Draft): void {
   const { group, topics } = draft
   const { checked } = group.transient
   if (
@@ -72,35 +72,35 @@ function noticeTopics(draft: Draft): void {
   )
     return
   if (metadataHash(group.topicNames(), topics) !== group.metadataHash)
-    draft.bump({ reason: 'topicsChanged' })
+    draft.bumpGroupEpoch({ reason: 'topicsChanged' })
   else group.transient.checked = { topicsVersion: topics.version, epoch: group.epoch }
 }
 
 /** Snapshots the group in the first slice, so the group may change during later ones. */
-function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
+function* compute(host: ModernHost, group: ConsumerGroup): Work<ComputedTarget> {
   const topics = host.topics()
   const { epoch } = group
   const hash = metadataHash(group.topicNames(), topics)
   const assignor = group.preferredAssignor(host.config.settingsOf(group.groupId).consumer.assignors)
-  const [profiles, before, matches] = [
-    new Map(group.profiles),
+  const [metadataByMember, before, matches] = [
+    new Map(group.members),
     new Map(group.targets),
     new Map(group.matches),
   ]
-  const steps = new Steps()
+  const steps = new StepCounter()
   const partitionCounts = new Map<TopicId, number>()
   const members: AssignorMember[] = []
-  let last: { readonly profile: Profile; readonly topicIds: Set<TopicId> } | undefined
-  for (const [memberId, profile] of profiles) {
-    const { topicNames, pattern, instanceId } = profile
-    if (last?.profile.topicNames !== topicNames || last.profile.pattern !== pattern) {
-      last = { profile, topicIds: new Set() }
+  let last: { readonly memberMetadata: MemberMetadata; readonly topicIds: Set<TopicId> } | undefined
+  for (const [memberId, memberMetadata] of metadataByMember) {
+    const { topicNames, pattern, instanceId } = memberMetadata
+    if (last?.memberMetadata.topicNames !== topicNames || last.memberMetadata.pattern !== pattern) {
+      last = { memberMetadata, topicIds: new Set() }
       for (const name of [...topicNames, ...(matches.get(pattern)?.topicNames ?? [])]) {
         const topic = topics.byName(name)
         if (topic === undefined) continue
         last.topicIds.add(topic.id)
         partitionCounts.set(topic.id, topic.partitionCount)
-        if (steps.endSlice(stepsPerEntry)) yield
+        if (steps.shouldYield(stepsPerEntry)) yield
       }
     }
     members.push({
@@ -110,9 +110,9 @@ function* compute(host: ModernHost, group: ConsumerGroup): Work<Computed> {
       target: before.get(memberId) ?? noPartitions,
       // The member whose session expires first has the oldest heartbeat, so its next one is due
       // first.
-      turn: host.deadlineMs(group.groupId, sessionName(memberId)),
+      nextHeartbeatOrder: host.deadlineMs(group.groupId, sessionName(memberId)),
     })
-    if (steps.endSlice(stepsPerEntry)) yield
+    if (steps.shouldYield(stepsPerEntry)) yield
   }
   const targets = yield* must(consumerAssignors.get(assignor), 'the configured assignor exists')(
     members,
@@ -130,7 +130,7 @@ function* assertCovers(
   targets: Targets,
   partitionCounts: ReadonlyMap<TopicId, number>,
 ): Work<void> {
-  const steps = new Steps()
+  const steps = new StepCounter()
   const seen = new Map(
     Array.from(partitionCounts, ([topicId, count]) => [topicId, new Uint8Array(count)]),
   )
@@ -145,7 +145,7 @@ function* assertCovers(
         assert(flags[partition] === 0, 'a target has no partition twice')
         flags[partition] = 1
       }
-      if (steps.endSlice(stepsPerEntry + partitions.length)) yield
+      if (steps.shouldYield(stepsPerEntry + partitions.length)) yield
     }
   }
   for (const flags of seen.values()) assert(!flags.includes(0), 'a target has every partition')
@@ -159,7 +159,7 @@ async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<
   const { groupId, transient } = group
   if (transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const computed = await inSlices(host, compute(host, group))
+  const computed = await runInSlices(host, compute(host, group))
   const decide = (): Decision<void> => {
     if (group !== consumerGroupOf(host, groupId) || computed.epoch <= group.targetEpoch)
       return noDecision
@@ -167,15 +167,15 @@ async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<
     store(draft, computed)
     return draft.end(undefined)
   }
-  let pauseMs = 0
-  await host.run(groupId, () => void (pauseMs = retryMs), decide)
-  transient.nextTargetMs = host.monotonicMs() + pauseMs
+  let backoffMs = 0
+  await host.run(groupId, () => void (backoffMs = retryMs), decide)
+  transient.nextTargetMs = host.monotonicMs() + backoffMs
 }
 
 /**
  * Writes the target epoch last, so that the next coordinator recomputes a partly written target.
  */
-function store(draft: Draft, computed: Computed): void {
+function store(draft: Draft, computed: ComputedTarget): void {
   const { group, host } = draft
   const { epoch, metadataHash: hash, assignor } = computed
   assert(
@@ -187,7 +187,7 @@ function store(draft: Draft, computed: Computed): void {
   const next = new Map<string, Partitions>()
   for (const { memberId, instanceId } of computed.members) {
     // A static member may have been replaced while the target was computed.
-    const currentId = group.profiles.has(memberId) ? memberId : group.holderOf(instanceId)
+    const currentId = group.members.has(memberId) ? memberId : group.staticMemberId(instanceId)
     if (currentId !== undefined) next.set(currentId, computed.targets.get(memberId) ?? noPartitions)
   }
   let changed = 0

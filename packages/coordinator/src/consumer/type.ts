@@ -1,7 +1,7 @@
 import { type Decision, type GroupType, type ModernHost, noDecision } from '../modern/group-type.ts'
 import { classicMembers } from './classic-members.ts'
 import { Draft } from './draft.ts'
-import { emitMoved } from './events.ts'
+import { emitCoordinatorMoved } from './events.ts'
 import { ConsumerGroup, consumerGroupOf } from './group.ts'
 import { armAllDeadlines } from './membership.ts'
 import {
@@ -24,11 +24,11 @@ export const consumerType: GroupType<ConsumerRecord, ConsumerGroup> = {
 
 function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
   const draft = new Draft(host, group)
-  const eventId = group.isEmpty ? undefined : emitMoved(host, group)
+  const eventId = group.isEmpty ? undefined : emitCoordinatorMoved(host, group)
   if (eventId !== undefined && group.state !== 'Stable')
     draft.causes.push({ reason: 'coordinatorMoved', eventId })
   armAllDeadlines(draft)
-  draft.deadlines.push({ name: 'mend', afterMs: 0, expired: () => repair(host, group.groupId) })
+  draft.deadlines.push({ name: 'repair', afterMs: 0, expired: () => repair(host, group.groupId) })
   return draft.end(undefined)
 }
 
@@ -41,21 +41,22 @@ function repair(host: ModernHost, groupId: string): Decision<void> {
   const group = consumerGroupOf(host, groupId)
   if (group === undefined) return noDecision
   const draft = new Draft(host, group)
-  const leftovers = group
+  const orphans = group
     .tombstones()
     .filter(({ kind, key }) =>
       kind === 'consumerPattern'
         ? !group.usesPattern(key)
-        : (kind === 'consumerTarget' || kind === 'consumerProgress') && !group.profiles.has(key),
+        : (kind === 'consumerTarget' || kind === 'consumerCurrentAssignment') &&
+          !group.members.has(key),
     )
-  for (const { kind, key } of leftovers) draft.write(kind, key, null)
+  for (const { kind, key } of orphans) draft.write(kind, key, null)
   let epoch = group.targetEpoch
-  for (const memberId of group.profiles.keys())
-    epoch = Math.max(epoch, group.progressOf(memberId).epoch)
-  if (leftovers.length > 0 || epoch > group.targetEpoch || epoch > group.epoch) {
+  for (const memberId of group.members.keys())
+    epoch = Math.max(epoch, group.currentAssignmentOf(memberId).epoch)
+  if (orphans.length > 0 || epoch > group.targetEpoch || epoch > group.epoch) {
     draft.write('consumerEpoch', '', { epoch: Math.max(epoch, group.epoch) + 1, metadataHash: 0 })
     draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
-    draft.log('warn', 'repaired group with missing records', { leftovers: leftovers.length })
+    draft.log('warn', 'repaired group with missing records', { leftovers: orphans.length })
   }
   return draft.end(undefined)
 }

@@ -10,7 +10,13 @@ import { byTopicId, readAssignment, readClassicMember } from './classic-format.t
 import type { Draft } from './draft.ts'
 import { emitConverted } from './events.ts'
 import { firstEpoch } from './group.ts'
-import { Holding, noProgress, partitionsOf, type Profile, type TopicPartitions } from './member.ts'
+import {
+  OwnedPartitionsBuilder,
+  initialAssignment,
+  partitionsOf,
+  type MemberMetadata,
+  type TopicPartitions,
+} from './member.ts'
 import { armAllDeadlines, type MemberRejection } from './membership.ts'
 
 /**
@@ -49,7 +55,7 @@ function upgradeProblem({ settings }: Draft, { protocolType, size }: ClassicGrou
 
 interface ConvertedMember {
   readonly memberId: string
-  readonly profile: Profile
+  readonly memberMetadata: MemberMetadata
   readonly assigned: TopicPartitions
   /** The partitions that the member owned when it last joined. */
   readonly reported: TopicPartitions
@@ -80,43 +86,49 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     if (converted !== null) convertedMembers.push(converted)
   }
   const epoch = Math.max(classic.generation, firstEpoch)
-  const owned = new Holding()
+  const owned = new OwnedPartitionsBuilder()
   const claim = (listed: TopicPartitions) => {
-    const claimed = new Holding()
-    let isContested = false
+    const claimed = new OwnedPartitionsBuilder()
+    let hasConflict = false
     for (const { topicId, partitions } of listed) {
       for (const partition of new Set(partitions)) {
-        if (owned.get(topicId)?.has(partition) === true) isContested = true
+        if (owned.get(topicId)?.has(partition) === true) hasConflict = true
         else for (const held of [owned, claimed]) held.put(topicId, partition, epoch)
       }
     }
-    return { claimed, isContested }
+    return { claimed, hasConflict }
   }
   const claims = convertedMembers.map(converted => ({ ...converted, ...claim(converted.assigned) }))
-  if (claims.some(({ isContested }) => isContested))
+  if (claims.some(({ hasConflict }) => hasConflict))
     return 'its assignor assigns a partition to several members'
-  let isSettled = classic.state === 'Stable'
-  for (const { memberId, profile, reported, claimed: assigned } of claims) {
+  let isReconciled = classic.state === 'Stable'
+  for (const { memberId, memberMetadata, reported, claimed: assigned } of claims) {
     // A cooperative member keeps revoked partitions until it rejoins.
     const revoking = claim(reported).claimed
     const state = revoking.size > 0 ? 'unrevoked' : 'stable'
-    isSettled &&= state === 'stable'
+    isReconciled &&= state === 'stable'
     // In this order no two target records are adjacent, so the batch is never split.
-    draft.write('consumerProfile', memberId, profile)
+    draft.write('consumerMember', memberId, memberMetadata)
     draft.write('consumerTarget', memberId, partitionsOf(assigned))
-    draft.write('consumerProgress', memberId, { ...noProgress, epoch, state, assigned, revoking })
+    draft.write('consumerCurrentAssignment', memberId, {
+      ...initialAssignment,
+      epoch,
+      state,
+      assigned,
+      revoking,
+    })
   }
   // The classic leader may not have noticed a new partition yet.
   for (const name of group.topicNames()) {
     const topic = topics.byName(name)
-    isSettled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount
+    isReconciled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount
   }
   draft.write('consumerEpoch', '', {
     epoch,
     metadataHash: metadataHash(group.topicNames(), topics),
   })
   draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
-  if (!isSettled) draft.bump({ reason: 'converted' })
+  if (!isReconciled) draft.bumpGroupEpoch({ reason: 'converted' })
   armAllDeadlines(draft)
   return null
 }

@@ -1,5 +1,5 @@
 import { instanceIdLengthMax, storedStringLengthMax } from '../config.ts'
-import { awayEpoch, joinEpoch } from './member.ts'
+import { staticLeaveEpoch, joinEpoch } from './member.ts'
 import type { ConsumerHeartbeatRequest } from './requests.ts'
 
 /** The member ID is part of three record keys. Clients send 22 or 36 characters. */
@@ -13,19 +13,20 @@ const topicNamesLengthMax = 512 << 10
 
 /** Validates a heartbeat independently of group state. Returns an error message, or null. */
 export const requestProblem = (request: ConsumerHeartbeatRequest): string | null =>
-  shapeProblem(request) ?? lengthProblem(request)
+  fieldProblem(request) ?? lengthProblem(request)
 
 const isBlank = (text: string | null): boolean => text?.trim() === ''
 
-function shapeProblem(request: ConsumerHeartbeatRequest): string | null {
+function fieldProblem(request: ConsumerHeartbeatRequest): string | null {
   const { memberEpoch, rebalanceTimeoutMs } = request
   const needsMemberId = request.choosesMemberId || memberEpoch !== joinEpoch
   if (needsMemberId && isBlank(request.memberId)) return "MemberId can't be empty."
   if (isBlank(request.groupId)) return "GroupId can't be empty."
   if (isBlank(request.instanceId)) return "InstanceId can't be empty."
   if (isBlank(request.rackId)) return "RackId can't be empty."
-  if (memberEpoch < awayEpoch) return 'MemberEpoch is invalid.'
-  if (memberEpoch === awayEpoch && request.instanceId === null) return "InstanceId can't be null."
+  if (memberEpoch < staticLeaveEpoch) return 'MemberEpoch is invalid.'
+  if (memberEpoch === staticLeaveEpoch && request.instanceId === null)
+    return "InstanceId can't be null."
   if (rebalanceTimeoutMs < -1) return "RebalanceTimeoutMs can't be negative."
   if (memberEpoch !== joinEpoch) return null
   if (rebalanceTimeoutMs === -1) return 'RebalanceTimeoutMs must be provided in first request.'
@@ -38,21 +39,21 @@ function shapeProblem(request: ConsumerHeartbeatRequest): string | null {
 
 function lengthProblem(request: ConsumerHeartbeatRequest): string | null {
   const names = request.subscribedTopicNames ?? []
-  const over = (field: string, length = 0, max = storedStringLengthMax) =>
+  const checkLength = (field: string, length = 0, max = storedStringLengthMax) =>
     length > max ? `${field} has ${length} characters, and at most ${max} can be stored.` : null
   return (
-    over('GroupId', request.groupId.length) ??
-    over('MemberId', request.memberId.length, memberIdLengthMax) ??
-    over('InstanceId', request.instanceId?.length, instanceIdLengthMax) ??
-    over('RackId', request.rackId?.length) ??
-    over('ServerAssignor', request.serverAssignor?.length) ??
-    over('ClientId', request.clientId.length) ??
-    over('SubscribedTopicRegex', request.subscribedTopicRegex?.length) ??
-    over(
+    checkLength('GroupId', request.groupId.length) ??
+    checkLength('MemberId', request.memberId.length, memberIdLengthMax) ??
+    checkLength('InstanceId', request.instanceId?.length, instanceIdLengthMax) ??
+    checkLength('RackId', request.rackId?.length) ??
+    checkLength('ServerAssignor', request.serverAssignor?.length) ??
+    checkLength('ClientId', request.clientId.length) ??
+    checkLength('SubscribedTopicRegex', request.subscribedTopicRegex?.length) ??
+    checkLength(
       'A name in SubscribedTopicNames',
       names.reduce((longest, name) => Math.max(longest, name.length), 0),
     ) ??
-    over(
+    checkLength(
       'SubscribedTopicNames',
       names.reduce((sum, name) => sum + name.length + 1, 0),
       topicNamesLengthMax,

@@ -41,7 +41,7 @@ export const groupError = (
   members: [],
 })
 
-export function listed(group: GroupSummary): ListGroupsResponse['groups'][number] {
+export function toListedGroup(group: GroupSummary): ListGroupsResponse['groups'][number] {
   return {
     groupId: group.groupId,
     protocolType: group.protocolType ?? '',

@@ -34,7 +34,7 @@ const textLengthMax = 255
 
 export const truncate = (text: string): string => text.slice(0, textLengthMax)
 
-export const factsOf = ({
+export const memberEventFacts = ({
   memberId,
   clientId,
   clientHost,
@@ -53,7 +53,7 @@ export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
     generation: group.generation,
     members: group.size,
     reason,
-    member: member === undefined ? null : factsOf(member),
+    member: member === undefined ? null : memberEventFacts(member),
     clientReason: clientReason && truncate(clientReason),
   }
   const eventId = host.emit({
@@ -70,7 +70,7 @@ export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
 export function recordRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
   const removed = group.rebalance?.removed
   if (removed !== undefined && removed.length < removedMax)
-    removed.push({ ...factsOf(member), reason })
+    removed.push({ ...memberEventFacts(member), reason })
 }
 
 export function emitRebalanced(host: GroupHost, group: ClassicGroup): void {
@@ -88,7 +88,7 @@ export function emitRebalanced(host: GroupHost, group: ClassicGroup): void {
   })
 }
 
-export const emitMoved = (host: GroupHost, group: ClassicGroup): EventId =>
+export const emitCoordinatorMoved = (host: GroupHost, group: ClassicGroup): EventId =>
   host.emit({
     kind: 'group.moved',
     about: { group: group.groupId },

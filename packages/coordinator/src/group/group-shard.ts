@@ -7,7 +7,7 @@ import { typeNamed } from '../modern/group-types.ts'
 import type { TransactionalCommitRequest } from '../requests.ts'
 import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
-import type { ShardPlace } from '../shard/shards.ts'
+import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
@@ -27,7 +27,7 @@ import { StoredGroups } from './stored-groups.ts'
  */
 const tombstoneRetryMs = 1000
 
-interface GroupShardOptions extends ShardPlace {
+interface GroupShardOptions extends ShardContext {
   readonly clock: Clock
   readonly random: Random
   readonly config: GroupConfig
@@ -94,7 +94,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   }
 
   /** An empty group needs no mailbox between operations, because all its state is in `stored`. */
-  protected isResting(group: ClassicGroup): boolean {
+  protected isEvictable(group: ClassicGroup): boolean {
     return group.summary.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
 
@@ -197,8 +197,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     if (offsets > 0)
       this.logEvent('debug', 'pending offsets loaded', { partition: this.partition, offsets })
     for (const groupId of this.stored.groupIds()) {
-      const { metadata, folds } = this.stored.get(groupId)
-      if (folds.length > 0 || (metadata !== null && metadata.members.length > 0))
+      const { metadata, modernStates } = this.stored.get(groupId)
+      if (modernStates.length > 0 || (metadata !== null && metadata.members.length > 0))
         this.enqueue(groupId, { run: group => this.#restore(group), reject: null })
     }
     for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic)
@@ -208,15 +208,18 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   #restore(group: ClassicGroup): void {
     const { groupId } = group
-    const { metadata, modern, folds } = group.stored
-    if (folds.length + (metadata === null ? 0 : 1) > 1) {
+    const { metadata, modern, modernStates } = group.stored
+    if (modernStates.length + (metadata === null ? 0 : 1) > 1) {
       // Either a release that supports only classic groups used this ID, or the load missed a
       // tombstone.
       this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.summary.type })
       this.decisions.apply(groupId, [])
     }
     if (modern !== null)
-      this.decisions.carryOutAlone(groupId, typeNamed(modern.type).onLoaded(this.decisions, modern))
+      this.decisions.executeInBackground(
+        groupId,
+        typeNamed(modern.type).onLoaded(this.decisions, modern),
+      )
     else if (metadata !== null && metadata.members.length > 0) restoreGroup(this, group, metadata)
   }
 
@@ -237,7 +240,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     const run = ({ stored: { modern } }: ClassicGroup) => {
       const decision =
         modern && typeNamed(modern.type).onTopicDeleted?.(this.decisions, modern, topic)
-      if (decision && !this.decisions.carryOutAlone(groupId, decision))
+      if (decision && !this.decisions.executeInBackground(groupId, decision))
         this.timers.arm(new Timer(() => this.#notifyTopicDeleted(groupId, topic)), tombstoneRetryMs)
     }
     this.enqueue(groupId, { run, reject: null })
@@ -266,17 +269,17 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   #onRetentionCheck(): void {
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
     const retentionMs = this.config.offsetsRetentionMs
-    const expiredOf = (group: ClassicGroup) =>
+    const expiryTombstones = (group: ClassicGroup) =>
       expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
     for (const groupId of this.stored.groupIds()) {
       // Skip groups with nothing to expire, because this operation blocks the group until its
       // in-flight commits complete.
-      if (expiredOf(this.peek(groupId)).length === 0) continue
+      if (expiryTombstones(this.peek(groupId)).length === 0) continue
       this.enqueue(groupId, {
         waitsForWrites: true,
         reject: null,
         run: group => {
-          const records = expiredOf(group)
+          const records = expiryTombstones(group)
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // If the log rejects the tombstones, the next check retries them.

@@ -4,7 +4,7 @@ import type { GroupProtocol } from '../requests.ts'
 import type { GroupSummary } from './summary.ts'
 import type { Rebalance } from './group-events.ts'
 import type { Member } from './member.ts'
-import type { PendingOfGroup } from './pending-offsets.ts'
+import type { GroupPendingOffsets } from './pending-offsets.ts'
 import { type GroupState, legalPreviousStates } from './states.ts'
 import type { StoredGroup, StoredGroups } from './stored-groups.ts'
 import { subscribedTopics } from './subscription.ts'
@@ -24,7 +24,7 @@ export class ClassicGroup implements GroupSummary {
   readonly #members = new Map<string, Member>()
   readonly #memberIdByInstance = new Map<string, string>()
   /** How many members offer each protocol. */
-  readonly #offers = new Map<string, number>()
+  readonly #protocolSupportCounts = new Map<string, number>()
   #parkedJoins = 0
   #state: GroupState = 'Empty'
 
@@ -70,7 +70,7 @@ export class ClassicGroup implements GroupSummary {
     return this.stored.modern ?? this
   }
 
-  get pendingOffsets(): PendingOfGroup {
+  get pendingOffsets(): GroupPendingOffsets {
     return this.#stored.pendingOf(this.groupId)
   }
 
@@ -199,7 +199,7 @@ export class ClassicGroup implements GroupSummary {
     return join
   }
 
-  get everyoneJoined(): boolean {
+  get hasAllMembersJoined(): boolean {
     return this.#parkedJoins === this.size && this.pendingMembers.size === 0
   }
 
@@ -219,7 +219,7 @@ export class ClassicGroup implements GroupSummary {
     if (this.size === 0) return true
     return (
       protocolType === this.protocolType &&
-      protocols.some(protocol => this.#offers.get(protocol.name) === this.size)
+      protocols.some(protocol => this.#protocolSupportCounts.get(protocol.name) === this.size)
     )
   }
 
@@ -232,16 +232,17 @@ export class ClassicGroup implements GroupSummary {
     const members = [...this.#members.values()].map(member =>
       member.memberId === replacing?.memberId ? replacing.by : member,
     )
-    const offers = new Map<string, number>()
+    const supportCounts = new Map<string, number>()
     for (const member of members) {
-      for (const { name } of member.protocols) offers.set(name, (offers.get(name) ?? 0) + 1)
+      for (const { name } of member.protocols)
+        supportCounts.set(name, (supportCounts.get(name) ?? 0) + 1)
     }
     const votes = new Map<string, number>()
     for (const member of members) {
-      const favourite = member.protocols.find(
-        ({ name }) => offers.get(name) === members.length,
+      const preferred = member.protocols.find(
+        ({ name }) => supportCounts.get(name) === members.length,
       )?.name
-      if (favourite !== undefined) votes.set(favourite, (votes.get(favourite) ?? 0) + 1)
+      if (preferred !== undefined) votes.set(preferred, (votes.get(preferred) ?? 0) + 1)
     }
     let selected: string | undefined
     for (const [name, count] of votes) {
@@ -275,9 +276,9 @@ export class ClassicGroup implements GroupSummary {
 
   #count(protocols: readonly GroupProtocol[], by: number): void {
     for (const name of new Set(protocols.map(protocol => protocol.name))) {
-      const count = (this.#offers.get(name) ?? 0) + by
-      if (count === 0) this.#offers.delete(name)
-      else this.#offers.set(name, count)
+      const count = (this.#protocolSupportCounts.get(name) ?? 0) + by
+      if (count === 0) this.#protocolSupportCounts.delete(name)
+      else this.#protocolSupportCounts.set(name, count)
     }
   }
 }

@@ -14,9 +14,9 @@ import type { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
 import {
   type Member,
-  memberOf,
-  offersSame,
-  ownProtocols,
+  memberFromRequest,
+  hasSameProtocols,
+  copyProtocols,
   rebalanceTimeoutOf,
   type Reply,
 } from './member.ts'
@@ -66,7 +66,7 @@ function isStorable(request: JoinGroupRequest): boolean {
   )
 }
 
-interface Joining {
+interface JoinCall {
   readonly request: JoinGroupRequest
   readonly reply: Reply<JoinGroupResponse>
 }
@@ -86,7 +86,7 @@ export function join(
     reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, memberId))
   } else if (memberId === '') {
     joinNew(host, group, joining)
-  } else if (request.groupInstanceId === null && takePending(host, group, memberId)) {
+  } else if (request.groupInstanceId === null && removePendingMember(host, group, memberId)) {
     addMember(host, group, joining, memberId)
   } else {
     joinExisting(host, group, joining)
@@ -97,11 +97,15 @@ export function join(
 function removeExcessMember(host: GroupHost, group: ClassicGroup, memberId: string): void {
   const member = group.member(memberId)
   if (member !== undefined) removeMember(host, group, member, 'groupFull')
-  else if (takePending(host, group, memberId)) maybeCompleteJoin(host, group)
+  else if (removePendingMember(host, group, memberId)) maybeCompleteJoin(host, group)
 }
 
 /** Removes a pending member ID. Returns false if it was not pending. */
-export function takePending(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
+export function removePendingMember(
+  host: GroupHost,
+  group: ClassicGroup,
+  memberId: string,
+): boolean {
   const timer = group.pendingMembers.get(memberId)
   if (timer === undefined) return false
   host.timers.cancel(timer)
@@ -126,7 +130,7 @@ function hasCapacityFor(host: GroupHost, group: ClassicGroup, memberId: string):
   }
 }
 
-function joinNew(host: GroupHost, group: ClassicGroup, joining: Joining): void {
+function joinNew(host: GroupHost, group: ClassicGroup, joining: JoinCall): void {
   const { request, reply } = joining
   const memberId = newMemberId(host, request)
   if (request.groupInstanceId !== null) {
@@ -174,11 +178,16 @@ function newSession(host: GroupHost, group: ClassicGroup, memberId: string): Mem
   return host.timer(group, () => onSessionDeadline(host, group, memberId))
 }
 
-function addMember(host: GroupHost, group: ClassicGroup, joining: Joining, memberId: string): void {
+function addMember(
+  host: GroupHost,
+  group: ClassicGroup,
+  joining: JoinCall,
+  memberId: string,
+): void {
   const { request, reply } = joining
-  const member = memberOf(request, memberId, newSession(host, group, memberId))
+  const member = memberFromRequest(request, memberId, newSession(host, group, memberId))
   member.isNew = true
-  member.parkedJoin = { reply, learnsMemberId: request.memberId === '' }
+  member.parkedJoin = { reply, carriesNewMemberId: request.memberId === '' }
   if (group.size === 0) group.protocolType = request.protocolType
   group.add(member)
   if (group.initialDelayLeftMs !== null) group.joinedDuringDelay = true
@@ -186,7 +195,7 @@ function addMember(host: GroupHost, group: ClassicGroup, joining: Joining, membe
   maybePrepareRebalance(host, group, { reason: 'joined', member, clientReason: request.reason })
 }
 
-function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): void {
+function joinExisting(host: GroupHost, group: ClassicGroup, joining: JoinCall): void {
   const { request, reply } = joining
   const { memberId } = request
   const errorCode = group.checkMember(memberId, request.groupInstanceId)
@@ -198,22 +207,22 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
   const rejoined = { reason: 'rejoined', member, clientReason: request.reason } as const
   switch (group.state) {
     case 'PreparingRebalance':
-      parkAgain(group, member, joining)
+      parkRejoin(group, member, joining)
       maybeCompleteJoin(host, group)
       break
     case 'CompletingRebalance':
-      if (offersSame(member, request.protocols)) {
+      if (hasSameProtocols(member, request.protocols)) {
         // The member is retrying because it missed the first response.
         reply(joinResponse(group, member))
       } else {
-        parkAgain(group, member, joining)
+        parkRejoin(group, member, joining)
         prepareRebalance(host, group, rejoined)
       }
       break
     case 'Stable':
-      if (group.leaderId === memberId || !offersSame(member, request.protocols)) {
+      if (group.leaderId === memberId || !hasSameProtocols(member, request.protocols)) {
         // A leader rejoins to trigger a rebalance when it sees the topic metadata change.
-        parkAgain(group, member, joining)
+        parkRejoin(group, member, joining)
         prepareRebalance(host, group, rejoined)
       } else {
         reply(joinResponse(group, member))
@@ -228,13 +237,13 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): v
   }
 }
 
-function parkAgain(group: ClassicGroup, member: Member, { request, reply }: Joining): void {
+function parkRejoin(group: ClassicGroup, member: Member, { request, reply }: JoinCall): void {
   const earlier = group.takeParkedJoin(member)
   earlier?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId))
-  group.setProtocols(member, ownProtocols(request))
+  group.setProtocols(member, copyProtocols(request))
   member.sessionTimeoutMs = request.sessionTimeoutMs
   member.rebalanceTimeoutMs = rebalanceTimeoutOf(request)
-  group.parkJoin(member, { reply, learnsMemberId: false })
+  group.parkJoin(member, { reply, carriesNewMemberId: false })
 }
 
 /**
@@ -245,11 +254,11 @@ function parkAgain(group: ClassicGroup, member: Member, { request, reply }: Join
 function rejoinStatic(
   host: GroupHost,
   group: ClassicGroup,
-  joining: Joining,
+  joining: JoinCall,
   { oldMemberId, memberId }: { readonly oldMemberId: string; readonly memberId: string },
 ): void {
   const { request, reply } = joining
-  const successor = memberOf(request, memberId, newSession(host, group, memberId))
+  const successor = memberFromRequest(request, memberId, newSession(host, group, memberId))
   successor.assignment = group.mustMember(oldMemberId).assignment
   if (
     group.state === 'Stable' &&
@@ -260,7 +269,7 @@ function rejoinStatic(
   }
   assert(group.state !== 'Empty', 'an empty group has no static member')
   fenceAndReplace(host, group, oldMemberId, successor)
-  group.parkJoin(successor, { reply, learnsMemberId: true })
+  group.parkJoin(successor, { reply, carriesNewMemberId: true })
   armSession(host, successor)
   // In CompletingRebalance the leader may be assigning partitions to the old ID, so rebalance
   // again.
@@ -270,7 +279,7 @@ function rejoinStatic(
 function takeOverAssignment(
   host: GroupHost,
   group: ClassicGroup,
-  { request, reply }: Joining,
+  { request, reply }: JoinCall,
   { oldMemberId, successor }: { readonly oldMemberId: string; readonly successor: Member },
 ): void {
   const oldLeaderId = group.leaderId ?? ''

@@ -16,7 +16,7 @@ export interface ParkedJoin {
    * True if this response carries the client's new member ID. If it is lost, the client rejoins as
    * a different member.
    */
-  readonly learnsMemberId: boolean
+  readonly carriesNewMemberId: boolean
 }
 
 export interface Member {
@@ -43,7 +43,7 @@ export const metadataFor = (member: Member, protocolName: string | null): Uint8A
  * True if protocols, metadata and order are the same: the request is a retry, or a rejoin that
  * changes nothing.
  */
-export function offersSame(member: Member, protocols: readonly GroupProtocol[]): boolean {
+export function hasSameProtocols(member: Member, protocols: readonly GroupProtocol[]): boolean {
   return (
     member.protocols.length === protocols.length &&
     member.protocols.every((mine, at) => {
@@ -58,10 +58,14 @@ export function offersSame(member: Member, protocols: readonly GroupProtocol[]):
 }
 
 /** Copies the protocols, because a request's fields are views of its connection's buffer. */
-export const ownProtocols = (request: JoinGroupRequest): readonly GroupProtocol[] =>
+export const copyProtocols = (request: JoinGroupRequest): readonly GroupProtocol[] =>
   request.protocols.map(({ name, metadata }) => ({ name, metadata: metadata.slice() }))
 
-export function memberOf(request: JoinGroupRequest, memberId: string, session: Timer): Member {
+export function memberFromRequest(
+  request: JoinGroupRequest,
+  memberId: string,
+  session: Timer,
+): Member {
   return {
     memberId,
     groupInstanceId: request.groupInstanceId,
@@ -69,7 +73,7 @@ export function memberOf(request: JoinGroupRequest, memberId: string, session: T
     clientHost: request.clientHost,
     sessionTimeoutMs: request.sessionTimeoutMs,
     rebalanceTimeoutMs: rebalanceTimeoutOf(request),
-    protocols: ownProtocols(request),
+    protocols: copyProtocols(request),
     assignment: emptyBytes,
     parkedJoin: null,
     parkedSync: null,
@@ -103,7 +107,7 @@ export function memberFromRecord(
   }
 }
 
-export function recordOf(
+export function toMemberRecord(
   member: Member,
   protocolName: string | null,
   assignment: Uint8Array,

@@ -11,12 +11,12 @@ import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
 import { type RebalanceCause, emitRebalanced } from './group-events.ts'
 import type { GroupHost } from './host.ts'
-import { takePending } from './join.ts'
+import { removePendingMember } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {
   afterRemoval,
   armSession,
-  drop,
+  dropMember,
   failSyncs,
   generationRecord,
   maybeCompleteJoin,
@@ -140,11 +140,11 @@ export function leave(
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = findLeaving(group, memberId, groupInstanceId)
     if (typeof leaving !== 'number') {
-      drop(host, group, leaving, 'left', reason)
+      dropMember(host, group, leaving, 'left', reason)
       left.push({ reason: 'left', member: leaving, clientReason: reason })
       return { memberId, groupInstanceId, errorCode: errorCodes.NONE as number }
     }
-    const errorCode = takePending(host, group, memberId) ? errorCodes.NONE : leaving
+    const errorCode = removePendingMember(host, group, memberId) ? errorCodes.NONE : leaving
     return { memberId, groupInstanceId, errorCode }
   })
   if (left[0] !== undefined) afterRemoval(host, group, left[0])

@@ -11,7 +11,7 @@ import type {
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
-import type { PendingOfGroup } from './pending-offsets.ts'
+import type { GroupPendingOffsets } from './pending-offsets.ts'
 import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
@@ -67,8 +67,8 @@ export function admitTransactionalCommit(
   const { generationId, memberId, groupInstanceId } = request
   if (group.isVacant && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
   // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
-  const namesNoMember = memberId === '' && groupInstanceId === null
-  if (generationId < 0 && (namesNoMember || group.state === 'Empty')) return errorCodes.NONE
+  const hasNoMemberId = memberId === '' && groupInstanceId === null
+  if (generationId < 0 && (hasNoMemberId || group.state === 'Empty')) return errorCodes.NONE
   return group.checkGeneration(request)
 }
 
@@ -146,7 +146,7 @@ export function fetchOffsets(
   request: FetchOffsetsRequest,
   topics: {
     readonly idOf: GroupConfig['topicIdOf']
-    readonly pending: PendingOfGroup
+    readonly pending: GroupPendingOffsets
   },
 ): FetchOffsetsResponse['topics'] {
   const resultFor = (topic: string, partition: number) => {
@@ -197,15 +197,15 @@ export function groupTombstones(group: ClassicGroup): GroupRecord[] {
     for (const partition of partitionsWithOffsets(group, topic))
       records.push(offsetTombstone(groupId, topic, partition))
   }
-  return [...records, ...ownTombstones(group)]
+  return [...records, ...metadataTombstones(group)]
 }
 
 /** Returns tombstones for a group's non-offset records. Those of its current type come last. */
-function ownTombstones({
+function metadataTombstones({
   groupId,
-  stored: { metadata, modern, folds },
+  stored: { metadata, modern, modernStates },
 }: ClassicGroup): GroupRecord[] {
-  const ofModern = folds.flatMap(fold => fold.tombstones())
+  const ofModern = modernStates.flatMap(state => state.tombstones())
   const ofClassic: GroupRecord[] =
     metadata === null ? [] : [{ kind: 'group', groupId, value: null }]
   return modern === null ? [...ofModern, ...ofClassic] : [...ofClassic, ...ofModern]
@@ -276,7 +276,7 @@ export function expiredRecords(
   clock: { readonly nowMs: number; readonly retentionMs: number },
 ): readonly GroupRecord[] {
   const { stored, groupId } = group
-  const isExpired = expiryOf(group, clock)
+  const isExpired = expiryPredicate(group, clock)
   const records: GroupRecord[] = []
   let kept = 0
   for (const [topic, partitions] of stored.offsets) {
@@ -287,14 +287,14 @@ export function expiredRecords(
     }
   }
   const isUnused = group.summary.isEmpty && group.pendingMembers.size === 0
-  const isOver = kept === 0 && group.pendingOffsets.size === 0 && isUnused
+  const isAbandoned = kept === 0 && group.pendingOffsets.size === 0 && isUnused
   // Share groups never expire: without committed offsets there is no sign of whether they are in
   // use.
   const expires = stored.modern?.commitRules !== null
-  return isOver && expires ? [...records, ...ownTombstones(group)] : records
+  return isAbandoned && expires ? [...records, ...metadataTombstones(group)] : records
 }
 
-function expiryOf(
+function expiryPredicate(
   group: ClassicGroup,
   clock: { readonly nowMs: number; readonly retentionMs: number },
 ): (topic: string, offset: CommittedOffset) => boolean {

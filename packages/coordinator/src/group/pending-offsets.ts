@@ -12,20 +12,20 @@ export interface PendingOffset extends OffsetKey {
   readonly producerId: number
   readonly value: CommittedOffset
   /** True if a later record for the same key has taken effect, so this one never will. */
-  isOvertaken: boolean
+  isSuperseded: boolean
 }
 
 /**
  * Maps topic → partition → offsets, one per producer, in log order. No inner collection is empty.
  */
-export type PendingOfGroup = ReadonlyMap<string, ReadonlyMap<number, readonly PendingOffset[]>>
+export type GroupPendingOffsets = ReadonlyMap<string, ReadonlyMap<number, readonly PendingOffset[]>>
 
 interface OpenTransaction {
   producerEpoch: number
   readonly offsets: Set<PendingOffset>
 }
 
-const none: PendingOfGroup = new Map()
+const none: GroupPendingOffsets = new Map()
 
 /**
  * Offsets of transactions that have no marker yet. An offset is ordered by the position of its own
@@ -40,7 +40,7 @@ export class PendingOffsets {
     return this.#size
   }
 
-  of(groupId: string): PendingOfGroup {
+  of(groupId: string): GroupPendingOffsets {
     return this.#byGroup.get(groupId) ?? none
   }
 
@@ -53,11 +53,11 @@ export class PendingOffsets {
     const replaced = this.#at(key)?.find(each => each.producerId === producerId)
     if (replaced !== undefined) this.#remove(replaced)
     const { groupId, topic, partition } = key
-    const pending = { groupId, topic, partition, producerId, value, isOvertaken: false }
-    const topics = entryOf(this.#byGroup, groupId, () => new Map())
-    const partitions = entryOf(topics, topic, () => new Map())
-    entryOf(partitions, partition, () => []).push(pending)
-    const transaction = entryOf(this.#byProducer, producerId, () => ({
+    const pending = { groupId, topic, partition, producerId, value, isSuperseded: false }
+    const topics = getOrCreate(this.#byGroup, groupId, () => new Map())
+    const partitions = getOrCreate(topics, topic, () => new Map())
+    getOrCreate(partitions, partition, () => []).push(pending)
+    const transaction = getOrCreate(this.#byProducer, producerId, () => ({
       producerEpoch,
       offsets: new Set<PendingOffset>(),
     }))
@@ -67,8 +67,8 @@ export class PendingOffsets {
   }
 
   /** Marks the key's pending offsets as superseded by a non-transactional commit. */
-  overtake(key: OffsetKey): void {
-    for (const pending of this.#at(key) ?? []) pending.isOvertaken = true
+  supersede(key: OffsetKey): void {
+    for (const pending of this.#at(key) ?? []) pending.isSuperseded = true
   }
 
   /** Applies a tombstone, which also removes the key's pending offsets. */
@@ -81,16 +81,16 @@ export class PendingOffsets {
     const ended = [...(this.#byProducer.get(producerId)?.offsets ?? [])]
     this.#byProducer.delete(producerId)
     for (const pending of ended) {
-      if (isCommit) this.#overtakeBefore(pending)
+      if (isCommit) this.#supersedeEarlier(pending)
       this.#remove(pending)
     }
     return ended
   }
 
-  #overtakeBefore(committed: PendingOffset): void {
+  #supersedeEarlier(committed: PendingOffset): void {
     for (const pending of this.#at(committed) ?? []) {
       if (pending === committed) return
-      pending.isOvertaken = true
+      pending.isSuperseded = true
     }
   }
 
@@ -112,8 +112,8 @@ export class PendingOffsets {
   }
 }
 
-function entryOf<K, V>(map: Map<K, V>, key: K, make: () => NoInfer<V>): V {
-  const value = map.get(key) ?? make()
+function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
+  const value = map.get(key) ?? create()
   map.set(key, value)
   return value
 }

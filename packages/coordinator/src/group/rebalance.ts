@@ -10,7 +10,7 @@ import {
   emitRebalancing,
 } from './group-events.ts'
 import type { GroupHost } from './host.ts'
-import { type Member, metadataFor, recordOf } from './member.ts'
+import { type Member, metadataFor, toMemberRecord } from './member.ts'
 import type { GroupRecord } from './records.ts'
 
 /**
@@ -59,7 +59,7 @@ export function prepareRebalance(
 
 export function maybeCompleteJoin(host: GroupHost, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance' || group.initialDelayLeftMs !== null) return
-  if (group.everyoneJoined) completeJoin(host, group)
+  if (group.hasAllMembersJoined) completeJoin(host, group)
 }
 
 /**
@@ -84,13 +84,13 @@ function completeJoin(host: GroupHost, group: ClassicGroup): void {
   group.initialDelayLeftMs = null
   for (const member of group.members()) {
     if (member.parkedJoin === null && member.groupInstanceId === null) {
-      drop(host, group, member, 'joinTimeout')
+      dropMember(host, group, member, 'joinTimeout')
     }
   }
   if (group.size === 0) {
     becomeEmpty(host, group)
   } else if (electJoinedLeader(group)) {
-    beginGeneration(host, group)
+    startGeneration(host, group)
   } else {
     // Only static members that have not rejoined are left. They stay until their sessions expire.
     host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
@@ -130,7 +130,7 @@ function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
   })
 }
 
-function beginGeneration(host: GroupHost, group: ClassicGroup): void {
+function startGeneration(host: GroupHost, group: ClassicGroup): void {
   const generation = group.generation + 1
   const record = generationRecord(host, group, { generation, protocolName: group.selectProtocol() })
   host.write(group.groupId, [record], {
@@ -183,7 +183,7 @@ export function generationRecord(
       leader: members.length === 0 ? null : (next.leader ?? group.leaderId),
       currentStateTimestampMs: host.wallMs(),
       members: members.map(member =>
-        recordOf(member, protocolName, assignments?.get(member.memberId) ?? emptyBytes),
+        toMemberRecord(member, protocolName, assignments?.get(member.memberId) ?? emptyBytes),
       ),
     },
   }
@@ -241,7 +241,7 @@ function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): voi
   for (const member of group.members()) {
     const join = group.takeParkedJoin(member)
     if (join === null) continue
-    if (join.learnsMemberId && member.isNew) drop(host, group, member, 'notStored')
+    if (join.carriesNewMemberId && member.isNew) dropMember(host, group, member, 'notStored')
     else armSession(host, member)
     join.reply(joinError(errorCode, member.memberId))
   }
@@ -266,7 +266,7 @@ export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: numbe
 }
 
 /** Removes a member and fails its parked requests. The caller decides whether to rebalance. */
-export function drop(
+export function dropMember(
   host: GroupHost,
   group: ClassicGroup,
   member: Member,
@@ -296,7 +296,7 @@ export function removeMember(
   member: Member,
   reason: RebalanceReason,
 ): void {
-  drop(host, group, member, reason)
+  dropMember(host, group, member, reason)
   afterRemoval(host, group, { reason, member })
 }
 
@@ -336,6 +336,6 @@ export function onSyncDeadline(host: GroupHost, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
   if (group.pendingSync.size === 0) return
   const late = [...group.pendingSync].map(memberId => group.mustMember(memberId))
-  for (const member of late) drop(host, group, member, 'syncTimeout')
+  for (const member of late) dropMember(host, group, member, 'syncTimeout')
   prepareRebalance(host, group, { reason: 'syncTimeout', member: late[0] })
 }

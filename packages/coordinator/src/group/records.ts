@@ -187,7 +187,7 @@ function decodeOffset(bytes: Uint8Array): CommittedOffset {
 function decodeGroup(bytes: Uint8Array): GroupMetadata {
   const value = decodeGroupMetadataValue(bytes)
   const instanceIds = value.members.flatMap(member => member.groupInstanceId ?? [])
-  if (hasRepeats(value.members.map(member => member.memberId)) || hasRepeats(instanceIds)) {
+  if (hasDuplicates(value.members.map(member => member.memberId)) || hasDuplicates(instanceIds)) {
     throw new ProtocolError('a group record has a duplicate member')
   }
   return {
@@ -210,4 +210,4 @@ function decodeGroup(bytes: Uint8Array): GroupMetadata {
   }
 }
 
-const hasRepeats = (names: readonly string[]): boolean => new Set(names).size !== names.length
+const hasDuplicates = (names: readonly string[]): boolean => new Set(names).size !== names.length

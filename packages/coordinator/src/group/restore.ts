@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from './group.ts'
-import { emitMoved, emitRebalancing } from './group-events.ts'
+import { emitCoordinatorMoved, emitRebalancing } from './group-events.ts'
 import type { GroupHost } from './host.ts'
 import { memberFromRecord } from './member.ts'
 import { failParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
@@ -13,7 +13,7 @@ import type { GroupMetadata } from './records.ts'
  */
 export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
   restoreMembers(host, group, metadata)
-  const eventId = emitMoved(host, group)
+  const eventId = emitCoordinatorMoved(host, group)
   if (metadata.leader !== null && metadata.members.some(member => member.assignment.length > 0)) {
     group.restore('Stable')
     if (group.size > host.config.maxSize)
@@ -42,7 +42,7 @@ export function restoreConverted(
  * Clears a classic group that was converted to a consumer or share group. Members with parked
  * requests get REBALANCE_IN_PROGRESS, so that they rejoin.
  */
-export function dissolveGroup(host: GroupHost, group: ClassicGroup): void {
+export function clearConvertedGroup(host: GroupHost, group: ClassicGroup): void {
   failParked(group, errorCodes.REBALANCE_IN_PROGRESS)
   for (const { memberId, session } of group.members()) {
     host.timers.cancel(session)

@@ -1,7 +1,7 @@
 import type { ModernGroup, ModernRecord } from '../modern/group-type.ts'
 import { isModernRecord, typeOfRecord } from '../modern/group-types.ts'
 import type { RecordProducer, StoredState } from '../shard/stored-state.ts'
-import { type PendingOfGroup, PendingOffsets } from './pending-offsets.ts'
+import { type GroupPendingOffsets, PendingOffsets } from './pending-offsets.ts'
 import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 
 export interface StoredGroup {
@@ -17,7 +17,7 @@ export interface StoredGroup {
    * recently written last. A load may find any mix of types, but every decision leaves exactly one,
    * counting `metadata`.
    */
-  readonly folds: readonly ModernGroup[]
+  readonly modernStates: readonly ModernGroup[]
   /** The time of the last consumer or share group record; −1 if there is none. */
   readonly changedMs: number
   /** Maps topic → partition → offset. No inner map is empty. */
@@ -27,20 +27,20 @@ export interface StoredGroup {
 interface MutableGroup extends StoredGroup {
   metadata: GroupMetadata | null
   modern: ModernGroup | null
-  folds: readonly ModernGroup[]
+  modernStates: readonly ModernGroup[]
   changedMs: number
   readonly offsets: Map<string, Map<number, CommittedOffset>>
 }
 
-const noFolds: readonly ModernGroup[] = []
+const noModernStates: readonly ModernGroup[] = []
 const newGroup = (): MutableGroup => ({
   metadata: null,
   modern: null,
-  folds: noFolds,
+  modernStates: noModernStates,
   changedMs: -1,
   offsets: new Map(),
 })
-const nothing: StoredGroup = Object.freeze(newGroup())
+const emptyGroup: StoredGroup = Object.freeze(newGroup())
 
 /**
  * The stored state of one `__consumer_offsets` partition, derived only from replaying its records
@@ -65,10 +65,10 @@ export class StoredGroups implements StoredState<GroupRecord> {
   }
 
   get(groupId: string): StoredGroup {
-    return this.#groups.get(groupId) ?? nothing
+    return this.#groups.get(groupId) ?? emptyGroup
   }
 
-  pendingOf(groupId: string): PendingOfGroup {
+  pendingOf(groupId: string): GroupPendingOffsets {
     return this.#pending.of(groupId)
   }
 
@@ -77,16 +77,20 @@ export class StoredGroups implements StoredState<GroupRecord> {
    * type. The type that stays is the one that `records` write, or else the group's current one.
    */
   supersededBy(groupId: string, records: readonly GroupRecord[]): GroupRecord[] {
-    const { metadata, modern, folds } = this.get(groupId)
+    const { metadata, modern, modernStates } = this.get(groupId)
     const last = records.findLast(record => record.value !== null && record.kind !== 'offset')
     const written = last && (isModernRecord(last) ? typeOfRecord(last).name : 'classic')
-    const stays = written ?? modern?.type ?? 'classic'
-    const tombstones: GroupRecord[] = folds.flatMap(fold =>
-      fold.type === stays || records.some(({ kind }) => kind.startsWith(fold.type))
+    const survivingType = written ?? modern?.type ?? 'classic'
+    const tombstones: GroupRecord[] = modernStates.flatMap(state =>
+      state.type === survivingType || records.some(({ kind }) => kind.startsWith(state.type))
         ? []
-        : fold.tombstones(),
+        : state.tombstones(),
     )
-    if (stays !== 'classic' && metadata !== null && !records.some(({ kind }) => kind === 'group'))
+    if (
+      survivingType !== 'classic' &&
+      metadata !== null &&
+      !records.some(({ kind }) => kind === 'group')
+    )
       tombstones.push({ kind: 'group', groupId, value: null })
     return tombstones
   }
@@ -98,12 +102,12 @@ export class StoredGroups implements StoredState<GroupRecord> {
       group.changedMs = timestampMs
     } else if (record.kind === 'group') {
       group.metadata = record.value
-      group.modern = record.value === null ? (group.folds.at(-1) ?? null) : null
+      group.modern = record.value === null ? (group.modernStates.at(-1) ?? null) : null
     } else if (producer !== undefined && record.value !== null) {
       this.#pending.add(record, record.value, producer)
     } else {
       if (record.value === null) this.#pending.delete(record)
-      else this.#pending.overtake(record)
+      else this.#pending.supersede(record)
       replayOffset(group, record.topic, record.partition, record.value)
     }
     if (record.value === null) this.#dropIfVacant(record.groupId)
@@ -111,14 +115,14 @@ export class StoredGroups implements StoredState<GroupRecord> {
 
   /** Returns the number of the transaction's offsets that a later record had superseded. */
   replayMarker(producerId: number, isCommit: boolean): number {
-    let overtaken = 0
+    let supersededCount = 0
     const ended = this.#pending.end(producerId, isCommit)
-    for (const { groupId, topic, partition, value, isOvertaken } of ended) {
+    for (const { groupId, topic, partition, value, isSuperseded } of ended) {
       if (!isCommit) this.#dropIfVacant(groupId)
-      else if (isOvertaken) overtaken++
+      else if (isSuperseded) supersededCount++
       else replayOffset(this.#groupOf(groupId), topic, partition, value)
     }
-    return overtaken
+    return supersededCount
   }
 
   /**
@@ -141,8 +145,8 @@ export class StoredGroups implements StoredState<GroupRecord> {
   }
 
   #dropIfVacant(groupId: string): void {
-    const { metadata, folds, offsets } = this.get(groupId)
-    const hasType = metadata !== null || folds.length > 0
+    const { metadata, modernStates, offsets } = this.get(groupId)
+    const hasType = metadata !== null || modernStates.length > 0
     if (!hasType && offsets.size === 0 && this.pendingOf(groupId).size === 0)
       this.#groups.delete(groupId)
   }
@@ -150,15 +154,16 @@ export class StoredGroups implements StoredState<GroupRecord> {
 
 function replayModern(group: MutableGroup, record: ModernRecord): void {
   const type = typeOfRecord(record)
-  const fold = group.folds.find(each => each.type === type.name) ?? type.newGroup(record.groupId)
-  fold.replay(record)
-  if (fold.isVacant) {
-    group.folds = group.folds.filter(each => each !== fold)
-    if (group.modern === fold)
-      group.modern = group.metadata === null ? (group.folds.at(-1) ?? null) : null
-  } else if (record.value !== null && group.modern !== fold) {
-    group.folds = [...group.folds.filter(each => each !== fold), fold]
-    group.modern = fold
+  const state =
+    group.modernStates.find(each => each.type === type.name) ?? type.newGroup(record.groupId)
+  state.replay(record)
+  if (state.isVacant) {
+    group.modernStates = group.modernStates.filter(each => each !== state)
+    if (group.modern === state)
+      group.modern = group.metadata === null ? (group.modernStates.at(-1) ?? null) : null
+  } else if (record.value !== null && group.modern !== state) {
+    group.modernStates = [...group.modernStates.filter(each => each !== state), state]
+    group.modern = state
   }
 }
 

@@ -15,7 +15,7 @@ interface DeadlinesOptions {
   /** Runs the function in the group's mailbox, after the requests already queued. */
   readonly enqueue: (groupId: string, run: () => void) => void
   /** Returns false if the log rejected the decision. */
-  readonly carryOut: (groupId: string, decision: Decision<void>) => boolean
+  readonly execute: (groupId: string, decision: Decision<void>) => boolean
 }
 
 /** The session and rebalance timers of a shard's consumer groups (KIP-848) and share groups. */
@@ -57,17 +57,17 @@ export class Deadlines {
     if (entry !== undefined) this.#options.timers.arm(entry.timer, entry.afterMs)
   }
 
-  endAll(groupId: string): void {
+  cancelAll(groupId: string): void {
     for (const { timer } of this.#byGroup.get(groupId)?.values() ?? [])
       this.#options.timers.cancel(timer)
     this.#byGroup.delete(groupId)
   }
 
-  #add(groupId: string, name: string, what: Omit<Entry, 'timer'>): Entry {
+  #add(groupId: string, name: string, settings: Omit<Entry, 'timer'>): Entry {
     const timer = new Timer(() =>
       this.#options.enqueue(groupId, () => this.#expire(groupId, name, entry)),
     )
-    const entry: Entry = { timer, afterMs: what.afterMs, expired: what.expired }
+    const entry: Entry = { timer, afterMs: settings.afterMs, expired: settings.expired }
     const entries = this.#byGroup.get(groupId) ?? new Map<string, Entry>()
     this.#byGroup.set(groupId, entries.set(name, entry))
     return entry
@@ -87,7 +87,7 @@ export class Deadlines {
     if (entry.timer.isArmed || this.#byGroup.get(groupId)?.get(name) !== entry) return
     this.#remove(groupId, name)
     const { afterMs, expired } = entry
-    if (this.#options.carryOut(groupId, expired())) return
+    if (this.#options.execute(groupId, expired())) return
     this.#options.timers.arm(this.#add(groupId, name, { afterMs, expired }).timer, retryMs)
   }
 }

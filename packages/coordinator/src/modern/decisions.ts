@@ -7,7 +7,7 @@ import type { GroupShard } from '../group/group-shard.ts'
 import type { Reply } from '../group/member.ts'
 import { prepareRebalance } from '../group/rebalance.ts'
 import type { GroupRecord } from '../group/records.ts'
-import { dissolveGroup, restoreConverted } from '../group/restore.ts'
+import { clearConvertedGroup, restoreConverted } from '../group/restore.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import { Deadlines } from './deadlines.ts'
 import type { Decision, ModernHost } from './group-type.ts'
@@ -56,7 +56,7 @@ export class Decisions implements ModernHost {
     this.#deadlines = new Deadlines({
       timers: shard.timers,
       enqueue: (groupId, run) => shard.enqueue(groupId, { run, reject: null }),
-      carryOut: (groupId, decision) => this.carryOutAlone(groupId, decision),
+      execute: (groupId, decision) => this.executeInBackground(groupId, decision),
     })
   }
 
@@ -101,7 +101,7 @@ export class Decisions implements ModernHost {
     return new Promise(resolve => {
       const reject = (errorCode: number) => resolve(errorResponse(errorCode))
       this.#shard.enqueue(groupId, {
-        run: () => this.carryOut(groupId, decide(), resolve, reject),
+        run: () => this.execute(groupId, decide(), resolve, reject),
         reject,
       })
     })
@@ -121,15 +121,15 @@ export class Decisions implements ModernHost {
     )
     const { modern, metadata } = shard.stored.get(groupId)
     if (modern !== before) {
-      if (before !== null) this.#deadlines.endAll(groupId)
-      if (modern !== null) dissolveGroup(shard, shard.peek(groupId))
+      if (before !== null) this.#deadlines.cancelAll(groupId)
+      if (modern !== null) clearConvertedGroup(shard, shard.peek(groupId))
       else if (metadata !== null) restoreConverted(shard, shard.peek(groupId), metadata)
     }
     return coordinatorError(errorCode)
   }
 
   /** Executes the current operation's decision. Returns false if the log rejected it. */
-  carryOut<Response>(
+  execute<Response>(
     groupId: string,
     decision: Decision<Response>,
     reply: Reply<Response>,
@@ -145,9 +145,9 @@ export class Decisions implements ModernHost {
     const shard = this.#shard
     const isModern = shard.stored.get(groupId).modern !== null
     if (isModern) for (const deadline of deadlines) this.#deadlines.set(groupId, deadline)
-    let isLate = false
+    let hasTimedOut = false
     const stalled = (code: number) => {
-      isLate = true
+      hasTimedOut = true
       reject(code)
     }
     const settled = (code: number) => {
@@ -155,11 +155,11 @@ export class Decisions implements ModernHost {
         reject(code)
         return
       }
-      if (isLate) for (const deadline of deadlines) this.#deadlines.restart(groupId, deadline)
+      if (hasTimedOut) for (const deadline of deadlines) this.#deadlines.restart(groupId, deadline)
       effects?.()
       reply(decision.response)
     }
-    if (isModern || !shard.isAhead(groupId)) {
+    if (isModern || !shard.hasUncommittedWrites(groupId)) {
       shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)
       return true
     }
@@ -179,13 +179,13 @@ export class Decisions implements ModernHost {
   }
 
   /** Executes a decision that no request is waiting for. Returns false if the log rejected it. */
-  carryOutAlone(groupId: string, decision: Decision<void>): boolean {
-    return this.carryOut(groupId, decision, ignore, ignore)
+  executeInBackground(groupId: string, decision: Decision<void>): boolean {
+    return this.execute(groupId, decision, ignore, ignore)
   }
 
   /** Cancels the deadlines of a group that was deleted outside a decision. */
   onDeleted(groupId: string): void {
-    if (this.#shard.stored.get(groupId).modern === null) this.#deadlines.endAll(groupId)
+    if (this.#shard.stored.get(groupId).modern === null) this.#deadlines.cancelAll(groupId)
   }
 }
 

@@ -34,7 +34,7 @@ const slicesOf = new WeakMap<ModernHost, Slices>()
  * Runs the work in time slices, outside any mailbox. If the shard closes, the work is dropped and
  * the promise never settles.
  */
-export function inSlices<Result>(host: ModernHost, work: Work<Result>): Promise<Result> {
+export function runInSlices<Result>(host: ModernHost, work: Work<Result>): Promise<Result> {
   const slices = slicesOf.get(host) ?? new Slices(host)
   slicesOf.set(host, slices)
   return new Promise(resolve =>

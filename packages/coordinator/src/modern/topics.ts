@@ -1,7 +1,7 @@
 import type { TopicId } from '@trimaran/common'
 import type { Delta, Image, TopicImage } from '@trimaran/metadata'
 
-export interface TopicFacts {
+export interface TopicInfo {
   readonly id: TopicId
   readonly name: string
   readonly partitionCount: number
@@ -14,19 +14,19 @@ export interface TopicsView {
    * a view stays valid while this is unchanged, so a heartbeat compares only one number.
    */
   readonly version: number
-  byName(name: string): TopicFacts | undefined
-  byId(id: TopicId): TopicFacts | undefined
+  byName(name: string): TopicInfo | undefined
+  byId(id: TopicId): TopicInfo | undefined
   names(): Iterable<string>
 }
 
-const factsOf = (topic: TopicImage | undefined): TopicFacts | undefined =>
+const toTopicInfo = (topic: TopicImage | undefined): TopicInfo | undefined =>
   topic && { id: topic.id, name: topic.name, partitionCount: topic.partitions.length }
 
 export function topicsViewOf({ endOffset, topicsByName, topicsById }: Image): TopicsView {
   return {
     version: endOffset,
-    byName: name => factsOf(topicsByName.get(name)),
-    byId: id => factsOf(topicsById.get(id)),
+    byName: name => toTopicInfo(topicsByName.get(name)),
+    byId: id => toTopicInfo(topicsById.get(id)),
     names: () => topicsByName.keys(),
   }
 }

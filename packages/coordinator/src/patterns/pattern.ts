@@ -4,7 +4,7 @@
  * follows all paths at once (Thompson's construction), so a character costs at most one step per
  * state, and matching can pause between characters.
  */
-import { Steps, type Work } from '../work.ts'
+import { StepCounter, type Work } from '../work.ts'
 import { type Expression, parsePattern, PatternError } from './syntax.ts'
 
 export { PatternError }
@@ -59,13 +59,13 @@ export class Pattern {
   readonly #stepsMax: number
   #expressions = 0
   #round = 0
-  readonly #steps = new Steps()
+  readonly #steps = new StepCounter()
   /** Steps not yet added to `#steps`. */
   #uncounted = 0
 
   /** @throws PatternError */
-  constructor(text: string, bound = stepsMax) {
-    this.#stepsMax = bound
+  constructor(text: string, stepLimit = stepsMax) {
+    this.#stepsMax = stepLimit
     this.#start = this.#build(parsePattern(text), this.#end)
   }
 
@@ -76,9 +76,9 @@ export class Pattern {
    */
   *matches(text: string): Work<boolean> {
     let at = 0
-    let states = this.#spread([this.#start], text, at)
+    let states = this.#epsilonClosure([this.#start], text, at)
     for (const character of text) {
-      if (this.#steps.endSlice(this.#uncounted)) yield
+      if (this.#steps.shouldYield(this.#uncounted)) yield
       this.#uncounted = 0
       if (this.#steps.total > this.#stepsMax) throw new PatternError('matching it takes too long')
       const reached: State[] = []
@@ -88,23 +88,23 @@ export class Pattern {
       }
       if (reached.length === 0) return false
       at += character.length
-      states = this.#spread(reached, text, at)
+      states = this.#epsilonClosure(reached, text, at)
     }
     return this.#end.round === this.#round
   }
 
   /** Computes the epsilon closure, and returns the states that consume a character. */
-  #spread(open: State[], text: string, at: number): State[] {
+  #epsilonClosure(worklist: State[], text: string, at: number): State[] {
     const round = ++this.#round
     const waiting: State[] = []
-    for (let state = open.pop(); state !== undefined; state = open.pop()) {
+    for (let state = worklist.pop(); state !== undefined; state = worklist.pop()) {
       this.#uncounted++
       if (state.round === round) continue
       state.round = round
       const { condition } = state
       if (condition?.kind === 'character') waiting.push(state)
-      else if (condition === null || holdsAt(condition.holds, text, at))
-        open.push(...state.successors)
+      else if (condition === null || holdsAt(condition.regex, text, at))
+        worklist.push(...state.successors)
     }
     return waiting
   }

@@ -23,7 +23,7 @@ export class PatternError extends Error {
 export type Expression =
   | { readonly kind: 'character'; readonly accepts: (character: string) => boolean }
   /** `regex` is sticky, and consumes no input. */
-  | { readonly kind: 'assertion'; readonly holds: RegExp }
+  | { readonly kind: 'assertion'; readonly regex: RegExp }
   | { readonly kind: 'sequence' | 'choice'; readonly parts: readonly Expression[] }
   | {
       readonly kind: 'repeat'
@@ -64,7 +64,7 @@ const escaped = (codePoint: number): string => `\\u{${codePoint.toString(16)}}`
 export function parsePattern(text: string): Expression {
   if (text.length > patternLengthMax)
     throw new PatternError(`it has more than ${patternLengthMax} characters`)
-  return new Parser(text).whole()
+  return new Parser(text).parse()
 }
 
 class Parser {
@@ -79,7 +79,7 @@ class Parser {
     this.#text = text
   }
 
-  whole(): Expression {
+  parse(): Expression {
     const expression = this.#choice()
     if (this.#at < this.#text.length) this.#fail('unmatched closing parenthesis')
     return expression
@@ -89,7 +89,7 @@ class Parser {
     throw new PatternError(`${problem} at position ${this.#at}`)
   }
 
-  #take(token: RegExp): RegExpExecArray | null {
+  #consume(token: RegExp): RegExpExecArray | null {
     token.lastIndex = this.#at
     const match = token.exec(this.#text)
     if (match !== null) this.#at = token.lastIndex
@@ -98,15 +98,15 @@ class Parser {
 
   #choice(): Expression {
     const parts = [this.#sequence()]
-    while (this.#take(/\|/y)) parts.push(this.#sequence())
+    while (this.#consume(/\|/y)) parts.push(this.#sequence())
     return { kind: 'choice', parts }
   }
 
   #sequence(): Expression {
     const parts: Expression[] = []
     let isRepeated = false
-    while (!this.#take(/$|(?=[|)])/y)) {
-      const match = this.#take(quantifier)
+    while (!this.#consume(/$|(?=[|)])/y)) {
+      const match = this.#consume(quantifier)
       if (match === null) parts.push(...this.#atoms())
       else parts.push(this.#repeat(isRepeated ? undefined : parts.pop(), match))
       isRepeated = match !== null
@@ -130,19 +130,20 @@ class Parser {
    * otherwise.
    */
   #atoms(): Expression[] {
-    const quoted = this.#take(/\\Q(.*?)(?:\\E|$)/sy)?.[1]
+    const quoted = this.#consume(/\\Q(.*?)(?:\\E|$)/sy)?.[1]
     if (quoted !== undefined) return Array.from(quoted, each => this.#literal(each))
-    const plain = this.#take(/[\w-]+/y)?.[0]
+    const plain = this.#consume(/[\w-]+/y)?.[0]
     if (plain !== undefined) return Array.from(plain, each => this.#literal(each))
-    if (this.#take(/\(/y)) return this.#group()
-    if (this.#take(/\[/y)) return [this.#class()]
-    if (this.#take(/\./y)) return [this.#oneOf(this.#flags.includes('s') ? '' : '\\n', true)]
-    const anchor = this.#take(/[$^]|\\[AzbB]/y)?.[0] ?? ''
-    const holds =
+    if (this.#consume(/\(/y)) return this.#group()
+    if (this.#consume(/\[/y)) return [this.#class()]
+    if (this.#consume(/\./y))
+      return [this.#characterClass(this.#flags.includes('s') ? '' : '\\n', true)]
+    const anchor = this.#consume(/[$^]|\\[AzbB]/y)?.[0] ?? ''
+    const regex =
       (this.#flags.includes('m') ? lineAssertions.get(anchor) : undefined) ?? assertions.get(anchor)
-    if (holds !== undefined) return [{ kind: 'assertion', holds }]
+    if (regex !== undefined) return [{ kind: 'assertion', regex }]
     const members = this.#escapedClass()
-    if (members !== undefined) return [this.#oneOf(members)]
+    if (members !== undefined) return [this.#characterClass(members)]
     const codePoint = this.#codePoint()
     if (codePoint > 0x10_ffff) this.#fail('invalid code point')
     return [this.#literal(String.fromCodePoint(codePoint))]
@@ -151,43 +152,43 @@ class Parser {
   #group(): Expression[] {
     const outerFlags = this.#flags
     const [, on = '', off = '', end] =
-      this.#take(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
+      this.#consume(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
       this.#fail('RE2 does not support this group syntax')
     this.#flags = [...new Set([...outerFlags, ...on])].filter(flag => !off.includes(flag))
     if (end === ')') return []
     if (++this.#depth > depthMax) this.#fail(`groups are nested more than ${depthMax} deep`)
     const inner = this.#choice()
     this.#depth--
-    if (!this.#take(/\)/y)) this.#fail('a group is not closed')
+    if (!this.#consume(/\)/y)) this.#fail('a group is not closed')
     this.#flags = outerFlags
     return [inner]
   }
 
   #class(): Expression {
-    const isNegated = this.#take(/\^/y) !== null
+    const isNegated = this.#consume(/\^/y) !== null
     let members = ''
     do members += this.#posixClass() ?? this.#escapedClass() ?? this.#range()
-    while (!this.#take(/\]/y))
-    return this.#oneOf(members, isNegated)
+    while (!this.#consume(/\]/y))
+    return this.#characterClass(members, isNegated)
   }
 
   #range(): string {
     const first = escaped(this.#codePoint())
-    return this.#take(/-(?!\])/y) ? `${first}-${escaped(this.#codePoint())}` : first
+    return this.#consume(/-(?!\])/y) ? `${first}-${escaped(this.#codePoint())}` : first
   }
 
   #posixClass(): string | undefined {
-    const [, negation = '', name] = this.#take(/\[:(\^?)(\w+):\]/y) ?? []
+    const [, negation = '', name] = this.#consume(/\[:(\^?)(\w+):\]/y) ?? []
     if (name === undefined) return undefined
     return `[${negation}${posixClasses.get(name) ?? this.#fail(`unknown character class ${name}`)}]`
   }
 
   #escapedClass(): string | undefined {
-    if (this.#take(/\\s/y)) return '[\\t\\n\\f\\r ]'
-    if (this.#take(/\\S/y)) return '[^\\t\\n\\f\\r ]'
+    if (this.#consume(/\\s/y)) return '[\\t\\n\\f\\r ]'
+    if (this.#consume(/\\S/y)) return '[^\\t\\n\\f\\r ]'
     const [, p = '', letter, negation = '', name = letter] =
-      this.#take(/\\([pP])(?:(\w)|\{(\^?)(\w+)\})/y) ?? []
-    if (name === undefined) return this.#take(/\\[dDwW]/y)?.[0]
+      this.#consume(/\\([pP])(?:(\w)|\{(\^?)(\w+)\})/y) ?? []
+    if (name === undefined) return this.#consume(/\\[dDwW]/y)?.[0]
     if (++this.#unicodeClasses > unicodeClassesMax)
       this.#fail(`there are more than ${unicodeClassesMax} Unicode classes`)
     const isCategory = /^(?:[CLMNPSZ].?|Any)$/.test(name)
@@ -195,14 +196,15 @@ class Parser {
   }
 
   #codePoint(): number {
-    const [, short, hex = short] = this.#take(/\\x(?:([\da-fA-F]{2})|\{([\da-fA-F]{1,8})\})/y) ?? []
+    const [, short, hex = short] =
+      this.#consume(/\\x(?:([\da-fA-F]{2})|\{([\da-fA-F]{1,8})\})/y) ?? []
     if (hex !== undefined) return Number.parseInt(hex, 16)
-    const octal = this.#take(/\\([0-7]{2,3}|0)/y)?.[1]
+    const octal = this.#consume(/\\([0-7]{2,3}|0)/y)?.[1]
     if (octal !== undefined) return Number.parseInt(octal, 8)
-    const letter = this.#take(/\\([\da-zA-Z])/y)?.[1]
+    const letter = this.#consume(/\\([\da-zA-Z])/y)?.[1]
     if (letter !== undefined)
       return controls.get(letter) ?? this.#fail(`RE2 does not support the escape \\${letter}`)
-    const [, plain, character = plain] = this.#take(/([^\\])|\\(.)/suy) ?? []
+    const [, plain, character = plain] = this.#consume(/([^\\])|\\(.)/suy) ?? []
     return character?.codePointAt(0) ?? this.#fail('unexpected end of pattern')
   }
 
@@ -232,7 +234,7 @@ class Parser {
     }
   }
 
-  #oneOf(members: string, isNegated = false): Expression {
+  #characterClass(members: string, isNegated = false): Expression {
     const set = this.#classes.get(members) ?? this.#compile(members)
     this.#classes.set(members, set)
     const ignoresCase = this.#flags.includes('i')

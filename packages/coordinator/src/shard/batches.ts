@@ -26,7 +26,7 @@ export interface SplitOptions<Rec> {
    * True if a batch boundary is allowed between these two records. After a failover the log may end
    * at that boundary.
    */
-  readonly mayCut: (before: Rec, after: Rec) => boolean
+  readonly maySplit: (before: Rec, after: Rec) => boolean
 }
 
 export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], bytes: 0 })
@@ -62,7 +62,7 @@ export function splitIntoBatches<Rec>(
     run.encoded.push(encoded)
     run.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
     const next = records[at + 1]
-    if (next !== undefined && !splitting.mayCut(record, next)) continue
+    if (next !== undefined && !splitting.maySplit(record, next)) continue
     const last = batches.at(-1)
     if (last !== undefined && fitsInto(last, run, splitting.batchBytesMax)) addTo(last, run)
     else batches.push(run)
@@ -72,5 +72,5 @@ export function splitIntoBatches<Rec>(
 }
 
 /** Encodes a batch without compression, because the records are small and latency matters. */
-export const bytesOf = <Rec>({ encoded }: Batch<Rec>, timestampMs: number): Uint8Array =>
+export const serializeBatch = <Rec>({ encoded }: Batch<Rec>, timestampMs: number): Uint8Array =>
   encodeBatch({ records: encoded.map(({ key, value }) => ({ key, value, timestampMs })) })

@@ -10,8 +10,8 @@ import type { CoordinatorLog } from './coordinator-log.ts'
 import type { RecordCodec, StoredState } from './stored-state.ts'
 
 /** The bounds of the exponential backoff for polling a high watermark that is behind. */
-const firstPauseMs = 2
-const pauseMsMax = 100
+const initialBackoffMs = 2
+const backoffMsMax = 100
 
 /**
  * Other software may have written compressed batches. Allow them to decompress to 100 times the
@@ -44,7 +44,7 @@ export class ShardLoader<Rec> {
   #records = 0
   #skipped = 0
   #cancelled = false
-  #endPause: (() => void) | null = null
+  #cancelSleep: (() => void) | null = null
 
   constructor(options: LoadOptions<Rec>) {
     this.#options = options
@@ -52,14 +52,14 @@ export class ShardLoader<Rec> {
 
   cancel(): void {
     this.#cancelled = true
-    this.#endPause?.()
+    this.#cancelSleep?.()
   }
 
   async load(): Promise<LoadResult> {
     const { log, partition, leaderEpoch, loadBufferBytes } = this.#options
     let next: Offset = -1
     let end: Offset = -1
-    let pauseMs = firstPauseMs
+    let backoffMs = initialBackoffMs
     while (!this.#cancelled) {
       const bounds = log.bounds(partition, leaderEpoch)
       if (bounds !== null) {
@@ -78,16 +78,16 @@ export class ShardLoader<Rec> {
             if (!(error instanceof ProtocolError)) throw error
             return { kind: 'corrupt', offset: next, reason: error.message }
           }
-          pauseMs = firstPauseMs
+          backoffMs = initialBackoffMs
           // Yield to the event loop between reads.
-          await this.#pause(0)
+          await this.#sleep(0)
           continue
         }
         // Compaction has removed the last records of the log.
         if (batches !== null && highWatermark >= end) return this.#loaded()
       }
-      await this.#pause(pauseMs)
-      pauseMs = Math.min(2 * pauseMs, pauseMsMax)
+      await this.#sleep(backoffMs)
+      backoffMs = Math.min(2 * backoffMs, backoffMsMax)
     }
     return { kind: 'cancelled' }
   }
@@ -96,14 +96,14 @@ export class ShardLoader<Rec> {
     return { kind: 'loaded', records: this.#records, skipped: this.#skipped }
   }
 
-  #pause(ms: number): Promise<void> {
+  #sleep(ms: number): Promise<void> {
     const { clock } = this.#options
     return new Promise(resolve => {
       const cancel = clock.wakeAt(clock.monotonicMs() + ms, () => {
-        this.#endPause = null
+        this.#cancelSleep = null
         resolve()
       })
-      this.#endPause = () => {
+      this.#cancelSleep = () => {
         cancel()
         resolve()
       }

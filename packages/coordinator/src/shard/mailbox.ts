@@ -45,14 +45,14 @@ export class Mailbox<Subject> {
     return !isBusy && this.#queue.length === 0
   }
 
-  enqueue(operation: Operation<Subject>, place: 'first' | 'last'): void {
+  enqueue(operation: Operation<Subject>, position: 'first' | 'last'): void {
     if (this.#isStalled && operation.reject !== null) {
       operation.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    if (place === 'first') this.#queue.unshift(operation)
+    if (position === 'first') this.#queue.unshift(operation)
     else this.#queue.push(operation)
-    this.#pump()
+    this.#drain()
   }
 
   hold(): void {
@@ -69,7 +69,7 @@ export class Mailbox<Subject> {
     this.#isRunning = true
     first?.()
     this.#isRunning = false
-    this.#pump()
+    this.#drain()
   }
 
   /**
@@ -95,13 +95,13 @@ export class Mailbox<Subject> {
   /** Called when a concurrent write times out, so that requests stop waiting for it. */
   stallConcurrentWrite(): void {
     this.#stalledWrites++
-    this.#pump()
+    this.#drain()
   }
 
   endConcurrentWrite(wasStalled: boolean): void {
     if (wasStalled) this.#stalledWrites--
     this.#concurrentWrites--
-    this.#pump()
+    this.#drain()
   }
 
   /** Prevents any further operation from running. */
@@ -109,7 +109,7 @@ export class Mailbox<Subject> {
     this.#isStopped = true
   }
 
-  #pump(): void {
+  #drain(): void {
     if (this.#isRunning || this.#isStopped) return
     this.#isRunning = true
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {

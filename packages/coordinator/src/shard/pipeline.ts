@@ -15,7 +15,7 @@ import { type Clock, EndOfTurn, type Timer, type TimerQueue } from '@trimaran/co
 import { errorCodes } from '@trimaran/protocol'
 import { pendingCommitsMax } from '../config.ts'
 import type { AppendQueue, WriteOutcome } from './append-queue.ts'
-import { addTo, type Batch, bytesOf, emptyBatch, fitsInto, mayExceed } from './batches.ts'
+import { addTo, type Batch, serializeBatch, emptyBatch, fitsInto, mayExceed } from './batches.ts'
 import type { Appending } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
@@ -34,21 +34,21 @@ interface PipelineOptions<Rec> {
   readonly append: (batch: Uint8Array) => Appending
 }
 
-const newFlight = (): InFlightBatch => ({ keys: new Set(), waiters: [], isStalled: false })
+const newInFlightBatch = (): InFlightBatch => ({ keys: new Set(), waiters: [], isStalled: false })
 
 export class Pipeline<Rec> {
   readonly #options: PipelineOptions<Rec>
   /** The in-flight batch with the latest record for each key. */
-  readonly #lastFlights = new Map<string, InFlightBatch>()
-  readonly #endOfTurn: EndOfTurn
-  #shared: { readonly batch: Batch<Rec>; readonly flight: InFlightBatch } | null = null
+  readonly #lastInFlight = new Map<string, InFlightBatch>()
+  readonly #endOfIteration: EndOfTurn
+  #shared: { readonly batch: Batch<Rec>; readonly inFlight: InFlightBatch } | null = null
   #isSharing = false
   #linger: Timer | null = null
   #stalledCount = 0
 
   constructor(options: PipelineOptions<Rec>) {
     this.#options = options
-    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#endSharing())
+    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#endSharing())
   }
 
   /**
@@ -71,11 +71,11 @@ export class Pipeline<Rec> {
       if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
       if (isFirst && appends.isBroken) return errorCodes.NOT_COORDINATOR
       const countsAsAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
-      const flight = countsAsAccepted ? this.#share(batch) : this.#appendNow(batch)
-      if (typeof flight === 'number') return flight
+      const inFlight = countsAsAccepted ? this.#share(batch) : this.#appendNow(batch)
+      if (typeof inFlight === 'number') return inFlight
       this.#shareFor(lingerMs)
-      flight.keys.add(key)
-      this.#lastFlights.set(key, flight)
+      inFlight.keys.add(key)
+      this.#lastInFlight.set(key, inFlight)
       for (const record of batch.records) stored.replay(record, undefined, timestampMs)
     }
     return errorCodes.NONE
@@ -86,18 +86,18 @@ export class Pipeline<Rec> {
    * are.
    */
   whenCommitted(key: string, outcome: WriteOutcome): void {
-    const flight = this.#lastFlights.get(key)
-    if (flight === undefined) outcome.settled(errorCodes.NONE)
-    else flight.waiters.push(outcome)
+    const inFlight = this.#lastInFlight.get(key)
+    if (inFlight === undefined) outcome.settled(errorCodes.NONE)
+    else inFlight.waiters.push(outcome)
   }
 
-  isAhead(key: string): boolean {
-    return this.#lastFlights.has(key)
+  hasUncommittedWrites(key: string): boolean {
+    return this.#lastInFlight.has(key)
   }
 
   /** True if the key's latest write has timed out. */
   isStalled(key: string): boolean {
-    return this.#lastFlights.get(key)?.isStalled === true
+    return this.#lastInFlight.get(key)?.isStalled === true
   }
 
   /**
@@ -108,23 +108,23 @@ export class Pipeline<Rec> {
     const shared = this.#shared
     if (shared === null) return
     this.#shared = null
-    this.#follow(shared.flight, () => {
+    this.#track(shared.inFlight, () => {
       const appending = this.#append(shared.batch)
       return 'kind' in appending && appending.kind === 'refused' ? { kind: 'lost' } : appending
     })
   }
 
   close(): void {
-    this.#endOfTurn.stop()
+    this.#endOfIteration.stop()
     const shared = this.#shared
     this.#shared = null
-    if (shared !== null) this.#settle(shared.flight, errorCodes.NOT_COORDINATOR)
+    if (shared !== null) this.#settle(shared.inFlight, errorCodes.NOT_COORDINATOR)
   }
 
   #shareFor(lingerMs: number): void {
     const { timers, clock } = this.#options
     this.#isSharing = true
-    if (lingerMs === 0) this.#endOfTurn.request()
+    if (lingerMs === 0) this.#endOfIteration.request()
     else this.#linger ??= timers.at(clock.monotonicMs() + lingerMs, () => this.#endSharing())
   }
 
@@ -136,42 +136,42 @@ export class Pipeline<Rec> {
   }
 
   #share(batch: Batch<Rec>): InFlightBatch {
-    this.#shared ??= { batch: emptyBatch(), flight: newFlight() }
+    this.#shared ??= { batch: emptyBatch(), inFlight: newInFlightBatch() }
     addTo(this.#shared.batch, batch)
-    return this.#shared.flight
+    return this.#shared.inFlight
   }
 
   /** Returns an error code if the log has not accepted the batch. */
   #appendNow(batch: Batch<Rec>): InFlightBatch | number {
     const appending = this.#append(batch)
     if ('kind' in appending && appending.kind === 'refused') return appending.errorCode
-    const flight = newFlight()
-    this.#follow(flight, () => appending)
-    return this.#options.appends.isBroken ? errorCodes.NOT_COORDINATOR : flight
+    const inFlight = newInFlightBatch()
+    this.#track(inFlight, () => appending)
+    return this.#options.appends.isBroken ? errorCodes.NOT_COORDINATOR : inFlight
   }
 
   #append(batch: Batch<Rec>): Appending {
-    return this.#options.append(bytesOf(batch, this.#options.clock.wallMs()))
+    return this.#options.append(serializeBatch(batch, this.#options.clock.wallMs()))
   }
 
-  #follow(flight: InFlightBatch, start: () => Appending): void {
+  #track(inFlight: InFlightBatch, start: () => Appending): void {
     this.#options.appends.add({
       start,
       replay: () => {},
       stalled: errorCode => {
-        flight.isStalled = true
+        inFlight.isStalled = true
         this.#stalledCount++
-        for (const waiter of flight.waiters) waiter.stalled?.(errorCode)
+        for (const waiter of inFlight.waiters) waiter.stalled?.(errorCode)
       },
-      settled: errorCode => this.#settle(flight, errorCode),
+      settled: errorCode => this.#settle(inFlight, errorCode),
     })
   }
 
-  #settle(flight: InFlightBatch, errorCode: number): void {
-    if (flight.isStalled) this.#stalledCount--
-    for (const key of flight.keys) {
-      if (this.#lastFlights.get(key) === flight) this.#lastFlights.delete(key)
+  #settle(inFlight: InFlightBatch, errorCode: number): void {
+    if (inFlight.isStalled) this.#stalledCount--
+    for (const key of inFlight.keys) {
+      if (this.#lastInFlight.get(key) === inFlight) this.#lastInFlight.delete(key)
     }
-    for (const waiter of flight.waiters) waiter.settled(errorCode)
+    for (const waiter of inFlight.waiters) waiter.settled(errorCode)
   }
 }

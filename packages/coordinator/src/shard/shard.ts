@@ -19,16 +19,16 @@
 import { assert, type LeaderEpoch, type LogEvent, must, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteOutcome } from './append-queue.ts'
-import { bytesOf, splitIntoBatches, type SplitOptions } from './batches.ts'
+import { serializeBatch, splitIntoBatches, type SplitOptions } from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
 import { Mailbox, type Operation } from './mailbox.ts'
 import { Pipeline } from './pipeline.ts'
-import type { ShardPlace } from './shards.ts'
+import type { ShardContext } from './shards.ts'
 
 /** The default of max.message.bytes, rounded down. */
 const defaultBatchBytesMax = 1 << 20
 
-export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardPlace {
+export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardContext {
   /** The prefix of log messages, as in `group coordinator loaded`. */
   readonly name: string
   readonly logEvent: LogEvent
@@ -86,7 +86,7 @@ export abstract class Shard<Rec, Subject> {
   /**
    * True if `newSubject` could recreate this subject, so that its mailbox can be dropped when idle.
    */
-  protected abstract isResting(subject: Subject): boolean
+  protected abstract isEvictable(subject: Subject): boolean
   /** Called when the load is complete and the shard starts serving requests. */
   protected abstract onLoaded(): void
   /**
@@ -208,7 +208,7 @@ export abstract class Shard<Rec, Subject> {
     if (mailbox === undefined) {
       const subject = this.newSubject(key)
       mailbox = new Mailbox(subject, () => {
-        if (this.isResting(subject)) this.#mailboxes.delete(key)
+        if (this.isEvictable(subject)) this.#mailboxes.delete(key)
       })
       this.#mailboxes.set(key, mailbox)
     }
@@ -246,11 +246,11 @@ export abstract class Shard<Rec, Subject> {
   writeAhead(
     key: string,
     records: readonly Rec[],
-    mayCut: SplitOptions<Rec>['mayCut'] = () => false,
+    maySplit: SplitOptions<Rec>['maySplit'] = () => false,
     lingerMs = 0,
   ): number {
     if (this.#phase !== 'active') return this.availability
-    const splitting = this.#splitOptions(mayCut)
+    const splitting = this.#splitOptions(maySplit)
     return this.#pipeline.write(
       key,
       splitIntoBatches(records, splitting),
@@ -260,8 +260,8 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /** True if the stored state of the key is ahead of what is committed. */
-  isAhead(key: string): boolean {
-    return this.#pipeline.isAhead(key)
+  hasUncommittedWrites(key: string): boolean {
+    return this.#pipeline.hasUncommittedWrites(key)
   }
 
   /**
@@ -269,10 +269,10 @@ export abstract class Shard<Rec, Subject> {
    * timed out, the outcome is dropped unless `settlesAfterTimeout` is set, so that requests do not
    * pile up while replicas are missing.
    */
-  whenCommitted(key: string, outcome: WriteOutcome, isKept = false): void {
+  whenCommitted(key: string, outcome: WriteOutcome, settlesAfterTimeout = false): void {
     const isStalled = this.#pipeline.isStalled(key)
     if (isStalled) outcome.stalled?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    if (!isStalled || isKept) this.#pipeline.whenCommitted(key, outcome)
+    if (!isStalled || settlesAfterTimeout) this.#pipeline.whenCommitted(key, outcome)
   }
 
   /**
@@ -280,7 +280,7 @@ export abstract class Shard<Rec, Subject> {
    * uncommitted writes.
    */
   holdUntilCommitted(key: string, outcome: WriteOutcome): void {
-    assert(this.isAhead(key), `${key} has no uncommitted writes`)
+    assert(this.hasUncommittedWrites(key), `${key} has no uncommitted writes`)
     const held = this.#holdFor(key, outcome)
     if (held !== undefined) this.whenCommitted(key, held, true)
   }
@@ -369,7 +369,7 @@ export abstract class Shard<Rec, Subject> {
     let firstError: number = errorCodes.NONE
     for (const batch of batches) {
       const timestampMs = this.wallMs()
-      const bytes = bytesOf(batch, timestampMs)
+      const bytes = serializeBatch(batch, timestampMs)
       const { records } = batch
       this.appends.add({
         start: () => log.append(this.partition, this.leaderEpoch, bytes),
@@ -383,8 +383,8 @@ export abstract class Shard<Rec, Subject> {
     }
   }
 
-  #splitOptions(mayCut: SplitOptions<Rec>['mayCut']): SplitOptions<Rec> {
+  #splitOptions(maySplit: SplitOptions<Rec>['maySplit']): SplitOptions<Rec> {
     const { codec, log } = this.#options
-    return { codec, mayCut, batchBytesMax: log.batchBytesMax?.() ?? defaultBatchBytesMax }
+    return { codec, maySplit, batchBytesMax: log.batchBytesMax?.() ?? defaultBatchBytesMax }
   }
 }

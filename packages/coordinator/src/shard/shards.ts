@@ -2,7 +2,7 @@ import type { LeaderEpoch } from '@trimaran/common'
 import { partitionFor } from '../partition-for.ts'
 
 /** The parameters that `Shards` passes to a new shard. */
-export interface ShardPlace {
+export interface ShardContext {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   /** Leadership was lost during an append, so the state in memory may differ from the log. */
@@ -17,7 +17,7 @@ interface Loadable {
 
 interface ShardsOptions<S> {
   readonly partitionCount: () => number
-  readonly newShard: (place: ShardPlace) => S
+  readonly newShard: (place: ShardContext) => S
 }
 
 /** The shards of one coordinator: one for each partition of its topic that this broker leads. */

@@ -13,10 +13,10 @@ import {
   type ShareSnapshot,
   type ShareStateRecord,
   type StoredShareState,
-  updated,
+  withUpdateApplied,
 } from './records.ts'
-import { completeCountOf, progressOf } from './state-batches.ts'
-import { checkpointIn, truncated } from './truncation.ts'
+import { completeCountOf, advancingBatches } from './state-batches.ts'
+import { effectiveCheckpoint, truncateState } from './truncation.ts'
 
 /** The result is returned once the record, if any, is committed. */
 export interface Decision {
@@ -31,7 +31,7 @@ interface DecisionContext {
 
 const { NONE, INVALID_REQUEST, FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH } = errorCodes
 
-const without = (errorCode: number): Decision => ({
+const withoutRecord = (errorCode: number): Decision => ({
   record: null,
   result: shareStateError(errorCode),
 })
@@ -43,48 +43,48 @@ export function decide(
 ): Decision {
   const { kind, stateEpoch, leaderEpoch } = operation
   if (state === undefined) {
-    if (kind === 'initialize' || kind === 'reset') return begin(operation, 0, context)
+    if (kind === 'initialize' || kind === 'reset') return createState(operation, 0, context)
     // A deposed coordinator may have stale state. Only committing this tombstone proves that the
     // state does not exist.
     if (kind === 'read') {
       const { groupId, topicId, partition } = operation
       const key = { groupId, topicId, partition }
-      return { ...without(INVALID_REQUEST), record: { kind: 'snapshot', key, value: null } }
+      return { ...withoutRecord(INVALID_REQUEST), record: { kind: 'snapshot', key, value: null } }
     }
-    return without(kind === 'write' ? INVALID_REQUEST : NONE)
+    return withoutRecord(kind === 'write' ? INVALID_REQUEST : NONE)
   }
   const { key, value } = state
-  const unchanged = { record: null, result: resultOf(value, operation) }
-  const rewound = operation.truncation ? truncated(value, operation.truncation) : null
+  const unchanged = { record: null, result: toResult(value, operation) }
+  const rewound = operation.truncation ? truncateState(value, operation.truncation) : null
   switch (kind) {
     case 'initialize':
       return unchanged
     case 'summarize':
-      return { record: null, result: resultOf(rewound ?? value, operation) }
+      return { record: null, result: toResult(rewound ?? value, operation) }
     case 'reset':
-      if (stateEpoch < value.stateEpoch) return without(FENCED_STATE_EPOCH)
+      if (stateEpoch < value.stateEpoch) return withoutRecord(FENCED_STATE_EPOCH)
       if (stateEpoch === value.stateEpoch) return unchanged
-      return begin(operation, value.snapshotEpoch + 1, context)
+      return createState(operation, value.snapshotEpoch + 1, context)
     case 'delete':
-      return { ...without(NONE), record: { kind: 'snapshot', key, value: null } }
+      return { ...withoutRecord(NONE), record: { kind: 'snapshot', key, value: null } }
     case 'read':
-      if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
+      if (leaderEpoch < value.leaderEpoch) return withoutRecord(FENCED_LEADER_EPOCH)
       if (rewound !== null) {
         const after = { ...rewound, leaderEpoch }
         const record = snapshotOf(key, after, context.nowMs)
-        return { record, result: resultOf(after, operation) }
+        return { record, result: toResult(after, operation) }
       }
       // Write even if the epoch is unchanged: only a commit proves that no other coordinator has
       // newer state.
-      return advance(state, { ...operation, startOffset: -1, batches: [] }, context)
+      return applyUpdate(state, { ...operation, startOffset: -1, batches: [] }, context)
     case 'write':
-      if (leaderEpoch < value.leaderEpoch) return without(FENCED_LEADER_EPOCH)
+      if (leaderEpoch < value.leaderEpoch) return withoutRecord(FENCED_LEADER_EPOCH)
       // A recreated group reuses state epochs. Its new state is recognizable because no leader has
       // read it yet.
       if (stateEpoch !== value.stateEpoch || leaderEpoch > value.leaderEpoch)
-        return without(FENCED_STATE_EPOCH)
-      if (!operation.batches.every(isStorable)) return without(INVALID_REQUEST)
-      return advance(state, operation, context)
+        return withoutRecord(FENCED_STATE_EPOCH)
+      if (!operation.batches.every(isStorable)) return withoutRecord(INVALID_REQUEST)
+      return applyUpdate(state, operation, context)
     default:
       return kind satisfies never
   }
@@ -109,7 +109,7 @@ const int32Max = 0x7fff_ffff
  */
 const batchesPerSnapshotMax = 50_000
 
-function begin(
+function createState(
   operation: ShareStateOperation,
   snapshotEpoch: number,
   { nowMs }: DecisionContext,
@@ -127,10 +127,10 @@ function begin(
     checkpoint: operation.checkpoint ?? null,
   }
   const key = { groupId, topicId, partition }
-  return { record: { kind: 'snapshot', key, value }, result: resultOf(value, operation) }
+  return { record: { kind: 'snapshot', key, value }, result: toResult(value, operation) }
 }
 
-function advance(
+function applyUpdate(
   { key, value: before, updateCount }: StoredShareState,
   operation: ShareStateOperation,
   { nowMs, updatesPerSnapshot }: DecisionContext,
@@ -141,10 +141,10 @@ function advance(
     leaderEpoch: operation.leaderEpoch,
     startOffset,
     deliveryCompleteCount: 0,
-    stateBatches: progressOf(before.stateBatches, operation.batches, startOffset),
+    stateBatches: advancingBatches(before.stateBatches, operation.batches, startOffset),
     checkpoint: nextCheckpoint(before, operation),
   }
-  const uncounted = updated(before, change)
+  const uncounted = withUpdateApplied(before, change)
   const { stateBatches } = uncounted
   assert(
     stateBatches.every(
@@ -159,7 +159,7 @@ function advance(
       updateCount >= updatesPerSnapshot && stateBatches.length <= batchesPerSnapshotMax
         ? snapshotOf(key, after, nowMs)
         : { kind: 'update', key, value: { ...change, deliveryCompleteCount } },
-    result: resultOf(after, operation),
+    result: toResult(after, operation),
   }
 }
 
@@ -168,17 +168,17 @@ function nextCheckpoint(
   before: ShareSnapshot,
   { checkpoint }: ShareStateOperation,
 ): LogCheckpoint | null {
-  if (!before.checkpoint) return checkpoint ?? checkpointIn(before)
+  if (!before.checkpoint) return checkpoint ?? effectiveCheckpoint(before)
   if (!checkpoint) return null
   const { endOffset, epochs } = before.checkpoint
   const addsEpochs = checkpoint.endOffset === endOffset && epochs.length === 0
   return checkpoint.endOffset > endOffset || addsEpochs ? checkpoint : null
 }
 
-function resultOf(value: ShareSnapshot, { kind }: ShareStateOperation): ShareStateResult {
+function toResult(value: ShareSnapshot, { kind }: ShareStateOperation): ShareStateResult {
   const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = value
   const batches = kind === 'read' ? value.stateBatches : []
-  const checkpoint = kind === 'read' || kind === 'summarize' ? checkpointIn(value) : null
+  const checkpoint = kind === 'read' || kind === 'summarize' ? effectiveCheckpoint(value) : null
   return {
     errorCode: NONE,
     stateEpoch,

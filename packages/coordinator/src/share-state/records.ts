@@ -8,7 +8,7 @@ import {
   sharePartitionName,
   type StateBatch,
 } from './operations.ts'
-import { disjoint, overlaid } from './state-batches.ts'
+import { normalizeBatches, overlayBatches } from './state-batches.ts'
 
 export interface ShareUpdate {
   readonly snapshotEpoch: number
@@ -51,13 +51,13 @@ export const shareStateCodec: RecordCodec<ShareStateRecord> = {
         return {
           kind: 'snapshot',
           key: shareSnapshotRecord.decodeKey(key),
-          value: value && checked(shareSnapshotRecord.decodeValue(value)),
+          value: value && validateBatches(shareSnapshotRecord.decodeValue(value)),
         }
       case shareUpdateRecord.type:
         return {
           kind: 'update',
           key: shareUpdateRecord.decodeKey(key),
-          value: value && checked(shareUpdateRecord.decodeValue(value)),
+          value: value && validateBatches(shareUpdateRecord.decodeValue(value)),
         }
       default:
         return null
@@ -65,10 +65,10 @@ export const shareStateCodec: RecordCodec<ShareStateRecord> = {
   },
 }
 
-function checked<V extends ShareUpdate>(value: V): V {
+function validateBatches<V extends ShareUpdate>(value: V): V {
   if (!value.stateBatches.every(isStorable))
     throw new ProtocolError('a share partition has a state batch with invalid offsets or counts')
-  return { ...value, stateBatches: disjoint(value.stateBatches) }
+  return { ...value, stateBatches: normalizeBatches(value.stateBatches) }
 }
 
 const deliveryCountMax = 0x7fff
@@ -87,7 +87,7 @@ export interface StoredShareState {
   readonly updateCount: number
 }
 
-export function updated(state: ShareSnapshot, update: ShareUpdate): ShareSnapshot {
+export function withUpdateApplied(state: ShareSnapshot, update: ShareUpdate): ShareSnapshot {
   const startOffset = update.startOffset < 0 ? state.startOffset : update.startOffset
   return {
     ...state,
@@ -95,7 +95,7 @@ export function updated(state: ShareSnapshot, update: ShareUpdate): ShareSnapsho
     startOffset,
     deliveryCompleteCount: update.deliveryCompleteCount,
     checkpoint: update.checkpoint ?? state.checkpoint,
-    stateBatches: overlaid(state.stateBatches, update.stateBatches, startOffset),
+    stateBatches: overlayBatches(state.stateBatches, update.stateBatches, startOffset),
   }
 }
 
@@ -113,7 +113,11 @@ export class StoredShareStates implements StoredState<ShareStateRecord> {
       const state = this.byName.get(name)
       if (state === undefined) return
       const updateCount = state.updateCount + 1
-      this.byName.set(name, { key: state.key, value: updated(state.value, value), updateCount })
+      this.byName.set(name, {
+        key: state.key,
+        value: withUpdateApplied(state.value, value),
+        updateCount,
+      })
     }
   }
 }

@@ -2,7 +2,7 @@ import { Timer, type TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
-import type { ShardPlace } from '../shard/shards.ts'
+import type { ShardContext } from '../shard/shards.ts'
 import { decide, snapshotOf } from './decisions.ts'
 import { shareStateError, type ShareStateOperation, type ShareStateResult } from './operations.ts'
 import type { ShareCoordinatorOptions } from './ports.ts'
@@ -40,12 +40,12 @@ type Rewrite = (state: StoredShareState) => ShareStateRecord | null
 export class ShareStateShard extends Shard<ShareStateRecord, string> {
   readonly stored: StoredShareStates
   readonly #options: ShareCoordinatorOptions
-  readonly #upkeepTimer = new Timer(() => void this.#runMaintenance())
+  readonly #maintenanceTimer = new Timer(() => void this.#runMaintenance())
   #isPruning = false
   #writesSincePruning = 0
   #wasFull = false
 
-  constructor(options: ShareCoordinatorOptions, place: ShardPlace) {
+  constructor(options: ShareCoordinatorOptions, place: ShardContext) {
     const stored = new StoredShareStates()
     const { loadBufferBytes, writeTimeoutMs } = options.config
     super({
@@ -89,12 +89,12 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     return name
   }
 
-  protected override isResting(): boolean {
+  protected override isEvictable(): boolean {
     return true
   }
 
   protected override onLoaded(): void {
-    this.timers.arm(this.#upkeepTimer, this.#options.config.pruneIntervalMs)
+    this.timers.arm(this.#maintenanceTimer, this.#options.config.pruneIntervalMs)
   }
 
   protected override onStalled(): void {
@@ -155,11 +155,11 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     const { metadata, config } = this.#options
     await this.#deleteWhere(topicId => metadata.partitionCountOf(topicId) === 0)
     await this.#prune()
-    this.timers.arm(this.#upkeepTimer, config.pruneIntervalMs)
+    this.timers.arm(this.#maintenanceTimer, config.pruneIntervalMs)
   }
 
   #deleteWhere(isDeleted: (topicId: TopicId) => boolean): Promise<boolean> {
-    return this.#pass(({ key }) =>
+    return this.#rewriteAll(({ key }) =>
       isDeleted(key.topicId) ? { kind: 'snapshot', key, value: null } : null,
     )
   }
@@ -180,7 +180,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     if (size === 0 && offset < bounds.logEndOffset) return
     this.#isPruning = true
     this.#writesSincePruning = 0
-    if (await this.#pass(({ key, value }) => snapshotOf(key, value, this.wallMs()))) {
+    if (await this.#rewriteAll(({ key, value }) => snapshotOf(key, value, this.wallMs()))) {
       await log.deleteBefore(partition, leaderEpoch, offset)
       this.logEvent('debug', 'share state pruned', { partition, offset, snapshots: size })
     }
@@ -188,7 +188,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   /** Resolves with true if all records of the pass are committed. */
-  async #pass(rewrite: Rewrite): Promise<boolean> {
+  async #rewriteAll(rewrite: Rewrite): Promise<boolean> {
     const { byName } = this.stored
     const names = [...byName.keys()]
     for (let at = 0; at < names.length; at += recordsPerStep) {

@@ -14,12 +14,12 @@ type Choice = (older: Delivery | undefined, newer: Delivery | undefined) => Deli
 const isComplete = ({ deliveryState }: Delivery): boolean =>
   deliveryState === deliveryStates.acknowledged || deliveryState === deliveryStates.archived
 
-const isAhead = (newer: Delivery, older: Delivery | undefined): boolean =>
+const isMoreAdvanced = (newer: Delivery, older: Delivery | undefined): boolean =>
   older === undefined ||
   (!isComplete(older) && (isComplete(newer) || newer.deliveryCount > older.deliveryCount))
 
 /** Overlays `newer` on `older`, and returns the result from `startOffset` on. */
-export const overlaid = (
+export const overlayBatches = (
   older: readonly StateBatch[],
   newer: readonly StateBatch[],
   startOffset: Offset,
@@ -29,13 +29,13 @@ export const overlaid = (
  * Returns the part of `written` that advances `stored`, so that a duplicate or reordered write
  * undoes nothing. The written batches may overlap and be in any order.
  */
-export function progressOf(
+export function advancingBatches(
   stored: readonly StateBatch[],
   written: readonly StateBatch[],
   startOffset: Offset,
 ): StateBatch[] {
-  return sweep(stored, disjoint(written), startOffset, (older, newer) =>
-    newer && isAhead(newer, older) ? furthest(older, newer) : undefined,
+  return sweep(stored, normalizeBatches(written), startOffset, (older, newer) =>
+    newer && isMoreAdvanced(newer, older) ? mostAdvanced(older, newer) : undefined,
   )
 }
 
@@ -47,21 +47,29 @@ export function completeCountOf(batches: readonly StateBatch[]): number {
   return count
 }
 
-function furthest(older: Delivery | undefined, newer: Delivery | undefined): Delivery | undefined {
+function mostAdvanced(
+  older: Delivery | undefined,
+  newer: Delivery | undefined,
+): Delivery | undefined {
   if (older === undefined || newer === undefined) return older ?? newer
-  if (!isAhead(newer, older)) return older
+  if (!isMoreAdvanced(newer, older)) return older
   const deliveryCount = Math.max(older.deliveryCount, newer.deliveryCount)
   return { deliveryState: newer.deliveryState, deliveryCount }
 }
 
 /** Sorts and merges batches. Where they overlap, the most advanced state wins. */
-export function disjoint(batches: readonly StateBatch[]): readonly StateBatch[] {
+export function normalizeBatches(batches: readonly StateBatch[]): readonly StateBatch[] {
   const isInOrder = batches.every(
     (batch, at) => batch.firstOffset > (batches[at - 1]?.lastOffset ?? -1),
   )
   if (isInOrder || batches.length === 1) return batches
   const half = batches.length >> 1
-  return sweep(disjoint(batches.slice(0, half)), disjoint(batches.slice(half)), 0, furthest)
+  return sweep(
+    normalizeBatches(batches.slice(0, half)),
+    normalizeBatches(batches.slice(half)),
+    0,
+    mostAdvanced,
+  )
 }
 
 /**
@@ -80,18 +88,21 @@ function sweep(
   for (let offset = startOffset; ;) {
     while ((older[olderAt]?.lastOffset ?? Infinity) < offset) olderAt++
     while ((newer[newerAt]?.lastOffset ?? Infinity) < offset) newerAt++
-    const end = Math.min(nextBorder(older[olderAt], offset), nextBorder(newer[newerAt], offset))
+    const end = Math.min(nextBoundary(older[olderAt], offset), nextBoundary(newer[newerAt], offset))
     if (end === Infinity) return result
-    const chosen = choose(covering(older[olderAt], offset), covering(newer[newerAt], offset))
+    const chosen = choose(
+      batchCovering(older[olderAt], offset),
+      batchCovering(newer[newerAt], offset),
+    )
     if (chosen !== undefined) append(result, offset, end - 1, chosen)
     offset = end
   }
 }
 
-const covering = (batch: StateBatch | undefined, offset: Offset): StateBatch | undefined =>
+const batchCovering = (batch: StateBatch | undefined, offset: Offset): StateBatch | undefined =>
   batch !== undefined && batch.firstOffset <= offset ? batch : undefined
 
-function nextBorder(batch: StateBatch | undefined, offset: Offset): Offset {
+function nextBoundary(batch: StateBatch | undefined, offset: Offset): Offset {
   if (batch === undefined) return Infinity
   return batch.firstOffset > offset ? batch.firstOffset : batch.lastOffset + 1
 }

@@ -8,7 +8,7 @@ import { completeCountOf } from './state-batches.ts'
  * reached its end offset. Otherwise an administrator set the start offset, possibly beyond the log
  * end on purpose.
  */
-export function checkpointIn(state: ShareSnapshot): LogCheckpoint {
+export function effectiveCheckpoint(state: ShareSnapshot): LogCheckpoint {
   if (state.checkpoint) return state.checkpoint
   const end = state.leaderEpoch < 0 ? 0 : stateEndOf(state.startOffset, state.stateBatches)
   return { endOffset: end, epochs: [] }
@@ -18,11 +18,11 @@ export function checkpointIn(state: ShareSnapshot): LogCheckpoint {
  * Discards the state from the truncation offset on. Returns null if the checkpoint has changed
  * since the leader compared it, so that a delayed retry cannot undo later acknowledgements.
  */
-export function truncated(
+export function truncateState(
   state: ShareSnapshot,
   { offset, checkpoint }: LogTruncation,
 ): ShareSnapshot | null {
-  const { endOffset, epochs } = checkpointIn(state)
+  const { endOffset, epochs } = effectiveCheckpoint(state)
   if (endOffset !== checkpoint.endOffset) return null
   if (epochs.at(-1)?.epoch !== checkpoint.epochs.at(-1)?.epoch) return null
   const stateBatches = state.stateBatches

@@ -5,14 +5,14 @@
 import { assert, type TopicId } from '@trimaran/common'
 import { type AssignorMember, simple, type Targets } from '../assignors/index.ts'
 import { type ModernHost, noDecision } from '../modern/group-type.ts'
-import { inSlices } from '../modern/slices.ts'
+import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
-import { Steps, type Work } from '../work.ts'
+import { StepCounter, type Work } from '../work.ts'
 import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
-import { step } from './state-changes.ts'
+import { runStep } from './state-changes.ts'
 
 /**
  * Returns the time until the next target assignment is allowed. A group with no assigned partitions
@@ -46,8 +46,8 @@ export function* computeTarget(
     if (initialized.length > 0 && view.byId(topicId) !== undefined)
       assignable.set(topicId, initialized)
   }
-  const steps = new Steps()
-  const seats: AssignorMember[] = []
+  const steps = new StepCounter()
+  const assignorMembers: AssignorMember[] = []
   let last: { readonly names: readonly string[]; readonly topicIds: Set<TopicId> } | undefined
   for (const [memberId, { subscribedTopicNames: names }] of members) {
     // Members usually have the same subscription, which the assignor detects in O(1) if they share
@@ -55,10 +55,10 @@ export function* computeTarget(
     if (last === undefined || !sameNames(last.names, names))
       last = { names, topicIds: topicIdsOf(names, view) }
     const target = before.get(memberId) ?? noPartitions
-    seats.push({ memberId, instanceId: null, topics: last.topicIds, target })
-    if (steps.endSlice(names.length)) yield
+    assignorMembers.push({ memberId, instanceId: null, topics: last.topicIds, target })
+    if (steps.shouldYield(names.length)) yield
   }
-  return { epoch, topics, byMember: yield* simple(seats, assignable) }
+  return { epoch, topics, byMember: yield* simple(assignorMembers, assignable) }
 }
 
 /**
@@ -105,8 +105,8 @@ export async function finishTarget(
   const transient = shareGroupOf(host, groupId)?.transient
   if (transient === undefined || transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const { epoch, topics, byMember } = await inSlices(host, work)
-  await step(host, groupId, group => {
+  const { epoch, topics, byMember } = await runInSlices(host, work)
+  await runStep(host, groupId, group => {
     const isOutdated =
       group.transient !== transient || topics !== group.topics || epoch <= group.assignmentEpoch
     if (isOutdated) return noDecision
@@ -126,7 +126,7 @@ const topicIdsOf = (names: readonly string[], view: TopicsView): Set<TopicId> =>
  * Filters out topics that the member has unsubscribed from, or that were deleted, since the target
  * was computed.
  */
-export function subscribedPart(
+export function filterToSubscribed(
   target: Partitions,
   member: ShareMember,
   view: TopicsView,

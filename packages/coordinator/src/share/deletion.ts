@@ -5,14 +5,14 @@
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
-import { type ShareRecord, stateless } from './records.ts'
+import { type ShareRecord, emptyTopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
-  serialized,
+  runSerially,
   type StateCommand,
-  step,
+  runStep,
   topicsRecord,
 } from './state-changes.ts'
 
@@ -24,10 +24,14 @@ export function markDeleting(
   group: ShareGroup,
   topicIds: ReadonlySet<TopicId>,
 ): ShareRecord[] {
-  const marked = [...group.topics]
+  const markedTopics = [...group.topics]
     .filter(([topicId, { isDeleting }]) => topicIds.has(topicId) && !isDeleting)
-    .map(([topicId, { name }]) => [topicId, { ...stateless(name), isDeleting: true }] as const)
-  return marked.length === 0 ? [] : [group.nextEpoch(), topicsRecord(host, group, marked)]
+    .map(
+      ([topicId, { name }]) => [topicId, { ...emptyTopicState(name), isDeleting: true }] as const,
+    )
+  return markedTopics.length === 0
+    ? []
+    : [group.epochBumpRecord(), topicsRecord(host, group, markedTopics)]
 }
 
 /**
@@ -38,16 +42,16 @@ export async function finishDeleting(
   host: ModernHost,
   groupId: string,
 ): Promise<ReadonlyMap<TopicId, number>> {
-  const marked = (group: ShareGroup | undefined) =>
+  const markedTopics = (group: ShareGroup | undefined) =>
     [...(group?.topics ?? [])]
       .filter(([, { isDeleting }]) => isDeleting)
       .map(([topicId]) => topicId)
-  const topicIds = marked(shareGroupOf(host, groupId))
+  const topicIds = markedTopics(shareGroupOf(host, groupId))
   const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
   if (topicIds.length === 0) return new Map()
   // The commit of the record that marks the topics may have timed out. Wait for it before deleting
   // any state.
-  const errorCode = await step<number>(host, groupId, () => ({ response: NONE }))
+  const errorCode = await runStep<number>(host, groupId, () => ({ response: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
   const commands = topicIds.flatMap(topicId => {
     const length = host.topics().byId(topicId)?.partitionCount ?? 0
@@ -62,7 +66,7 @@ export async function finishDeleting(
     .filter(topicId => !failed.has(topicId))
     .map(topicId => [topicId, null] as const)
   if (deleted.length === 0) return failed
-  const outcome = await step<number>(host, groupId, group => ({
+  const outcome = await runStep<number>(host, groupId, group => ({
     response: NONE,
     records: [topicsRecord(host, group, deleted)],
   }))
@@ -71,12 +75,12 @@ export async function finishDeleting(
 
 /** Deletes all state of a group without members, so that its tombstones can follow. */
 export function deleteAllState(host: ModernHost, groupId: string): Promise<number> {
-  return serialized(
+  return runSerially(
     host,
     groupId,
     errorCode => errorCode,
     async () => {
-      const errorCode = await step<number>(host, groupId, group =>
+      const errorCode = await runStep<number>(host, groupId, group =>
         group.isEmpty
           ? { response: NONE, records: markDeleting(host, group, new Set(group.topics.keys())) }
           : { response: errorCodes.NON_EMPTY_GROUP },
@@ -91,7 +95,7 @@ export function deleteAllState(host: ModernHost, groupId: string): Promise<numbe
 /**
  * Share coordinators delete a removed topic's state themselves, so the group only drops its entry.
  */
-export function forgetDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
+export function dropDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
   const view = host.topics()
   if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision
   return { response: undefined, records: [topicsRecord(host, group)] }

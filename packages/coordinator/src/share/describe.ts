@@ -1,11 +1,11 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ModernHost } from '../modern/group-type.ts'
 import { noPartitions } from '../modern/target.ts'
-import { listOf } from './records.ts'
+import { toTopicPartitions } from './records.ts'
 import { type DescribedShareGroup, outcomeOf } from './requests.ts'
 import { notFoundMessage, shareGroupOf } from './share-group.ts'
 
-export const describedError = (
+export const describeGroupError = (
   groupId: string,
   errorCode: number,
   errorMessage: string | null = null,
@@ -22,11 +22,15 @@ export const describedError = (
 export function describeShareGroup(host: ModernHost, groupId: string): DescribedShareGroup {
   const group = shareGroupOf(host, groupId)
   if (group === undefined)
-    return describedError(groupId, errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId))
+    return describeGroupError(
+      groupId,
+      errorCodes.GROUP_ID_NOT_FOUND,
+      notFoundMessage(host, groupId),
+    )
   const view = host.topics()
   const members = Array.from(group.members, ([memberId, member]) => {
-    const current = group.currents.get(memberId)
-    const topicPartitions = listOf(current?.assigned ?? noPartitions).flatMap(topic => {
+    const current = group.currentAssignments.get(memberId)
+    const topicPartitions = toTopicPartitions(current?.assigned ?? noPartitions).flatMap(topic => {
       const topicName = view.byId(topic.topicId)?.name
       return topicName === undefined ? [] : { ...topic, topicName }
     })

@@ -3,7 +3,7 @@
  * target assignment includes it, so members that join together cause one rebalance.
  */
 import type { RebalanceReason } from '@trimaran/common'
-import { factsOf, removedMax } from '../group/group-events.ts'
+import { memberEventFacts, removedMax } from '../group/group-events.ts'
 import type { ModernHost } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
@@ -28,7 +28,9 @@ export function changeEmitter(host: ModernHost, before: ShareGroup, change: Chan
   return () => {
     const transient = shareGroupOf(host, groupId)?.transient
     if (transient === undefined) return
-    const member = change.member ? factsOf({ ...change.member, groupInstanceId: null }) : null
+    const member = change.member
+      ? memberEventFacts({ ...change.member, groupInstanceId: null })
+      : null
     if (transient.rebalance === null) {
       const facts = { type, generation: epoch, members, reason, member, clientReason: null }
       const eventId = host.emit({ kind: 'group.rebalancing', about: { group: groupId }, facts })
@@ -81,7 +83,10 @@ export function reportLostState(
   }
 }
 
-export function emitMoved(host: ModernHost, { groupId, size: members }: ShareGroup): void {
+export function emitCoordinatorMoved(
+  host: ModernHost,
+  { groupId, size: members }: ShareGroup,
+): void {
   const facts = { type, members, partition: host.partition }
   if (members > 0) host.emit({ kind: 'group.moved', about: { group: groupId }, facts })
 }

@@ -10,7 +10,7 @@ import {
   nextTargetInMs,
   sameNames,
   storeTarget,
-  subscribedPart,
+  filterToSubscribed,
   type Target,
 } from './assignment.ts'
 import { changeEmitter } from './events.ts'
@@ -18,12 +18,12 @@ import {
   initializationRetryMs,
   initialize,
   isStateConfirmed,
-  lacksState,
+  hasUninitializedPartitions,
 } from './initialization.ts'
-import { removal, sessionOf } from './membership.ts'
+import { removeMember, sessionDeadline } from './membership.ts'
 import {
   type CurrentAssignment,
-  listOf,
+  toTopicPartitions,
   type ShareMember,
   type ShareRecord,
   sortedNames,
@@ -36,14 +36,14 @@ const leaveEpoch = -1
 /** Clients use a UUID as their member ID. */
 const memberIdLengthMax = 36
 /** The heartbeat interval while the group's target assignment is computed in the background. */
-const slicedTargetMs = 100
+const backgroundTargetIntervalMs = 100
 
 /**
  * Marks a heartbeat that is processed again once its partitions' share state is initialized, or
  * after a timeout.
  */
-export interface Held {
-  readonly heldBy: ModernHost
+export interface DeferredHeartbeat {
+  readonly deferredOn: ModernHost
 }
 
 export const heartbeatError = (
@@ -59,7 +59,7 @@ export const heartbeatError = (
 })
 
 /** Validates a heartbeat independently of group state. Returns an error message, or null. */
-export function shapeProblem(request: ShareHeartbeatRequest): string | null {
+export function validateRequest(request: ShareHeartbeatRequest): string | null {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request
   if (groupId.trim() === '') return "GroupId can't be empty."
   if (memberId.trim() === '' || memberId.length > memberIdLengthMax)
@@ -74,7 +74,7 @@ export function shapeProblem(request: ShareHeartbeatRequest): string | null {
 export function heartbeat(
   host: ModernHost,
   request: ShareHeartbeatRequest,
-): Decision<ShareHeartbeatResponse | Held> {
+): Decision<ShareHeartbeatResponse | DeferredHeartbeat> {
   const { groupId, memberId, memberEpoch } = request
   const isNew = memberEpoch === joinEpoch && host.summaryOf(groupId) === null
   const group = isNew ? new ShareGroup(groupId) : shareGroupOf(host, groupId)
@@ -82,14 +82,14 @@ export function heartbeat(
     return {
       response: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId)),
     }
-  const rejection = rejectionOf(host, group, request)
+  const rejection = memberRejection(host, group, request)
   if (rejection !== null) return { response: rejection }
   if (memberEpoch === leaveEpoch) {
     const response = { ...heartbeatError(errorCodes.NONE), memberId, memberEpoch }
-    return { ...removal(host, group, memberId, 'left'), response }
+    return { ...removeMember(host, group, memberId, 'left'), response }
   }
-  const beat = new HeartbeatDecision(host, group, request, updatedMember(group, request))
-  return beat.mustWait ? beat.held() : beat.respond()
+  const decision = new HeartbeatDecision(host, group, request, updatedMember(group, request))
+  return decision.mustWait ? decision.defer() : decision.respond()
 }
 
 /**
@@ -108,7 +108,9 @@ export function resumeHeartbeat(
 /** True if some of the group's subscribed partitions still have no share state. */
 export function isStateMissing(host: ModernHost, groupId: string): boolean {
   const group = shareGroupOf(host, groupId)
-  return group !== undefined && lacksState(host, group, group.subscribedTopics().keys())
+  return (
+    group !== undefined && hasUninitializedPartitions(host, group, group.subscribedTopics().keys())
+  )
 }
 
 const unknownMember = ({ groupId, memberId }: ShareHeartbeatRequest): ShareHeartbeatResponse =>
@@ -123,7 +125,7 @@ const unassigned: CurrentAssignment = {
   assigned: noPartitions,
 }
 
-function rejectionOf(
+function memberRejection(
   host: ModernHost,
   group: ShareGroup,
   request: ShareHeartbeatRequest,
@@ -135,11 +137,11 @@ function rejectionOf(
     const message = `Group ${groupId} has ${group.size} members, and group.share.max.size is ${maxSize}.`
     return group.size < maxSize ? null : heartbeatError(errorCodes.GROUP_MAX_SIZE_REACHED, message)
   }
-  const { memberEpoch, previousMemberEpoch } = group.currents.get(memberId) ?? unassigned
+  const { memberEpoch, previousMemberEpoch } = group.currentAssignments.get(memberId) ?? unassigned
   // The member may have missed any of the responses since its previous epoch.
-  const least =
+  const oldestValidEpoch =
     previousMemberEpoch > joinEpoch ? Math.min(previousMemberEpoch, memberEpoch) : memberEpoch
-  if (epoch <= joinEpoch || (epoch >= least && epoch <= memberEpoch)) return null
+  if (epoch <= joinEpoch || (epoch >= oldestValidEpoch && epoch <= memberEpoch)) return null
   return heartbeatError(
     errorCodes.FENCED_MEMBER_EPOCH,
     `Member ${memberId} sent epoch ${epoch}, but its current epoch is ${memberEpoch}. It must rejoin.`,
@@ -177,7 +179,7 @@ class HeartbeatDecision {
   #groupEpoch: number
   #heartbeatIntervalMs: number
   #isEpochNew = false
-  #lacksState = false
+  #hasUninitialized = false
 
   constructor(
     host: ModernHost,
@@ -195,7 +197,7 @@ class HeartbeatDecision {
     const stored = group.members.get(memberId)
     if (member !== stored)
       this.#records.push({ kind: 'shareMember', groupId, memberId, value: member })
-    if (member !== stored || group.transient.settledVersion !== host.topics().version)
+    if (member !== stored || group.transient.verifiedTopicsVersion !== host.topics().version)
       this.#checkSubscriptions(stored)
   }
 
@@ -206,25 +208,26 @@ class HeartbeatDecision {
   get mustWait(): boolean {
     const { transient } = this.#group
     const isJoining = this.#request.memberEpoch === joinEpoch
-    const isNeeded = this.#lacksState || (isJoining && !isStateConfirmed(this.#host, this.#group))
+    const isNeeded =
+      this.#hasUninitialized || (isJoining && !isStateConfirmed(this.#host, this.#group))
     return isNeeded && this.#host.monotonicMs() >= transient.retryAtMs
   }
 
-  held(): Decision<Held> {
-    return this.#decision({ heldBy: this.#host })
+  defer(): Decision<DeferredHeartbeat> {
+    return this.#decision({ deferredOn: this.#host })
   }
 
   respond(): Decision<ShareHeartbeatResponse> {
     const host = this.#host
     const { groupId, memberId, memberEpoch: knownEpoch, subscribedTopicNames } = this.#request
-    const before = this.#group.currents.get(memberId) ?? unassigned
+    const before = this.#group.currentAssignments.get(memberId) ?? unassigned
     const target = this.#refreshTarget()
     const current =
       target === null
         ? this.#reconcile(before, this.#group.assignmentEpoch, this.#group.targets.get(memberId))
         : this.#reconcile(before, target.epoch, target.byMember.get(memberId))
-    if (this.#lacksState) this.#returnWithin(initializationRetryMs)
-    if (this.#lacksState || !isStateConfirmed(host, this.#group))
+    if (this.#hasUninitialized) this.#shortenInterval(initializationRetryMs)
+    if (this.#hasUninitialized || !isStateConfirmed(host, this.#group))
       this.#effects.push(() => void initialize(host, groupId))
     // A member with an old epoch may have missed the response with its assignment.
     const sendsAssignment =
@@ -238,7 +241,7 @@ class HeartbeatDecision {
       memberId,
       memberEpoch: current.memberEpoch,
       heartbeatIntervalMs: this.#heartbeatIntervalMs,
-      assignment: sendsAssignment ? { topicPartitions: listOf(current.assigned) } : null,
+      assignment: sendsAssignment ? { topicPartitions: toTopicPartitions(current.assigned) } : null,
     })
   }
 
@@ -249,11 +252,11 @@ class HeartbeatDecision {
     const { memberId } = this.#request
     const names = group.subscribedWith(memberId, member.subscribedTopicNames)
     const hash = metadataHash(names, host.topics())
-    const hasOtherNames =
+    const hasNewSubscription =
       stored === undefined || !sameNames(stored.subscribedTopicNames, member.subscribedTopicNames)
-    this.#lacksState = lacksState(host, group, names)
-    if (hasOtherNames || hash !== group.metadataHash) {
-      this.#records.push(group.nextEpoch(hash))
+    this.#hasUninitialized = hasUninitializedPartitions(host, group, names)
+    if (hasNewSubscription || hash !== group.metadataHash) {
+      this.#records.push(group.epochBumpRecord(hash))
       this.#groupEpoch++
       this.#isEpochNew = true
       const reason = stored === undefined ? 'joined' : 'subscriptionChanged'
@@ -261,10 +264,13 @@ class HeartbeatDecision {
         changeEmitter(
           host,
           group,
-          hasOtherNames ? { reason, member: { ...member, memberId } } : { reason: 'topicsChanged' },
+          hasNewSubscription
+            ? { reason, member: { ...member, memberId } }
+            : { reason: 'topicsChanged' },
         ),
       )
-    } else if (!this.#lacksState) group.transient.settledVersion = host.topics().version
+    } else if (!this.#hasUninitialized)
+      group.transient.verifiedTopicsVersion = host.topics().version
   }
 
   /** Returns the new target, or null if the stored one stays for now. */
@@ -275,9 +281,11 @@ class HeartbeatDecision {
     if (group.assignmentEpoch === this.#groupEpoch) return null
     const nowMs = host.monotonicMs()
     const delayMs =
-      nowMs < group.transient.nextTargetMs ? slicedTargetMs : nextTargetInMs(host, group)
+      nowMs < group.transient.nextTargetMs
+        ? backgroundTargetIntervalMs
+        : nextTargetInMs(host, group)
     if (delayMs > 0) {
-      this.#returnWithin(Math.ceil(delayMs))
+      this.#shortenInterval(Math.ceil(delayMs))
       if (this.#isEpochNew)
         this.#effects.push(() => host.logEvent('debug', 'target delayed', { groupId, delayMs }))
       return null
@@ -287,8 +295,8 @@ class HeartbeatDecision {
     const first = work.next()
     if (first.done !== true) {
       // Continue only after the new epoch is committed, because the log may still reject it.
-      group.transient.nextTargetMs = nowMs + slicedTargetMs
-      this.#returnWithin(slicedTargetMs)
+      group.transient.nextTargetMs = nowMs + backgroundTargetIntervalMs
+      this.#shortenInterval(backgroundTargetIntervalMs)
       this.#effects.push(() => void finishTarget(host, groupId, work))
       return null
     }
@@ -299,7 +307,7 @@ class HeartbeatDecision {
   }
 
   /** Shortens the heartbeat interval for a member that is waiting for a change. */
-  #returnWithin(waitMs: number): void {
+  #shortenInterval(waitMs: number): void {
     this.#heartbeatIntervalMs = Math.min(this.#heartbeatIntervalMs, waitMs)
   }
 
@@ -315,7 +323,7 @@ class HeartbeatDecision {
     assert(memberEpoch <= this.#groupEpoch, 'no member is ahead of its share group')
     const mayDiffer = this.#isEpochNew || this.#request.subscribedTopicNames !== null
     if (memberEpoch === before.memberEpoch && !mayDiffer) return before
-    const subscribed = subscribedPart(target, this.#member, this.#host.topics())
+    const subscribed = filterToSubscribed(target, this.#member, this.#host.topics())
     const assigned = samePartitions(subscribed, before.assigned) ? before.assigned : subscribed
     if (memberEpoch === before.memberEpoch && assigned === before.assigned) return before
     const { groupId, memberId, memberEpoch: knownEpoch } = this.#request
@@ -330,7 +338,7 @@ class HeartbeatDecision {
     const effects = this.#effects
     return {
       response,
-      deadlines: [sessionOf(this.#host, groupId, memberId)],
+      deadlines: [sessionDeadline(this.#host, groupId, memberId)],
       ...(this.#records.length > 0 && { records: this.#records }),
       ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),
     }

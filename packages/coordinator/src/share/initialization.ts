@@ -5,17 +5,17 @@
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
-import type { TopicFacts } from '../modern/topics.ts'
+import type { TopicInfo } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
 import { reportLostState, changeEmitter } from './events.ts'
-import { ascending, stateless, type TopicState } from './records.ts'
+import { sortedUnique, emptyTopicState, type TopicState } from './records.ts'
 import { type ShareGroup, shareGroupOf } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
-  serialized,
+  runSerially,
   type StateCommand,
-  step,
+  runStep,
   topicsRecord,
 } from './state-changes.ts'
 
@@ -34,18 +34,21 @@ const confirmationIntervalMs = 300_000
 export const isStateConfirmed = (host: ModernHost, { transient }: ShareGroup): boolean =>
   host.monotonicMs() < transient.confirmedMs + confirmationIntervalMs
 
-const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicFacts[] =>
+const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicInfo[] =>
   [...names].flatMap(name => host.topics().byName(name) ?? [])
 
-const isInitialized = (group: ShareGroup, { id, partitionCount }: TopicFacts): boolean =>
+const isInitialized = (group: ShareGroup, { id, partitionCount }: TopicInfo): boolean =>
   (group.topics.get(id)?.initialized.length ?? 0) >= partitionCount
 
-export const lacksState = (host: ModernHost, group: ShareGroup, names: Iterable<string>): boolean =>
-  topicsNamed(host, names).some(topic => !isInitialized(group, topic))
+export const hasUninitializedPartitions = (
+  host: ModernHost,
+  group: ShareGroup,
+  names: Iterable<string>,
+): boolean => topicsNamed(host, names).some(topic => !isInitialized(group, topic))
 
 /** Returns the topic's state with every uninitialized partition marked as initializing. */
-export function withAllPartitions(group: ShareGroup, topic: TopicFacts): TopicState {
-  const state = group.topics.get(topic.id) ?? stateless(topic.name)
+export function withAllPartitions(group: ShareGroup, topic: TopicInfo): TopicState {
+  const state = group.topics.get(topic.id) ?? emptyTopicState(topic.name)
   const known = new Set(state.initialized)
   const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
   return { ...state, initializing: all.filter(partition => !known.has(partition)) }
@@ -80,11 +83,11 @@ export function markInitialized(
   const changes = topicIds.flatMap(topicId => {
     const state = group.topics.get(topicId)
     if (state === undefined || state.initializing.length === 0) return []
-    const initialized = ascending([...state.initialized, ...state.initializing])
+    const initialized = sortedUnique([...state.initialized, ...state.initializing])
     return [[topicId, { ...state, initializing: [], initialized }] as const]
   })
   if (changes.length === 0) return { response: NONE }
-  const records = [group.nextEpoch(), topicsRecord(host, group, changes)]
+  const records = [group.epochBumpRecord(), topicsRecord(host, group, changes)]
   if (group.isEmpty) return { response: NONE, records }
   return {
     response: NONE,
@@ -102,21 +105,22 @@ export function initialize(host: ModernHost, groupId: string): Promise<void> {
   if (group === undefined || host.monotonicMs() < group.transient.retryAtMs)
     return Promise.resolve()
   const { transient } = group
-  const confirms = !isStateConfirmed(host, group)
+  const verifiesState = !isStateConfirmed(host, group)
   const onEnd = (errorCode: number): void => {
     const isFirstFailure = errorCode !== NONE && transient.retryAtMs === -Infinity
     if (isFirstFailure && host.isActive)
       host.logEvent('warn', 'share state not initialized', { groupId, errorCode })
-    if (errorCode === NONE && confirms && !group.isEmpty) transient.confirmedMs = host.monotonicMs()
+    if (errorCode === NONE && verifiesState && !group.isEmpty)
+      transient.confirmedMs = host.monotonicMs()
     transient.retryAtMs =
       errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
     transient.initialization = null
   }
-  transient.initialization ??= serialized(
+  transient.initialization ??= runSerially(
     host,
     groupId,
     code => code,
-    () => initializeAll(host, groupId, confirms),
+    () => initializeAll(host, groupId, verifiesState),
   ).then(onEnd)
   return transient.initialization
 }
@@ -124,10 +128,10 @@ export function initialize(host: ModernHost, groupId: string): Promise<void> {
 async function initializeAll(
   host: ModernHost,
   groupId: string,
-  confirms: boolean,
+  verifiesState: boolean,
 ): Promise<number> {
-  const undeleted = await finishDeleting(host, groupId)
-  const planned = await step(host, groupId, group => plan(host, group, confirms))
+  const failedDeletions = await finishDeleting(host, groupId)
+  const planned = await runStep(host, groupId, group => plan(host, group, verifiesState))
   if (typeof planned === 'number') return planned
   const { commands, confirmationCount } = planned
   const results = await sendCommands(host, groupId, commands)
@@ -143,8 +147,8 @@ async function initializeAll(
   const done = [...new Set(commands.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
-  const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
-  const failures = [...undeleted, ...failed].filter(
+  const errorCode = await runStep(host, groupId, group => markInitialized(host, group, done))
+  const failures = [...failedDeletions, ...failed].filter(
     ([topicId]) => host.topics().byId(topicId) !== undefined,
   )
   return errorCode || (failures[0]?.[1] ?? NONE)
@@ -156,7 +160,7 @@ interface Plan {
   readonly confirmationCount: number
 }
 
-function plan(host: ModernHost, group: ShareGroup, confirms: boolean): Decision<Plan> {
+function plan(host: ModernHost, group: ShareGroup, verifiesState: boolean): Decision<Plan> {
   const changes: [TopicId, TopicState][] = []
   const commands: StateCommand[][] = []
   const confirmations: StateCommand[][] = []
@@ -166,10 +170,10 @@ function plan(host: ModernHost, group: ShareGroup, confirms: boolean): Decision<
     const state = withAllPartitions(group, topic)
     if (state.initializing.length !== before?.initializing.length) changes.push([topic.id, state])
     commands.push(initializeCommands(topic.id, state, group.epoch))
-    if (confirms) {
+    if (verifiesState) {
       // Lost state restarts at offset 0, because `latest` would skip unprocessed records.
-      const again = { ...state, initializing: state.initialized }
-      confirmations.push(initializeCommands(topic.id, again, group.epoch))
+      const reinitialized = { ...state, initializing: state.initialized }
+      confirmations.push(initializeCommands(topic.id, reinitialized, group.epoch))
     }
   }
   return {

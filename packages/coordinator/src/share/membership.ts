@@ -6,19 +6,21 @@ import { type ShareGroup, shareGroupOf } from './share-group.ts'
 
 const sessionName = (memberId: string): string => `session ${memberId}`
 
-export function sessionOf(host: ModernHost, groupId: string, memberId: string): Deadline {
+export function sessionDeadline(host: ModernHost, groupId: string, memberId: string): Deadline {
   return {
     name: sessionName(memberId),
     afterMs: host.config.settingsOf(groupId).share.sessionTimeoutMs,
     expired: () => {
       const group = shareGroupOf(host, groupId)
-      return group === undefined ? noDecision : removal(host, group, memberId, 'sessionExpired')
+      return group === undefined
+        ? noDecision
+        : removeMember(host, group, memberId, 'sessionExpired')
     },
   }
 }
 
 /** Removes a member. The next heartbeat from another member computes the new target. */
-export function removal(
+export function removeMember(
   host: ModernHost,
   group: ShareGroup,
   memberId: string,
@@ -31,7 +33,7 @@ export function removal(
   const change = changeEmitter(host, group, { reason, member: { ...member, memberId } })
   return {
     response: undefined,
-    records: [...group.memberTombstones(memberId), group.nextEpoch(hash)],
+    records: [...group.memberTombstones(memberId), group.epochBumpRecord(hash)],
     deadlines: [{ name: sessionName(memberId), afterMs: null }],
     effects: () => {
       if (reason === 'sessionExpired')

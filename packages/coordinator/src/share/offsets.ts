@@ -2,7 +2,7 @@
 import { partitionKey, type TopicId, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernHost } from '../modern/group-type.ts'
-import type { TopicFacts } from '../modern/topics.ts'
+import type { TopicInfo } from '../modern/topics.ts'
 import { shareStateError } from '../share-state/operations.ts'
 import { finishDeleting, markDeleting } from './deletion.ts'
 import { initializeCommands, markInitialized, withAllPartitions } from './initialization.ts'
@@ -21,9 +21,9 @@ import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
-  serialized,
+  runSerially,
   type StateCommand,
-  step,
+  runStep,
   topicsRecord,
 } from './state-changes.ts'
 
@@ -43,7 +43,7 @@ export async function describeOffsets(
   host: ModernHost,
   { groupId, topics: named }: DescribeShareOffsetsRequest,
 ): Promise<DescribeShareOffsetsResponse> {
-  const states = await step(host, groupId, group => ({ response: group.topics }))
+  const states = await runStep(host, groupId, group => ({ response: group.topics }))
   if (typeof states === 'number' && states !== errorCodes.GROUP_ID_NOT_FOUND)
     return describeError(states)
   const initialized = [...(typeof states === 'number' ? [] : states)]
@@ -71,7 +71,7 @@ export async function describeOffsets(
   const byKey = new Map(
     commands.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
   )
-  const described = (topicId: TopicId, partitionIndex: number) => {
+  const describePartition = (topicId: TopicId, partitionIndex: number) => {
     const {
       errorCode,
       startOffset,
@@ -93,13 +93,13 @@ export async function describeOffsets(
     ...outcomeOf(NONE),
     topics: topics.map(topic => ({
       ...topic,
-      partitions: topic.partitions.map(each => described(topic.topicId, each)),
+      partitions: topic.partitions.map(each => describePartition(topic.topicId, each)),
     })),
   }
 }
 
 /** Returns the group if its offsets may be changed; otherwise the error. */
-function emptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcome {
+function requireEmptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcome {
   const group = shareGroupOf(host, groupId)
   if (group === undefined)
     return outcomeOf(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId))
@@ -111,7 +111,7 @@ const unknownTopic = (topicName: string): ShareOutcome =>
   outcomeOf(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
 
 function positionError(
-  topic: TopicFacts,
+  topic: TopicInfo,
   partition: number,
   startOffset: number,
 ): ShareOutcome | null {
@@ -133,65 +133,71 @@ export function alterOffsets(
   request: AlterShareOffsetsRequest,
 ): Promise<AlterShareOffsetsResponse> {
   const { groupId } = request
-  return serialized<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
-    const undeleted = await finishDeleting(host, groupId)
+  return runSerially<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
+    const failedDeletions = await finishDeleting(host, groupId)
     const topics = request.topics.map(topic => ({
       ...topic,
-      facts: host.topics().byName(topic.topicName),
+      topicInfo: host.topics().byName(topic.topicName),
     }))
-    const starts: Starts = new Map()
-    for (const { facts, partitions } of topics) {
-      if (facts === undefined || undeleted.has(facts.id)) continue
-      const entry = starts.get(facts.id) ?? { facts, offsets: new Map<number, Start>() }
+    const startOffsets: StartOffsets = new Map()
+    for (const { topicInfo, partitions } of topics) {
+      if (topicInfo === undefined || failedDeletions.has(topicInfo.id)) continue
+      const entry = startOffsets.get(topicInfo.id) ?? {
+        topicInfo,
+        offsets: new Map<number, StartOffset>(),
+      }
       for (const { partitionIndex, startOffset, checkpoint = null } of partitions) {
-        if (positionError(facts, partitionIndex, startOffset) === null)
+        if (positionError(topicInfo, partitionIndex, startOffset) === null)
           entry.offsets.set(partitionIndex, { startOffset, checkpoint })
       }
-      if (entry.offsets.size > 0) starts.set(facts.id, entry)
+      if (entry.offsets.size > 0) startOffsets.set(topicInfo.id, entry)
     }
     const commands = await host.run(
       groupId,
       code => outcomeOf(code),
-      () => planReset(host, groupId, starts),
+      () => planReset(host, groupId, startOffsets),
     )
     if ('errorCode' in commands) return changeError(commands.errorCode, commands.errorMessage)
     const failed = failedTopics(commands, await sendCommands(host, groupId, commands))
-    const done = [...starts.keys()].filter(topicId => !failed.has(topicId))
-    const errorCode = await step(host, groupId, group => markInitialized(host, group, done))
+    const done = [...startOffsets.keys()].filter(topicId => !failed.has(topicId))
+    const errorCode = await runStep(host, groupId, group => markInitialized(host, group, done))
     if (errorCode !== NONE) return changeError(errorCode)
-    const responses = topics.map(({ topicName, facts, partitions }) => ({
+    const responses = topics.map(({ topicName, topicInfo, partitions }) => ({
       topicName,
-      topicId: facts?.id ?? zeroUuid,
+      topicId: topicInfo?.id ?? zeroUuid,
       partitions: partitions.map(({ partitionIndex, startOffset }) => ({
         partitionIndex,
-        ...(facts === undefined
+        ...(topicInfo === undefined
           ? unknownTopic(topicName)
-          : (positionError(facts, partitionIndex, startOffset) ??
-            outcomeOf(undeleted.get(facts.id) ?? failed.get(facts.id) ?? NONE))),
+          : (positionError(topicInfo, partitionIndex, startOffset) ??
+            outcomeOf(failedDeletions.get(topicInfo.id) ?? failed.get(topicInfo.id) ?? NONE))),
       })),
     }))
     return { ...outcomeOf(NONE), responses }
   })
 }
 
-type Start = Pick<StateCommand, 'startOffset' | 'checkpoint'>
+type StartOffset = Pick<StateCommand, 'startOffset' | 'checkpoint'>
 
 /** The new start offsets by topic and partition. */
-type Starts = Map<TopicId, { readonly facts: TopicFacts; readonly offsets: Map<number, Start> }>
+type StartOffsets = Map<
+  TopicId,
+  { readonly topicInfo: TopicInfo; readonly offsets: Map<number, StartOffset> }
+>
 
 /** Bumps the state epoch, so that a leader with the old state is fenced on its next write. */
 function planReset(
   host: ModernHost,
   groupId: string,
-  starts: Starts,
+  startOffsets: StartOffsets,
 ): Decision<readonly StateCommand[] | ShareOutcome> {
   const group =
-    host.summaryOf(groupId) === null ? new ShareGroup(groupId) : emptyGroup(host, groupId)
+    host.summaryOf(groupId) === null ? new ShareGroup(groupId) : requireEmptyGroup(host, groupId)
   if ('errorCode' in group) return { response: group }
   const stateEpoch = group.epoch + 1
   const changes: [TopicId, TopicState][] = []
-  const commands = [...starts].flatMap(([topicId, { facts, offsets }]) => {
-    const state = withAllPartitions(group, facts)
+  const commands = [...startOffsets].flatMap(([topicId, { topicInfo, offsets }]) => {
+    const state = withAllPartitions(group, topicInfo)
     changes.push([topicId, state])
     const resets = Array.from(offsets, ([partition, start]): StateCommand => ({
       kind: 'reset',
@@ -205,7 +211,10 @@ function planReset(
     )
     return [...resets, ...others]
   })
-  return { response: commands, records: [group.nextEpoch(), topicsRecord(host, group, changes)] }
+  return {
+    response: commands,
+    records: [group.epochBumpRecord(), topicsRecord(host, group, changes)],
+  }
 }
 
 export function deleteOffsets(
@@ -213,13 +222,13 @@ export function deleteOffsets(
   request: DeleteShareOffsetsRequest,
 ): Promise<DeleteShareOffsetsResponse> {
   const { groupId } = request
-  return serialized<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
+  return runSerially<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
     const topics = request.topics.map(({ topicName }) => ({
       topicName,
       topicId: host.topics().byName(topicName)?.id ?? zeroUuid,
     }))
     const decide = (): Decision<ReadonlySet<TopicId> | ShareOutcome> => {
-      const group = emptyGroup(host, groupId)
+      const group = requireEmptyGroup(host, groupId)
       if ('errorCode' in group) return { response: group }
       const topicIds = new Set(
         topics.map(({ topicId }) => topicId).filter(topicId => group.topics.has(topicId)),

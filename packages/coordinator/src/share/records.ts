@@ -88,10 +88,10 @@ export interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-export const listOf = (partitions: Partitions): TopicPartitions[] =>
+export const toTopicPartitions = (partitions: Partitions): TopicPartitions[] =>
   Array.from(partitions, ([topicId, each]) => ({ topicId, partitions: each }))
 
-export const ascending = (numbers: Iterable<number>): number[] =>
+export const sortedUnique = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b)
 
 export const sortedNames = (names: readonly string[]): string[] => [...new Set(names)].sort()
@@ -100,7 +100,7 @@ const partitionsOf = (list: readonly TopicPartitions[]): Partitions =>
   new Map(
     list
       .filter(({ partitions }) => partitions.length > 0)
-      .map(({ topicId, partitions }) => [topicId, ascending(partitions)]),
+      .map(({ topicId, partitions }) => [topicId, sortedUnique(partitions)]),
   )
 
 export function encodeShareRecord(record: ShareRecord): EncodedRecord {
@@ -123,7 +123,9 @@ export function encodeShareRecord(record: ShareRecord): EncodedRecord {
     case 'shareTarget':
       return {
         key: targetSchema.encodeKey(record),
-        value: record.value && targetSchema.encodeValue({ topicPartitions: listOf(record.value) }),
+        value:
+          record.value &&
+          targetSchema.encodeValue({ topicPartitions: toTopicPartitions(record.value) }),
       }
     case 'shareCurrent':
       return {
@@ -141,7 +143,11 @@ export function encodeShareRecord(record: ShareRecord): EncodedRecord {
 }
 
 const encodeCurrent = ({ assigned, ...epochs }: CurrentAssignment): Uint8Array =>
-  currentSchema.encodeValue({ ...epochs, state: stable, assignedPartitions: listOf(assigned) })
+  currentSchema.encodeValue({
+    ...epochs,
+    state: stable,
+    assignedPartitions: toTopicPartitions(assigned),
+  })
 
 function encodeTopics(topics: TopicStates): Uint8Array {
   const all = Array.from(topics, ([topicId, topic]) => ({
@@ -149,13 +155,13 @@ function encodeTopics(topics: TopicStates): Uint8Array {
     topicId,
     topicName: topic.name,
   }))
-  const having = (list: 'initializing' | 'initialized') =>
+  const topicsWith = (list: 'initializing' | 'initialized') =>
     all
       .filter(topic => topic[list].length > 0)
       .map(topic => ({ ...topic, partitions: topic[list] }))
   return stateSchema.encodeValue({
-    initializingTopics: having('initializing'),
-    initializedTopics: having('initialized'),
+    initializingTopics: topicsWith('initializing'),
+    initializedTopics: topicsWith('initialized'),
     deletingTopics: all.filter(({ isDeleting }) => isDeleting),
   })
 }
@@ -214,7 +220,7 @@ function decodeCurrent(bytes: Uint8Array): CurrentAssignment {
   return { memberEpoch, previousMemberEpoch, assigned: partitionsOf(assignedPartitions) }
 }
 
-export const stateless = (name: string): TopicState => ({
+export const emptyTopicState = (name: string): TopicState => ({
   name,
   initializing: [],
   initialized: [],
@@ -225,12 +231,12 @@ function decodeTopics(bytes: Uint8Array): TopicStates {
   const { initializingTopics, initializedTopics, deletingTopics } = stateSchema.decodeValue(bytes)
   const topics = new Map<TopicId, TopicState>()
   for (const { topicId, topicName, partitions } of initializingTopics)
-    topics.set(topicId, { ...stateless(topicName), initializing: ascending(partitions) })
+    topics.set(topicId, { ...emptyTopicState(topicName), initializing: sortedUnique(partitions) })
   for (const { topicId, topicName, partitions } of initializedTopics) {
-    const topic = topics.get(topicId) ?? stateless(topicName)
-    topics.set(topicId, { ...topic, initialized: ascending(partitions) })
+    const topic = topics.get(topicId) ?? emptyTopicState(topicName)
+    topics.set(topicId, { ...topic, initialized: sortedUnique(partitions) })
   }
   for (const { topicId, topicName } of deletingTopics)
-    topics.set(topicId, { ...stateless(topicName), isDeleting: true })
+    topics.set(topicId, { ...emptyTopicState(topicName), isDeleting: true })
   return topics
 }

@@ -21,7 +21,7 @@ export interface TransientState {
    * The topics version at which the metadata hash and share state were last verified; −1 to force a
    * check.
    */
-  settledVersion: number
+  verifiedTopicsVersion: number
   /** The monotonic time at which the share coordinators last confirmed that they have the state. */
   confirmedMs: number
   /**
@@ -47,9 +47,9 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   readonly groupId: string
   readonly members = new Map<string, ShareMember>()
   readonly targets = new Map<string, Partitions>()
-  readonly currents = new Map<string, CurrentAssignment>()
+  readonly currentAssignments = new Map<string, CurrentAssignment>()
   readonly transient: TransientState = {
-    settledVersion: -1,
+    verifiedTopicsVersion: -1,
     confirmedMs: -Infinity,
     nextTargetMs: -Infinity,
     initialization: null,
@@ -98,7 +98,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   }
 
   get isVacant(): boolean {
-    const ofMembers = this.members.size + this.targets.size + this.currents.size
+    const ofMembers = this.members.size + this.targets.size + this.currentAssignments.size
     return ofMembers === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
   }
 
@@ -121,7 +121,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   }
 
   /** Returns the record that bumps the group epoch. */
-  nextEpoch(metadataHash: number = this.metadataHash): ShareRecord {
+  epochBumpRecord(metadataHash: number = this.metadataHash): ShareRecord {
     return {
       kind: 'shareEpoch',
       groupId: this.groupId,
@@ -136,7 +136,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         this.#count(record.value, 1)
         put(this.members, record.memberId, record.value)
         if (this.isEmpty) this.transient.confirmedMs = -Infinity
-        this.transient.settledVersion = -1
+        this.transient.verifiedTopicsVersion = -1
         break
       case 'shareEpoch':
         this.#epoch = record.value
@@ -148,11 +148,11 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         put(this.targets, record.memberId, record.value)
         break
       case 'shareCurrent':
-        put(this.currents, record.memberId, record.value)
+        put(this.currentAssignments, record.memberId, record.value)
         break
       case 'shareTopics':
         this.#topics = record.value
-        this.transient.settledVersion = -1
+        this.transient.verifiedTopicsVersion = -1
         break
       default:
         record satisfies never
@@ -160,11 +160,11 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   }
 
   memberTombstones(memberId: string): ShareRecord[] {
-    const ended = { groupId: this.groupId, memberId, value: null }
+    const tombstone = { groupId: this.groupId, memberId, value: null }
     const records: ShareRecord[] = []
-    if (this.currents.has(memberId)) records.push({ kind: 'shareCurrent', ...ended })
-    if (this.targets.has(memberId)) records.push({ kind: 'shareTarget', ...ended })
-    if (this.members.has(memberId)) records.push({ kind: 'shareMember', ...ended })
+    if (this.currentAssignments.has(memberId)) records.push({ kind: 'shareCurrent', ...tombstone })
+    if (this.targets.has(memberId)) records.push({ kind: 'shareTarget', ...tombstone })
+    if (this.members.has(memberId)) records.push({ kind: 'shareMember', ...tombstone })
     return records
   }
 
@@ -172,13 +172,13 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     const memberIds = new Set([
       ...this.members.keys(),
       ...this.targets.keys(),
-      ...this.currents.keys(),
+      ...this.currentAssignments.keys(),
     ])
     const records = [...memberIds].flatMap(memberId => this.memberTombstones(memberId))
-    const ended = { groupId: this.groupId, value: null }
-    if (this.#targetEpoch !== null) records.push({ kind: 'shareTargetEpoch', ...ended })
-    if (this.#topics !== null) records.push({ kind: 'shareTopics', ...ended })
-    if (this.#epoch !== null) records.push({ kind: 'shareEpoch', ...ended })
+    const tombstone = { groupId: this.groupId, value: null }
+    if (this.#targetEpoch !== null) records.push({ kind: 'shareTargetEpoch', ...tombstone })
+    if (this.#topics !== null) records.push({ kind: 'shareTopics', ...tombstone })
+    if (this.#epoch !== null) records.push({ kind: 'shareEpoch', ...tombstone })
     return records
   }
 

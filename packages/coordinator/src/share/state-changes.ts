@@ -23,31 +23,31 @@ const lastChanges = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
  * Runs the change after the group's earlier ones. It is rejected if it waited longer than the
  * commit timeout.
  */
-export function serialized<Result>(
+export function runSerially<Result>(
   host: ModernHost,
   groupId: string,
   errorResponse: (errorCode: number) => Result,
   change: () => Promise<Result>,
 ): Promise<Result> {
-  const turns = lastChanges.get(host) ?? new Map<string, Promise<unknown>>()
-  lastChanges.set(host, turns)
-  const lateAtMs = host.monotonicMs() + host.config.offsetsCommitTimeoutMs
+  const byGroup = lastChanges.get(host) ?? new Map<string, Promise<unknown>>()
+  lastChanges.set(host, byGroup)
+  const deadlineMs = host.monotonicMs() + host.config.offsetsCommitTimeoutMs
   const run = () =>
-    host.monotonicMs() < lateAtMs ? change() : errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
-  const turn: Promise<Result> = Promise.resolve(turns.get(groupId))
+    host.monotonicMs() < deadlineMs ? change() : errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  const queued: Promise<Result> = Promise.resolve(byGroup.get(groupId))
     .then(run)
     .finally(() => {
-      if (turns.get(groupId) === turn) turns.delete(groupId)
+      if (byGroup.get(groupId) === queued) byGroup.delete(groupId)
     })
-  turns.set(groupId, turn)
-  return turn
+  byGroup.set(groupId, queued)
+  return queued
 }
 
 /**
  * Runs one step in the group's mailbox. Resolves with its result once committed, or with an error
  * code.
  */
-export function step<Response>(
+export function runStep<Response>(
   host: ModernHost,
   groupId: string,
   decide: (group: ShareGroup) => Decision<Response | number>,
@@ -108,9 +108,9 @@ export async function sendCommands(
   const results: ShareStateResult[] = []
   let unavailable: ShareStateResult | undefined
   for (let at = 0; at < commands.length; at += commandsPerChunk) {
-    const some = commands.slice(at, at + commandsPerChunk)
+    const chunk = commands.slice(at, at + commandsPerChunk)
     // After one timeout, skip the remaining chunks so that the timeouts do not add up.
-    const responses = some.map(
+    const responses = chunk.map(
       async command => unavailable ?? config.submitShareState({ ...defaults, ...command }),
     )
     for (const result of await Promise.all(responses)) {

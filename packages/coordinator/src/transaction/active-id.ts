@@ -3,19 +3,19 @@ import { errorCodes } from '@trimaran/protocol'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { Shard } from '../shard/shard.ts'
 import { Completion } from './completion.ts'
-import { completionLingerMs, completionWaitMs, retryPauseMs } from './config.ts'
-import { completed, decideTimeout } from './decisions.ts'
+import { completionLingerMs, completionWaitMs, retryBackoffMs } from './config.ts'
+import { completeTransaction, decideTimeout } from './decisions.ts'
 import type { TransactionPartition } from './requests.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import type { TransactionRecord } from './records.ts'
 import { decideRound, type Round, type WaitingRequest } from './round.ts'
 import type { StoredTransactions } from './stored-transactions.ts'
-import { isPrepared, isResting, mayFollow, type Transaction } from './transaction.ts'
+import { isPrepared, isIdleState, isValidTransition, type Transaction } from './transaction.ts'
 
 /** An event names at most this many partitions. */
 const eventPartitionsMax = 20
 
-interface Host extends Shard<TransactionRecord, ActiveId> {
+interface Host extends Shard<TransactionRecord, TransactionStateMachine> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
   armCheck(timer: Timer, intervalMs: number, afterMs: number): void
@@ -26,17 +26,17 @@ interface Host extends Shard<TransactionRecord, ActiveId> {
  * only schedule a step in the mailbox, and each step acts on the committed state at the time it
  * runs, so it never uses stale state.
  */
-export class ActiveId {
+export class TransactionStateMachine {
   readonly #id: string
   readonly #shard: Host
   readonly #waiting: WaitingRequest[] = []
   readonly #timeoutTimer = new Timer(() => this.#onTimeout())
-  readonly #wakeTimer = new Timer(() => this.#wake())
+  readonly #stepTimer = new Timer(() => this.#scheduleStep())
   readonly #waitTimer = new Timer(() => this.rejectWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
   /** Non-null exactly while the committed state is PrepareCommit or PrepareAbort. */
   #completion: Completion | null = null
   #isTimedOut = false
-  #isWoken = false
+  #isStepScheduled = false
 
   constructor(transactionalId: string, shard: Host) {
     this.#id = transactionalId
@@ -55,14 +55,14 @@ export class ActiveId {
     return this.#completion
   }
 
-  get isResting(): boolean {
+  get isEvictable(): boolean {
     const { stored } = this
-    return this.#waiting.length === 0 && (stored === null || isResting(stored))
+    return this.#waiting.length === 0 && (stored === null || isIdleState(stored))
   }
 
   submit(request: WaitingRequest): void {
     this.#waiting.push(request)
-    this.#wake()
+    this.#scheduleStep()
   }
 
   /** Resumes a transaction after a load. */
@@ -94,16 +94,16 @@ export class ActiveId {
     })
   }
 
-  #wake(): void {
-    if (this.#isWoken) return
-    this.#isWoken = true
+  #scheduleStep(): void {
+    if (this.#isStepScheduled) return
+    this.#isStepScheduled = true
     this.#shard.enqueue(this.#id, {
       run: () => {
-        this.#isWoken = false
+        this.#isStepScheduled = false
         this.#step(null)
       },
       reject: errorCode => {
-        this.#isWoken = false
+        this.#isStepScheduled = false
         this.rejectWaiting(errorCode)
       },
     })
@@ -111,21 +111,23 @@ export class ActiveId {
 
   #scheduleNext(): void {
     const completion = this.#completion
-    if (this.#waiting.length > 0 || (completion?.rejectionCount ?? 0) > 0) this.#wake()
-    else if (completion?.due.size === 0) this.#shard.timers.arm(this.#wakeTimer, completionLingerMs)
+    if (this.#waiting.length > 0 || (completion?.rejectionCount ?? 0) > 0) this.#scheduleStep()
+    else if (completion?.pendingPartitions.size === 0)
+      this.#shard.timers.arm(this.#stepTimer, completionLingerMs)
   }
 
   #step(spareProducerId: ProducerId | null): void {
     const { timers, options } = this.#shard
-    timers.cancel(this.#wakeTimer)
-    if (this.#completion !== null && this.#completion.due.size > 0) {
+    timers.cancel(this.#stepTimer)
+    if (this.#completion !== null && this.#completion.pendingPartitions.size > 0) {
       this.#awaitMarkers(this.#completion)
       return
     }
     timers.cancel(this.#waitTimer)
     const { stored } = this
     const wallMs = this.#shard.wallMs()
-    const start = stored !== null && isPrepared(stored) ? completed(stored, wallMs) : stored
+    const start =
+      stored !== null && isPrepared(stored) ? completeTransaction(stored, wallMs) : stored
     const round = decideRound(start, this.#waiting, {
       config: options.config,
       wallMs,
@@ -141,10 +143,10 @@ export class ActiveId {
     if (round.needsProducerId) this.#fetchProducerId()
   }
 
-  #respond({ remarks, responses }: Round): void {
-    for (const remark of remarks) {
-      if ('abortedFor' in remark) this.#emitAbort(remark.abortedFor)
-      else this.#logEvent(...remark)
+  #respond({ diagnostics, responses }: Round): void {
+    for (const diagnostic of diagnostics) {
+      if ('abortedFor' in diagnostic) this.#emitAbort(diagnostic.abortedFor)
+      else this.#logEvent(...diagnostic)
     }
     for (const { request, response } of responses) request.reply(response)
   }
@@ -168,7 +170,7 @@ export class ActiveId {
     // is never committed.
     const { rejectionCount } = completion
     if (rejectionCount > 0)
-      this.#write([this.stored], [], () => completion.settleRejections(rejectionCount))
+      this.#write([this.stored], [], () => completion.handleRejections(rejectionCount))
   }
 
   #fetchProducerId(): void {
@@ -190,7 +192,10 @@ export class ActiveId {
     const before = this.stored
     let last = before
     for (const value of values) {
-      assert(mayFollow(last, value), `a transaction goes from ${last?.state} to ${value?.state}`)
+      assert(
+        isValidTransition(last, value),
+        `a transaction goes from ${last?.state} to ${value?.state}`,
+      )
       last = value
     }
     let wasStalled = false
@@ -207,11 +212,11 @@ export class ActiveId {
       settled: errorCode => {
         if (errorCode !== errorCodes.NONE) {
           rejectAll(coordinatorError(errorCode))
-          if (this.#completion !== null) this.#shard.timers.arm(this.#wakeTimer, retryPauseMs)
+          if (this.#completion !== null) this.#shard.timers.arm(this.#stepTimer, retryBackoffMs)
           return
         }
         if (wasStalled) this.#logEvent('debug', 'stalled transaction write committed')
-        this.#follow(before)
+        this.#onStateCommitted(before)
         committed()
         this.#scheduleNext()
       },
@@ -219,7 +224,7 @@ export class ActiveId {
   }
 
   /** Updates the timeout and the completion to match the newly committed state. */
-  #follow(before: Transaction | null): void {
+  #onStateCommitted(before: Transaction | null): void {
     const after = this.stored
     if (before === null || after === null || after === before) return
     if (after.producerId !== before.producerId) {
@@ -244,7 +249,7 @@ export class ActiveId {
         markers: options.markers,
         timers,
         logEvent: this.#logEvent,
-        onSlow: due => this.#emitSlow(transaction, due),
+        onSlow: pendingPartitions => this.#emitSlow(transaction, pendingPartitions),
         onChange: () => this.#scheduleNext(),
       })
     }
@@ -252,10 +257,10 @@ export class ActiveId {
 
   #emitSlow(
     { producerId, producerEpoch }: Transaction,
-    due: readonly TransactionPartition[],
+    pendingPartitions: readonly TransactionPartition[],
   ): void {
     const { clock, emit } = this.#shard.options
-    const named = Map.groupBy(due.slice(0, eventPartitionsMax), ({ topic }) => topic)
+    const named = Map.groupBy(pendingPartitions.slice(0, eventPartitionsMax), ({ topic }) => topic)
     const topics = [...named].map(([name, partitions]) => ({
       name,
       partitions: partitions.map(({ partition }) => [partition, partition] as const),
@@ -267,7 +272,7 @@ export class ActiveId {
       facts: { producerId, waitMs },
       details: {
         producerEpoch,
-        markersDue: due.length,
+        markersDue: pendingPartitions.length,
         partitions: [...named.values()]
           .flat()
           .map(each => `${each.topic}-${each.partition}`)
@@ -279,7 +284,7 @@ export class ActiveId {
   #onTimeout(): void {
     this.#isTimedOut = true
     // Retry the abort until the end of the transaction cancels this timer.
-    this.#shard.timers.arm(this.#timeoutTimer, retryPauseMs)
+    this.#shard.timers.arm(this.#timeoutTimer, retryBackoffMs)
     this.submit({
       // A request ahead of this one may end the transaction, and another may begin the next.
       decide: (current, context) =>

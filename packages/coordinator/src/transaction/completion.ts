@@ -14,7 +14,7 @@ interface CompletionOptions {
   readonly timers: TimerQueue
   readonly logEvent: LogEvent
   /** Called periodically with the partitions whose markers are still outstanding. */
-  readonly onSlow: (due: readonly TransactionPartition[]) => void
+  readonly onSlow: (pendingPartitions: readonly TransactionPartition[]) => void
   /** Called when the last marker is written, or when a partition rejects one. */
   readonly onChange: () => void
 }
@@ -32,22 +32,22 @@ interface MarkerRejection {
 export class Completion {
   readonly #options: CompletionOptions
   readonly #marker: Omit<TransactionMarker, 'coordinatorEpoch'>
-  readonly #due: Set<TransactionPartition>
+  readonly #pendingPartitions: Set<TransactionPartition>
   readonly #rejections: MarkerRejection[] = []
   readonly #cancels: (() => void)[] = []
   readonly #slowTimer = new Timer(() => this.#onSlow())
 
-  constructor(decided: Transaction, options: CompletionOptions) {
-    const { producerId, producerEpoch, transactionVersion } = decided
+  constructor(prepared: Transaction, options: CompletionOptions) {
+    const { producerId, producerEpoch, transactionVersion } = prepared
     this.#options = options
     this.#marker = {
       producerId,
       producerEpoch,
       transactionVersion,
-      isCommit: decided.state === 'PrepareCommit',
+      isCommit: prepared.state === 'PrepareCommit',
     }
-    const partitions = listPartitions(decided.partitions)
-    this.#due = new Set(partitions)
+    const partitions = listPartitions(prepared.partitions)
+    this.#pendingPartitions = new Set(partitions)
     if (partitions.length > 0) this.#send(partitions, options.coordinatorEpoch)
     options.timers.arm(this.#slowTimer, slowCompletionMs)
   }
@@ -57,8 +57,8 @@ export class Completion {
   }
 
   /** The partitions that do not have the marker yet. */
-  get due(): ReadonlySet<TransactionPartition> {
-    return this.#due
+  get pendingPartitions(): ReadonlySet<TransactionPartition> {
+    return this.#pendingPartitions
   }
 
   get rejectionCount(): number {
@@ -70,7 +70,7 @@ export class Completion {
    * which rules out a newer coordinator. The cause is a marker written by an operator, or lost
    * `__transaction_state` records.
    */
-  settleRejections(count: number): void {
+  handleRejections(count: number): void {
     for (const { partition, sentEpoch, result } of this.#rejections.splice(0, count)) {
       const { errorCode, producer } = result
       const knownEpoch = producer?.coordinatorEpoch ?? -1
@@ -86,7 +86,7 @@ export class Completion {
       })
       if (isSentAgain) this.#send([partition], knownEpoch)
       // The partition has a newer producer epoch, so this transaction has already ended there.
-      else this.#due.delete(partition)
+      else this.#pendingPartitions.delete(partition)
     }
   }
 
@@ -103,15 +103,15 @@ export class Completion {
       (partition, result) => {
         const isRejected = result.errorCode !== errorCodes.NONE
         if (isRejected) this.#rejections.push({ partition, sentEpoch: coordinatorEpoch, result })
-        else this.#due.delete(partition)
-        if (isRejected || this.#due.size === 0) onChange()
+        else this.#pendingPartitions.delete(partition)
+        if (isRejected || this.#pendingPartitions.size === 0) onChange()
       },
     )
     this.#cancels.push(cancel)
   }
 
   #onSlow(): void {
-    this.#options.onSlow([...this.#due])
+    this.#options.onSlow([...this.#pendingPartitions])
     this.#options.timers.arm(this.#slowTimer, slowCompletionMs)
   }
 }

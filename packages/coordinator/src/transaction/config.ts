@@ -45,7 +45,7 @@ export const slowCompletionMs = 30_000
 export const writeTimeoutMs = 5000
 
 /** The backoff before the coordinator retries a failed internal step. */
-export const retryPauseMs = 500
+export const retryBackoffMs = 500
 
 /**
  * Limits the encoded size of a transaction's partitions: 32,000 partitions of one topic, or 500

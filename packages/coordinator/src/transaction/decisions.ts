@@ -15,7 +15,7 @@ import type {
   InitProducerIdRequest,
   ProducerIdentity,
 } from './requests.ts'
-import { isResting, type Transaction } from './transaction.ts'
+import { isIdleState, type Transaction } from './transaction.ts'
 
 /**
  * The highest epoch given to a client. The maximum int16 is reserved for the markers that fence it.
@@ -30,7 +30,7 @@ export interface DecisionContext {
 }
 
 /** The log line or abort event to emit once a decision has taken effect. */
-export type Remark =
+export type Diagnostic =
   | readonly [level: LogLevel, phrase: string]
   | { readonly abortedFor: 'timeout' | 'fenced' }
 
@@ -42,10 +42,10 @@ export type Decision<R> =
       readonly kind: 'write'
       readonly next: Transaction | null
       readonly response: R
-      readonly remark?: Remark
+      readonly diagnostic?: Diagnostic
     }
   /** Abort the ongoing transaction, then process the request again. */
-  | { readonly kind: 'abortFirst'; readonly next: Transaction; readonly remark: Remark }
+  | { readonly kind: 'abortFirst'; readonly next: Transaction; readonly diagnostic: Diagnostic }
   /** Allocate a producer ID, then process the request again. */
   | { readonly kind: 'needsProducerId' }
 
@@ -57,7 +57,7 @@ export const identityError = (errorCode: number): IdentityResponse => ({
   producerEpoch: -1,
 })
 
-const granted = ({ producerId, producerEpoch }: ProducerIdentity): IdentityResponse => ({
+const successResponse = ({ producerId, producerEpoch }: ProducerIdentity): IdentityResponse => ({
   errorCode: errorCodes.NONE,
   producerId,
   producerEpoch,
@@ -67,10 +67,10 @@ const granted = ({ producerId, producerEpoch }: ProducerIdentity): IdentityRespo
  * Rewrites the unchanged state before responding. A deposed coordinator cannot commit that record,
  * so its stale state can neither fence a client nor report a commit (KAFKA-21181).
  */
-const confirmed = <R>(current: Transaction | null, response: R) =>
+const confirmByRewrite = <R>(current: Transaction | null, response: R) =>
   ({ kind: 'write', next: current, response }) as const
 
-function identityCode(current: Transaction | null, identity: ProducerIdentity): number {
+function producerErrorCode(current: Transaction | null, identity: ProducerIdentity): number {
   if (current?.producerId !== identity.producerId) return errorCodes.INVALID_PRODUCER_ID_MAPPING
   return current.producerEpoch === identity.producerEpoch
     ? errorCodes.NONE
@@ -80,10 +80,10 @@ function identityCode(current: Transaction | null, identity: ProducerIdentity): 
 /**
  * True if the request is from the current producer, which has not yet received its new ID or epoch.
  */
-function isOneBehind(current: Transaction, identity: ProducerIdentity): boolean {
+function hasMissedEpochBump(current: Transaction, identity: ProducerIdentity): boolean {
   const { producerId, previousProducerId, lastProducerEpoch } = current
   return (
-    isResting(current) &&
+    isIdleState(current) &&
     lastProducerEpoch >= 0 &&
     identity.producerEpoch === lastProducerEpoch &&
     identity.producerId === (previousProducerId >= 0 ? previousProducerId : producerId)
@@ -110,7 +110,7 @@ export function decideInit(
       updatedMs: wallMs,
       transactionVersion: current?.transactionVersion ?? 0,
     }
-    return { kind: 'write', next, response: granted(next) } as const
+    return { kind: 'write', next, response: successResponse(next) } as const
   }
   if (current === null) {
     return spareProducerId === null
@@ -119,20 +119,20 @@ export function decideInit(
   }
   const { producerId, producerEpoch } = current
   const isNewProducer = request.producerId === -1
-  const isRepeat = isOneBehind(current, request)
+  const isRetry = hasMissedEpochBump(current, request)
   // Check before the abort, so that a zombie producer cannot end its successor's transaction.
-  if (!isNewProducer && !isRepeat && identityCode(current, request) !== errorCodes.NONE) {
-    return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
+  if (!isNewProducer && !isRetry && producerErrorCode(current, request) !== errorCodes.NONE) {
+    return confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED))
   }
   if (current.state === 'Ongoing') {
-    const next = aborted(current, context, { mayContinue: !isNewProducer })
+    const next = prepareAbort(current, context, { mayContinue: !isNewProducer })
     if (next === null) return needsProducerId
-    return { kind: 'abortFirst', next, remark: { abortedFor: 'fenced' } }
+    return { kind: 'abortFirst', next, diagnostic: { abortedFor: 'fenced' } }
   }
-  if (isRepeat && producerEpoch <= clientEpochMax) {
+  if (isRetry && producerEpoch <= clientEpochMax) {
     return {
       ...grant(producerId, producerEpoch, current.previousProducerId),
-      remark: ['debug', 'producer initialization repeated'],
+      diagnostic: ['debug', 'producer initialization repeated'],
     }
   }
   if (producerEpoch < clientEpochMax) return grant(producerId, producerEpoch + 1, -1)
@@ -148,7 +148,7 @@ export const hasAllPartitions = (
   request: AddPartitionsRequest,
 ): boolean =>
   current?.state === 'Ongoing' &&
-  identityCode(current, request) === errorCodes.NONE &&
+  producerErrorCode(current, request) === errorCodes.NONE &&
   request.partitions.every(partition => hasPartition(current.partitions, partition))
 
 export function decideAdd(
@@ -159,12 +159,12 @@ export function decideAdd(
 ): Decision<AddPartitionsResponse> {
   const forAll = (errorCode: number) => request.partitions.map(() => errorCode)
   if (request.partitions.length === 0 || hasAllPartitions(current, request)) {
-    if (mayBeDeposed) return confirmed(current, forAll(errorCodes.NONE))
+    if (mayBeDeposed) return confirmByRewrite(current, forAll(errorCodes.NONE))
     return { kind: 'respond', response: forAll(errorCodes.NONE) }
   }
-  const errorCode = identityCode(current, request)
+  const errorCode = producerErrorCode(current, request)
   if (current === null || errorCode !== errorCodes.NONE)
-    return confirmed(current, forAll(errorCode))
+    return confirmByRewrite(current, forAll(errorCode))
   const isOngoing = current.state === 'Ongoing'
   // Records written by other software may still list the partitions of a completed transaction
   // (KAFKA-5268).
@@ -173,12 +173,12 @@ export function decideAdd(
     const codes = request.partitions.map(partition =>
       hasPartition(known, partition) ? errorCodes.NONE : errorCodes.TRANSACTION_ABORTABLE,
     )
-    return confirmed(current, codes)
+    return confirmByRewrite(current, codes)
   }
   const partitions = withPartitions(known, request.partitions)
   if (storedBytesOf(partitions) > partitionsBytesMax) {
-    const remark: Remark = ['warn', 'transaction has too many partitions to add more']
-    return { ...confirmed(current, forAll(errorCodes.INVALID_REQUEST)), remark }
+    const diagnostic: Diagnostic = ['warn', 'transaction has too many partitions to add more']
+    return { ...confirmByRewrite(current, forAll(errorCodes.INVALID_REQUEST)), diagnostic }
   }
   const next: Transaction = {
     ...current,
@@ -198,39 +198,46 @@ export function decideEnd(
   request: EndTransactionRequest,
   context: DecisionContext,
 ): Decision<IdentityResponse> {
-  const raisesEpoch = request.transactionVersion >= 2
-  if (current !== null && raisesEpoch && isOneBehind(current, request)) {
+  const bumpsEpoch = request.transactionVersion >= 2
+  if (current !== null && bumpsEpoch && hasMissedEpochBump(current, request)) {
     if (current.state === 'Empty')
-      return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
+      return confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED))
     // A commit that lost the race with the timeout is not a client error (KAFKA-20785).
     if (current.state === 'CompleteAbort' && request.isCommit) {
       return {
-        ...confirmed(current, identityError(errorCodes.PRODUCER_FENCED)),
-        remark: ['debug', 'transaction end too late'],
+        ...confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED)),
+        diagnostic: ['debug', 'transaction end too late'],
       }
     }
-    return endAgain(current, request)
+    return decideRetriedEnd(current, request)
   }
-  const errorCode = identityCode(current, request)
+  const errorCode = producerErrorCode(current, request)
   if (current === null || errorCode !== errorCodes.NONE)
-    return confirmed(current, identityError(errorCode))
-  if (!raisesEpoch && current.state !== 'Ongoing') return endAgain(current, request)
-  const decided = prepared(current, request, context.wallMs)
-  const next = raisesEpoch ? withRaisedEpoch(decided, context) : decided
+    return confirmByRewrite(current, identityError(errorCode))
+  if (!bumpsEpoch && current.state !== 'Ongoing') return decideRetriedEnd(current, request)
+  const decided = prepareEnd(current, request, context.wallMs)
+  const next = bumpsEpoch ? withBumpedEpoch(decided, context) : decided
   if (next === null) return needsProducerId
-  const decision = { kind: 'write', next, response: granted(identityAfter(next)) } as const
+  const decision = {
+    kind: 'write',
+    next,
+    response: successResponse(producerAfterCompletion(next)),
+  } as const
   return current.state === 'Ongoing'
     ? decision
-    : { ...decision, remark: ['debug', 'empty transaction ended'] }
+    : { ...decision, diagnostic: ['debug', 'empty transaction ended'] }
 }
 
-function endAgain(
+function decideRetriedEnd(
   current: Transaction,
   { isCommit }: EndTransactionRequest,
 ): Decision<IdentityResponse> {
   return current.state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')
-    ? { ...confirmed(current, granted(current)), remark: ['debug', 'transaction end repeated'] }
-    : confirmed(current, identityError(errorCodes.INVALID_TXN_STATE))
+    ? {
+        ...confirmByRewrite(current, successResponse(current)),
+        diagnostic: ['debug', 'transaction end repeated'],
+      }
+    : confirmByRewrite(current, identityError(errorCodes.INVALID_TXN_STATE))
 }
 
 /**
@@ -238,14 +245,14 @@ function endAgain(
  * too, and continue.
  */
 export function decideTimeout(current: Transaction, context: DecisionContext): Decision<void> {
-  const next = aborted(current, context, {
+  const next = prepareAbort(current, context, {
     mayContinue: context.config.transactionVersion >= 2,
   })
   if (next === null) return needsProducerId
-  return { kind: 'write', next, response: undefined, remark: { abortedFor: 'timeout' } }
+  return { kind: 'write', next, response: undefined, diagnostic: { abortedFor: 'timeout' } }
 }
 
-function prepared(
+function prepareEnd(
   current: Transaction,
   { isCommit, transactionVersion }: Pick<EndTransactionRequest, 'isCommit' | 'transactionVersion'>,
   wallMs: number,
@@ -262,7 +269,7 @@ function prepared(
 }
 
 /** Returns null if the epoch is exhausted and no spare producer ID is available. */
-function withRaisedEpoch(
+function withBumpedEpoch(
   decided: Transaction,
   { spareProducerId }: DecisionContext,
 ): Transaction | null {
@@ -282,18 +289,18 @@ function withRaisedEpoch(
  * (KAFKA-19367). With `mayContinue`, the producer can exchange its old ID and epoch for the new
  * ones.
  */
-function aborted(
+function prepareAbort(
   current: Transaction,
   context: DecisionContext,
   { mayContinue }: { readonly mayContinue: boolean },
 ): Transaction | null {
   const { transactionVersion } = context.config
-  const decided = prepared(current, { isCommit: false, transactionVersion }, context.wallMs)
-  const next = withRaisedEpoch(decided, context)
+  const decided = prepareEnd(current, { isCommit: false, transactionVersion }, context.wallMs)
+  const next = withBumpedEpoch(decided, context)
   return next === null || mayContinue ? next : { ...next, lastProducerEpoch: -1 }
 }
 
-const identityAfter = ({
+const producerAfterCompletion = ({
   producerId,
   producerEpoch,
   nextProducerId,
@@ -303,9 +310,9 @@ const identityAfter = ({
     : { producerId: nextProducerId, producerEpoch: 0 }
 
 /** The state that follows PrepareCommit or PrepareAbort when every partition has its marker. */
-export const completed = (decided: Transaction, wallMs: number): Transaction => ({
+export const completeTransaction = (decided: Transaction, wallMs: number): Transaction => ({
   ...decided,
-  ...identityAfter(decided),
+  ...producerAfterCompletion(decided),
   state: decided.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
   previousProducerId: decided.nextProducerId < 0 ? -1 : decided.producerId,
   nextProducerId: -1,

@@ -4,7 +4,7 @@
  * rejections of a zombie producer.
  */
 import { errorCodes } from '@trimaran/protocol'
-import type { DecisionContext, Decision, Remark } from './decisions.ts'
+import type { DecisionContext, Decision, Diagnostic } from './decisions.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
 
 export interface WaitingRequest<R = unknown> {
@@ -22,7 +22,7 @@ export interface Round {
   /** True if the next waiting request needs a spare producer ID. */
   needsProducerId: boolean
   readonly responses: { readonly request: WaitingRequest; readonly response: unknown }[]
-  readonly remarks: Remark[]
+  readonly diagnostics: Diagnostic[]
 }
 
 /** Decides requests from the head of `waiting`, and removes each one that gets a response. */
@@ -36,7 +36,7 @@ export function decideRound(
     mustWrite: false,
     needsProducerId: false,
     responses: [],
-    remarks: [],
+    diagnostics: [],
   }
   for (let request = waiting[0]; request !== undefined; request = waiting[0]) {
     if (request.connection?.closed === true) {
@@ -57,7 +57,7 @@ export function decideRound(
       if (current !== start && !sharesRecord) break
       round.next = next
       round.mustWrite = true
-      if (decision.remark !== undefined) round.remarks.push(decision.remark)
+      if (decision.diagnostic !== undefined) round.diagnostics.push(decision.diagnostic)
     }
     if (decision.kind === 'abortFirst') break
     waiting.shift()

@@ -3,7 +3,7 @@ import type { TransactionRecord } from './records.ts'
 import type { Transaction } from './transaction.ts'
 
 /** An idle ID uses about 200 bytes for its state and map entry, plus up to two per character. */
-const bytesOf = (transactionalId: string): number => 200 + 2 * transactionalId.length
+const estimatedBytes = (transactionalId: string): number => 200 + 2 * transactionalId.length
 
 /** The state built by replaying the committed records of one `__transaction_state` partition. */
 export class StoredTransactions implements StoredState<TransactionRecord> {
@@ -27,6 +27,6 @@ export class StoredTransactions implements StoredState<TransactionRecord> {
     const sizeBefore = this.#byId.size
     if (value === null) this.#byId.delete(transactionalId)
     else this.#byId.set(transactionalId, value)
-    this.#bytes += (this.#byId.size - sizeBefore) * bytesOf(transactionalId)
+    this.#bytes += (this.#byId.size - sizeBefore) * estimatedBytes(transactionalId)
   }
 }

@@ -1,28 +1,28 @@
 import { Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { Shard } from '../shard/shard.ts'
-import type { ShardPlace } from '../shard/shards.ts'
-import { ActiveId } from './active-id.ts'
+import type { ShardContext } from '../shard/shards.ts'
+import { TransactionStateMachine } from './active-id.ts'
 import { expiringIdsMax, idsBytesMax, pendingRequestsMax, writeTimeoutMs } from './config.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import { transactionCodec, type TransactionRecord } from './records.ts'
 import type { TransactionRequest } from './requests.ts'
 import type { WaitingRequest } from './round.ts'
 import { StoredTransactions } from './stored-transactions.ts'
-import { isResting, type Transaction } from './transaction.ts'
+import { isIdleState, type Transaction } from './transaction.ts'
 
 /**
  * The transactional IDs of one `__transaction_state` partition, while this broker leads that
  * partition.
  */
-export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
+export class TransactionShard extends Shard<TransactionRecord, TransactionStateMachine> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
   readonly #expiryTimer = new Timer(() => this.#expire(this.stored.byId.entries()))
   #pendingCount = 0
   #wasFull = false
 
-  constructor(options: TransactionCoordinatorOptions, place: ShardPlace) {
+  constructor(options: TransactionCoordinatorOptions, place: ShardContext) {
     const stored = new StoredTransactions()
     const { loadBufferBytes } = options.config
     super({
@@ -59,7 +59,7 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
     const request: WaitingRequest<R> = { connection, decide, reply, reject }
     const active = this.subjectOf(transactionalId)
     if (active !== undefined) active.submit(request)
-    else this.enqueue(transactionalId, { run: made => made.submit(request), reject })
+    else this.enqueue(transactionalId, { run: created => created.submit(request), reject })
     return promise
   }
 
@@ -90,27 +90,27 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
     this.timers.arm(timer, afterMs + intervalMs - (dueMs % intervalMs))
   }
 
-  protected override newSubject(transactionalId: string): ActiveId {
-    return new ActiveId(transactionalId, this)
+  protected override newSubject(transactionalId: string): TransactionStateMachine {
+    return new TransactionStateMachine(transactionalId, this)
   }
 
-  protected override isResting(active: ActiveId): boolean {
-    return active.isResting
+  protected override isEvictable(active: TransactionStateMachine): boolean {
+    return active.isEvictable
   }
 
   protected override onLoaded(): void {
     for (const [transactionalId, found] of this.stored.byId) {
-      if (!isResting(found))
+      if (!isIdleState(found))
         this.enqueue(transactionalId, { run: active => active.resume(found), reject: null })
     }
     this.#armExpiry()
   }
 
-  protected override onStalled(active: ActiveId, errorCode: number): void {
+  protected override onStalled(active: TransactionStateMachine, errorCode: number): void {
     active.rejectWaiting(errorCode)
   }
 
-  protected override onClosed(active: ActiveId): void {
+  protected override onClosed(active: TransactionStateMachine): void {
     active.close()
   }
 
@@ -119,13 +119,13 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
   }
 
   /** Deletes the next batch of expired IDs. The iterator keeps its position between writes. */
-  #expire(rest: MapIterator<[string, Transaction]>): void {
+  #expire(remaining: MapIterator<[string, Transaction]>): void {
     const usedSinceMs = this.wallMs() - this.options.config.idExpirationMs
     const tombstones = new Map<string, TransactionRecord>()
-    for (const [transactionalId, transaction] of rest) {
+    for (const [transactionalId, transaction] of remaining) {
       if (
         transaction.updatedMs >= usedSinceMs ||
-        !isResting(transaction) ||
+        !isIdleState(transaction) ||
         !this.isIdle(transactionalId)
       )
         continue
@@ -138,7 +138,7 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
           partition: this.partition,
           ids: tombstones.size,
         })
-        this.#expire(rest)
+        this.#expire(remaining)
       } else {
         // If the log rejected the tombstones, the next check retries them.
         this.#armExpiry()

@@ -46,26 +46,31 @@ export const isPrepared = ({ state }: Transaction): boolean =>
   state === 'PrepareCommit' || state === 'PrepareAbort'
 
 /** True if no transaction is in progress. */
-export const isResting = (transaction: Transaction): boolean =>
+export const isIdleState = (transaction: Transaction): boolean =>
   transaction.state !== 'Ongoing' && !isPrepared(transaction)
 
-const afterRest: readonly TransactionState[] = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort']
+const statesAfterIdle: readonly TransactionState[] = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+]
 
 const nextStates: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
-  Empty: afterRest,
+  Empty: statesAfterIdle,
   Ongoing: ['PrepareCommit', 'PrepareAbort'],
   PrepareCommit: ['CompleteCommit'],
   PrepareAbort: ['CompleteAbort'],
-  CompleteCommit: afterRest,
-  CompleteAbort: afterRest,
+  CompleteCommit: statesAfterIdle,
+  CompleteAbort: statesAfterIdle,
 }
 
 /**
  * Returns true if the state transition is valid. Null means that the ID is not stored. Rewriting
  * the same state is always valid.
  */
-export function mayFollow(before: Transaction | null, after: Transaction | null): boolean {
-  if (after === null) return before === null || isResting(before)
+export function isValidTransition(before: Transaction | null, after: Transaction | null): boolean {
+  if (after === null) return before === null || isIdleState(before)
   if (before === null) return after.state === 'Empty'
   return before.state === after.state || nextStates[before.state].includes(after.state)
 }

@@ -350,9 +350,9 @@ test('a rebalance is reported to the journal once, with its reason and the remov
 test.each([
   'consumerEpoch',
   'consumerTargetEpoch',
-  'consumerProfile',
+  'consumerMember',
   'consumerTarget',
-  'consumerProgress',
+  'consumerCurrentAssignment',
 ])(
   'a group whose log lacks a record of the kind %s settles again, and no epoch goes back (KAFKA-19862)',
   async kind => {

@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { assert, expect, test } from 'vitest'
 import { ConsumerGroup } from '../../src/consumer/group.ts'
-import { forEachHeld } from '../../src/consumer/member.ts'
+import { forEachOwned } from '../../src/consumer/member.ts'
 import { ClassicConsumer, Consumer, start } from './support.ts'
 
 const subscriptions = [
@@ -112,9 +112,9 @@ function checkOwners(records) {
   const last = new Map()
   for (const record of records) {
     group.replay(record)
-    if (record.kind !== 'consumerProgress' || record.value === null) continue
-    const owner = group.profiles.get(record.key).instanceId ?? record.key
-    forEachHeld(record.value.assigned, (topicId, partition) => {
+    if (record.kind !== 'consumerCurrentAssignment' || record.value === null) continue
+    const owner = group.members.get(record.key).instanceId ?? record.key
+    forEachOwned(record.value.assigned, (topicId, partition) => {
       const before = last.get(`${topicId}-${partition}`)
       const { epoch } = record.value
       if (before !== undefined && before.owner !== owner) assert.isAbove(epoch, before.epoch)
@@ -132,18 +132,18 @@ function checkCompaction(records, drops) {
   const [whole, compacted] = [records, left].map(some => {
     const group = new ConsumerGroup('g')
     for (const record of some) group.replay(record)
-    const members = [...group.profiles].map(([memberId, profile]) => {
+    const members = [...group.members].map(([memberId, profile]) => {
       const owners = []
-      forEachHeld(group.progressOf(memberId).assigned, (topicId, partition) =>
+      forEachOwned(group.currentAssignmentOf(memberId).assigned, (topicId, partition) =>
         owners.push(group.ownerOf(topicId, partition)),
       )
       return [
         memberId,
         [
           profile,
-          group.progressOf(memberId),
+          group.currentAssignmentOf(memberId),
           group.targets.get(memberId),
-          group.holderOf(profile.instanceId),
+          group.staticMemberId(profile.instanceId),
           owners,
         ],
       ]
@@ -151,7 +151,7 @@ function checkCompaction(records, drops) {
     return [
       group.epoch,
       group.state,
-      group.classicSize,
+      group.classicMemberCount,
       new Set(group.topicNames()),
       new Map(members),
     ]

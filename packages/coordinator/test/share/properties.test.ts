@@ -81,12 +81,20 @@ const fold = records => {
   for (const record of records) group.replay(record)
   return group
 }
-const shown = ({ epoch, assignmentEpoch, members, targets, currents, topics, isVacant }) => ({
+const shown = ({
   epoch,
   assignmentEpoch,
   members,
   targets,
-  currents,
+  currentAssignments,
+  topics,
+  isVacant,
+}) => ({
+  epoch,
+  assignmentEpoch,
+  members,
+  targets,
+  currentAssignments,
   topics,
   isVacant,
 })

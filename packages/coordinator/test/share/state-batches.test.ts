@@ -1,6 +1,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { completeCountOf, overlaid, progressOf } from '../../src/share-state/state-batches.ts'
+import {
+  completeCountOf,
+  overlayBatches,
+  advancingBatches,
+} from '../../src/share-state/state-batches.ts'
 import { batches } from './state-world.ts'
 
 const batch = fc
@@ -18,7 +22,7 @@ function stored(all) {
   let startOffset = 0
   for (const [start, written] of all) {
     startOffset = Math.max(startOffset, start)
-    state = overlaid(state, progressOf(state, written, startOffset), startOffset)
+    state = overlayBatches(state, advancingBatches(state, written, startOffset), startOffset)
   }
   return { state, startOffset }
 }
@@ -55,14 +59,14 @@ test('whatever is written in any order, batches stay disjoint and joined, and no
 
 test('a stored update wins over what is below it, as in the logs of Kafka, and gaps stay', () => {
   const older = batches([0, 9, 2, 1], [20, 29, 0, 1])
-  expect(overlaid(older, batches([5, 12, 0, 2]), 3)).toEqual(
+  expect(overlayBatches(older, batches([5, 12, 0, 2]), 3)).toEqual(
     batches([3, 4, 2, 1], [5, 12, 0, 2], [20, 29, 0, 1]),
   )
 })
 
 test('the work does not grow with the offsets of a batch', () => {
   const huge = batches([0, 2 ** 50, 2, 1])
-  expect(progressOf(batches([7, 7, 4, 5]), huge, 0)).toEqual(
+  expect(advancingBatches(batches([7, 7, 4, 5]), huge, 0)).toEqual(
     batches([0, 6, 2, 1], [8, 2 ** 50, 2, 1]),
   )
 })

@@ -2,7 +2,7 @@ import { must, Prng } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { IdentityResponse, ProducerIdentity } from '../../src/index.ts'
-import { mayFollow } from '../../src/transaction/transaction.ts'
+import { isValidTransition } from '../../src/transaction/transaction.ts'
 import { adding, ending, identity, initializing, TransactionWorld } from './transaction-world.ts'
 
 const { NONE } = errorCodes
@@ -113,7 +113,7 @@ test('under faults an identity has one owner, a transaction one outcome, and eac
       seed,
       ambiguous: [...contest.owners, ...contest.outcomes].filter(([, set]) => set.size > 1),
       unmarked: [...contest.added].filter(each => !contest.marked.has(each)),
-      illegal: values.filter((value, at) => !mayFollow(values[at - 1] ?? null, value)),
+      illegal: values.filter((value, at) => !isValidTransition(values[at - 1] ?? null, value)),
       ...world.coordinator.counts(),
     }).toMatchObject({ seed, ambiguous: [], unmarked: [], illegal: [], ongoing: 0, completing: 0 })
     const described = world.coordinator.describe('t')

@@ -32,12 +32,12 @@ const requestBytesMax = 256 * MiB
  * The limit for a job that runs inline on the event loop. This much can be decompressed in about 10
  * ms.
  */
-const briefBytesMax = 8 * MiB
+const inlineBytesMax = 8 * MiB
 /**
  * The inline limit if the job also compresses, which is slower: gzip takes 50 ms for this much. It
  * must fit the largest request of a client with default settings.
  */
-const briefCompressBytesMax = 2 * MiB
+const inlineCompressBytesMax = 2 * MiB
 
 /**
  * Returns false if the batch can be validated and stored without decompressing or compressing it.
@@ -58,22 +58,22 @@ export const checkBatches: Job<readonly BatchRules[], readonly BatchCheckResult[
   run: input => checkAll(input, { leftBytes: requestBytesMax }),
   runBriefly(input) {
     const mayCompress = input.data.some(({ codec }) => codec !== null)
-    const unpacking = { leftBytes: mayCompress ? briefCompressBytesMax : briefBytesMax }
-    for (const batch of input.bytes) unpacking.leftBytes -= batch.length
-    const result = unpacking.leftBytes > 0 ? checkAll(input, unpacking) : null
-    return unpacking.leftBytes > 0 ? result : null
+    const budget = { leftBytes: mayCompress ? inlineCompressBytesMax : inlineBytesMax }
+    for (const batch of input.bytes) budget.leftBytes -= batch.length
+    const result = budget.leftBytes > 0 ? checkAll(input, budget) : null
+    return budget.leftBytes > 0 ? result : null
   },
 }
 
-type DecompressionBudget = NonNullable<ProduceRules['unpacking']>
+type DecompressionBudget = NonNullable<ProduceRules['decompressionBudget']>
 
 function checkAll(
   { data, bytes }: Parcel<readonly BatchRules[]>,
-  unpacking: DecompressionBudget,
+  budget: DecompressionBudget,
 ): Parcel<readonly BatchCheckResult[]> {
   const changed: Uint8Array[] = []
   const results = bytes.map((batch, at): BatchCheckResult => {
-    const checked = check(batch, { ...(data[at] as BatchRules), unpacking })
+    const checked = check(batch, { ...(data[at] as BatchRules), decompressionBudget: budget })
     if (checked === 'same' || 'ok' in checked) return checked
     changed.push(checked)
     return 'changed'

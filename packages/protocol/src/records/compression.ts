@@ -84,7 +84,7 @@ export function decompress(
     case 'gzip':
     case 'zstd':
       return hasDecoder
-        ? byDecoder(codec, compressed, maxBytes, isTransient)
+        ? decompressWithDecoder(codec, compressed, maxBytes, isTransient)
         : decompressByFunctions(codec, compressed, maxBytes)
     case 'snappy':
       return decompressSnappy(compressed, maxBytes)
@@ -93,7 +93,7 @@ export function decompress(
   }
 }
 
-function byDecoder(
+function decompressWithDecoder(
   codec: 'gzip' | 'zstd',
   compressed: Uint8Array,
   maxBytes: number,
@@ -118,12 +118,12 @@ export function decompressByFunctions(
   maxBytes: number,
 ): Uint8Array {
   if (codec === 'zstd') return decompressZstd(compressed, maxBytes)
-  return byZlib(codec, maxBytes, maxOutputLength =>
+  return runZlib(codec, maxBytes, maxOutputLength =>
     zlib.gunzipSync(compressed, { maxOutputLength }),
   )
 }
 
-function byZlib(
+function runZlib(
   codec: Compression,
   maxBytes: number,
   run: (maxOutputLength: number) => Buffer,
@@ -151,7 +151,7 @@ function decompressZstd(compressed: Uint8Array, maxBytes: number): Uint8Array {
   const parts: Uint8Array[] = []
   let left = maxBytes
   for (const frame of zstdFrames(compressed)) {
-    const part = byZlib('zstd', left, maxOutputLength =>
+    const part = runZlib('zstd', left, maxOutputLength =>
       zlib.zstdDecompressSync(compressed.subarray(frame.start, frame.end), {
         maxOutputLength,
         params,

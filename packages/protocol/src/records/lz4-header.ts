@@ -25,7 +25,7 @@ export const uint32Le = (bytes: Uint8Array, at: number): number =>
 /**
  * Returns a description of the problem with the header, or null if every client can read the frame.
  */
-export function lz4HeaderFault(frame: Uint8Array): string | null {
+export function lz4HeaderError(frame: Uint8Array): string | null {
   if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic) return 'no frame'
   const flags = frame[4]!
   const blockSize = frame[5]!
@@ -49,7 +49,7 @@ export const blockBytesMaxOf = (frame: Uint8Array): number => 1 << (8 + 2 * ((fr
  * Returns what is wrong with the blocks of a frame whose header is valid, or null. Like Kafka, it
  * ignores the value of the content checksum and any bytes after the frame.
  */
-export function lz4BlocksFault(frame: Uint8Array): string | null {
+export function lz4BlocksError(frame: Uint8Array): string | null {
   const flags = frame[4]!
   const blockBytesMax = blockBytesMaxOf(frame)
   const checksumBytes = flags & flagBlockChecksum ? 4 : 0
@@ -75,7 +75,8 @@ export function lz4BlocksFault(frame: Uint8Array): string | null {
   return 'the frame is truncated'
 }
 
-const rotated = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
+const rotateLeft = (value: number, bits: number): number =>
+  (value << bits) | (value >>> (32 - bits))
 
 /** Computes XXH32 with seed 0. */
 function xxHash32(bytes: Uint8Array, start: number, end: number): number {
@@ -86,16 +87,16 @@ function xxHash32(bytes: Uint8Array, start: number, end: number): number {
     while (at + 16 <= end)
       for (let lane = 0; lane < 4; lane++, at += 4) {
         const sum = lanes[lane]! + Math.imul(uint32Le(bytes, at), prime2)
-        lanes[lane] = Math.imul(rotated(sum, 13), prime1)
+        lanes[lane] = Math.imul(rotateLeft(sum, 13), prime1)
       }
-    hash = [1, 7, 12, 18].reduce((sum, bits, lane) => sum + rotated(lanes[lane]!, bits), 0)
+    hash = [1, 7, 12, 18].reduce((sum, bits, lane) => sum + rotateLeft(lanes[lane]!, bits), 0)
   }
   hash += end - start
   for (; at + 4 <= end; at += 4) {
-    hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4)
+    hash = Math.imul(rotateLeft(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4)
   }
   for (; at < end; at++) {
-    hash = Math.imul(rotated(hash + Math.imul(bytes[at]!, prime5), 11), prime1)
+    hash = Math.imul(rotateLeft(hash + Math.imul(bytes[at]!, prime5), 11), prime1)
   }
   hash = Math.imul(hash ^ (hash >>> 15), prime2)
   hash = Math.imul(hash ^ (hash >>> 13), prime3)

@@ -60,8 +60,9 @@ class Output {
 }
 
 /**
- * Decompresses one frame. See `decompress` for `isTransient`. @throws OutputTooLargeError if the
- * content exceeds `maxBytes`, and ProtocolError if the input is not a frame
+ * Decompresses one frame. See `decompress` for `isTransient`.
+ * @throws OutputTooLargeError if the content exceeds `maxBytes`
+ * @throws ProtocolError if the input is not a frame
  */
 export function decompressLz4Frame(
   frame: Uint8Array,
@@ -110,7 +111,7 @@ function decompressBlock(
   output: Output,
   windowStart: number,
 ): void {
-  let into = output.bytes
+  let target = output.bytes
   let to = output.size
   let at = start
   while (at < end) {
@@ -124,11 +125,11 @@ function decompressBlock(
       }
     }
     if (at + literalCount > end) throw new ProtocolError('lz4: the literals are truncated')
-    if (to + literalCount > into.length) into = output.reserve(to, literalCount)
+    if (to + literalCount > target.length) target = output.reserve(to, literalCount)
     if (literalCount <= shortCopyBytes) {
-      for (const stop = at + literalCount; at < stop;) into[to++] = bytes[at++]!
+      for (const stop = at + literalCount; at < stop;) target[to++] = bytes[at++]!
     } else {
-      into.set(bytes.subarray(at, at + literalCount), to)
+      target.set(bytes.subarray(at, at + literalCount), to)
       to += literalCount
       at += literalCount
     }
@@ -146,14 +147,14 @@ function decompressBlock(
     }
     if (distance === 0 || distance > to - windowStart)
       throw new ProtocolError('lz4: match before the start')
-    if (to + matchCount > into.length) into = output.reserve(to, matchCount)
+    if (to + matchCount > target.length) target = output.reserve(to, matchCount)
     let from = to - distance
     if (distance >= matchCount && matchCount > shortCopyBytes) {
-      into.copyWithin(to, from, from + matchCount)
+      target.copyWithin(to, from, from + matchCount)
       to += matchCount
     } else {
       // Copy byte by byte, because the source and destination may overlap.
-      for (const stop = to + matchCount; to < stop;) into[to++] = into[from++]!
+      for (const stop = to + matchCount; to < stop;) target[to++] = target[from++]!
     }
   }
   output.size = to

@@ -25,7 +25,7 @@ import {
   verifyBatchCrc,
 } from './batch.ts'
 import { recordCursor } from './batch-codec.ts'
-import { lz4BlocksFault, lz4HeaderFault } from './lz4-header.ts'
+import { lz4BlocksError, lz4HeaderError } from './lz4-header.ts'
 import type { RecordCursor } from './record.ts'
 
 /** The first version of Produce that allows zstd (KIP-110). */
@@ -68,7 +68,7 @@ export interface ProduceRules {
    * The remaining decompression budget of the request. The caller passes the same object for each
    * batch.
    */
-  readonly unpacking?: { leftBytes: number }
+  readonly decompressionBudget?: { leftBytes: number }
 }
 
 export interface RecordError {
@@ -92,8 +92,8 @@ const reject = (errorCode: ErrorCode, errorMessage: string): BatchRejection => (
   errorCode,
   errorMessage,
 })
-const invalid = (why: string): BatchRejection => reject(errorCodes.INVALID_RECORD, why)
-const corrupt = (why: string): BatchRejection => reject(errorCodes.CORRUPT_MESSAGE, why)
+const invalid = (message: string): BatchRejection => reject(errorCodes.INVALID_RECORD, message)
+const corrupt = (message: string): BatchRejection => reject(errorCodes.CORRUPT_MESSAGE, message)
 
 /**
  * Checks one partition's records of a Produce request. Some clients send a wrong maximum timestamp,
@@ -203,12 +203,12 @@ function checkRecords(
 ): ProduceValidation {
   if (header.compression === 'lz4') {
     const frame = bytes.subarray(BATCH_OVERHEAD, header.sizeBytes)
-    const fault = lz4HeaderFault(frame) ?? lz4BlocksFault(frame)
-    if (fault !== null) return invalid(`lz4: ${fault}`)
+    const lz4Error = lz4HeaderError(frame) ?? lz4BlocksError(frame)
+    if (lz4Error !== null) return invalid(`lz4: ${lz4Error}`)
   }
   const decompressedBytesMax = Math.min(
     rules.maxMessageBytes * decompressedRatioMax,
-    rules.unpacking?.leftBytes ?? Infinity,
+    rules.decompressionBudget?.leftBytes ?? Infinity,
   )
   const skipsRecords =
     header.compression !== 'none' &&
@@ -217,12 +217,12 @@ function checkRecords(
     isPlausible(header, decompressedBytesMax)
   if (skipsRecords) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
-    const unpacking = header.compression === 'none' ? undefined : rules.unpacking
+    const budget = header.compression === 'none' ? undefined : rules.decompressionBudget
     // Charge the full limit up front, because a failed decompression may have used all of it.
-    if (unpacking !== undefined) unpacking.leftBytes -= decompressedBytesMax
+    if (budget !== undefined) budget.leftBytes -= decompressedBytesMax
     const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
-    if (unpacking !== undefined) unpacking.leftBytes += decompressedBytesMax - cursor.remaining
-    return walk(bytes, header, cursor, rules)
+    if (budget !== undefined) budget.leftBytes += decompressedBytesMax - cursor.remaining
+    return validateEachRecord(bytes, header, cursor, rules)
   } catch (error) {
     if (error instanceof OutputTooLargeError)
       return reject(errorCodes.MESSAGE_TOO_LARGE, error.message)
@@ -254,10 +254,10 @@ function timestampRange(rules: ProduceRules): TimestampRange {
   }
 }
 
-const isOutside = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): boolean =>
+const isOutOfRange = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): boolean =>
   timestampMs > latestMs || (timestampMs < earliestMs && timestampMs > noTimestampMax)
 
-const outsideText = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): string =>
+const outOfRangeMessage = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): string =>
   `The timestamp ${timestampMs} is not between ${earliestMs} and ${latestMs}.`
 
 function checkTimestampOfHeader(
@@ -266,14 +266,14 @@ function checkTimestampOfHeader(
 ): BatchRejection | undefined {
   const range = timestampRange(rules)
   for (const timestampMs of [header.maxTimestampMs, header.baseTimestampMs]) {
-    if (!isOutside(timestampMs, range)) continue
-    return reject(errorCodes.INVALID_TIMESTAMP, outsideText(timestampMs, range))
+    if (!isOutOfRange(timestampMs, range)) continue
+    return reject(errorCodes.INVALID_TIMESTAMP, outOfRangeMessage(timestampMs, range))
   }
   return undefined
 }
 
 /** Validates every record without allocating objects. */
-function walk(
+function validateEachRecord(
   bytes: Uint8Array,
   header: BatchHeader,
   cursor: RecordCursor,
@@ -293,15 +293,15 @@ function walk(
     const timestampMs = baseTimestampMs + cursor.timestampDelta
     if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs
     const keyless = compactedTopic && cursor.keyLength < 0
-    const outside = isOutside(timestampMs, range)
-    if (!keyless && !outside) continue
-    if (outside) errorCode = errorCodes.INVALID_TIMESTAMP
+    const outOfRange = isOutOfRange(timestampMs, range)
+    if (!keyless && !outOfRange) continue
+    if (outOfRange) errorCode = errorCodes.INVALID_TIMESTAMP
     if (recordErrors.length === recordErrorsMax) continue
     recordErrors.push({
       batchIndex: index,
       batchIndexErrorMessage: keyless
         ? 'A record in a compacted topic must have a key.'
-        : outsideText(timestampMs, range),
+        : outOfRangeMessage(timestampMs, range),
     })
   }
   if (cursor.remaining > 0) return invalid(`${cursor.remaining} bytes follow the last record.`)

@@ -42,14 +42,14 @@ let scratch: Uint8Array | undefined
  */
 let large: WeakRef<Uint8Array> | undefined
 
-const bufferOf = (sizeBytes: number): Uint8Array =>
+const allocate = (sizeBytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
 
 /** Returns a buffer of `sizeBytes` or more that begins with the bytes of `full`. */
 function grow(full: Uint8Array, sizeBytes: number): Uint8Array {
   let grown = large?.deref()
   if (grown === undefined || grown.length < sizeBytes) {
-    grown = bufferOf(sizeBytes)
+    grown = allocate(sizeBytes)
     large = new WeakRef(grown)
   }
   grown.set(full)
@@ -84,7 +84,7 @@ export class ZlibDecoder {
 
   #decode(engine: Engine, compressed: Uint8Array, maxBytes: number): Uint8Array {
     const finish = this.#isZstd ? zlib.constants.ZSTD_e_end : zlib.constants.Z_FINISH
-    let output = (scratch ??= bufferOf(scratchBytes))
+    let output = (scratch ??= allocate(scratchBytes))
     let size = 0
     let at = 0
     /** Returns true if the output is full. */

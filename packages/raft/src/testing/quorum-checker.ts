@@ -13,8 +13,8 @@ export class Violation extends Error {
   override readonly name = 'Violation'
 }
 
-const violated = (invariant: string, what: string): never => {
-  throw new Violation(`${invariant}: ${what}`)
+const fail = (invariant: string, description: string): never => {
+  throw new Violation(`${invariant}: ${description}`)
 }
 
 /** Continues an FNV-1a hash. */
@@ -28,7 +28,7 @@ function mixEntry(hash: number, entry: Entry): number {
 }
 
 /** A log represented by the hashes of its prefixes, so that two logs can be compared by hash. */
-class Chain {
+class HashChain {
   base = 0
   hashes: {
     readonly epoch: number
@@ -101,7 +101,7 @@ class Chain {
     this.#set = null
   }
 
-  copyOf(other: Chain): void {
+  copyFrom(other: HashChain): void {
     this.base = other.base
     this.hashes = [...other.hashes]
     this.#baseSet = other.#baseSet
@@ -109,18 +109,18 @@ class Chain {
   }
 }
 
-interface Watched {
+interface ObservedNode {
   readonly nodeId: number
   driver: RaftDriver | null
   incarnation: number
   /** The log as this incarnation has it in memory. */
-  readonly memory: Chain
-  readonly disk: Chain
+  readonly memory: HashChain
+  readonly disk: HashChain
   /**
    * The log on a disk that this node has lost. The leader may still count it until it detects the
    * loss.
    */
-  readonly lostDisk: Chain
+  readonly lostDisk: HashChain
   vote: DurableVote
   epochSeen: number
   highWatermark: number
@@ -128,10 +128,10 @@ interface Watched {
   appliedHash: number
   wasLeaderOf: number | null
   /** When each node's fetch last reached this leader. */
-  readonly heard: Map<number, number>
+  readonly lastFetchMs: Map<number, number>
 }
 
-const votersOf = ({ memory }: Watched): readonly number[] =>
+const votersOf = ({ memory }: ObservedNode): readonly number[] =>
   memory.set.voters.map(({ nodeId }) => nodeId)
 
 /**
@@ -142,11 +142,11 @@ export class QuorumChecker {
   /** Hash of the log below each committed end, and the epoch in which that was committed. */
   readonly committed: number[] = [0]
   readonly #committedInEpoch: number[] = [0]
-  readonly #nodes = new Map<number, Watched>()
+  readonly #nodes = new Map<number, ObservedNode>()
   /** The nodes that have sent a vote, by epoch and candidate. */
   readonly #votes = new Map<number, Map<number, Set<number>>>()
   /** Number of add-voter requests that may be in flight, by node. */
-  readonly #asked = new Map<number, number>()
+  readonly #pendingAdds = new Map<number, number>()
   readonly #fetchTimeoutMs: number
   readonly #leaderOf = new Map<number, { nodeId: number; incarnation: number }>()
   readonly #byOffsetAndEpoch = new Map<number, number>()
@@ -164,12 +164,12 @@ export class QuorumChecker {
     const node = this.#nodes.get(nodeId) ?? this.#watch(nodeId)
     node.driver = driver
     node.incarnation++
-    node.memory.copyOf(node.disk)
+    node.memory.copyFrom(node.disk)
     node.highWatermark = 0
     node.appliedEnd = 0
     node.appliedHash = 0
     node.wasLeaderOf = null
-    node.heard.clear()
+    node.lastFetchMs.clear()
   }
 
   stopped(nodeId: number): void {
@@ -179,7 +179,7 @@ export class QuorumChecker {
   /** The node loses its disk. From then on it is a different voter with the same node id. */
   wiped(nodeId: number): void {
     const node = this.#node(nodeId)
-    node.lostDisk.copyOf(node.disk)
+    node.lostDisk.copyFrom(node.disk)
     node.disk.clear()
     node.vote = { epoch: 0, votedFor: null, led: false }
     node.epochSeen = 0
@@ -190,11 +190,11 @@ export class QuorumChecker {
    * is called.
    */
   askedToAdd(nodeId: number): void {
-    this.#asked.set(nodeId, (this.#asked.get(nodeId) ?? 0) + 1)
+    this.#pendingAdds.set(nodeId, (this.#pendingAdds.get(nodeId) ?? 0) + 1)
   }
 
   addEnds(nodeId: number): void {
-    this.#asked.set(nodeId, (this.#asked.get(nodeId) ?? 0) - 1)
+    this.#pendingAdds.set(nodeId, (this.#pendingAdds.get(nodeId) ?? 0) - 1)
   }
 
   /** The node has issued this write, which is not durable yet. */
@@ -203,8 +203,7 @@ export class QuorumChecker {
     const node = this.#node(nodeId)
     // The step that saves the snapshot may have committed entries that are not checked yet.
     if (write.snapshot && write.truncateTo === undefined) this.#checkCommit(node)
-    if (endOffset >= this.committed.length)
-      violated('R17', `a snapshot of ${endOffset}, uncommitted`)
+    if (endOffset >= this.committed.length) fail('R17', `a snapshot of ${endOffset}, uncommitted`)
     if (write.append?.entries.some(({ kind }) => kind === 'voters')) this.#checkChange(node, write)
     node.memory.apply(write)
   }
@@ -214,7 +213,7 @@ export class QuorumChecker {
    * its own epoch are committed. A node becomes a voter only if an operator has requested it, or if
    * it was a voter that lost its disk.
    */
-  #checkChange(node: Watched, write: QuorumWrite): void {
+  #checkChange(node: ObservedNode, write: QuorumWrite): void {
     const { nodeId, driver, memory } = node
     const state = driver?.core.state
     if (state?.role.kind !== 'leader') return
@@ -227,11 +226,11 @@ export class QuorumChecker {
       const added = voters.filter(({ nodeId: id }) => !before.some(each => each.nodeId === id))
       const removed = before.filter(({ nodeId: id }) => !voters.some(each => each.nodeId === id))
       if (added.length + removed.length > 1) {
-        violated('R16', `leader ${nodeId} changes more than one voter at once`)
+        fail('R16', `leader ${nodeId} changes more than one voter at once`)
       }
       const end = this.committed.length - 1
       if (memory.lastChangeOffset >= end) {
-        violated(
+        fail(
           'R16',
           `leader ${nodeId} changes the voters again before ${memory.lastChangeOffset} is committed`,
         )
@@ -239,16 +238,13 @@ export class QuorumChecker {
       // Any committed entry of its epoch is enough: a partitioned leader keeps leading for a while,
       // even after others have committed more in later epochs.
       if (!this.#committedInEpoch.includes(epoch)) {
-        violated(
-          'R16',
-          `leader ${nodeId} changes the voters before an entry of its epoch is committed`,
-        )
+        fail('R16', `leader ${nodeId} changes the voters before an entry of its epoch is committed`)
       }
       this.voterChanges += added.length + removed.length
       for (const { nodeId: id } of added) {
         if (lost.some(each => each.nodeId === id)) continue
-        if ((this.#asked.get(id) ?? 0) <= 0)
-          violated('R16', `leader ${nodeId} makes ${id} a voter, which nobody asked for`)
+        if ((this.#pendingAdds.get(id) ?? 0) <= 0)
+          fail('R16', `leader ${nodeId} makes ${id} a voter, which nobody asked for`)
       }
     }
   }
@@ -258,9 +254,9 @@ export class QuorumChecker {
     node.disk.apply(write)
     if (!write.vote) return
     const { epoch, votedFor } = write.vote
-    if (epoch < node.vote.epoch) violated('R3', `node ${nodeId} goes back to epoch ${epoch}`)
+    if (epoch < node.vote.epoch) fail('R3', `node ${nodeId} goes back to epoch ${epoch}`)
     if (epoch === node.vote.epoch && node.vote.votedFor !== null) {
-      if (votedFor !== node.vote.votedFor) violated('R2', `node ${nodeId} votes twice in ${epoch}`)
+      if (votedFor !== node.vote.votedFor) fail('R2', `node ${nodeId} votes twice in ${epoch}`)
     }
     node.vote = write.vote
   }
@@ -268,16 +264,16 @@ export class QuorumChecker {
   /** Invariant R12: a node sends no message before the state it reports is durable. */
   sending(nodeId: number, to: number, message: Message): void {
     const { vote, disk } = this.#node(nodeId)
-    if (message.epoch > vote.epoch) violated('R12', `node ${nodeId} names epoch ${message.epoch}`)
+    if (message.epoch > vote.epoch) fail('R12', `node ${nodeId} names epoch ${message.epoch}`)
     if (message.kind === 'voteResponse' && message.granted && !message.preVote) {
       if (vote.epoch === message.epoch && vote.votedFor !== to) {
-        violated('R12', `node ${nodeId} votes for ${to} before it is durable`)
+        fail('R12', `node ${nodeId} votes for ${to} before it is durable`)
       }
       this.#votesOf(message.epoch, to).add(nodeId)
     }
     if (message.kind === 'fetchRequest' && message.fetchOffset > disk.base) {
       if (disk.epochBefore(message.fetchOffset) !== message.lastFetchedEpoch) {
-        violated('R12', `node ${nodeId} acknowledges ${message.fetchOffset} before it is durable`)
+        fail('R12', `node ${nodeId} acknowledges ${message.fetchOffset} before it is durable`)
       }
     }
   }
@@ -286,22 +282,22 @@ export class QuorumChecker {
     if (message.kind !== 'fetchRequest' && message.kind !== 'fetchSnapshotRequest') return
     const node = this.#node(to)
     if (node.driver?.status.role === 'leader' && node.driver.status.epoch === message.epoch) {
-      node.heard.set(from, nowMs)
+      node.lastFetchMs.set(from, nowMs)
     }
   }
 
   /** Part of a large message from `from` has reached `to`, which a leader counts as contact. */
   partDelivered(from: number, to: number, nowMs: number): void {
-    this.#node(from).heard.set(to, nowMs)
+    this.#node(from).lastFetchMs.set(to, nowMs)
   }
 
   applied(nodeId: number, entries: readonly CommittedEntry[], endOffset: number): void {
     const node = this.#node(nodeId)
     this.#checkCommit(node)
-    if (endOffset <= node.appliedEnd) violated('R7', `node ${nodeId} applies ${endOffset} again`)
+    if (endOffset <= node.appliedEnd) fail('R7', `node ${nodeId} applies ${endOffset} again`)
     for (const { offset, payload } of entries) {
       if (offset < node.appliedEnd || offset >= endOffset) {
-        violated('R7', `node ${nodeId} applies ${offset} out of order`)
+        fail('R7', `node ${nodeId} applies ${offset} out of order`)
       }
       node.appliedHash = mix(node.appliedHash, offset)
       for (const byte of payload) node.appliedHash = mix(node.appliedHash, byte)
@@ -318,10 +314,9 @@ export class QuorumChecker {
     const node = this.#node(nodeId)
     const { endOffset } = snapshot.id
     if (endOffset <= node.appliedEnd && node.appliedEnd > 0) {
-      violated('R17', `node ${nodeId} loads a snapshot of ${endOffset} at ${node.appliedEnd}`)
+      fail('R17', `node ${nodeId} loads a snapshot of ${endOffset} at ${node.appliedEnd}`)
     }
-    if (endOffset >= this.committed.length)
-      violated('R17', `a snapshot of ${endOffset}, uncommitted`)
+    if (endOffset >= this.committed.length) fail('R17', `a snapshot of ${endOffset}, uncommitted`)
     node.appliedEnd = endOffset
     node.appliedHash = stateHash
     this.#checkState(node)
@@ -341,11 +336,11 @@ export class QuorumChecker {
     if (node !== undefined) this.#checkNode(node, nowMs, isPaused)
   }
 
-  #checkNode(node: Watched, nowMs: number, isPaused: (nodeId: number) => boolean): void {
+  #checkNode(node: ObservedNode, nowMs: number, isPaused: (nodeId: number) => boolean): void {
     if (node.driver === null) return
     const { state } = node.driver.core
     if (state.epoch < node.epochSeen && state.epoch < node.vote.epoch) {
-      violated('R3', `node ${node.nodeId} is back in epoch ${state.epoch}`)
+      fail('R3', `node ${node.nodeId} is back in epoch ${state.epoch}`)
     }
     node.epochSeen = state.epoch
     if (state.role.kind === 'leader') {
@@ -353,69 +348,67 @@ export class QuorumChecker {
       if (!isPaused(node.nodeId)) this.#checkQuorum(node, state.epoch, nowMs)
     } else node.wasLeaderOf = null
     if (state.highWatermark !== node.highWatermark) this.#checkCommit(node)
-    if (state.highWatermark > state.log.endOffset) violated('R9', 'high watermark above the log')
+    if (state.highWatermark > state.log.endOffset) fail('R9', 'high watermark above the log')
   }
 
-  #checkLeader(node: Watched, epoch: number, nowMs: number): void {
+  #checkLeader(node: ObservedNode, epoch: number, nowMs: number): void {
     if (node.wasLeaderOf !== epoch) {
       node.wasLeaderOf = epoch
-      node.heard.clear()
-      for (const voter of votersOf(node)) node.heard.set(voter, nowMs)
+      node.lastFetchMs.clear()
+      for (const voter of votersOf(node)) node.lastFetchMs.set(voter, nowMs)
       this.elections++
       this.#checkVotes(node, epoch)
       const known = this.#leaderOf.get(epoch)
       if (known && known.nodeId !== node.nodeId) {
-        violated('R1', `epoch ${epoch} is led by ${known.nodeId} and ${node.nodeId}`)
+        fail('R1', `epoch ${epoch} is led by ${known.nodeId} and ${node.nodeId}`)
       }
       if (known && known.incarnation !== node.incarnation) {
-        violated('R11', `node ${node.nodeId} leads epoch ${epoch} again after a restart`)
+        fail('R11', `node ${node.nodeId} leads epoch ${epoch} again after a restart`)
       }
       this.#leaderOf.set(epoch, { nodeId: node.nodeId, incarnation: node.incarnation })
       // An elected node may have missed later epochs, so it is only required to have what was
       // committed before its own epoch.
       const end = this.#committedInEpoch.findLastIndex(committedIn => committedIn < epoch)
       if (node.memory.hashAt(end) !== this.committed[end]) {
-        violated(
-          'R6',
-          `leader ${node.nodeId} of epoch ${epoch} lacks what is committed below ${end}`,
-        )
+        fail('R6', `leader ${node.nodeId} of epoch ${epoch} lacks what is committed below ${end}`)
       }
     }
   }
 
-  #checkQuorum(node: Watched, epoch: number, nowMs: number): void {
+  #checkQuorum(node: ObservedNode, epoch: number, nowMs: number): void {
     const timeoutMs = checkQuorumFactor * this.#fetchTimeoutMs + 1
     const { voters } = node.memory.set
     let alive = 0
     for (const { nodeId } of voters) {
-      if (nodeId === node.nodeId || nowMs - (node.heard.get(nodeId) ?? 0) <= timeoutMs) alive++
+      if (nodeId === node.nodeId || nowMs - (node.lastFetchMs.get(nodeId) ?? 0) <= timeoutMs)
+        alive++
     }
     if (alive < majorityOf(voters.length)) {
-      violated('R14', `node ${node.nodeId} leads epoch ${epoch} without a majority`)
+      fail('R14', `node ${node.nodeId} leads epoch ${epoch} without a majority`)
     }
   }
 
-  #checkCommit(node: Watched): void {
+  #checkCommit(node: ObservedNode): void {
     const state = node.driver?.core.state
     if (state === undefined) return
     const end = state.highWatermark
-    if (end < node.highWatermark) violated('R9', `node ${node.nodeId} goes back to ${end}`)
+    if (end < node.highWatermark) fail('R9', `node ${node.nodeId} goes back to ${end}`)
     const from = Math.max(1, state.log.startOffset, node.highWatermark)
     const hasAdvanced = end > node.highWatermark
     node.highWatermark = end
     for (let offset = from; offset <= end; offset++) {
       const hash = node.memory.hashAt(offset)
-      if (hash === null) violated('R7', `node ${node.nodeId} commits ${offset} beyond its log`)
+      if (hash === null) fail('R7', `node ${node.nodeId} commits ${offset} beyond its log`)
       else if (this.committed[offset] === undefined) {
         this.committed[offset] = hash
         this.#committedInEpoch[offset] = state.epoch
       } else if (this.committed[offset] !== hash) {
-        violated('R7', `node ${node.nodeId} commits something else below ${offset}`)
+        fail('R7', `node ${node.nodeId} commits something else below ${offset}`)
       }
     }
     if (state.role.kind !== 'leader' || end <= state.log.startOffset) return
     if (node.memory.epochBefore(end) !== state.epoch) {
-      violated('R8', `leader ${node.nodeId} commits an entry of an older epoch at ${end - 1}`)
+      fail('R8', `leader ${node.nodeId} commits an entry of an older epoch at ${end - 1}`)
     }
     // The voters may have changed since an earlier commit, which was checked against the voters at
     // that time.
@@ -427,20 +420,17 @@ export class QuorumChecker {
       return watched?.disk.hashAt(end) === hash || watched?.lostDisk.hashAt(end) === hash
     })
     if (durable.length < majorityOf(voters.length)) {
-      violated('R8', `leader ${node.nodeId} commits ${end}, durable on ${durable.join(' ')} only`)
+      fail('R8', `leader ${node.nodeId} commits ${end}, durable on ${durable.join(' ')} only`)
     }
   }
 
   /** Invariant R16: a leader is elected by the voters listed in its log, and by no other node. */
-  #checkVotes(node: Watched, epoch: number): void {
+  #checkVotes(node: ObservedNode, epoch: number): void {
     const voters = votersOf(node)
     const votes = this.#votesOf(epoch, node.nodeId)
     const voted = voters.filter(voter => voter === node.nodeId || votes.has(voter))
     if (voted.length >= majorityOf(voters.length)) return
-    violated(
-      'R16',
-      `leader ${node.nodeId} of epoch ${epoch} has the votes of ${voted.join(' ')} only`,
-    )
+    fail('R16', `leader ${node.nodeId} of epoch ${epoch} has the votes of ${voted.join(' ')} only`)
   }
 
   #votesOf(epoch: number, candidateId: number): Set<number> {
@@ -451,40 +441,40 @@ export class QuorumChecker {
     return votes
   }
 
-  #checkState(node: Watched): void {
+  #checkState(node: ObservedNode): void {
     const known = this.#stateAt.get(node.appliedEnd)
     if (known === undefined) this.#stateAt.set(node.appliedEnd, node.appliedHash)
     else if (known !== node.appliedHash) {
-      violated('R7', `node ${node.nodeId} has another state at ${node.appliedEnd}`)
+      fail('R7', `node ${node.nodeId} has another state at ${node.appliedEnd}`)
     }
   }
 
-  #node(nodeId: number): Watched {
+  #node(nodeId: number): ObservedNode {
     return this.#nodes.get(nodeId) ?? this.#watch(nodeId)
   }
 
-  #watch(nodeId: number): Watched {
-    const node: Watched = {
+  #watch(nodeId: number): ObservedNode {
+    const node: ObservedNode = {
       nodeId,
       driver: null,
       incarnation: 0,
       // Invariant R5: two logs with the same epoch at the same offset are identical up to that
       // offset.
-      memory: new Chain(this.committed, (offset, epoch, hash) => {
+      memory: new HashChain(this.committed, (offset, epoch, hash) => {
         const key = epoch * 1_000_000 + offset
         const known = this.#byOffsetAndEpoch.get(key)
         if (known === undefined) this.#byOffsetAndEpoch.set(key, hash)
-        else if (known !== hash) violated('R5', `two logs have offset ${offset} of epoch ${epoch}`)
+        else if (known !== hash) fail('R5', `two logs have offset ${offset} of epoch ${epoch}`)
       }),
-      disk: new Chain(this.committed),
-      lostDisk: new Chain(this.committed),
+      disk: new HashChain(this.committed),
+      lostDisk: new HashChain(this.committed),
       vote: { epoch: 0, votedFor: null, led: false },
       epochSeen: 0,
       highWatermark: 0,
       appliedEnd: 0,
       appliedHash: 0,
       wasLeaderOf: null,
-      heard: new Map(),
+      lastFetchMs: new Map(),
     }
     this.#nodes.set(nodeId, node)
     return node

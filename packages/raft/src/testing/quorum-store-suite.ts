@@ -15,18 +15,18 @@ export interface QuorumStoreFixture {
  * expect(each.run()).resolves.toBeUndefined())`.
  */
 export function quorumStoreSuite(
-  make: () => Promise<QuorumStoreFixture>,
+  createFixture: () => Promise<QuorumStoreFixture>,
 ): readonly { readonly name: string; run(): Promise<void> }[] {
   return cases.map(({ name, writes, expected }) => ({
     name,
     async run() {
-      const fixture = await make()
+      const fixture = await createFixture()
       const { store } = await fixture.open()
       await writeAll(store, writes)
       await fixture.halt()
       const { durable } = await fixture.open()
       await fixture.halt()
-      const found = draw(durable)
+      const found = formatState(durable)
       assert(found === expected, `expected ${expected}, found ${found}`)
     },
   }))
@@ -63,7 +63,7 @@ const append = (baseOffset: number, ...entries: Entry[]): QuorumWrite => ({
   append: { baseOffset, entries },
 })
 
-function draw({ vote, snapshot: saved, logStartOffset, entries }: DurableState): string {
+function formatState({ vote, snapshot: saved, logStartOffset, entries }: DurableState): string {
   const snapshotText =
     saved === null
       ? 'none'

@@ -408,7 +408,7 @@ function drawSwarm(prng: Prng) {
       fetchResponseBytesMax: prng.pick([1, 100, 1024 * 1024]),
       snapshotChunkBytesMax: prng.pick([5, 40, 512 * 1024]),
       replicasMax: prng.pick([5, 4096]),
-      committedBytesPerTurn: prng.pick([200, 65_536, 65_536]),
+      committedBytesPerIteration: prng.pick([200, 65_536, 65_536]),
     },
     wipePercent: prng.pick([0, 0, 10, 50]),
     /** The longest pause between two changes of the voters; 0 if there are none. */
