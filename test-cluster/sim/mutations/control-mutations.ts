@@ -36,7 +36,7 @@ export const controlMutations = {
     rule: 'the target replicas of a reassignment immediately count as in sync',
     edits: [
       reassignments(
-        'assignment: towards(partition, replicas)',
+        'assignment: intermediateAssignment(partition, replicas)',
         'assignment: { replicas, addingReplicas: [], removingReplicas: [] }, isr: replicas',
       ),
     ],
@@ -98,8 +98,8 @@ export const controlMutations = {
         '  #term: Term | null = null\n  kept: Image | null = null\n',
       ),
       controller(
-        '    this.#term = null\n    this.#wake?.cancel()',
-        '    this.kept = term?.view ?? this.kept\n    this.#term = null\n    this.#wake?.cancel()',
+        '    this.#term = null\n    this.#timer?.cancel()',
+        '    this.kept = term?.view ?? this.kept\n    this.#term = null\n    this.#timer?.cancel()',
       ),
       controller('      view: image,\n', '      view: this.kept ?? image,\n'),
     ],
@@ -129,7 +129,7 @@ export const controlMutations = {
         "q.append({ epoch: q.epoch, kind: 'leaderChange'",
         "q.out.notice({ kind: 'leading', epoch: q.epoch })\nq.append({ epoch: q.epoch, kind: 'leaderChange'",
       ),
-      transitions('    announced: false,\n', '    announced: true,\n'),
+      transitions('    isEpochCommitted: false,\n', '    isEpochCommitted: true,\n'),
     ],
   },
   B65: {
@@ -142,8 +142,8 @@ export const controlMutations = {
     rule: 'a quorum fetch whose response is lost is never retried',
     edits: [
       following(
-        'role.fetchesAtMs = q.nowMs + fetchRetryMs(q)',
-        'role.fetchesAtMs = Infinity\n  void fetchRetryMs',
+        'role.nextFetchAtMs = q.nowMs + fetchRetryMs(q)',
+        'role.nextFetchAtMs = Infinity\n  void fetchRetryMs',
       ),
     ],
     isBeyondSeeds: true,
@@ -156,10 +156,10 @@ export const controlMutations = {
     rule: 'controlled shutdown leaves partitions without a leader (KAFKA-14296)',
     edits: [
       brokers(
-        '{ records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }',
-        '{ records: [change(broker, { fenced: null, inControlledShutdown: true })] }',
+        '...changes,\n          brokerChangeRecord(broker, { fenced: null,',
+        'brokerChangeRecord(broker, { fenced: null,',
       ),
-      brokers('cluster.index.leadershipCount(broker.id) === 0 && ', ''),
+      brokers('cluster.index.leadershipCount(broker.id) === 0 &&', ''),
     ],
   },
 } as const satisfies Record<string, Mutation>

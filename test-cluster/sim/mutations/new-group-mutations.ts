@@ -25,17 +25,20 @@ const bug = (rule: string, ...edits: Edit[]): Mutation => ({
 export const newGroupMutations = {
   revokingIsFree: bug(
     'a partition is assigned to the next member while it is still being revoked',
-    group('    forEachHeld(progress.revoking, index)\n', ''),
+    group('    forEachOwned(current.revoking, index)\n', ''),
   ),
   epochBeforeRevocation: bug(
     'a member gets the target epoch before it finishes revoking (KAFKA-19974)',
-    reconcile("{ ...now, state: 'unrevoked',", "{ ...now, epoch: targetEpoch, state: 'unrevoked',"),
+    reconcile(
+      "{ ...current, state: 'unrevoked',",
+      "{ ...current, epoch: targetEpoch, state: 'unrevoked',",
+    ),
   ),
   revokesUnasked: bug(
     'a heartbeat that lists no partitions counts as a revocation',
     reconcile(
-      'if (mayHoldAny(member.reported, now.revoking))',
-      'if (mayHoldAny(member.reported ?? [], now.revoking))',
+      'if (mayOwnAny(member.reported, current.revoking))',
+      'if (mayOwnAny(member.reported ?? [], current.revoking))',
     ),
   ),
   oldEpochCommitsAll: bug(
@@ -53,7 +56,10 @@ export const newGroupMutations = {
   loadForgetsRevocations: {
     ...bug(
       'a new coordinator gives no deadline to a member that has to revoke',
-      membership("if (group.progressOf(memberId).state === 'unrevoked')", 'if (classic !== null)'),
+      membership(
+        "if (group.currentAssignmentOf(memberId).state === 'unrevoked')",
+        'if (classic !== null)',
+      ),
     ),
     test: heartbeatTest(
       'a silent member and one that does not revoke are removed (after a failover: %s)',
@@ -61,7 +67,7 @@ export const newGroupMutations = {
   },
   hashStays: bug(
     'a consumer group does not notice new partitions',
-    targets('  noticeTopics(draft)\n', ''),
+    targets('  bumpEpochIfTopicsChanged(draft)\n', ''),
   ),
   targetWithoutEpoch: bug(
     'target assignments are written without their epoch',
@@ -118,7 +124,7 @@ export const newGroupMutations = {
   readLeavesEpoch: bug(
     'a new leader reads the state of a share partition without storing its epoch, so the old one is not fenced',
     shareState(
-      'return advance(state, { ...operation, startOffset: -1, batches: [] }, context)',
+      'return applyUpdate(state, { ...operation, startOffset: -1, batches: [] }, context)',
       'return unchanged',
     ),
     shareState(' || leaderEpoch > value.leaderEpoch', ''),

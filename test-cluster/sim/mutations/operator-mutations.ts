@@ -82,8 +82,8 @@ export const operatorMutations = {
         'return false',
       ),
       history(
-        'if (own === null) join(q, theirs)',
-        "if (own === null) { if (!isBootstrapping(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, theirs) }",
+        'if (ownHistory === null) join(q, peerHistory)',
+        "if (ownHistory === null) { if (!isBootstrapping(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, peerHistory) }",
       ),
     ],
     focus: 'operators',
@@ -98,7 +98,10 @@ export const operatorMutations = {
     row: null,
     rule: 'new voters with a longer voter list bootstrap a second quorum that keeps running',
     edits: [
-      history('if (hasLeader && mustYield(q, from, own, theirs, message)) {', 'if (false) {'),
+      history(
+        'if (hasLeader && mustYield(q, from, ownHistory, peerHistory, message)) {',
+        'if (false) {',
+      ),
     ],
     focus: 'operators',
   },

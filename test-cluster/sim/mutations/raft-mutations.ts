@@ -10,7 +10,7 @@ const voters = at('raft/src/voters.ts')
 
 /** Builds a message as the quorum does, but sends it without waiting for the write. */
 const sendAtOnce =
-  "void ((to, body) => q.out.send(to, { ...body, history: q.history ?? '', knowsReceiver: q.knows(to) }))"
+  "void ((to, body) => q.out.send(to, { ...body, history: q.history ?? '', knowsReceiver: q.hasKnownVoter(to) }))"
 
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 const membershipTest = testIn('raft/test/membership.test.ts')
@@ -50,7 +50,10 @@ export const raftMutations = {
     rule: 'entries of older epochs are committed by counting (Raft, figure 8)',
     edits: [
       replication('if (reached <= role.epochStartOffset) return', ''),
-      replication('(!role.announced)', '(!role.announced && reached > role.epochStartOffset)'),
+      replication(
+        '(!role.isEpochCommitted)',
+        '(!role.isEpochCommitted && reached > role.epochStartOffset)',
+      ),
     ],
   },
   resumeLeadership: {
@@ -86,7 +89,7 @@ export const raftMutations = {
   noCheckQuorum: {
     row: 'B48',
     rule: 'a leader leads without a majority (KAFKA-15489)',
-    edits: [replication('    becomeResigned(q)', 'role.checksQuorumAtMs = q.nowMs + timeoutMs')],
+    edits: [replication('    becomeResigned(q)', 'role.checkQuorumAtMs = q.nowMs + timeoutMs')],
   },
   snapshotEndOffByOne: {
     row: 'B50',

@@ -26,8 +26,8 @@ export const transactionMutations = {
     rule: 'a late EndTxn from the previous epoch ends the next transaction (KAFKA-17754)',
     edits: [
       decisions(
-        '  const raisesEpoch =',
-        "  if (current?.state === 'Ongoing' && request.producerEpoch === current.producerEpoch - 1) request = { ...request, producerEpoch: current.producerEpoch }\n  const raisesEpoch =",
+        '  const bumpsEpoch =',
+        "  if (current?.state === 'Ongoing' && request.producerEpoch === current.producerEpoch - 1) request = { ...request, producerEpoch: current.producerEpoch }\n  const bumpsEpoch =",
       ),
     ],
     focus: 'coordinators',
@@ -56,8 +56,8 @@ export const transactionMutations = {
     rule: 'a transaction coordinator stops loading early instead of waiting',
     edits: [
       loader(
-        'await this.#pause(pauseMs)',
-        "if (this.#options.name.startsWith('transaction')) return this.#loaded()\n      await this.#pause(pauseMs)",
+        'await this.#sleep(backoffMs)',
+        "if (this.#options.name.startsWith('transaction')) return this.#loaded()\n      await this.#sleep(backoffMs)",
       ),
     ],
   },
@@ -120,9 +120,7 @@ export const transactionMutations = {
   emptyEndRefused: {
     row: 'KAFKA-18464',
     rule: 'ending an empty transaction is treated as a retry of the previous EndTxn',
-    edits: [
-      decisions("!raisesEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'"),
-    ],
+    edits: [decisions("!bumpsEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'")],
   },
   refusalBurnsEpoch: {
     row: 'B35',
@@ -144,7 +142,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'rejectAll(coordinatorError(errorCode))',
-        'rejectAll(coordinatorError(errorCode))\n          this.#isWoken = true',
+        'rejectAll(coordinatorError(errorCode))\n          this.#isStepScheduled = true',
       ),
     ],
     test: failoverTest(
@@ -189,7 +187,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'const wallMs = this.#shard.wallMs()',
-        'const wallMs = this.#shard.wallMs()\n    if (wallMs < stored?.updatedMs) return void (this.#isWoken = true)',
+        'const wallMs = this.#shard.wallMs()\n    if (wallMs < stored?.updatedMs) return void (this.#isStepScheduled = true)',
       ),
     ],
   },
@@ -219,7 +217,7 @@ export const transactionMutations = {
   B38: {
     row: 'B38',
     rule: 'offsets take effect in the order of their markers (KAFKA-5247)',
-    edits: [storedGroups('else if (isOvertaken)', 'else if (false)')],
+    edits: [storedGroups('else if (isSuperseded)', 'else if (false)')],
   },
   markerPastGroups: {
     row: 'KAFKA-17507',
@@ -243,7 +241,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'if (round.mustWrite || start !== stored) {',
-        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#respond({ remarks: [], responses: round.responses.splice(0) })",
+        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#respond({ diagnostics: [], responses: round.responses.splice(0) })",
       ),
     ],
   },
@@ -262,7 +260,12 @@ export const transactionMutations = {
   abortLeavesOffsets: {
     row: 'Redpanda 6423',
     rule: 'the offsets of an aborted transaction stay unstable',
-    edits: [storedGroups('let overtaken = 0', 'let overtaken = 0\n    if (!isCommit) return 0')],
+    edits: [
+      storedGroups(
+        'let supersededCount = 0',
+        'let supersededCount = 0\n    if (!isCommit) return 0',
+      ),
+    ],
   },
   commitOfAborted: {
     row: 'Redpanda 17921',
@@ -270,7 +273,7 @@ export const transactionMutations = {
     edits: [
       decisions(
         "current.state === 'CompleteAbort' && request.isCommit) {",
-        "current.state === 'CompleteAbort' && request.isCommit) {\n      return confirmed(current, granted(current))",
+        "current.state === 'CompleteAbort' && request.isCommit) {\n      return confirmByRewrite(current, successResponse(current))",
       ),
     ],
   },
@@ -336,8 +339,8 @@ export const transactionMutations = {
     rule: 'a transaction is complete when the first partition has its marker',
     edits: [
       completion(
-        'result })\n        else this.#due.delete(partition)',
-        'result })\n        else this.#due.clear()',
+        'result })\n        else this.#pendingPartitions.delete(partition)',
+        'result })\n        else this.#pendingPartitions.clear()',
       ),
     ],
   },
