@@ -14,7 +14,7 @@ import {
 
 /** This is not a valid partition or stray directory name, so every release ignores the folder. */
 export const journalFolderName = 'events'
-/** A preallocated file for events that can no longer be appended, as on a full disk. */
+/** A reserved file for events that can no longer be appended, as on a full disk. */
 export const reserveFileName = 'reserve.jsonl'
 
 /** A position between two lines. `end` is Infinity for the end of the file. */
