@@ -1,4 +1,4 @@
-import type { Contest, Measure } from '@trimaran/common/testing/measure'
+import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/measure'
 
 export interface Pace {
   /** Each round runs both implementations once. */
@@ -53,7 +53,7 @@ async function run(step: () => unknown, steps: number): Promise<number> {
 /** Calibrates the number of steps per round by doubling it, which also warms up the code. */
 async function stepsFor(
   side: 'ours' | 'naive',
-  contest: Contest,
+  contest: BenchmarkComparison,
   { turnMs, warmUpMs }: Pace,
 ): Promise<number> {
   const stepsMax = contest.stepsMax ?? Number.POSITIVE_INFINITY
@@ -70,7 +70,7 @@ async function stepsFor(
   return Math.max(1, Math.min(Math.round((turnMs * 1000) / Math.max(stepUs, 0.001)), stepsMax))
 }
 
-async function race(contest: Contest, pace: Pace) {
+async function race(contest: BenchmarkComparison, pace: Pace) {
   const steps = {
     ours: await stepsFor('ours', contest, pace),
     naive: await stepsFor('naive', contest, pace),
@@ -93,7 +93,7 @@ async function race(contest: Contest, pace: Pace) {
 
 export async function measure(
   { name, naive, must }: Measure,
-  contest: Contest,
+  contest: BenchmarkComparison,
   pace: Pace,
 ): Promise<Outcome> {
   let best = await race(contest, pace)

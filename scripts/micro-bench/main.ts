@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Measure } from '@trimaran/common/testing/measure'
-import { letHeapGrow, MemoryDisk, NodeDisk, systemClock } from '@trimaran/server/testing'
+import { tuneHeapGrowth, MemoryDisk, NodeDisk, systemClock } from '@trimaran/server/testing'
 import { measure, paces, type Outcome } from './contest.ts'
 import { jsonReport, textReport } from './report.ts'
 
@@ -45,7 +45,7 @@ async function measureAll(options: {
   readonly directory: string
 }): Promise<Outcome[]> {
   // Use the heap settings of a node. Otherwise continuous marking would dominate the result.
-  letHeapGrow()
+  tuneHeapGrowth()
   const outcomes: Outcome[] = []
   const pace = options.quick ? paces.quick : paces.whole
   const scratch = realpathSync(mkdtempSync(join(options.directory, 'trimaran-micro-bench-')))

@@ -1,4 +1,4 @@
-import { endOfLog } from '@trimaran/local-cluster/processes/node-log'
+import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { logEntries } from '../support/cli-cluster.ts'
 import { untilHealthy } from './cluster.ts'
 import { megabytesPerSecond, produceTo, withTopic } from './load.ts'
@@ -30,7 +30,7 @@ export const mistakenFences: Measurement = {
     const minutes = context.rounds(usualRounds)
     const count = (phrase: string): number =>
       cluster.nodeIds
-        .flatMap(nodeId => logEntries(endOfLog(cluster.directory, nodeId, Infinity)))
+        .flatMap(nodeId => logEntries(readLogTail(cluster.directory, nodeId, Infinity)))
         .filter(({ msg }) => msg === phrase).length
     const topic = `mistaken-fences-${process.pid}`
     const run = async (): Promise<void> => {

@@ -1,5 +1,9 @@
-import { harms } from '@trimaran/chaos/faults'
-import { harmLast, harmOne, operator } from '@trimaran/chaos/scenarios/operator'
+import { fileFaults } from '@trimaran/chaos/faults'
+import {
+  corruptLastStoppedNode,
+  corruptOneNode,
+  operator,
+} from '@trimaran/chaos/scenarios/operator'
 import type { Scenario } from 'trimaran/chaos'
 
 /**
@@ -10,8 +14,8 @@ export const everyHarm: Scenario = {
   name: 'every-harm',
   words: 'each fault of the files strikes one node while the others serve, and the last of all',
   async round(scene) {
-    for (const play of [harmOne, harmLast]) {
-      for (const harm of harms) {
+    for (const play of [corruptOneNode, corruptLastStoppedNode]) {
+      for (const harm of fileFaults) {
         await play(scene, harm)
         await scene.torture.healed()
         await scene.wait(300, 1500)

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { harms, isHarm } from '@trimaran/chaos/faults'
+import { fileFaults, isFileFault } from '@trimaran/chaos/faults'
 import { afterAll, expect, test } from 'vitest'
 import { allocatePorts } from '../support/ports.ts'
 import { faultsOfKeptRun } from './chaos-run.ts'
@@ -14,11 +14,11 @@ const run = { scratch, port: await allocatePorts(), timeout }
 
 test('five minutes of operator faults lose nothing', { timeout }, async () => {
   const faults = await faultsOfKeptRun(run, '--scenario', 'operator', '--duration', '300')
-  expect(new Set(faults.filter(isHarm)).size).toBeGreaterThan(3)
+  expect(new Set(faults.filter(isFileFault)).size).toBeGreaterThan(3)
 })
 
 test('no file fault loses anything', { timeout }, async () => {
   const file = join(import.meta.dirname, 'every-harm.ts')
   const faults = await faultsOfKeptRun(run, '--scenario', file, '--duration', '1')
-  expect(faults.filter(isHarm)).toEqual([...harms, ...harms])
+  expect(faults.filter(isFileFault)).toEqual([...fileFaults, ...fileFaults])
 })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { divergenceOf } from '../../packages/console/src/topics/divergence.ts'
 import { cellsOf, spansOf } from '../../packages/web/src/topics/log-cells.ts'
-import { sentencesOf } from '../../packages/web/src/topics/log-words.ts'
+import { partitionSummaryText } from '../../packages/web/src/topics/log-words.ts'
 
 /** A log is given as the start of each epoch, and its end. */
 const log = (starts: Record<number, number>, logEndOffset: number, more = {}) => ({
@@ -52,11 +52,11 @@ test('an isolated previous leader has records that will be truncated', () => {
       .join(''),
   )
   expect(rows).toEqual(['ooooooolllllllllppp', 'ooooooolllllllll   ', 'ooooooodddd        '])
-  expect(sentencesOf(picture).join(' ')).toBe(
+  expect(partitionSummaryText(picture).join(' ')).toBe(
     'Node 1 is the new leader, but node 3 still acts as leader. Node 3 has 4 records that the leader does not have. None was acknowledged with acks=all.',
   )
   deaf.highWatermark = 4110
-  expect(sentencesOf(picture)[1]).toContain('3 of them were committed, and are lost.')
+  expect(partitionSummaryText(picture)[1]).toContain('3 of them were committed, and are lost.')
 })
 
 test('however far apart the replicas are, the cells are few, contiguous, and aligned with each log end', () => {

@@ -1,9 +1,9 @@
 /** One property for every planner that places replicas. */
 import { planDrain, planRebalance } from '@trimaran/admin/balance/planner'
-import { propose } from '@trimaran/admin/reassign-plan'
+import { proposeAssignments } from '@trimaran/admin/reassign-plan'
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { place } from '../../packages/controller/src/placement.ts'
+import { placePartitions } from '../../packages/controller/src/placement.ts'
 import { imageOf } from '../../packages/controller/test/broker-image.ts'
 
 /** Racks differ in size, and the current assignment ignores them. */
@@ -13,7 +13,7 @@ function randomCluster(random) {
     id: at + 1,
     rack: `rack-${random.between(1, rackCount)}`,
     isUp: true,
-    roomBytes: Infinity,
+    availableBytes: Infinity,
   }))
   const replicationFactor = random.between(1, Math.min(5, brokers.length - 1))
   const partitions = Array.from({ length: random.between(1, 40) }, (_, partition) => {
@@ -27,7 +27,7 @@ function randomCluster(random) {
 
 function created({ brokers, replicationFactor, partitions, random }, existing = []) {
   const request = { partitionCount: partitions.length, replicationFactor, existing }
-  return place(imageOf(brokers), random, request).assignments
+  return placePartitions(imageOf(brokers), random, request).assignments
 }
 
 const planInput = (targets, partitions) => ({ targets, partitions, otherRacks: new Map() })
@@ -44,7 +44,10 @@ const planners = {
     const usable = brokers.slice(1)
     const ids = usable.map(({ id }) => id)
     const metadata = { brokers: brokers.map(({ id, rack }) => ({ nodeId: id, rack })) }
-    return { usable, assignments: afterMoves(partitions, propose(partitions, ids, metadata)) }
+    return {
+      usable,
+      assignments: afterMoves(partitions, proposeAssignments(partitions, ids, metadata)),
+    }
   },
   rebalance: ({ brokers, partitions }) => ({
     assignments: afterMoves(partitions, planRebalance(planInput(brokers, partitions))),

@@ -8,7 +8,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { standInBroker } from '../../packages/client/test/support/stand-in-broker.ts'
 
 vi.setConfig({ testTimeout: 30_000 })
-const patienceMs = 20_000
+const timeoutMs = 20_000
 const authority = createAuthority()
 
 function identity(validity = {}) {
@@ -41,7 +41,7 @@ async function startNextTo(faulty) {
 function clientOf(...brokers) {
   const client = new ClusterClient({
     bootstrapServers: brokers.map(each => each.bootstrapServers).join(),
-    queryTimeoutMs: patienceMs,
+    queryTimeoutMs: timeoutMs,
     security: {
       tls: { context: { ca: authority.certificate } },
       sasl: { mechanism: 'PLAIN', username: 'alice', password: 'secret' },
@@ -64,7 +64,7 @@ describe.each([
 
   test('is a warning in the health report', async () => {
     const client = clientOf(await startNextTo(await startFaulty()))
-    expect((await diagnose(client, { patienceMs })).verdict).toMatchObject({
+    expect((await diagnose(client, { timeoutMs })).verdict).toMatchObject({
       status: 'unhealthy',
       rule: 'warning',
       why: expect.stringMatching(reason),
@@ -73,7 +73,7 @@ describe.each([
 
   test('is an error if no other broker responds', async () => {
     const faulty = await startFaulty()
-    const options = { nodes: [{ ...faulty, nodeId: 0 }], patienceMs }
+    const options = { nodes: [{ ...faulty, nodeId: 0 }], timeoutMs }
     await expect(queryAllNodes(clientOf(faulty), async () => 1, options)).rejects.toThrow(reason)
   })
 })

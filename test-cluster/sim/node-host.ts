@@ -6,7 +6,7 @@ import { type Reservation, ResponseBudget } from '@trimaran/listener/response-bu
 import { Journal } from '@trimaran/server/journal/journal'
 import { ClusterNode } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
-import { recoverQuorum, survivorOf } from '@trimaran/server/recovery/recover-quorum'
+import { recoverQuorum, readSurvivor } from '@trimaran/server/recovery/recover-quorum'
 import { writesOf } from '../checkers/quorum.ts'
 import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
@@ -329,7 +329,7 @@ export class SimNode {
       port: 9093,
     }
     const name = newHistoryName({ clock: this.#clock, random: this.#random })
-    durable.apply(recoverQuorum(survivorOf(durable.load()), { voter, name }))
+    durable.apply(recoverQuorum(readSurvivor(durable.load()), { voter, name }))
   }
 
   /** Modifies a stopped node's log files. */

@@ -1,4 +1,4 @@
-import type { Job, LateResult, Parcel, Prng, Threads } from '@trimaran/common'
+import type { Job, OffloadedResult, JobPayload, Prng, Threads } from '@trimaran/common'
 import { runOnClones } from '@trimaran/common/testing/held-threads'
 import type { Owner, World } from './world.ts'
 
@@ -19,12 +19,12 @@ export function simThreads(
   { lateOneIn, delayMaxUs }: ThreadProfile,
 ): Threads {
   return {
-    run<Input, Output>(job: Job<Input, Output>, input: Parcel<Input>) {
+    run<Input, Output>(job: Job<Input, Output>, input: JobPayload<Input>) {
       if (!random.chance(1, lateOneIn)) return job.run(input)
       const delayUs = random.between(50, delayMaxUs)
       const due = new Promise<void>(resolve => void world.after(delayUs, owner, resolve))
       // Read the input late, to detect a caller that frees or modifies it too early.
-      return due.then((): LateResult<Output> => runOnClones(job, input, delayUs / 1000))
+      return due.then((): OffloadedResult<Output> => runOnClones(job, input, delayUs / 1000))
     },
   }
 }

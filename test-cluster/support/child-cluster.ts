@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { nodeSettings, propertiesText } from '@trimaran/local-cluster/processes/node-config'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { until, untilHealed } from '@trimaran/local-cluster/processes/wait-until'
+import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import { must } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
 import { CliCluster, logEntries, statusTimeoutMs, type Settings } from './cli-cluster.ts'
@@ -202,7 +202,7 @@ export class ChildCluster extends CliCluster {
   /** Waits for these nodes only, and fails immediately if one has exited. */
   override whenHealed(nodes = this.nodes): Promise<void> {
     const except = this.nodeIds.filter(id => !nodes.includes(this.node(id)))
-    return untilHealed(() => {
+    return untilRecovered(() => {
       const dead = nodes.find(node => !node.isAlive)
       if (dead === undefined) return this.problem({ except })
       throw new Error(`node ${dead.nodeId} died:\n${dead.log().slice(-2000)}`)

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { endOfLog } from '@trimaran/local-cluster/processes/node-log'
+import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, requireNode, requireState } from '@trimaran/local-cluster/processes/state'
-import { until, untilHealed } from '@trimaran/local-cluster/processes/wait-until'
+import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { cliMain, ownEnvironment, runOk } from './run.ts'
 
@@ -195,13 +195,13 @@ export class CliCluster extends ProcessCluster {
   }
 
   whenHealed(): Promise<void> {
-    return untilHealed(() => this.problem(), healTimeoutMs)
+    return untilRecovered(() => this.problem(), healTimeoutMs)
   }
 
   /** Returns the errors that the nodes have logged. A healthy run has none. */
   complaints(levelMin = errorLevel): string[] {
     return this.nodeIds
-      .flatMap(nodeId => logEntries(endOfLog(this.directory, nodeId, Infinity)))
+      .flatMap(nodeId => logEntries(readLogTail(this.directory, nodeId, Infinity)))
       .filter(entry => Number(entry['level']) >= levelMin)
       .map(entry => JSON.stringify(entry))
   }

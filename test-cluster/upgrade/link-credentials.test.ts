@@ -5,7 +5,7 @@ import { deleteCredential, setCredential } from '@trimaran/admin/users'
 import { judge } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
-import { onlyTopic } from '@trimaran/chaos/load/topics'
+import { singleTopic } from '@trimaran/chaos/load/topics'
 import { loadConfig } from '@trimaran/config/server-config'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
 import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
@@ -59,7 +59,7 @@ async function outsider(cluster: SecuredCluster, credentials = null) {
   const attempt = (toNodeId: number): Promise<string> => {
     const claim = { clusterId, nodeId, toNodeId }
     const { nodePort } = cluster.portsOf(toNodeId)
-    const link = transport.dial(host, nodePort, { claim, host, answered() {} })
+    const link = transport.dial(host, nodePort, { claim, host, onResponse() {} })
     const address = { host, port: cluster.portsOf(nodeId).nodePort }
     const empty = { authorizerDigest: '', relocation: null, controllerSettings: [] }
     const hello = { ...claim, ...address, ...empty, incarnationId: clusterId, hasLanes: true }
@@ -100,7 +100,7 @@ test.skipIf(!hasRelease(release))(
     const path = join(scratch, 'history.jsonl')
     const file = new HistoryFile(path)
     const workload = { producers: 1, consumers: 1, acks: -1, recordsPerSecond: 100, seed: 1 }
-    const topics = onlyTopic('load', 3, {})
+    const topics = singleTopic('load', 3, {})
     const load = new Load({ ...connection, ...workload, topics, file, transactions: false })
     onTestFinished(() => load.close())
     load.start()

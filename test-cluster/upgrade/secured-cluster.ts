@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
-import { untilHealed } from '@trimaran/local-cluster/processes/wait-until'
+import { untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import type { NodeStatus } from '@trimaran/server'
 import { type Settings, statusTimeoutMs } from '../support/cli-cluster.ts'
@@ -111,7 +111,7 @@ export class SecuredCluster {
 
   /** Waits until every node runs and sees all replicas in sync. */
   whenHealed(): Promise<void> {
-    return untilHealed(async () => {
+    return untilRecovered(async () => {
       for (const [id, { exitCode }] of this.#running)
         assert.equal(exitCode, null, `node ${id} has exited: ${this.log.slice(-2000)}`)
       for (const [at, status] of (await this.statuses()).entries()) {

@@ -33,7 +33,7 @@ export function principalOf(user: string): string {
   return user.startsWith('User:') ? user : userPrincipal(user)
 }
 
-export function operationOf(operationText: string): number {
+export function parseOperation(operationText: string): number {
   const operation = operationNamed(operationText)
   if (operation !== undefined) return operation
   const known = Object.values(aclOperations).filter(code => code !== aclOperations.any)
@@ -63,7 +63,7 @@ export function pairOperations(
 ): (AclResource & { readonly operation: number })[] {
   if (resources.length === 0)
     throw new UsageError('Specify a resource: --topic, --group, --transactional-id or --cluster.')
-  const operations = [...new Set(operationList.split(',').map(operationOf))]
+  const operations = [...new Set(operationList.split(',').map(parseOperation))]
   const pairs = resources.flatMap(resource => {
     const supported = operations.filter(operation =>
       isOperationOf(resource.resourceType, operation),

@@ -31,7 +31,7 @@ export interface ItemStatus extends ResponseStatus {
 /**
  * Returns the broker's error message. For authorization errors, returns one naming the resource.
  */
-export function reasonOf(status: ItemStatus): string | null {
+export function errorMessageOf(status: ItemStatus): string | null {
   const { errorCode, errorMessage = null, name, resourceName } = status
   const { topic = name ?? resourceName, groupId: group = resourceName } = status
   return denialText(errorCode, { topic, group }) ?? errorMessage
@@ -43,7 +43,7 @@ export class ResponseError extends CliError {
 
   constructor(status: ItemStatus) {
     const { errorCode } = status
-    const errorMessage = reasonOf(status)
+    const errorMessage = errorMessageOf(status)
     super(printable(outcomeText(errorCode, errorMessage)))
     this.status = { errorCode, errorMessage }
     withDetails(this, { errorCode, topic: status.topic ?? status.name ?? status.resourceName })

@@ -38,7 +38,7 @@ export const groupResource = (resourceName: string): Resource => ({
 })
 
 /** Returns the source of values that were set for exactly this resource. */
-export function ownSourceOf({ resourceType, resourceName }: Resource): number {
+export function overrideSourceOf({ resourceType, resourceName }: Resource): number {
   if (resourceType === resourceTypes.topics) return configSources.topic
   if (resourceType === resourceTypes.groups) return configSources.group
   return resourceName === '' ? configSources.allBrokers : configSources.broker

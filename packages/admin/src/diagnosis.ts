@@ -4,18 +4,18 @@
  */
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
-import { latestOfEach } from '@trimaran/journal/file-format'
+import { latestEventVersions } from '@trimaran/journal/file-format'
 import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
-import { Story } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/story'
 import { verdictOf, type RemedyContext, type HealthVerdict } from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,
-  mostCurrent,
+  mostCurrentReport,
   type HealthSnapshot,
   type NodeSnapshot,
   type TopicSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
-import { ascending } from '@trimaran/diagnostics/words'
+import { sortedUnique } from '@trimaran/diagnostics/words'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'
@@ -60,7 +60,7 @@ export interface Diagnosis {
   readonly view: HealthSnapshot
   /** The events as reported by the nodes. `story` is their merged form. */
   readonly events: readonly ClusterEvent[]
-  readonly story: Story
+  readonly story: EventHistory
   /** The nodes whose journals were read. Other Kafka implementations have no journal. */
   readonly tellers: readonly NodeId[]
   readonly silent: readonly NodeId[]
@@ -103,7 +103,7 @@ export async function diagnose(
     quorumRecoveredAtMs: mostCurrentNode(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicSnapshots(metadata, minIsrByTopic, descriptions),
   }
-  const story = new Story([...journals.events, ...(options.moreEvents ?? [])], {
+  const story = new EventHistory([...journals.events, ...(options.moreEvents ?? [])], {
     paused,
     nowMs: view.nowMs,
   })
@@ -136,7 +136,7 @@ async function fetchEvents(
     return describeEvents(client, query)
   return {
     ...recent,
-    events: latestOfEach([...previous.events, ...recent.events]),
+    events: latestEventVersions([...previous.events, ...recent.events]),
     isCut: recent.isCut || previous.isCut,
     searchGaps: [...previous.searchGaps, ...recent.searchGaps].filter(
       ({ untilMs }) => untilMs >= query.search.sinceMs,
@@ -148,7 +148,9 @@ async function fetchEvents(
 type Descriptions = ReadonlyMap<NodeId, NodeDescription | null>
 
 const mostCurrentNode = (descriptions: Descriptions) =>
-  mostCurrent([...descriptions].flatMap(([id, each]) => (each?.node ? [{ id, ...each.node }] : [])))
+  mostCurrentReport(
+    [...descriptions].flatMap(([id, each]) => (each?.node ? [{ id, ...each.node }] : [])),
+  )
 
 async function fetchQuorumHealth(
   client: ClusterClient,
@@ -180,7 +182,7 @@ function nodeSnapshots(
   const alive = new Set(metadata.brokers.map(({ nodeId }) => nodeId))
   const addresses = mostCurrentNode(descriptions)?.quorum.voters ?? []
   const voters = quorum?.voters ?? []
-  const ids = ascending([
+  const ids = sortedUnique([
     ...voters,
     ...brokers.map(({ nodeId }) => nodeId),
     ...metadata.topics.flatMap(({ partitions }) => partitions.flatMap(each => each.replicaNodes)),

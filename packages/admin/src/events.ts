@@ -3,7 +3,7 @@ import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trim
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import {
   lastTimeOf,
-  latestOfEach,
+  latestEventVersions,
   parseLines,
   type Stream,
   streams,
@@ -130,7 +130,7 @@ export async function describeEvents(
   await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
   const nodeIds = [...answers.keys()]
   return {
-    events: latestOfEach(readers.flatMap(({ events }) => events.toReversed())).sort(
+    events: latestEventVersions(readers.flatMap(({ events }) => events.toReversed())).sort(
       (a, b) => a.time - b.time,
     ),
     tellers: nodeIds.filter(nodeId => answers.get(nodeId) !== null),

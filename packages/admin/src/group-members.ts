@@ -56,7 +56,7 @@ type ConsumerOrShareGroup = ResponseOf<
  * Includes groups that only store offsets. Excludes Connect, Schema Registry and other groups that
  * assign no partitions.
  */
-export const isOfConsumers = ({ protocolType }: { readonly protocolType: string }): boolean =>
+export const isConsumerGroup = ({ protocolType }: { readonly protocolType: string }): boolean =>
   protocolType === 'consumer' || protocolType === ''
 
 /**
@@ -105,7 +105,7 @@ function classicMembership(group: ResponseOf<'describeGroups'>['groups'][number]
       instanceId: member.groupInstanceId,
       clientId: member.clientId,
       host: member.clientHost,
-      assignment: isOfConsumers(group) ? decodeAssignment(member.memberAssignment) : [],
+      assignment: isConsumerGroup(group) ? decodeAssignment(member.memberAssignment) : [],
       epoch: null,
       target: null,
       isMigrating: false,
@@ -167,7 +167,7 @@ const partitionsOf = (assignment: ConsumerOrShareGroup['members'][number]['assig
  * Returns the partitions that a member must revoke (`givesUp`) and acquire (`waitsFor`) to reach
  * its target assignment. The field names appear in `groups describe --json`.
  */
-export function stepsOf({
+export function pendingAssignmentChanges({
   assignment,
   target,
 }: DescribedMember): Record<'givesUp' | 'waitsFor', AssignedPartition[]> {

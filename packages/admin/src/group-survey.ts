@@ -11,7 +11,7 @@ import { requestGroups, type ListedGroup } from './groups.ts'
 import { chunksOf, type NodeRound } from './node-round.ts'
 import {
   distinct,
-  ledPartitionsOf,
+  partitionsWithLeaders,
   logBounds,
   type PartitionWithLeader,
 } from './partition-survey.ts'
@@ -51,7 +51,7 @@ export interface SurveyedGroup extends ListedGroup {
   readonly partitions: readonly GroupPartition[] | null
 }
 
-export interface GroupSurvey {
+export interface GroupsSnapshot {
   readonly groups: readonly SurveyedGroup[]
   readonly topics: Metadata['topics']
   /** Coordinators that are still loading their groups. */
@@ -75,14 +75,17 @@ interface CoordinatorGroup extends Omit<SurveyedGroup, 'partitions'> {
 }
 
 /** Describes all groups, or only `groupId`. */
-export async function surveyGroups(round: NodeRound, groupId?: string): Promise<GroupSurvey> {
+export async function describeAllGroups(
+  round: NodeRound,
+  groupId?: string,
+): Promise<GroupsSnapshot> {
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(
     brokers.map(({ nodeId }) => describeCoordinatorGroups(round, nodeId, groupId)),
   )
   // During a coordinator failover, two nodes may list the same group.
   const reported = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
-  const known = ledPartitionsOf(topics)
+  const known = partitionsWithLeaders(topics)
   const withPartitions = Array.from(reported.values(), group => ({
     group,
     places: groupPartitions(group, known),
@@ -140,7 +143,7 @@ async function describeCoordinatorGroups(
   nodeId: number,
   onlyGroupId?: string,
 ): Promise<CoordinatorGroup[] | null> {
-  const listed = await round.ask(nodeId, node => requestGroups(node, nodeId))
+  const listed = await round.request(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
   const wanted = listed.groups.filter(
@@ -189,7 +192,9 @@ async function describe(
   const lists = groupTypes.map(type => {
     const active = byType.get(type)?.filter(each => each.state !== 'Empty') ?? []
     const ids = active.map(each => each.groupId)
-    return ids.length === 0 ? null : round.ask(nodeId, node => describeMemberships(node, type, ids))
+    return ids.length === 0
+      ? null
+      : round.request(nodeId, node => describeMemberships(node, type, ids))
   })
   const groups = (await Promise.all(lists)).flatMap(list => list ?? [])
   return new Map(groups.map(each => [each.groupId, each]))
@@ -201,7 +206,7 @@ async function fetchShareOffsets(
   ids: readonly string[],
 ): Promise<Map<string, FetchedOffsets>> {
   const groups =
-    ids.length === 0 ? null : await round.ask(nodeId, node => describeShareOffsets(node, ids))
+    ids.length === 0 ? null : await round.request(nodeId, node => describeShareOffsets(node, ids))
   return new Map(
     groups?.map(({ groupId, errorCode, offsets }) => {
       const positions = offsets.map(
@@ -218,7 +223,7 @@ async function fetchOffsets(
   ids: readonly string[],
 ): Promise<Map<string, FetchedOffsets>> {
   if (ids.length === 0) return new Map()
-  const groups = await round.ask(nodeId, async node => {
+  const groups = await round.request(nodeId, async node => {
     const requestOffsets = (groupId: string, others: readonly string[]) =>
       node.requestUpTo(apis.offsetFetch, offsetsByNameVersion, {
         groupId,

@@ -40,7 +40,10 @@ export class NodeRound {
   }
 
   /** Resolves to null if the node is unreachable or times out. */
-  async ask<T>(nodeId: number, request: (node: KafkaConnection) => Promise<T>): Promise<T | null> {
+  async request<T>(
+    nodeId: number,
+    request: (node: KafkaConnection) => Promise<T>,
+  ): Promise<T | null> {
     const probe = this.#probes.get(nodeId) ?? this.#probe(nodeId)
     this.#probes.set(nodeId, probe)
     await probe

@@ -23,7 +23,7 @@ export type ResetTarget =
   | { readonly kind: 'listed'; readonly offsets: ReadonlyMap<string, number> }
 
 /** Parses `earliest`, `latest`, an offset or a time. Returns null for anything else. */
-export function resetTargetOf(to: string): ResetTarget | null {
+export function parseResetTarget(to: string): ResetTarget | null {
   if (to === 'earliest') return { kind: 'time', timestampMs: earliest }
   if (to === 'latest') return { kind: 'time', timestampMs: latest }
   const timestampMs = parseTimestamp(to, 'local')

@@ -4,7 +4,7 @@
  */
 import { ConnectionError, RetriableError } from '@trimaran/client'
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
-import type { Identity } from '@trimaran/client/coordinator-link'
+import type { ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, type IncomingResponseOf } from '@trimaran/protocol'
@@ -13,7 +13,7 @@ import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
 import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
 
 /** An abort marker must carry these epochs to be accepted. */
-export interface MarkerTarget extends AssignedPartition, Identity {
+export interface MarkerTarget extends AssignedPartition, ProducerIdAndEpoch {
   /** The epoch in the producer's last marker, or −1 if it has none. */
   readonly coordinatorEpoch: number
 }
@@ -129,7 +129,7 @@ export async function openTransactions(
     .map(each => ({ ...each, transactionalId: ids.get(producerPartitionKey(each)) ?? null }))
 }
 
-export const hangs = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
+export const isHanging = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
 
 export const producerPartitionKey = (
   entry: AssignedPartition & { readonly producerId: number },

@@ -15,7 +15,9 @@ export interface PartitionWithLeader extends AssignedPartition {
 const partitionsPerRequest = 2000
 
 /** Returns the partitions of topics by `topic-partition`. */
-export const ledPartitionsOf = (topics: Metadata['topics']): Map<string, PartitionWithLeader> =>
+export const partitionsWithLeaders = (
+  topics: Metadata['topics'],
+): Map<string, PartitionWithLeader> =>
   new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partitionIndex: partition, leaderId }) => {
@@ -63,7 +65,7 @@ export async function logBounds(
   const { timestamp, readCommitted } = bounds[bound]
   const found = new Map<string, number>()
   await queryLeaders(partitions, async (leaderId, leaderPartitions) => {
-    const results = await round.ask(leaderId, node =>
+    const results = await round.request(leaderId, node =>
       requestOffsets(node, leaderPartitions, timestamp, { readCommitted, timeoutMs: 1000 }),
     )
     for (const each of results ?? [])
@@ -114,7 +116,7 @@ async function fetchOneBatch(round: NodeRound, target: PartitionWithLeader, fetc
   // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
   const partitions = [{ partition: target.partition, fetchOffset, partitionMaxBytes: limitBytes }]
-  const response = await round.ask(target.leaderId, node =>
+  const response = await round.request(target.leaderId, node =>
     node.requestUpTo(apis.fetch, fetchByNameVersion, {
       maxWaitMs: 0,
       minBytes: 0,

@@ -4,7 +4,7 @@ import type { NodeId } from '@trimaran/common'
 import type { QuorumSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { apis } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
-import { describedQuorum } from './quorum.ts'
+import { describeQuorum } from './quorum.ts'
 
 /** Without a quorum, DescribeQuorum gets no response, and the report must not wait for one. */
 const timeoutMs = 1500
@@ -27,7 +27,7 @@ export async function quorumHealth(client: ClusterClient): Promise<QuorumHealth 
     return { ...leaderless, hasLeader: controllerId >= 0, leaderId: controllerId }
   }
   try {
-    const { leaderId, leaderEpoch, voters } = await describedQuorum({
+    const { leaderId, leaderEpoch, voters } = await describeQuorum({
       request: (api, body) => broker.request(api, body, timeoutMs),
     })
     const nowMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))

@@ -23,7 +23,7 @@ export interface Quorum {
 }
 
 /** Returns the quorum as described by its leader, with voters and observers sorted by id. */
-export async function describedQuorum(client: Pick<ClusterClient, 'request'>): Promise<Quorum> {
+export async function describeQuorum(client: Pick<ClusterClient, 'request'>): Promise<Quorum> {
   const response = await client.request(apis.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   })

@@ -52,7 +52,7 @@ export async function describeQuotas(
     .toSorted((a, b) => (order(a) < order(b) ? -1 : 1))
 }
 
-export const filterOf = (entity: QuotaEntity): QuotaFilter =>
+export const toQuotaFilter = (entity: QuotaEntity): QuotaFilter =>
   quotaEntityTypes.filter(type => type in entity).map(type => [type, entity[type]])
 
 /** The value null removes a quota. */
@@ -62,7 +62,7 @@ export async function alterQuotas(
   changes: readonly (readonly [key: string, value: number | null])[],
 ): Promise<void> {
   const entry = {
-    entity: filterOf(entity).map(([entityType, name]) => ({
+    entity: toQuotaFilter(entity).map(([entityType, name]) => ({
       entityType,
       entityName: name ?? null,
     })),

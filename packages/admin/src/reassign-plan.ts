@@ -91,7 +91,7 @@ export function parseJsonList(
 
 const isId = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
 
-export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
+export const currentAssignments = (topics: readonly TopicMetadata[]): Move[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions
       .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
@@ -107,7 +107,7 @@ export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
  * shifted by one more position in each round, so that no single broker takes over all partitions of
  * a failed one.
  */
-export function propose(
+export function proposeAssignments(
   current: readonly Move[],
   brokers: readonly number[],
   metadata: Pick<Metadata, 'brokers'>,

@@ -8,7 +8,7 @@ import { alterReassignments, listReassignments } from './reassignments.ts'
 import { setThrottles, topicsOf } from './replication-throttles.ts'
 
 export interface StartOptions {
-  /** Bytes per second for each broker. The caller removes the throttle with `endThrottle`. */
+  /** Bytes per second for each broker. The caller removes the throttle with `releaseThrottle`. */
   readonly throttle?: number | undefined
   readonly disallowReplicationFactorChange?: boolean
 }

@@ -4,7 +4,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { adminTimeoutMs, responseTimeoutMs, retryUnlessSuccess } from './client.ts'
 import { byTopic, type PartitionOutcome } from './partitions.ts'
 
-export interface Moving {
+export interface ActiveReassignment {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
@@ -13,11 +13,11 @@ export interface Moving {
 }
 
 /** Returns the replicas that a partition had before its reassignment. */
-export const originalReplicas = ({ replicas, adding }: Moving): number[] =>
+export const originalReplicas = ({ replicas, adding }: ActiveReassignment): number[] =>
   replicas.filter(id => !adding.includes(id))
 
 /** Returns the replicas that a partition will have after its reassignment. */
-export const targetReplicas = ({ replicas, removing }: Moving): number[] =>
+export const targetReplicas = ({ replicas, removing }: ActiveReassignment): number[] =>
   replicas.filter(id => !removing.includes(id))
 
 /**
@@ -28,7 +28,7 @@ export async function listReassignments(
   client: ClusterClient,
   wanted: readonly AssignedPartition[] | null,
   check = retryUnlessSuccess,
-): Promise<ReadonlyMap<string, Moving>> {
+): Promise<ReadonlyMap<string, ActiveReassignment>> {
   const groups = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
   const topics = groups?.map(({ name, partitions }) => ({ name, partitionIndexes: partitions }))
   const request = { timeoutMs: adminTimeoutMs, topics: topics ?? null }

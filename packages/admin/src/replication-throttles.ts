@@ -12,7 +12,7 @@ import {
   toDefault,
   topicResource,
 } from './configs.ts'
-import { currentMoves, type Move } from './reassign-plan.ts'
+import { currentAssignments, type Move } from './reassign-plan.ts'
 import { listReassignments, originalReplicas } from './reassignments.ts'
 
 export const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
@@ -62,7 +62,9 @@ export async function setThrottledReplicas(
   const throttledMoves = new Map<string, ThrottledMove>()
   for (const [name, move] of await listReassignments(client, null))
     throttledMoves.set(name, { ...move, from: originalReplicas(move), to: move.adding })
-  const currentReplicas = new Map(currentMoves(topics).map(move => [nameOf(move), move.replicas]))
+  const currentReplicas = new Map(
+    currentAssignments(topics).map(move => [nameOf(move), move.replicas]),
+  )
   for (const move of plan) {
     const from = throttledMoves.get(nameOf(move))?.from ?? currentReplicas.get(nameOf(move))
     if (from !== undefined)
@@ -116,7 +118,7 @@ export async function clearThrottles(
  * Removes the throttle of these topics. Rates apply to all reassignments on a broker, so the
  * throttle stays while any is in progress.
  */
-export async function endThrottle(
+export async function releaseThrottle(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<'none' | 'stays' | 'removed'> {

@@ -13,7 +13,7 @@ import {
 } from './partition-producers.ts'
 import {
   queryLeaders,
-  ledPartitionsOf,
+  partitionsWithLeaders,
   logBounds,
   type PartitionWithLeader,
 } from './partition-survey.ts'
@@ -37,7 +37,7 @@ export interface TransactionsSnapshot {
 
 const idsPerRequest = 500
 
-export async function surveyTransactions(round: NodeRound): Promise<TransactionsSnapshot> {
+export async function describeAllTransactions(round: NodeRound): Promise<TransactionsSnapshot> {
   const metadata = await round.metadata([stateTopic])
   const parts = await Promise.all(
     metadata.brokers.map(({ nodeId }) => coordinatorTransactions(round, nodeId)),
@@ -53,7 +53,7 @@ async function coordinatorTransactions(
   round: NodeRound,
   coordinator: number,
 ): Promise<TransactionsSnapshot> {
-  const response = await round.ask(coordinator, async node =>
+  const response = await round.request(coordinator, async node =>
     node.versionOf(apis.listTransactions) === null ? null : requestTransactions(node, coordinator),
   )
   if (response?.errorCode !== errorCodes.NONE) return { listed: [], open: [], isComplete: false }
@@ -64,7 +64,7 @@ async function coordinatorTransactions(
   const open: DescribedTransaction[] = []
   let describedCount = 0
   for (const transactionalIds of chunksOf(openIds, idsPerRequest)) {
-    const described = await round.ask(coordinator, node =>
+    const described = await round.request(coordinator, node =>
       node.request(apis.describeTransactions, { transactionalIds }),
     )
     const found = described?.transactionStates.filter(each => each.errorCode === errorCodes.NONE)
@@ -77,7 +77,7 @@ async function coordinatorTransactions(
 }
 
 /** Returns the producers known to the leaders, and the topics that were denied for lack of READ. */
-export async function surveyProducers(
+export async function describeLeaderProducers(
   round: NodeRound,
   partitions: readonly PartitionWithLeader[],
 ) {
@@ -88,7 +88,7 @@ export async function surveyProducers(
       name,
       partitionIndexes: indexes,
     }))
-    const response = await round.ask(leaderId, async node =>
+    const response = await round.request(leaderId, async node =>
       node.versionOf(apis.describeProducers) === null
         ? null
         : node.request(apis.describeProducers, { topics }),
@@ -137,11 +137,11 @@ export interface BlockingTransaction {
  * coordinators, so that a transaction that starts or ends in between is not mistaken for a hanging
  * one.
  */
-export async function surveyHolds(
+export async function findBlockingTransactions(
   round: NodeRound,
   topics: Metadata['topics'],
 ): Promise<TransactionsSnapshot & { readonly holds: readonly BlockingTransaction[] }> {
-  const partitions = [...ledPartitionsOf(topics).values()]
+  const partitions = [...partitionsWithLeaders(topics).values()]
   // Fetch the end first, so that a partition without transactions never shows a last stable offset
   // below it.
   const ends = await logBounds(round, partitions, 'end')
@@ -149,9 +149,9 @@ export async function surveyHolds(
   const blocked = partitions.filter(
     each => (stableOffsets.get(nameOf(each)) ?? Infinity) < (ends.get(nameOf(each)) ?? 0),
   )
-  const before = await surveyProducers(round, blocked)
-  const snapshot = await surveyTransactions(round)
-  const after = await surveyProducers(round, blocked)
+  const before = await describeLeaderProducers(round, blocked)
+  const snapshot = await describeAllTransactions(round)
+  const after = await describeLeaderProducers(round, blocked)
   const stillOpen = new Set(
     after.producers.map(each => `${producerPartitionKey(each)} ${each.startOffset}`),
   )

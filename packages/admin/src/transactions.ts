@@ -1,5 +1,5 @@
 import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
-import { CoordinatorLink, type Identity } from '@trimaran/client/coordinator-link'
+import { CoordinatorLink, type ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
 import { CliError } from '@trimaran/common/tool'
 import {
   apis,
@@ -23,7 +23,7 @@ export interface ListedTransaction {
   readonly coordinator: number
 }
 
-export interface DescribedTransaction extends ListedTransaction, Identity {
+export interface DescribedTransaction extends ListedTransaction, ProducerIdAndEpoch {
   readonly timeoutMs: number
   /** When this id's latest transaction started, or null if it has had none. */
   readonly startedMs: number | null
@@ -168,5 +168,5 @@ export async function fenceProducer(
   client: ClusterClient,
   { transactionalId, timeoutMs }: Pick<DescribedTransaction, 'transactionalId' | 'timeoutMs'>,
 ): Promise<void> {
-  await new CoordinatorLink(client, transactionalId).nextIdentity(timeoutMs)
+  await new CoordinatorLink(client, transactionalId).bumpEpoch(timeoutMs)
 }

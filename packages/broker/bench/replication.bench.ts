@@ -8,7 +8,11 @@ import {
   type TopicId,
   writeThrough,
 } from '@trimaran/common'
-import type { Contest, Lab, Measure } from '@trimaran/common/testing/measure'
+import type {
+  BenchmarkComparison,
+  BenchmarkEnvironment,
+  Measure,
+} from '@trimaran/common/testing/measure'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, unwritten } from '@trimaran/log/testing'
 import { crc32c, encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
@@ -47,7 +51,7 @@ class Trio {
   readonly #directories: LogDirectory[] = []
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
 
-  constructor(lab: Lab, name: string, partitionCount: number) {
+  constructor(lab: BenchmarkEnvironment, name: string, partitionCount: number) {
     for (const brokerId of brokerIds) this.#add(lab, name, brokerId)
     for (const id of brokerIds) this.#epochs.set(id, this.#controller.register(id))
     this.#controller.createTopic(
@@ -57,7 +61,7 @@ class Trio {
     )
   }
 
-  #add(lab: Lab, name: string, brokerId: BrokerId): void {
+  #add(lab: BenchmarkEnvironment, name: string, brokerId: BrokerId): void {
     const { clock, disk } = lab
     const logEvent = (): void => {}
     const logs = LogDirectory.open({
@@ -119,9 +123,9 @@ function partOf(partition: number, recordCount: number, valueBytes: number): App
 
 /** Replicates six partitions, with `batches` batches in flight in each. */
 async function replicate(
-  lab: Lab,
+  lab: BenchmarkEnvironment,
   of: { readonly recordCount: number; readonly valueBytes: number; readonly batches: number },
-): Promise<Contest> {
+): Promise<BenchmarkComparison> {
   const partitions = Array.from({ length: 6 }, (_, partition) =>
     partOf(partition, of.recordCount, of.valueBytes),
   )
@@ -165,7 +169,7 @@ async function replicate(
  * Runs `replicate` without files, which leaves a copy for the leader's tail and two followers'
  * checksums.
  */
-async function replicateUnwritten(lab: Lab): Promise<Contest> {
+async function replicateUnwritten(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
   const partitions = Array.from({ length: 6 }, (_, partition) => partOf(partition, 580, 100))
   const trio = new Trio({ ...lab, disk: unwritten(lab.disk) }, 'trio', partitions.length)
   await trio.append(partitions)
@@ -190,7 +194,7 @@ const idleCount = 1000
  * Replicates one small append at a time: by followers that fetch nothing else, and by some that
  * fetch 1,000 more.
  */
-async function idle(lab: Lab): Promise<Contest> {
+async function idle(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
   const inMemory = { ...lab, disk: lab.memory }
   const alone = new Trio(inMemory, 'alone', 1)
   const among = new Trio(inMemory, 'among', idleCount + 1)

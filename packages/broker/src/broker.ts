@@ -194,7 +194,7 @@ export class Broker implements MetadataPublisher {
    * True if the local metadata shows this incarnation as registered and unfenced, which implies
    * that it includes everything committed before startup.
    */
-  get isAdmitted(): boolean {
+  get isRegisteredAndUnfenced(): boolean {
     const registered = this.#image.brokers.get(this.#options.nodeId)
     return registered?.epoch === this.brokerEpoch && !registered.fenced
   }

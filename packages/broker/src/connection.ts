@@ -1,6 +1,6 @@
 import type { Principal, SecurityProtocol } from '@trimaran/common'
 import type { SaslSession } from './sasl/session.ts'
-import type { Ceiling } from './access/caller.ts'
+import type { PermissionCeiling } from './access/caller.ts'
 
 /** A connection's share of the node-wide memory budget for fetched records. */
 export interface RecordMemory {
@@ -35,7 +35,7 @@ export interface ConnectionContext {
   /** Set on every connection of a SASL listener. */
   sasl?: SaslSession | undefined
   /** An upper bound on permissions, applied in addition to the ACLs. It never changes. */
-  readonly ceiling?: Ceiling | undefined
+  readonly ceiling?: PermissionCeiling | undefined
   /**
    * True for the console's background sampler. It acts for no user, so only its ceiling applies,
    * not the ACLs.

@@ -57,7 +57,7 @@ export class Dispatcher<S extends AdminServices> {
       this.#entries.set(handler.api.key, {
         handler,
         decode: (version, reader) => codecs.request(version).decode(reader),
-        metrics: services.metrics.ofApi(handler.api.key, handler.api.name),
+        metrics: services.metrics.forApi(handler.api.key, handler.api.name),
       })
     }
     this.#advertised = listAdvertisedApis([...this.#entries.values()].map(entry => entry.handler))

@@ -1,7 +1,7 @@
 import type { BrokerId, LogEvent, Random, EmitEvent } from '@trimaran/common'
 import {
   GroupCoordinator,
-  outdatesView,
+  invalidatesView,
   type TopicsView,
   topicsViewOf,
 } from '@trimaran/coordinator'
@@ -51,7 +51,7 @@ export class Groups {
    * Deleting a topic deletes every group's offsets for it, even if the name has been reused since.
    */
   onMetadata(delta: Delta, image: Image): void {
-    if (this.#topics !== null && outdatesView(this.#topics, delta, image)) this.#topics = null
+    if (this.#topics !== null && invalidatesView(this.#topics, delta, image)) this.#topics = null
     for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic)
   }
 

@@ -1,5 +1,5 @@
 export type { ControllerRequests } from '@trimaran/metadata'
-export type { Ceiling } from './access/caller.ts'
+export type { PermissionCeiling } from './access/caller.ts'
 export { authorizerSettingsOf, standardAuthorizer } from './access/settings.ts'
 export type { EventPage, EventQuery, ReadEvents } from './api/32000-describe-events.ts'
 export { errorResponses } from './api/table.ts'

@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { braced, pushHead } from '@trimaran/common/metrics'
+import { withBraces, pushHeader } from '@trimaran/common/metrics'
 
 /**
  * A gauge with one series per partition, or per partition of a group. It is computed on each
@@ -42,10 +42,10 @@ export function itemsText<T>(
   const isSummed = items.length > itemSeriesMax
   const groups = isSummed
     ? aggregateItems(items, levels)
-    : items.map(item => ({ labels: braced(labelsOf(item)), members: [item] }))
+    : items.map(item => ({ labels: withBraces(labelsOf(item)), members: [item] }))
   for (const { name, help, value, hasSum } of families) {
     if (isSummed && hasSum === false) continue
-    pushHead(lines, name, 'gauge', help)
+    pushHeader(lines, name, 'gauge', help)
     for (const { labels, members } of groups) {
       let sum = 0
       // One unknown value makes the sum unknown, because a smaller sum would be wrong.
@@ -71,7 +71,7 @@ function aggregateItems<T>(
     const groups = Map.groupBy(items, keyOf)
     if (groups.size > itemSeriesMax) continue
     return [...groups.values()].map(members => ({
-      labels: braced(labelsOf(must(members[0], 'a group has members'))),
+      labels: withBraces(labelsOf(must(members[0], 'a group has members'))),
       members,
     }))
   }

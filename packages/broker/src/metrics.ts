@@ -84,7 +84,7 @@ export class BrokerMetrics {
     )
   }
 
-  ofApi(apiKey: number, apiName: string): RequestMetrics {
+  forApi(apiKey: number, apiName: string): RequestMetrics {
     let metrics = this.#byApi.get(apiKey)
     if (metrics === undefined) {
       const labels = { request: apiName }

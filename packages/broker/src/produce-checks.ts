@@ -2,7 +2,7 @@
  * Validates a Produce request before the append. Batches that need decompression or recompression
  * are sent to `Threads` as one job.
  */
-import type { Parcel, TopicId } from '@trimaran/common'
+import type { JobPayload, TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import {
   type apis,
@@ -142,7 +142,7 @@ function batchRules(topic: TopicImage, context: HandlerContext): BatchRules {
 function applyCheckResults(
   request: Request,
   deferred: readonly Deferred[],
-  { data, bytes }: Parcel<readonly BatchCheckResult[]>,
+  { data, bytes }: JobPayload<readonly BatchCheckResult[]>,
 ): void {
   let changedCount = 0
   for (const [index, { batch: sent, topicId, partition, outcomes, at }] of deferred.entries()) {

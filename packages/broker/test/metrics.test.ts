@@ -7,7 +7,7 @@ import { BrokerMetrics } from '../src/metrics.ts'
 test('metrics carry the names that the JMX exporter gives to Kafka beans', () => {
   const metrics = new BrokerMetrics()
   metrics.forTopic('orders').bytesIn.add(100)
-  metrics.ofApi(0, 'Produce').requests.add()
+  metrics.forApi(0, 'Produce').requests.add()
   metrics.registry.gauge(
     bean('kafka.server', 'ReplicaManager', 'UnderReplicatedPartitions'),
     () => 3,
@@ -63,7 +63,7 @@ test('a percentile is the end of its bucket', () => {
 
 test('all broker metrics are valid Prometheus text, with help', () => {
   const metrics = new BrokerMetrics()
-  metrics.ofApi(0, 'Produce').totalTime.record(3)
+  metrics.forApi(0, 'Produce').totalTime.record(3)
   metrics.forTopic('q"\\\n').bytesIn.add(5)
   metrics.countError('Fetch', 'NOT_CONTROLLER')
   expect(readPrometheusText(metrics.registry.prometheusText()).size).toBeGreaterThan(15)

@@ -568,6 +568,6 @@ test('queue time is measured if the listener provides the arrival time', async (
   const connection = Object.assign(new TestConnection(), { requestSinceMs: nowMs - 40 })
   const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }
   await cluster.broker(1).handle(connection, requestFrame(apis.apiVersions, 3, request, 7))
-  const { queueTime } = cluster.broker(1).metrics.ofApi(apis.apiVersions.key, 'ApiVersions')
+  const { queueTime } = cluster.broker(1).metrics.forApi(apis.apiVersions.key, 'ApiVersions')
   expect([queueTime.count, queueTime.sum]).toEqual([1, 40])
 })

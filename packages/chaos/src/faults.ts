@@ -57,9 +57,10 @@ export type Action = Fault | Remedy | 'back-up'
 export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
 export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
-export const meansOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
-export const isHarm = (name: string): name is Harm => isFault(name) && meansOf(name) === 'files'
-export const harms: readonly Harm[] = faults.filter(isHarm)
+export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
+export const isFileFault = (name: string): name is Harm =>
+  isFault(name) && mechanismOf(name) === 'files'
+export const fileFaults: readonly Harm[] = faults.filter(isFileFault)
 /** These faults require an earlier `back-up` of the node. */
 export const restoreFaults: readonly Harm[] = ['restore-data', 'restore-quorum']
 

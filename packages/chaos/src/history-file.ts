@@ -158,7 +158,7 @@ export class HistoryFile {
     this.flush()
   }
 
-  note(content: Readonly<Record<string, unknown>>): void {
+  writeMetadata(content: Readonly<Record<string, unknown>>): void {
     this.#write({ f: 'note', time: this.now, ...content })
   }
 
@@ -221,4 +221,4 @@ export async function readHistory(path: string): Promise<History> {
   return history
 }
 
-export const clock = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)
+export const formatElapsed = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)

@@ -1,5 +1,5 @@
 import { count } from '@trimaran/common/tool'
-import { isFault, isHarm, type Action } from './faults.ts'
+import { isFault, isFileFault, type Action } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /** Where the progress of a run is shown. */
@@ -87,7 +87,7 @@ export class Progress {
     const ledCount = this.#leaders.filter(leader => leader === node).length
     const role = `, the leader of ${ledCount} of ${count(this.#leaders.length, 'partition')}`
     this.event(
-      `${action} node ${node}${isFault(action) && !isHarm(action) && ledCount > 0 ? role : ''}`,
+      `${action} node ${node}${isFault(action) && !isFileFault(action) && ledCount > 0 ? role : ''}`,
     )
   }
 

@@ -6,7 +6,7 @@ import { readBatchHeader } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { HistoryFile } from '../src/history-file.ts'
 import { Load } from '../src/load/load.ts'
-import { onlyTopic } from '../src/load/topics.ts'
+import { singleTopic } from '../src/load/topics.ts'
 
 test('plain and transactional producers use the configured compression codec', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-compression-'))
@@ -28,7 +28,7 @@ test('plain and transactional producers use the configured compression codec', a
   const file = new HistoryFile(join(directory, 'history.jsonl'))
   const load = new Load({
     bootstrapServers: cluster.bootstrapServers,
-    topics: onlyTopic('t', 1, {}),
+    topics: singleTopic('t', 1, {}),
     producers: 1,
     consumers: 0,
     acks: -1,

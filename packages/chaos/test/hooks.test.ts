@@ -4,7 +4,12 @@ import { join } from 'node:path'
 import { startCluster, type Cluster } from '@trimaran/testkit'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { processFields } from '@trimaran/local-cluster/processes/state'
-import { commandsOfFile, hookInjector, runShell, type Hooks } from '../src/targets/hook-injector.ts'
+import {
+  loadHookCommands,
+  hookInjector,
+  runShell,
+  type Hooks,
+} from '../src/targets/hook-injector.ts'
 import { RemoteTarget } from '../src/targets/remote-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
 
@@ -68,7 +73,7 @@ test('a hooks file lists its faults, and is called with action and node', async 
     })
   write('unplug kill')
   const bootstrapServers = cluster.bootstrapServers
-  const commands = await commandsOfFile(file)
+  const commands = await loadHookCommands(file)
   const hooked = await open({ bootstrapServers, commands }, ['struck'])
   expect([...hooked.can]).toEqual(['unplug', 'kill'])
   writeFileSync(told, '')
@@ -78,9 +83,9 @@ test('a hooks file lists its faults, and is called with action and node', async 
   expect(readFileSync(told, 'utf8')).toBe('unplug 3\nreconnect 3\nstart 1\n')
   await hooked.close()
   write('dance')
-  await expect(commandsOfFile(file)).rejects.toThrow('printed "dance"')
+  await expect(loadHookCommands(file)).rejects.toThrow('printed "dance"')
   write("''")
-  await expect(commandsOfFile(file)).rejects.toThrow('must print one or more of: kill')
+  await expect(loadHookCommands(file)).rejects.toThrow('must print one or more of: kill')
 })
 
 test('background processes do not delay a command, and a hanging one is killed with its children', async () => {

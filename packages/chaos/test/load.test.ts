@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { keyedNumber, keyedRecord, parseRecordNumber, plainRecord } from '../src/load/records.ts'
-import { onlyTopic, topicsWithCompaction } from '../src/load/topics.ts'
+import { singleTopic, topicsWithCompaction } from '../src/load/topics.ts'
 import type { OutgoingRecord } from '@trimaran/client'
 
 const numbers = Array.from({ length: 5000 }, (_, at) => at + 1)
@@ -60,5 +60,5 @@ test('a third of the topics are compacted, and one of these deletes old records,
     expect(configs['min.insync.replicas']).toBe('1')
     expect(compaction !== null).toBe(configs['cleanup.policy'] !== undefined)
   }
-  expect(onlyTopic('t', 6, {})).toEqual([topics[0]].map(topic => ({ ...topic, configs: {} })))
+  expect(singleTopic('t', 6, {})).toEqual([topics[0]].map(topic => ({ ...topic, configs: {} })))
 })

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
-import { faults, isHarm, remedyOf, routes } from '../src/faults.ts'
+import { faults, isFileFault, remedyOf, routes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/local-cluster/processes/node-config'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
@@ -28,7 +28,7 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
   const switches = ['cut-power', 'fill-disk', 'kill', 'pause', 'slow-disk', 'stop']
   expect(can(null)).toEqual(switches)
   const network = await LinkNetwork.open(state)
-  expect(can(network)).toEqual(faults.filter(fault => !isHarm(fault)).toSorted())
+  expect(can(network)).toEqual(faults.filter(fault => !isFileFault(fault)).toSorted())
   network.close()
 })
 

@@ -5,7 +5,7 @@ import { dirname, join, relative } from 'node:path'
 import { Prng } from '@trimaran/common'
 import { writePid } from '@trimaran/local-cluster/processes/state'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { harms } from '../src/faults.ts'
+import { fileFaults } from '../src/faults.ts'
 import { NodeFiles } from '../src/targets/node-files.ts'
 
 const scratch = fs.mkdtempSync(join(tmpdir(), 'trimaran-node-files-'))
@@ -78,7 +78,7 @@ test('a restore removes files created after the backup', async () => {
   expect(Object.keys(contentOf(data)).toSorted()).toEqual(names)
 })
 
-test.each(harms)('%s affects neither other nodes nor symlink targets', async harm => {
+test.each(fileFaults)('%s affects neither other nodes nor symlink targets', async harm => {
   for (let seed = 0; seed < 5; seed++) {
     const { directory, data, files } = await cluster(seed)
     const other = join(directory, 'node-2/data')

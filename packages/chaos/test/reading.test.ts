@@ -9,7 +9,7 @@ import { HistoryFile } from '../src/history-file.ts'
 import { LoadCounters } from '../src/load/counters.ts'
 import { readAll } from '../src/load/reading.ts'
 import { plainRecord } from '../src/load/records.ts'
-import { onlyTopic } from '../src/load/topics.ts'
+import { singleTopic } from '../src/load/topics.ts'
 
 interface Line {
   readonly f: string
@@ -44,7 +44,7 @@ test('the final read reaches the end although deletions repeatedly overtake it',
   const path = join(directory, 'history.jsonl')
   const file = new HistoryFile(path)
   const counters = new LoadCounters(['t/0'])
-  const reading = { client, process: 'final', topics: onlyTopic('t', 1, {}), file, counters }
+  const reading = { client, process: 'final', topics: singleTopic('t', 1, {}), file, counters }
 
   expect(await readAll(reading, new Set())).toEqual([])
 

@@ -5,7 +5,7 @@ import { scenarios } from '../src/scenarios/index.ts'
 import type { Scenario } from '../src/scenarios/scenario.ts'
 import { SimulatedTarget } from './simulated-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
-import { faults, harms, isHarm, type Fault } from '../src/faults.ts'
+import { faults, fileFaults, isFileFault, type Fault } from '../src/faults.ts'
 
 /** Returns the faults and waits of a scenario run against a simulated three-node cluster. */
 async function played(
@@ -100,7 +100,7 @@ test('the operator scenario applies every file fault to one node per round, alon
     const events = (await played(named('operator'), seed, 1)).filter(
       event => !event.endsWith(' ms'),
     )
-    const harmed = events.filter(event => isHarm(event.split(' ')[0]))
+    const harmed = events.filter(event => isFileFault(event.split(' ')[0]))
     expect(harmed).toHaveLength(1)
     const [harm, node] = harmed[0].split(' ')
     const at = events.indexOf(harmed[0])
@@ -109,7 +109,7 @@ test('the operator scenario applies every file fault to one node per round, alon
     seen.add(`${harm} with ${events.length - at - 1} down`)
   }
   expect(seen).toEqual(
-    new Set(harms.flatMap(harm => [1, 3].map(down => `${harm} with ${down} down`))),
+    new Set(fileFaults.flatMap(harm => [1, 3].map(down => `${harm} with ${down} down`))),
   )
 })
 

@@ -1,7 +1,7 @@
 import {
   faults,
   isFault,
-  isHarm,
+  isFileFault,
   remedyOf,
   restoreFaults,
   type Action,
@@ -29,7 +29,7 @@ export class SimulatedTarget implements Target {
 
   async act(action: Action, node: number): Promise<void> {
     const fault = this.#away.get(node)
-    if (action === 'back-up' || isHarm(action)) {
+    if (action === 'back-up' || isFileFault(action)) {
       if (fault !== 'kill' && fault !== 'stop') throw new Error(`node ${node} is not down`)
       if (action === 'back-up') this.#backedUp.add(node)
       else if (restoreFaults.includes(action) && !this.#backedUp.has(node))

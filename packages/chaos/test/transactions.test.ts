@@ -13,7 +13,7 @@ import { allowsHanging, hang } from '../../testkit/test/support/transactions.ts'
 import { HistoryFile, readHistory } from '../src/history-file.ts'
 import { judge } from '../src/history/index.ts'
 import { Load } from '../src/load/load.ts'
-import { onlyTopic } from '../src/load/topics.ts'
+import { singleTopic } from '../src/load/topics.ts'
 import { transactionSettings } from '../src/load/transaction-writer.ts'
 import { story } from './story.ts'
 
@@ -31,7 +31,7 @@ async function setUp() {
   const client = new ClusterClient({ bootstrapServers })
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-history-'))
   const file = new HistoryFile(join(directory, 'history.jsonl'))
-  const topics = onlyTopic('orders', 2, {})
+  const topics = singleTopic('orders', 2, {})
   const clients = { producers: 2, consumers: 1, acks: -1, recordsPerSecond: 500 } as const
   const load = new Load({ bootstrapServers, topics, ...clients, transactions: true, seed: 1, file })
   onTestFinished(async () => {

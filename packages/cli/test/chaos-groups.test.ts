@@ -3,7 +3,7 @@ import { judge } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { prepareGroups, removeGroups } from '@trimaran/chaos/load/groups'
 import { Load } from '../../chaos/src/load/load.ts'
-import { onlyTopic } from '@trimaran/chaos/load/topics'
+import { singleTopic } from '@trimaran/chaos/load/topics'
 import { expect, onTestFinished, test } from 'vitest'
 import { verdictLines } from '../src/commands/chaos-report.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
@@ -20,7 +20,7 @@ test('the groups of a chaos load consume everything, pass the checks and are cle
   const file = new HistoryFile(path)
   const load = new Load({
     bootstrapServers: cluster.bootstrapServers,
-    topics: onlyTopic(topic, 2, {}),
+    topics: singleTopic(topic, 2, {}),
     producers: 1,
     consumers: 0,
     acks: -1,

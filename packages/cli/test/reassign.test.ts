@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import {
-  currentMoves,
+  currentAssignments,
   parseBrokers,
   planJson,
-  propose,
+  proposeAssignments,
   parsePlan,
 } from '@trimaran/admin/reassign-plan'
 import { readText } from '@trimaran/terminal/read-text'
@@ -188,17 +188,19 @@ test('a proposal spreads leaders and followers evenly, across racks where possib
     partition,
     replicas: [1, 2],
   }))
-  const proposed = propose(current, [1, 2, 3, 4], { brokers })
+  const proposed = proposeAssignments(current, [1, 2, 3, 4], { brokers })
   const count = (nth: number, id: number): number =>
     proposed.filter(({ replicas }) => replicas[nth] === id).length
   for (const id of [1, 2, 3, 4]) expect([count(0, id), count(1, id)]).toEqual([3, 3])
   const isApart = ([a = 0, b = 0]: readonly number[]): boolean => a <= 2 !== b <= 2
   expect(proposed.every(({ replicas }) => isApart(replicas))).toBe(true)
-  expect(propose(current, [3], { brokers }, 1).every(each => each.replicas.join() === '3')).toBe(
-    true,
+  expect(
+    proposeAssignments(current, [3], { brokers }, 1).every(each => each.replicas.join() === '3'),
+  ).toBe(true)
+  expect(() => proposeAssignments(current, [1, 7], { brokers })).toThrow(
+    'There is no live broker 7',
   )
-  expect(() => propose(current, [1, 7], { brokers })).toThrow('There is no live broker 7')
-  expect(() => propose(current, [1], { brokers })).toThrow('needs 2 replicas')
+  expect(() => proposeAssignments(current, [1], { brokers })).toThrow('needs 2 replicas')
   expect(parseBrokers('--brokers', '3,1')).toEqual([3, 1])
-  expect(planJson(currentMoves([]))).toBe('{"version":1,"partitions":[]}')
+  expect(planJson(currentAssignments([]))).toBe('{"version":1,"partitions":[]}')
 })

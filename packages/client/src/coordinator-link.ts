@@ -4,12 +4,12 @@ import { ClientError, RetriableError } from './errors.ts'
 import { outcomeText } from './outcome.ts'
 import type { KafkaConnection } from './connection.ts'
 
-export interface Identity {
+export interface ProducerIdAndEpoch {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-export const noProducerId: Identity = { producerId: -1, producerEpoch: -1 }
+export const noProducerId: ProducerIdAndEpoch = { producerId: -1, producerEpoch: -1 }
 
 /**
  * Sends requests to the coordinator of one transactional id. The coordinator is cached until a
@@ -52,7 +52,10 @@ export class CoordinatorLink {
   /**
    * Bumps the producer epoch, which fences the previous producer and aborts its open transaction.
    */
-  async nextIdentity(transactionTimeoutMs: number, previous = noProducerId): Promise<Identity> {
+  async bumpEpoch(
+    transactionTimeoutMs: number,
+    previous = noProducerId,
+  ): Promise<ProducerIdAndEpoch> {
     const request = { transactionalId: this.#transactionalId, transactionTimeoutMs, ...previous }
     const { producerId, producerEpoch } = await this.request(coordinator =>
       coordinator.request(apis.initProducerId, request),

@@ -37,7 +37,7 @@ export function fetchedRecords(
   let next = nextOffset
   const aborted = new AbortedProducers(abortedTransactions ?? [])
   forEachBatch(records, (header, at) => {
-    if (!aborted.wrote(header, records, at) && !header.isControl) {
+    if (!aborted.isAborted(header, records, at) && !header.isControl) {
       const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
       for (const record of decodeBatch(records, at).records) {
         if (record.offset >= nextOffset) visible.push({ ...record, timestampType, leaderEpoch })
@@ -61,13 +61,13 @@ export function skippedOffsets(
   const aborted = new AbortedProducers(abortedTransactions ?? [])
   forEachBatch(records, (header, at) => {
     skipped.nextOffset = header.lastOffset + 1
-    if (aborted.wrote(header, records, at) || header.isControl)
+    if (aborted.isAborted(header, records, at) || header.isControl)
       skipped.count += skipped.nextOffset - Math.max(header.baseOffset, nextOffset)
   })
   return skipped
 }
 
-/** Identifies the batches of aborted transactions. Call `wrote` for each batch, in offset order. */
+/** Identifies the batches of aborted transactions. Call `isAborted` for each batch, in offset order. */
 export class AbortedProducers {
   readonly #upcoming: AbortedTransaction[]
   readonly #open = new Set<number>()
@@ -77,7 +77,7 @@ export class AbortedProducers {
     this.#upcoming = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 
-  wrote(header: BatchHeader, records: Uint8Array, at: number): boolean {
+  isAborted(header: BatchHeader, records: Uint8Array, at: number): boolean {
     for (let next = this.#upcoming.at(-1); next !== undefined; next = this.#upcoming.at(-1)) {
       if (next.firstOffset > header.lastOffset) break
       this.#open.add(next.producerId)

@@ -1,12 +1,12 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from './cluster-client.ts'
-import type { Identity } from './coordinator-link.ts'
+import type { ProducerIdAndEpoch } from './coordinator-link.ts'
 import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { outcomeText } from './outcome.ts'
 
 /** Requests a producer id for an idempotent producer. `topic` is used only in the error message. */
-export const newProducerId = (client: ClusterClient, topic: string): Promise<Identity> =>
+export const newProducerId = (client: ClusterClient, topic: string): Promise<ProducerIdAndEpoch> =>
   client.retry(async () => {
     const { errorCode, producerId, producerEpoch } = await client.request(apis.initProducerId, {
       transactionalId: null,

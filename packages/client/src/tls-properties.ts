@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { jvmTrustStoreOf, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { filled, type Setting, type Settings } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
@@ -78,7 +78,7 @@ export async function readPem(location: Setting | undefined): Promise<Setting | 
           .filter(name => /\.(pem|crt|\d)$/.test(name))
           .map(name => join(path, name))
       : [path]
-    const texts = await Promise.all(files.map(async file => textOfFile(await readFile(file))))
+    const texts = await Promise.all(files.map(async file => decodeTextFile(await readFile(file))))
     const value = texts.join('\n')
     if (value.includes('-----BEGIN ')) return { key: location.key, value }
   } catch (error) {

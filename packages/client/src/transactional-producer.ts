@@ -2,7 +2,7 @@ import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
-import { CoordinatorLink, noProducerId, type Identity } from './coordinator-link.ts'
+import { CoordinatorLink, noProducerId, type ProducerIdAndEpoch } from './coordinator-link.ts'
 import { softwareOf } from './handshake.ts'
 import { outcomeText } from './outcome.ts'
 import { partitionName } from './group-member.ts'
@@ -132,11 +132,11 @@ export class TransactionalProducer {
   async #bumpEpoch(): Promise<void> {
     const timeoutMs = this.#options.transactionTimeoutMs ?? transactionTimeoutMs
     this.#setProducerIdAndEpoch(
-      await this.#coordinator.nextIdentity(timeoutMs, this.#producerIdAndEpoch),
+      await this.#coordinator.bumpEpoch(timeoutMs, this.#producerIdAndEpoch),
     )
   }
 
-  #setProducerIdAndEpoch(producerIdAndEpoch: Identity): void {
+  #setProducerIdAndEpoch(producerIdAndEpoch: ProducerIdAndEpoch): void {
     this.#producerIdAndEpoch = producerIdAndEpoch
     this.#nextSequences.clear()
   }

@@ -24,7 +24,7 @@ interface ReplicaStates {
  * The client from which the principal in the event's `by` field sent the request. Absent for
  * automatic changes.
  */
-export interface Asked {
+export interface ClientOrigin {
   readonly client?: { readonly id: string; readonly host: string }
 }
 
@@ -144,7 +144,7 @@ export interface ReplicatedFacts {
    * The voter set changed, on an operator's request (`asked`) or automatically. A voter that lost
    * its disk is removed, and added again when it has caught up.
    */
-  'quorum.voters': Asked & {
+  'quorum.voters': ClientOrigin & {
     readonly voters: readonly NodeId[]
     readonly added: readonly NodeId[]
     readonly removed: readonly NodeId[]
@@ -176,7 +176,7 @@ export interface ReplicatedFacts {
     readonly patienceMs?: number
   }
   /** A broker was removed from the cluster. */
-  'broker.unregistered': Asked
+  'broker.unregistered': ClientOrigin
 
   /**
    * A broker reported a low, full or slow disk, so that the cause is known even if the broker
@@ -212,7 +212,7 @@ export interface ReplicatedFacts {
    */
   'leaders.rebalanced': Record<never, never>
   /** A client requested a leader election. */
-  'election.requested': Asked & { readonly type: 'preferred' | 'unclean' }
+  'election.requested': ClientOrigin & { readonly type: 'preferred' | 'unclean' }
 
   /**
    * Partitions have a new leader. `from` is empty if they had none. `cost.pauseMs` counts from the
@@ -256,7 +256,7 @@ export interface ReplicatedFacts {
   'records.lost': { readonly reason: 'uncleanElection' | 'diskLost' }
 
   /** Topics were created. `isAutomatic` marks auto-created and internal topics. */
-  'topic.created': Asked &
+  'topic.created': ClientOrigin &
     PartitionStates &
     ReplicaStates & {
       readonly partitions: number
@@ -264,34 +264,34 @@ export interface ReplicatedFacts {
       readonly isAutomatic: boolean
     }
   /** Partitions were added to a topic. `about` lists the new partitions. */
-  'topic.grown': Asked & { readonly from: number; readonly to: number }
+  'topic.grown': ClientOrigin & { readonly from: number; readonly to: number }
   /** Topics were deleted. */
-  'topic.deleted': Asked & PartitionStates
+  'topic.deleted': ClientOrigin & PartitionStates
   /**
    * Dynamic configs changed. The resource `cluster` is the default for all brokers. Secret values
    * are omitted, and `changes` is null for unauthorized readers.
    */
-  'config.changed': Asked & {
+  'config.changed': ClientOrigin & {
     readonly resource: 'topic' | 'group' | 'broker' | 'cluster'
     readonly changes: readonly ConfigChangeFacts[] | null
   }
 
   /** A reassignment started. It completes immediately if no data has to be copied. */
-  'reassign.started': Asked & {
+  'reassign.started': ClientOrigin & {
     readonly adding: readonly NodeId[]
     readonly removing: readonly NodeId[]
   }
   /** A reassignment was cancelled. */
-  'reassign.cancelled': Asked & { readonly removed: readonly NodeId[] }
+  'reassign.cancelled': ClientOrigin & { readonly removed: readonly NodeId[] }
   /** A reassignment completed. */
   'reassign.completed': { readonly removed: readonly NodeId[] }
 
   /** ACLs were created. `acls` lists the first 20, as DescribeAcls returns them. */
-  'acl.created': Asked & { readonly count: number; readonly acls: readonly AclFacts[] }
+  'acl.created': ClientOrigin & { readonly count: number; readonly acls: readonly AclFacts[] }
   /** ACLs were deleted. `acls` lists the first 20. */
-  'acl.deleted': Asked & { readonly count: number; readonly acls: readonly AclFacts[] }
+  'acl.deleted': ClientOrigin & { readonly count: number; readonly acls: readonly AclFacts[] }
   /** SCRAM credentials changed. `users` lists the first 20. */
-  'user.changed': Asked & {
+  'user.changed': ClientOrigin & {
     readonly count: number
     readonly users: readonly {
       readonly name: string
@@ -300,14 +300,17 @@ export interface ReplicatedFacts {
     }[]
   }
   /** Client quotas changed. `quotas` lists the first 20. */
-  'quota.changed': Asked & { readonly count: number; readonly quotas: readonly QuotaChangeFacts[] }
+  'quota.changed': ClientOrigin & {
+    readonly count: number
+    readonly quotas: readonly QuotaChangeFacts[]
+  }
   /** Delegation tokens changed. They are only counted, because few principals may describe them. */
-  'token.changed': Asked & {
+  'token.changed': ClientOrigin & {
     readonly change: 'created' | 'renewed' | 'removed'
     readonly count: number
   }
   /** An operator has turned a feature on (level 1) or off (0). */
-  'feature.changed': Asked & { readonly name: string; readonly level: number }
+  'feature.changed': ClientOrigin & { readonly name: string; readonly level: number }
   /** The metadata format was upgraded to a version that all nodes support. */
   'format.raised': { readonly version: number }
 }

@@ -15,7 +15,7 @@ export class Slots {
     try {
       return await work()
     } finally {
-      this.giveBack()
+      this.release()
     }
   }
 
@@ -26,7 +26,7 @@ export class Slots {
     return null
   }
 
-  giveBack(): void {
+  release(): void {
     if (this.#outbox.length === 0 && this.#inbox.length > 0) {
       this.#outbox = this.#inbox.reverse()
       this.#inbox = []

@@ -10,7 +10,7 @@ declare const TextDecoder: new (
   options?: { readonly fatal: boolean },
 ) => { decode(bytes: Uint8Array): string }
 
-export function markedEncoding(start: Uint8Array): TextEncoding {
+export function encodingFromBom(start: Uint8Array): TextEncoding {
   if (start[0] === 0xff && start[1] === 0xfe) return 'utf-16le'
   if (start[0] === 0xfe && start[1] === 0xff) return 'utf-16be'
   return 'utf-8'
@@ -23,11 +23,11 @@ export function markedEncoding(start: Uint8Array): TextEncoding {
 export function encodingOf(bytes: Uint8Array): TextEncoding {
   const [first, second] = bytes
   if (first !== 0 && second === 0) return 'utf-16le'
-  return first === 0 && second !== 0 ? 'utf-16be' : markedEncoding(bytes)
+  return first === 0 && second !== 0 ? 'utf-16be' : encodingFromBom(bytes)
 }
 
 /** Decodes a text file and strips its byte-order mark. Invalid UTF-8 is read as Windows-1252. */
-export function textOfFile(bytes: Uint8Array): string {
+export function decodeTextFile(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
   if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)
   try {

@@ -4,7 +4,7 @@
  * A job's input or output. `data` is cloned between threads, so it must be plain and hold no views
  * of large buffers.
  */
-export interface Parcel<T> {
+export interface JobPayload<T> {
   readonly data: T
   readonly bytes: readonly Uint8Array[]
 }
@@ -15,12 +15,12 @@ export interface Parcel<T> {
  */
 export interface Job<Input, Output> {
   readonly name: string
-  run(input: Parcel<Input>): Parcel<Output>
+  run(input: JobPayload<Input>): JobPayload<Output>
   /** Like `run`, but returns null after a few milliseconds. Provided by jobs that can take long. */
-  runBriefly?(input: Parcel<Input>): Parcel<Output> | null
+  runBriefly?(input: JobPayload<Input>): JobPayload<Output> | null
 }
 
-export interface LateResult<T> extends Parcel<T> {
+export interface OffloadedResult<T> extends JobPayload<T> {
   /** How long the job ran, excluding the wait for a thread. */
   readonly elapsedMs: number
 }
@@ -33,8 +33,8 @@ export interface Threads {
    */
   run<Input, Output>(
     job: Job<Input, Output>,
-    input: Parcel<Input>,
-  ): Parcel<Output> | Promise<LateResult<Output>>
+    input: JobPayload<Input>,
+  ): JobPayload<Output> | Promise<OffloadedResult<Output>>
 }
 
 export const noThreads: Threads = { run: (job, input) => job.run(input) }

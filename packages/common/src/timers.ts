@@ -102,7 +102,7 @@ export class TimerQueue {
  * Runs a callback once at the end of the current event loop iteration, however often it is
  * requested.
  */
-export class EndOfTurn {
+export class EndOfIterationTask {
   readonly #clock: Clock
   readonly #run: () => void
   #cancel: (() => void) | null = null

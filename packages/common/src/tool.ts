@@ -43,9 +43,9 @@ export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string,
   new Map(settings.map(text => parseSetting('--override', text)))
 
 /** Formats a number as 1,234. `toLocaleString` would load ICU data, which adds 5 MB to a node. */
-export const figure = (value: number): string =>
+export const formatNumber = (value: number): string =>
   String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
 /** Formats an amount with its noun, such as `1,234 records`. */
 export const count = (amount: number, singular: string, plural = `${singular}s`): string =>
-  `${figure(amount)} ${amount === 1 ? singular : plural}`
+  `${formatNumber(amount)} ${amount === 1 ? singular : plural}`

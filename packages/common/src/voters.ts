@@ -6,7 +6,7 @@ export interface HostPort {
 }
 
 /** True for a wildcard bind address, which clients cannot connect to. */
-export const isEveryInterface = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host)
+export const isWildcardHost = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host)
 
 /**
  * A member of the metadata quorum. A node with a wiped disk has a new directory id, and so is a

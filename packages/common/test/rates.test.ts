@@ -12,7 +12,7 @@ const minutes = (count: number): number => count * 60_000
 
 test('the averages of a steady rate equal that rate from the first sample', () => {
   const meter = new Meter(0)
-  for (let at = 1; at <= 100; at++) meter.look(at * 5_000, at * 50)
+  for (let at = 1; at <= 100; at++) meter.sample(at * 5_000, at * 50)
   for (const rate of [
     meter.meanRate,
     meter.oneMinuteRate,
@@ -25,14 +25,14 @@ test('the averages of a steady rate equal that rate from the first sample', () =
 
 test('the rates of a counter that has stopped fall by a factor of e in one, five and fifteen minutes, as in the beans of Kafka', () => {
   const meter = new Meter(0)
-  meter.look(5_000, 500)
+  meter.sample(5_000, 500)
   // Irregular sampling does not change the result.
-  for (const nowMs of [5_000, 10_000, 31_000, 5_000 + minutes(1)]) meter.look(nowMs, 500)
+  for (const nowMs of [5_000, 10_000, 31_000, 5_000 + minutes(1)]) meter.sample(nowMs, 500)
   expect(meter.oneMinuteRate).toBeCloseTo(100 / Math.E, 9)
   expect(meter.fiveMinuteRate).toBeCloseTo(100 * Math.exp(-1 / 5), 9)
   expect(meter.fifteenMinuteRate).toBeCloseTo(100 * Math.exp(-1 / 15), 9)
   expect(meter.meanRate).toBeCloseTo(500 / 65, 9)
-  meter.look(minutes(600), 500)
+  meter.sample(minutes(600), 500)
   expect(meter.fifteenMinuteRate).toBe(0)
 })
 
@@ -41,15 +41,15 @@ test('percentiles follow recent values, and stay while no new value is recorded'
   const recent = new RecentValues(histogram, 0)
   expect(recent.quantile(0.99)).toBe(0)
   for (let at = 0; at < 1000; at++) histogram.record(1000)
-  recent.look(5_000)
-  recent.look(minutes(60))
+  recent.sample(5_000)
+  recent.sample(minutes(60))
   expect(recent.quantile(0.5)).toBeGreaterThan(512)
   for (let at = 0; at < 1000; at++) histogram.record(1.5)
-  recent.look(minutes(70))
+  recent.sample(minutes(70))
   expect(recent.quantile(0.999)).toBeGreaterThan(1)
   expect(recent.quantile(0.999)).toBeLessThanOrEqual(2)
   histogram.record(1e9)
-  recent.look(minutes(71))
+  recent.sample(minutes(71))
   expect(recent.quantile(1)).toBe(histogram.endOf(timeBounds.count - 1))
 })
 
@@ -58,11 +58,11 @@ test('a registry keeps rates and percentiles only for metrics that were used', (
   const name = bean('kafka.server', 'X', 'ThingsPerSec')
   const things = registry.counter(name)
   const time = registry.histogram(bean('kafka.server', 'X', 'TimeMs'), timeBounds, { of: 'a' })
-  registry.look(0)
+  registry.sample(0)
   expect(registry.meterOf(name)).toBe(null)
   things.add(50)
   time.record(3)
-  registry.look(5_000)
+  registry.sample(5_000)
   expect(registry.meterOf(name)?.oneMinuteRate).toBe(10)
   expect(registry.prometheusText()).toContain('kafka_server_x_timems{of="a",quantile="0.50"} 3\n')
 })

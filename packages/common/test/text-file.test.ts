@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { textOfFile } from '../src/text-file.ts'
+import { decodeTextFile } from '../src/text-file.ts'
 
 const text = 'log.dirs=/données\r\nnode.id=3\n'
 const utf16be = (value: string): Buffer => Buffer.from(value, 'utf16le').swap16()
@@ -13,9 +13,9 @@ test.each([
   { name: 'big-endian UTF-16 without a byte-order mark', bytes: utf16be(text) },
   { name: 'Latin-1, as Java reads its properties', bytes: Buffer.from(text, 'latin1') },
 ])('$name', ({ bytes }) => {
-  expect(textOfFile(bytes)).toBe(text)
+  expect(decodeTextFile(bytes)).toBe(text)
 })
 
 test('short files are text, too', () => {
-  expect(['', 'a', 'ab'].map(short => textOfFile(Buffer.from(short)))).toEqual(['', 'a', 'ab'])
+  expect(['', 'a', 'ab'].map(short => decodeTextFile(Buffer.from(short)))).toEqual(['', 'a', 'ab'])
 })

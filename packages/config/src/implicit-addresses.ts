@@ -1,5 +1,5 @@
 /** Bind addresses of ports that the configuration does not list. They follow `listeners`. */
-import { type HostPort, isEveryInterface } from '@trimaran/common'
+import { type HostPort, isWildcardHost } from '@trimaran/common'
 import { isLoopbackHost, type NamedAddress, optionalAddress } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 
@@ -21,7 +21,7 @@ export function implicitNodeHosts(
   configured: HostPort | null,
 ): { readonly bind: Omit<BindAddress, 'port'>; readonly advertisedHost: string | null } {
   const { name, host } = interBrokerListenerOf(topology) ?? { host: '' }
-  if (isEveryInterface(host)) return { bind: { host: '' }, advertisedHost: null }
+  if (isWildcardHost(host)) return { bind: { host: '' }, advertisedHost: null }
   // Existing single nodes have this address in their metadata; another would be a relocation.
   if (topology.isStandalone && topology.listeners.every(each => each.host === host))
     return { bind: { host }, advertisedHost: host }
@@ -29,7 +29,7 @@ export function implicitNodeHosts(
   if (configured === null || [host, advertisedHost].includes(configured.host))
     return { bind: { host }, advertisedHost }
   // A voter's address may be on another interface, or be translated to the listener's by NAT.
-  const extraHost = isEveryInterface(configured.host) ? 'localhost' : configured.host
+  const extraHost = isWildcardHost(configured.host) ? 'localhost' : configured.host
   return { bind: { host, extraHost }, advertisedHost }
 }
 
@@ -45,7 +45,7 @@ export function httpAddressOf(
     .flat()
     .map(({ host }) => host)
   const address = { ...configuredAddress, isSpare: true }
-  if (!isEveryInterface(configuredAddress.host) || hosts.some(isEveryInterface)) return address
+  if (!isWildcardHost(configuredAddress.host) || hosts.some(isWildcardHost)) return address
   const host = hosts.find(each => !isLoopbackHost(each))
   const loopback = '127.0.0.1'
   return {

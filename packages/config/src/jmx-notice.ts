@@ -1,4 +1,4 @@
-import { type HostPort, isEveryInterface } from '@trimaran/common'
+import { type HostPort, isWildcardHost } from '@trimaran/common'
 import type { Environment } from './environment.ts'
 import type { ConfigNotice } from './notices.ts'
 
@@ -14,7 +14,7 @@ export function jmxNotices(
   const given = variables.filter(name => (environment[name] ?? '').trim() !== '')
   if (given.length === 0) return []
   const { host, port } = httpListener ?? { host: '', port: 0 }
-  const url = `http://${isEveryInterface(host) ? 'localhost' : host}:${port}`
+  const url = `http://${isWildcardHost(host) ? 'localhost' : host}:${port}`
   return [
     {
       level: 'info',

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
 import { implicitNodeHosts } from './implicit-addresses.ts'
 import {
   isLoopbackHost,
@@ -100,7 +100,7 @@ function requireDistinctPort(
   listeners: readonly NamedAddress[],
 ): void {
   const isOnHost = (other: string): boolean =>
-    other === host || isEveryInterface(other) || isEveryInterface(host)
+    other === host || isWildcardHost(other) || isWildcardHost(host)
   const conflicting = listeners.find(
     each => port !== 0 && each.port === port && isOnHost(each.host),
   )
@@ -176,7 +176,7 @@ function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
   return address === null || address.host !== '' ? address : { ...address, host: ownHost }
 }
 
-const routableHost = (host: string): string | null => (isEveryInterface(host) ? null : host)
+const routableHost = (host: string): string | null => (isWildcardHost(host) ? null : host)
 
 /**
  * The first build of 0.1.0 listened on 9092 regardless of KAFKA_ADVERTISED_LISTENERS, and existing

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
 import { formatArgumentsOf, hasJoinedQuorum } from './format-arguments.ts'
 import {
   itemsOf,
@@ -100,7 +100,7 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   const listener = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
   const host = advertised?.host ?? listener?.host ?? ''
   return {
-    host: isEveryInterface(host) ? null : host,
+    host: isWildcardHost(host) ? null : host,
     port: advertised?.port ?? listener?.port ?? defaultNodePort,
   }
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 const key = 'broker.rack.file'
@@ -21,7 +21,7 @@ export function readRackFile(given: Map<string, string>): ConfigNotice[] {
 
 function read(path: string): string {
   try {
-    return textOfFile(readFileSync(path)).trim()
+    return decodeTextFile(readFileSync(path)).trim()
   } catch (error) {
     throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
   }

@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import {
   formatJaasConfig,
   type JaasFile,
@@ -151,7 +151,7 @@ function readJaasFile(environment: Environment): JaasFile {
       `-D${jaasFileProperty}: cannot read ${path} (${code}); mount the file, and make it readable by this user`,
     )
   }
-  return parseJaasFile(path, textOfFile(bytes), systemProperties)
+  return parseJaasFile(path, decodeTextFile(bytes), systemProperties)
 }
 
 type UserPassword = readonly [name: string, password: string]

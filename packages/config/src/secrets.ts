@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { hasPlaceholder } from '@trimaran/security/config-providers'
 import { itemsOf } from './listeners.ts'
 import { badConfig } from './notices.ts'
@@ -41,7 +41,7 @@ export async function readSecrets(
 
 async function read(key: string, path: string): Promise<string> {
   try {
-    return textOfFile(await readFile(path))
+    return decodeTextFile(await readFile(path))
   } catch (error) {
     throw badConfig(`${key}: cannot read ${path} (${(error as NodeJS.ErrnoException).code})`)
   }

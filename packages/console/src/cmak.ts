@@ -4,7 +4,7 @@
  */
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
 import { NodeRound } from '@trimaran/admin/node-round'
-import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
+import { partitionsWithLeaders, logBounds } from '@trimaran/admin/partition-survey'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
@@ -88,7 +88,7 @@ function identityOf(
 async function topicIdentities(client: ClusterClient) {
   const round = new NodeRound(client)
   const { brokers, topics } = await round.metadata(null)
-  const ends = await logBounds(round, [...ledPartitionsOf(topics).values()], 'end')
+  const ends = await logBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
   return topics
     .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
     .map(topic => identityOf(topic, brokers.length, ends))
@@ -123,7 +123,7 @@ async function summariesOf(
   names: readonly string[],
 ) {
   const topics = snapshot.topics.filter(({ name }) => names.includes(name ?? ''))
-  const ends = await logBounds(snapshot.round, [...ledPartitionsOf(topics).values()], 'end')
+  const ends = await logBounds(snapshot.round, [...partitionsWithLeaders(topics).values()], 'end')
   return new Map(
     topics.map(({ name, partitions }) => [
       name ?? '',

@@ -21,13 +21,13 @@ export const labActions = [
 export type LabAction = (typeof labActions)[number]
 
 /** The load that the lab's producer generates. */
-export interface Pace {
+export interface LoadSettings {
   readonly recordsPerSecond: number
   readonly acks: 'all' | '1'
 }
 
 /** The record counts of the lab's delivery check. */
-export interface Tally {
+export interface DeliveryCounts {
   readonly acknowledged: number
   readonly lost: number
   readonly duplicated: number
@@ -54,8 +54,8 @@ export interface LabState {
     readonly faults: readonly string[]
     readonly can: readonly LabAction[]
   }[]
-  readonly pace: Pace
-  readonly tally: Tally
+  readonly pace: LoadSettings
+  readonly tally: DeliveryCounts
   readonly lessons: readonly string[]
   readonly lesson: LessonState | null
   /** The operation in progress. The lab runs one at a time. */
@@ -71,7 +71,7 @@ export interface LabState {
 export interface LabControls {
   readonly state: LabState
   act(action: LabAction, node: number): void
-  setPace(pace: Pace): void
+  setPace(pace: LoadSettings): void
   beginLesson(number: number): void
   nextStep(): void
   /** Ends the lesson and clears all faults. */

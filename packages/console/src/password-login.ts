@@ -13,7 +13,7 @@ export const passwordMechanisms: readonly Mechanism[] = ['SCRAM-SHA-512', 'SCRAM
  * Verifies a password by authenticating to a broker. A user may have credentials for only some
  * mechanisms, so each is tried. Returns the security settings that succeeded, or null.
  */
-export async function logInOver(
+export async function verifyPassword(
   options: ClientOptions,
   mechanisms: readonly Mechanism[],
   { user, password }: Account,

@@ -3,7 +3,7 @@ import { clientRoutes } from './clients/routes.ts'
 import { cmakRoutes } from './cmak.ts'
 import { groupRoutes } from './groups/routes.ts'
 import { startGroupMonitor } from './groups/watch.ts'
-import { moveRoutes } from './reassignments/routes.ts'
+import { reassignmentRoutes } from './reassignments/routes.ts'
 import { nodeRoutes } from './nodes/routes.ts'
 import { overviewRoutes } from './overview/routes.ts'
 import { whyRoutes } from './overview/why.ts'
@@ -21,7 +21,7 @@ export const routes = {
   ...recordRoutes,
   ...groupRoutes,
   ...clientRoutes,
-  ...moveRoutes,
+  ...reassignmentRoutes,
   ...accessRoutes,
   ...cmakRoutes,
   ...topicRoutes,

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
-import { describedQuorum, type Quorum } from '@trimaran/admin/quorum'
+import { describeQuorum, type Quorum } from '@trimaran/admin/quorum'
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
@@ -174,7 +174,7 @@ export class Sampler {
     const pendingQuorum = this.#scope.client
       .broker(nodeId)
       .then(broker =>
-        broker.versionOf(apis.describeQuorum) === null ? null : describedQuorum(broker),
+        broker.versionOf(apis.describeQuorum) === null ? null : describeQuorum(broker),
       )
       .catch(() => null)
       .finally(() => (this.#isQuorumRequestPending = false))

@@ -19,7 +19,7 @@ import {
   type AuthPolicy,
 } from './host.ts'
 import { linkOf, newSecret } from '@trimaran/security/link-codes'
-import { logInOver, passwordMechanisms } from './password-login.ts'
+import { verifyPassword, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
 
@@ -73,7 +73,7 @@ function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOpt
 
 async function logIn(options: ConsoleOptions, account: Account): Promise<Login | null> {
   const { bootstrapServers, dial, security: baseSecurity } = options
-  const security = await logInOver(
+  const security = await verifyPassword(
     { bootstrapServers, dial, security: baseSecurity },
     passwordMechanisms,
     account,

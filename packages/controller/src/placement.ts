@@ -117,7 +117,11 @@ function placePartition(
  *
  * O(partitions × replicas × brokers): at most 10,000 × 3 × 1,000, or a few hundred milliseconds.
  */
-export function place(image: Image, random: Random, request: PlacementRequest): Placement {
+export function placePartitions(
+  image: Image,
+  random: Random,
+  request: PlacementRequest,
+): Placement {
   const { partitionCount, replicationFactor } = request
   const brokers = rackAlternatingRing(image, random)
   const hasCordoned = brokers.length < image.brokers.size

@@ -19,7 +19,7 @@ import { collisionKey } from './cluster-index.ts'
 import { checkTopicConfigs } from './configs.ts'
 import { removalRecordCount, removeTopic } from './deletion.ts'
 import type { CountMutations } from './mutation-quotas.ts'
-import { place, type PlacementRequest } from './placement.ts'
+import { placePartitions, type PlacementRequest } from './placement.ts'
 import { checkAssignment, newPartitionRecord } from './topic-assignments.ts'
 import { topicNameError } from './topic-names.ts'
 
@@ -99,7 +99,7 @@ function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): 
 }
 
 function planOnBrokers({ image, random }: Cluster, request: PlacementRequest): AssignmentPlan {
-  const placed = place(image, random, request)
+  const placed = placePartitions(image, random, request)
   if (placed.ok) return { outcome: success, assignments: placed.assignments }
   const message = `Unable to replicate the partition ${request.replicationFactor} time(s): ${placed.error}`
   return { outcome: failure('INVALID_REPLICATION_FACTOR', message) }

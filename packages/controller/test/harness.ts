@@ -29,7 +29,7 @@ export class SimulatedLog implements MetadataLog {
   /** Records that were appended since the test last emptied the list. */
   appended: MetadataRecord[] = []
 
-  untoldChanges(): readonly QuorumChange[] {
+  unreportedChanges(): readonly QuorumChange[] {
     return this.changes
   }
 

@@ -1,7 +1,7 @@
 import { Prng } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { place } from '../src/placement.ts'
+import { placePartitions } from '../src/placement.ts'
 import { imageOf } from './broker-image.ts'
 
 const spread = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts)
@@ -10,7 +10,11 @@ const countOf = (list: readonly number[], ids: readonly number[]): number[] =>
   ids.map(id => list.filter(each => each === id).length)
 
 function placed(image: Image, seed: number, partitionCount: number, replicationFactor: number) {
-  const result = place(image, new Prng(seed), { partitionCount, replicationFactor, existing: [] })
+  const result = placePartitions(image, new Prng(seed), {
+    partitionCount,
+    replicationFactor,
+    existing: [],
+  })
   return result.ok ? result.assignments : []
 }
 
@@ -85,7 +89,11 @@ test('one-partition topics begin at random brokers', () => {
   const random = new Prng(4)
   const first = new Set<number>()
   for (let topic = 0; topic < 40; topic++) {
-    const result = place(image, random, { partitionCount: 1, replicationFactor: 1, existing: [] })
+    const result = placePartitions(image, random, {
+      partitionCount: 1,
+      replicationFactor: 1,
+      existing: [],
+    })
     first.add(result.ok ? (result.assignments[0]?.[0] ?? -1) : -1)
   }
   expect(first).toEqual(new Set([1, 2, 3]))
@@ -97,7 +105,7 @@ test.each([
   ['there are too few', 2, [{ id: 1, rack: null, isUp: true }], 'only 1 broker(s)'],
 ])('placement returns an error when %s', (_what, replicationFactor, brokers, message) => {
   const request = { partitionCount: 1, replicationFactor, existing: [] }
-  expect(place(imageOf(brokers), new Prng(1), request)).toEqual({
+  expect(placePartitions(imageOf(brokers), new Prng(1), request)).toEqual({
     ok: false,
     error: expect.stringContaining(message) as string,
   })

@@ -3,7 +3,7 @@ import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, toListedGroup, listFilter } from './group/describe.ts'
 import type { GroupSummary, GroupTypeName } from './group/summary.ts'
-import { type Holding, assignmentsOf } from './holdings.ts'
+import { type MemberAssignment, assignmentsOf } from './holdings.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
 import { join, joinRequestError, removePendingMember } from './group/join.ts'
@@ -339,7 +339,7 @@ export class GroupCoordinator {
     return shard?.availability === errorCodes.NONE ? shard.decisions.summaryOf(groupId) : null
   }
 
-  holdingsOf(groupId: string): Holding[] {
+  assignmentsOf(groupId: string): MemberAssignment[] {
     const shard = this.#shards.of(groupId)
     return shard?.availability === errorCodes.NONE ? assignmentsOf(shard, groupId) : []
   }

@@ -10,14 +10,14 @@ import { describeShareGroup } from './share/describe.ts'
 
 type Topics = readonly { readonly topicName: string; readonly partitions: readonly number[] }[]
 
-export interface Holding {
+export interface MemberAssignment {
   readonly memberId: string
   readonly assigned: Topics
   /** Differs from `assigned` only in a consumer group. */
   readonly target: Topics
 }
 
-export function assignmentsOf(shard: GroupShard, groupId: string): Holding[] {
+export function assignmentsOf(shard: GroupShard, groupId: string): MemberAssignment[] {
   const host = shard.decisions
   const summary = host.summaryOf(groupId)
   if (summary?.type === 'consumer')
@@ -38,7 +38,7 @@ export function assignmentsOf(shard: GroupShard, groupId: string): Holding[] {
   )
 }
 
-const reconciledAssignment = (memberId: string, assigned: Topics): Holding => ({
+const reconciledAssignment = (memberId: string, assigned: Topics): MemberAssignment => ({
   memberId,
   assigned,
   target: assigned,

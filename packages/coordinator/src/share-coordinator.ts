@@ -52,7 +52,7 @@ export class ShareCoordinator {
   /**
    * Returns the stored state, including uncommitted changes, or null if it is not coordinated here.
    */
-  progressOf(key: SharePartitionKey): ShareProgress | null {
+  deliveryStateOf(key: SharePartitionKey): ShareProgress | null {
     const name = sharePartitionName(key)
     const shard = this.#shards.of(name)
     if (shard?.availability !== errorCodes.NONE) return null

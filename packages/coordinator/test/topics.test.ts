@@ -1,6 +1,6 @@
 import { Delta, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { metadataHash, outdatesView, topicsViewOf } from '../src/modern/topics.ts'
+import { metadataHash, invalidatesView, topicsViewOf } from '../src/modern/topics.ts'
 import { SimTopics } from './world.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
@@ -45,7 +45,7 @@ test('a view of the topics is outdated by their creation, growth and deletion, a
     const delta = new Delta(image)
     for (const record of records) delta.replay(record)
     image = delta.apply(image.endOffset + 1)
-    return outdatesView(view, delta, image)
+    return invalidatesView(view, delta, image)
   }
   const deletion = brokerId => ({
     kind: 'replicaDeletion',

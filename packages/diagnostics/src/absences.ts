@@ -4,7 +4,7 @@
  * into one synthetic `node.away` event per node outage.
  */
 import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
-import { ascending } from './words.ts'
+import { sortedUnique } from './words.ts'
 
 export interface NodeOutageFacts {
   /**
@@ -25,7 +25,7 @@ export interface NodeOutage extends Omit<EventOf<'node.paused'>, 'kind' | 'facts
   readonly facts: NodeOutageFacts
 }
 
-export type StoryEvent = ClusterEvent | NodeOutage
+export type HistoryEvent = ClusterEvent | NodeOutage
 
 export interface NodeOutages {
   readonly outages: readonly NodeOutage[]
@@ -53,7 +53,7 @@ const slackMs = 3000
 /** Heartbeats are sent every two seconds, and a link times out after four or more. */
 const unresponsiveMs = 3500
 
-export const affectedNodeOf = ({ about, node }: StoryEvent): NodeId => about.nodes?.[0] ?? node
+export const affectedNodeOf = ({ about, node }: HistoryEvent): NodeId => about.nodes?.[0] ?? node
 
 /** `paused` lists the nodes whose processes are known to be suspended by a signal. */
 export function detectNodeOutages(
@@ -251,7 +251,7 @@ const isLinkEvent = (event: ClusterEvent): boolean =>
   isPeerEvent(event) || event.kind === 'node.lost' || event.kind === 'quorum.leader'
 
 const observersOf = ({ node, evidence }: OutageDraft): NodeId[] =>
-  ascending(evidence.map(each => each.node).filter(id => id !== node))
+  sortedUnique(evidence.map(each => each.node).filter(id => id !== node))
 
 /** Evidence from the quorum or the node itself outweighs that of any number of peers. */
 const evidenceWeightOf = (draft: OutageDraft): number =>

@@ -4,12 +4,12 @@
  * the time. The journal package's `local-causes.ts` covers single-node causes.
  */
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { affectedNodeOf, type StoryEvent } from './absences.ts'
+import { affectedNodeOf, type HistoryEvent } from './absences.ts'
 import type { Condition, ConditionKind } from './conditions.ts'
 
 export interface CausalLink {
   readonly cause: EventId
-  readonly certainty: StoryEvent['certainty']
+  readonly certainty: HistoryEvent['certainty']
 }
 
 /**
@@ -66,11 +66,11 @@ function findNewest<Item>(
 
 export class Causes {
   readonly #conditionsByKind: ReadonlyMap<ConditionKind, readonly Condition[]>
-  readonly #events: ReadonlyMap<string, readonly StoryEvent[]>
+  readonly #events: ReadonlyMap<string, readonly HistoryEvent[]>
   readonly #startEventByEnd = new Map<EventId, EventId>()
   readonly #faultEndsMs = new Map<EventId | null, number>()
 
-  constructor(events: readonly StoryEvent[], conditions: readonly Condition[]) {
+  constructor(events: readonly HistoryEvent[], conditions: readonly Condition[]) {
     const sortedConditions = conditions.toSorted((a, b) => a.event.time - b.event.time)
     this.#conditionsByKind = Map.groupBy(sortedConditions, ({ kind }) => kind)
     this.#events = Map.groupBy(
@@ -85,7 +85,7 @@ export class Causes {
   }
 
   /** Infers the cause of an event that has none. */
-  inferCause(event: StoryEvent): CausalLink | null {
+  inferCause(event: HistoryEvent): CausalLink | null {
     const startEventId = this.#startEventByEnd.get(event.id)
     if (startEventId !== undefined) return { cause: startEventId, certainty: 'known' }
     const fault = this.#injectedFault(event)
@@ -99,11 +99,11 @@ export class Causes {
   }
 
   /** Returns the injected fault that was active on the event's node and can have this effect. */
-  #injectedFault(event: StoryEvent): StoryEvent | undefined {
+  #injectedFault(event: HistoryEvent): HistoryEvent | undefined {
     const kind = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
     const actions = faultsWithEffect.get(kind)
     if (actions === undefined) return undefined
-    const wasActiveFault = (fault: StoryEvent): boolean =>
+    const wasActiveFault = (fault: HistoryEvent): boolean =>
       fault.kind === 'fault.injected' &&
       affectedNodeOf(fault) === affectedNodeOf(event) &&
       actions.test(fault.facts.action) &&
@@ -113,11 +113,11 @@ export class Causes {
     const faults = (this.#events.get('fault.injected') ?? []).filter(
       each => each.time <= untilMs && wasActiveFault(each),
     )
-    const distance = ({ time }: StoryEvent): number => Math.abs(time - event.time)
+    const distance = ({ time }: HistoryEvent): number => Math.abs(time - event.time)
     return faults.toSorted((a, b) => distance(a) - distance(b))[0]
   }
 
-  #lacksMajority(event: StoryEvent): boolean {
+  #lacksMajority(event: HistoryEvent): boolean {
     if (event.kind !== 'quorum.lost') return false
     const { voters } = event.facts
     return (
@@ -126,7 +126,7 @@ export class Causes {
     )
   }
 
-  #nodeCause(event: StoryEvent): StoryEvent | undefined {
+  #nodeCause(event: HistoryEvent): HistoryEvent | undefined {
     const node = affectedNodeOf(event)
     switch (event.kind) {
       case 'disk.low':
@@ -157,7 +157,7 @@ export class Causes {
     }
   }
 
-  #partitionCause(event: StoryEvent): StoryEvent | undefined {
+  #partitionCause(event: HistoryEvent): HistoryEvent | undefined {
     switch (event.kind) {
       case 'replica.failing': {
         const node = affectedNodeOf(event)
@@ -184,7 +184,7 @@ export class Causes {
     }
   }
 
-  #clientCause(event: StoryEvent): StoryEvent | undefined {
+  #clientCause(event: HistoryEvent): HistoryEvent | undefined {
     const affectsSamePartition = (each: Condition): boolean =>
       sharesPartition(event.about, each.event.about)
     switch (event.kind) {
@@ -207,9 +207,9 @@ export class Causes {
 
   #activeConditionEvent(
     kind: ConditionKind,
-    { time }: StoryEvent,
+    { time }: HistoryEvent,
     test: (condition: Condition) => boolean,
-  ): StoryEvent | undefined {
+  ): HistoryEvent | undefined {
     const wasActive = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
     const sortedConditions = this.#conditionsByKind.get(kind) ?? []
     const at = (untilMs: number): Condition | undefined =>
@@ -225,24 +225,25 @@ export class Causes {
   #nodeConditionEvent(
     kind: ConditionKind,
     node: NodeId,
-    event: StoryEvent,
-  ): StoryEvent | undefined {
+    event: HistoryEvent,
+  ): HistoryEvent | undefined {
     return this.#activeConditionEvent(kind, event, each => each.node === node)
   }
 
   /** Returns the last event of a kind about the same partitions. */
   #lastEventOfKind(
-    kind: StoryEvent['kind'],
-    { time, about }: StoryEvent,
-    test: (event: StoryEvent) => boolean = () => true,
-  ): StoryEvent | undefined {
-    const matches = (each: StoryEvent): boolean => test(each) && sharesPartition(about, each.about)
+    kind: HistoryEvent['kind'],
+    { time, about }: HistoryEvent,
+    test: (event: HistoryEvent) => boolean = () => true,
+  ): HistoryEvent | undefined {
+    const matches = (each: HistoryEvent): boolean =>
+      test(each) && sharesPartition(about, each.about)
     return findNewest(this.#events.get(kind) ?? [], each => each.time, time + slackMs, matches)
   }
 }
 
 /** These events state their reason, so the link is certain even though its id is inferred. */
-function hasExplicitCause(event: StoryEvent): boolean {
+function hasExplicitCause(event: HistoryEvent): boolean {
   switch (event.kind) {
     case 'disk.low':
     case 'disk.full':

@@ -1,6 +1,6 @@
 /** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { affectedNodeOf, type StoryEvent } from './absences.ts'
+import { affectedNodeOf, type HistoryEvent } from './absences.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
 
 export type ConditionKind =
@@ -21,12 +21,12 @@ export interface Condition {
   readonly kind: ConditionKind
   /** The affected node, or the one that reported the condition. */
   readonly node: NodeId
-  readonly event: StoryEvent
+  readonly event: HistoryEvent
   /** The most recent event that reported this condition. */
-  latest: StoryEvent
+  latest: HistoryEvent
   /** Both are null while the condition is active. An outage ends without an event. */
   endMs: number | null
-  endedBy: StoryEvent | null
+  endedBy: HistoryEvent | null
 }
 
 /** The partition number used for a condition that is not specific to a partition. */
@@ -58,7 +58,7 @@ export class Conditions {
   readonly #open = new Map<string, Map<string, Map<number, Condition>>>()
   readonly #affectedCounts = new Map<Condition, number>()
 
-  constructor(events: readonly StoryEvent[]) {
+  constructor(events: readonly HistoryEvent[]) {
     for (const event of events) {
       this.#applyNodeEvent(event)
       this.#applyPartitionEvent(event)
@@ -87,7 +87,7 @@ export class Conditions {
     return Array.from(found, ([name, numbers]) => ({ name, partitions: rangesOf(numbers) }))
   }
 
-  #applyNodeEvent(event: StoryEvent): void {
+  #applyNodeEvent(event: HistoryEvent): void {
     const node = affectedNodeOf(event)
     switch (event.kind) {
       case 'node.away': {
@@ -133,7 +133,7 @@ export class Conditions {
     }
   }
 
-  #applyPartitionEvent(event: StoryEvent): void {
+  #applyPartitionEvent(event: HistoryEvent): void {
     const { topics = [] } = event.about
     const endOutOfSync = (ids: readonly NodeId[]): void => {
       for (const id of ids) this.#end('outOfSync', id, event, topics)
@@ -164,7 +164,7 @@ export class Conditions {
     }
   }
 
-  #applyClientEvent(event: StoryEvent): void {
+  #applyClientEvent(event: HistoryEvent): void {
     const { topics, group = '' } = event.about
     switch (event.kind) {
       case 'writes.refused':
@@ -184,7 +184,12 @@ export class Conditions {
   }
 
   /** A partition that is already in this state keeps its earlier condition. */
-  #start(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
+  #start(
+    kind: ConditionKind,
+    subject: NodeId | string,
+    event: HistoryEvent,
+    topics?: Topics,
+  ): void {
     const node = typeof subject === 'number' ? subject : event.node
     const condition: Condition = { kind, node, event, latest: event, endMs: null, endedBy: null }
     const key = `${kind} ${subject}`
@@ -206,21 +211,21 @@ export class Conditions {
     this.#affectedCounts.set(condition, count)
   }
 
-  #end(kind: ConditionKind, subject: NodeId | string, event: StoryEvent, topics?: Topics): void {
+  #end(kind: ConditionKind, subject: NodeId | string, event: HistoryEvent, topics?: Topics): void {
     const key = `${kind} ${subject}`
     const all = (): TopicPartitions[] =>
       Array.from(this.#open.get(key)?.keys() ?? [], name => ({ name }))
     for (const topic of topics ?? all()) this.#endForTopic(key, event, topic)
   }
 
-  #endForTopic(key: string, event: StoryEvent, topic: TopicPartitions): void {
+  #endForTopic(key: string, event: HistoryEvent, topic: TopicPartitions): void {
     const byPartition = this.#open.get(key)?.get(topic.name)
     if (byPartition === undefined) return
     for (const partition of [...(partitionNumbersOf(topic) ?? byPartition.keys()), noPartition])
       this.#endForPartition(byPartition, partition, event)
   }
 
-  #endWhere(event: StoryEvent, isEnded: (condition: Condition) => boolean): void {
+  #endWhere(event: HistoryEvent, isEnded: (condition: Condition) => boolean): void {
     if (!this.open.some(isEnded)) return
     for (const topics of this.#open.values())
       for (const byPartition of topics.values())
@@ -231,7 +236,7 @@ export class Conditions {
   #endForPartition(
     byPartition: Map<number, Condition>,
     partition: number,
-    event: StoryEvent,
+    event: HistoryEvent,
   ): void {
     const condition = byPartition.get(partition)
     if (condition === undefined) return

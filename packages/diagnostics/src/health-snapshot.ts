@@ -101,7 +101,7 @@ interface NodeReport {
 }
 
 /** Picks the node whose metadata to trust. An isolated node responds too, with stale metadata. */
-export const mostCurrent = <Report extends NodeReport>(
+export const mostCurrentReport = <Report extends NodeReport>(
   reports: readonly Report[],
 ): Report | undefined =>
   reports.toSorted(

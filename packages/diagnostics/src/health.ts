@@ -1,6 +1,6 @@
 /** The part of the verdict that `cluster status` and `explain()` report. */
 import type { HealthSnapshot } from './health-snapshot.ts'
-import type { Story } from './story.ts'
+import type { EventHistory } from './story.ts'
 import { verdictOf, type HealthVerdict } from './verdict.ts'
 
 export type Health = Pick<
@@ -10,7 +10,7 @@ export type Health = Pick<
 
 export function healthOf(
   snapshot: HealthSnapshot,
-  history: Story,
+  history: EventHistory,
   includesTopic: (topic: string) => boolean = () => true,
 ): Health {
   const topics = snapshot.topics.filter(({ name }) => includesTopic(name))

@@ -1,12 +1,12 @@
 /** An incident is a root cause together with the tree of its effects. */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
+import { isAboutPartition, rangesOf } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
-import { toEventHistory, type Story, type StoryEvent } from './story.ts'
-import { ascending } from './words.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './story.ts'
+import { sortedUnique } from './words.ts'
 
 export interface Step extends EventDescription {
-  readonly event: StoryEvent
+  readonly event: HistoryEvent
   /** The root cause has depth 0. */
   readonly depth: number
   /** True if the link to its cause is inferred. */
@@ -50,8 +50,8 @@ export interface Selection {
   readonly event?: EventId | undefined
 }
 
-export function isAbout({ about }: StoryEvent, subject: Subject): boolean {
-  if ('topic' in subject) return concerns(about, subject.topic, subject.partition)
+export function isAbout({ about }: HistoryEvent, subject: Subject): boolean {
+  if ('topic' in subject) return isAboutPartition(about, subject.topic, subject.partition)
   return 'node' in subject
     ? about.nodes?.includes(subject.node) === true
     : about.group === subject.group
@@ -65,7 +65,7 @@ const stepsMax = 200
 
 /** Returns the incidents, sorted by start time. */
 export function incidentsOf(
-  events: Story | Iterable<ClusterEvent>,
+  events: EventHistory | Iterable<ClusterEvent>,
   { about, sinceMs = -Infinity, event: wanted }: Selection = {},
 ): Incident[] {
   const history = toEventHistory(events)
@@ -84,7 +84,7 @@ export function incidentsOf(
     .sort((a, b) => a.startMs - b.startMs)
 }
 
-function withCauses(history: Story, subject: Subject): StoryEvent[] {
+function withCauses(history: EventHistory, subject: Subject): HistoryEvent[] {
   const kept = new Set<EventId | null>()
   for (const event of history.events.toReversed()) {
     if (kept.has(event.id) || isAbout(event, subject)) kept.add(event.id).add(event.cause)
@@ -95,7 +95,7 @@ function withCauses(history: Story, subject: Subject): StoryEvent[] {
 }
 
 /** When filtering by topic, removes the other topics' partitions from an event. */
-function narrowToSubject(event: StoryEvent, subject: Subject): StoryEvent {
+function narrowToSubject(event: HistoryEvent, subject: Subject): HistoryEvent {
   if (!('topic' in subject) || !isAbout(event, subject) || !/^(partition|isr)\./.test(event.kind))
     return event
   const { topic, partition } = subject
@@ -107,11 +107,11 @@ function narrowToSubject(event: StoryEvent, subject: Subject): StoryEvent {
 }
 
 function incidentOf(
-  members: readonly StoryEvent[],
+  members: readonly HistoryEvent[],
   ongoing: ReadonlySet<EventId>,
   kept: ReadonlySet<EventId>,
 ): Incident {
-  const root = members[0] as StoryEvent
+  const root = members[0] as HistoryEvent
   const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
   const steps: Step[] = []
   const stack = [{ events: [root], depth: 0, omitted: 0 }]
@@ -136,7 +136,7 @@ function incidentOf(
     startMs: root.time,
     lastMs: members.reduce((last, each) => Math.max(last, each.lastTime ?? each.time), root.time),
     isOngoing: members.some(({ id }) => ongoing.has(id)),
-    tellers: ascending(
+    tellers: sortedUnique(
       members.flatMap(each => (each.kind === 'node.away' ? each.facts.seenBy : each.node)),
     ),
     eventCount: members.length,
@@ -144,7 +144,7 @@ function incidentOf(
   }
 }
 
-export const stepOf = (event: StoryEvent, depth: number, isOngoing: boolean): Step => ({
+export const stepOf = (event: HistoryEvent, depth: number, isOngoing: boolean): Step => ({
   ...describeEvent(event),
   event,
   depth,
@@ -156,7 +156,7 @@ export const stepOf = (event: StoryEvent, depth: number, isOngoing: boolean): St
 /**
  * Returns the key that groups effects into one row. Each leader or node reports these separately.
  */
-function rowKeyOf(event: StoryEvent): string {
+function rowKeyOf(event: HistoryEvent): string {
   switch (event.kind) {
     case 'writes.refused':
       return JSON.stringify([event.kind, event.facts])
@@ -178,9 +178,9 @@ function rowKeyOf(event: StoryEvent): string {
 /** Effects that are further apart get separate rows. */
 const rowSpanMs = 60_000
 
-function groupIntoRows(effects: readonly StoryEvent[], kept: ReadonlySet<EventId>) {
-  const rows: { events: StoryEvent[]; omitted: number }[] = []
-  const byKey = new Map<string, StoryEvent[]>()
+function groupIntoRows(effects: readonly HistoryEvent[], kept: ReadonlySet<EventId>) {
+  const rows: { events: HistoryEvent[]; omitted: number }[] = []
+  const byKey = new Map<string, HistoryEvent[]>()
   const byKind = new Map<string, typeof rows>()
   for (const event of effects) {
     const key = rowKeyOf(event)
@@ -205,8 +205,8 @@ function groupIntoRows(effects: readonly StoryEvent[], kept: ReadonlySet<EventId
 }
 
 /** Returns the first event, with the partitions and rejected requests of all events merged in. */
-export function mergeEvents(events: readonly StoryEvent[]): StoryEvent {
-  const first = events[0] as StoryEvent
+export function mergeEvents(events: readonly HistoryEvent[]): HistoryEvent {
+  const first = events[0] as HistoryEvent
   if (events.length === 1 || first.about.topics === undefined) return first
   const topics = unionOf(events.flatMap(({ about }) => about.topics ?? []))
   const refusedRequests = events.reduce((sum, { cost }) => sum + (cost.refusedRequests ?? 0), 0)

@@ -4,8 +4,8 @@ import { affectedNodeOf } from './absences.ts'
 import type { Condition } from './conditions.ts'
 import { isAbout, severities, type Subject } from './incidents.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { toEventHistory, type Story, type StoryEvent } from './story.ts'
-import { ascending, toClause, figure, named, partitionCount } from './words.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './story.ts'
+import { sortedUnique, toClause, formatNumber, displayName, partitionCount } from './words.ts'
 
 /** A point in time. */
 export interface Mark {
@@ -60,11 +60,14 @@ const outageLabels = {
 
 type LaneItem<Item> = readonly [lane: string, item: Item]
 
-export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOptions = {}): Lane[] {
+export function lanesOf(
+  events: EventHistory | Iterable<ClusterEvent>,
+  options: LaneOptions = {},
+): Lane[] {
   const { sinceMs = -Infinity, untilMs = Infinity, about } = options
   const history = toEventHistory(events)
   // Node and quorum events are relevant to every subject.
-  const isShown = (event: StoryEvent): boolean =>
+  const isShown = (event: HistoryEvent): boolean =>
     about === undefined ||
     isAbout(event, about) ||
     (event.about.topics === undefined && event.about.group === undefined)
@@ -75,7 +78,7 @@ export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOpt
   const marks = history.events
     .filter(event => event.time >= sinceMs && event.time <= untilMs && isShown(event))
     .flatMap(markOf)
-  const ids = ascending([
+  const ids = sortedUnique([
     ...(options.nodes ?? []),
     ...history.events.filter(({ kind }) => /^(node|broker)\./.test(kind)).map(affectedNodeOf),
   ])
@@ -95,7 +98,7 @@ export function lanesOf(events: Story | Iterable<ClusterEvent>, options: LaneOpt
 }
 
 /** Returns one span per quorum leader epoch. */
-function leaderEpochSpans({ events }: Story): LaneItem<Span>[] {
+function leaderEpochSpans({ events }: EventHistory): LaneItem<Span>[] {
   const elections = events.filter(event => event.kind === 'quorum.leader')
   return elections.map(({ id, time, facts }, at) => [
     'quorum',
@@ -103,14 +106,14 @@ function leaderEpochSpans({ events }: Story): LaneItem<Span>[] {
       eventId: id,
       time,
       endMs: elections[at + 1]?.time ?? null,
-      label: `node ${facts.leader} leads, epoch ${figure(facts.epoch)}`,
+      label: `node ${facts.leader} leads, epoch ${formatNumber(facts.epoch)}`,
       severity: 'good',
     },
   ])
 }
 
 function spanOf({ kind, node, event, endMs }: Condition): LaneItem<Span> {
-  const count = figure(partitionCount(event.about.topics))
+  const count = formatNumber(partitionCount(event.about.topics))
   const own = `node-${node}`
   const [lane, label] = {
     away: [own, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
@@ -122,7 +125,7 @@ function spanOf({ kind, node, event, endMs }: Condition): LaneItem<Span> {
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],
     refused: ['inSync', 'writes rejected'],
-    stalled: ['groups', `${named(event.about.group ?? '')} stalled`],
+    stalled: ['groups', `${displayName(event.about.group ?? '')} stalled`],
     hanging: ['groups', 'open transaction'],
     moving: ['changes', `${count} being reassigned`],
   }[kind] as [string, string]
@@ -138,7 +141,7 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
   [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
 ]
 
-function markOf(event: StoryEvent): LaneItem<Mark>[] {
+function markOf(event: HistoryEvent): LaneItem<Mark>[] {
   const found = markLanes.find(([kinds]) => kinds.test(event.kind))
   if (found === undefined) return []
   const { sentence, severity } = describeEvent(event)
@@ -151,14 +154,14 @@ function markOf(event: StoryEvent): LaneItem<Mark>[] {
   ]
 }
 
-function shortLabelOf(event: StoryEvent): string | null {
+function shortLabelOf(event: HistoryEvent): string | null {
   switch (event.kind) {
     case 'node.started':
       return 'started'
     case 'partition.leader':
-      return `${figure(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'back online' : 'moved'}`
+      return `${formatNumber(partitionCount(event.about.topics))} ${event.facts.from.length === 0 ? 'back online' : 'moved'}`
     case 'group.rebalanced':
-      return `${named(event.about.group ?? '')}: ${describeEvent(event).detail}`
+      return `${displayName(event.about.group ?? '')}: ${describeEvent(event).detail}`
     default:
       return null
   }

@@ -4,7 +4,7 @@ import {
   formatList as listed,
   formatNodes as nodes,
 } from '@trimaran/common/format'
-import { figure } from '@trimaran/common/tool'
+import { formatNumber } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
 
 /**
@@ -318,7 +318,7 @@ const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
   replicaOf(partition, id)?.missingCount ?? 0
 
 const offsets = (count: number): string =>
-  `at least ${figure(count)} ${count === 1 ? 'offset' : 'offsets'}`
+  `at least ${formatNumber(count)} ${count === 1 ? 'offset' : 'offsets'}`
 
 function waitingForCompleteReplica(
   partition: LeaderlessPartition,
@@ -428,7 +428,7 @@ function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: Known
   if (missingCount > 0) return `a replica that is missing ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined
-    ? `${figure(sizeBytes)} bytes of records`
+    ? `${formatNumber(sizeBytes)} bytes of records`
     : `records up to offset ${logEndOffset - 1}`
 }
 

@@ -1,8 +1,8 @@
 /** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
-import type { StoryEvent } from './story.ts'
-import { linkRejectionOf, openOf, type ClusterState } from './view.ts'
+import type { HistoryEvent } from './story.ts'
+import { linkRejectionOf, activeConditions, type ClusterState } from './view.ts'
 
 export interface Remedy {
   readonly text: string
@@ -88,7 +88,7 @@ export class Remedies {
     }
     const { history, snapshot } = this.#cluster
     const nodeOutage = history.find(
-      openOf(history, 'away').find(each => each.node === node)?.event.id ?? null,
+      activeConditions(history, 'away').find(each => each.node === node)?.event.id ?? null,
     )
     const failureMode = nodeOutage?.kind === 'node.away' ? nodeOutage.facts.how : null
     const cause = history.find(nodeOutage?.cause ?? null)
@@ -142,7 +142,7 @@ export class Remedies {
   }
 
   /** Returns the fix for a disk event or a config change, and nothing for other events. */
-  forCause(event: StoryEvent): Remedy[] {
+  forCause(event: HistoryEvent): Remedy[] {
     const node = event.about.nodes?.[0] ?? event.node
     const state = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
     if (state === 'disk.full' || state === 'disk.low') return this.forFullDisk(node)

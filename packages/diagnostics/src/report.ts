@@ -7,8 +7,8 @@ import { incidentsOf, type Incident, type Selection, type Step } from './inciden
 import { lanesOf, type Lane, type Mark } from './lanes.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './sentences.ts'
-import { toEventHistory, type Story } from './story.ts'
-import { counted, duration, figure } from './words.ts'
+import { toEventHistory, type EventHistory } from './story.ts'
+import { counted, duration, formatNumber } from './words.ts'
 
 export interface ReportTable {
   readonly title: string
@@ -24,7 +24,7 @@ export interface Report extends Pick<Selection, 'about'> {
   readonly paragraphs?: readonly string[]
   readonly figures?: readonly (readonly [label: string, value: string, isBad?: boolean])[]
   readonly tables?: readonly ReportTable[]
-  readonly events: Story | Iterable<ClusterEvent>
+  readonly events: EventHistory | Iterable<ClusterEvent>
   readonly nodes: readonly NodeId[]
   readonly sinceMs: number
   readonly untilMs: number
@@ -71,7 +71,7 @@ const formatTimestamp = (timeMs: number): string => utc.format(timeMs).replace('
 const formatTimeOfDay = (timeMs: number): string => formatTimestamp(timeMs).slice(11, 23)
 const severityIcon = (severity: Severity): Markup => markup`<i class="sign ${severity}"></i>`
 
-export function reportOf(report: Report): string {
+export function renderReport(report: Report): string {
   const {
     title,
     headline,
@@ -106,7 +106,7 @@ ${paragraphs.map(text => markup`<p class="lead">${text}</p>`)}
 ${figures.length > 0 && markup`<dl class="card figures">${figures.map(([label, value, isBad]) => markup`<div><dt>${label}</dt><dd class="${isBad === true && 'bad'}">${value}</dd></div>`)}</dl>`}
 ${renderTimeline(lanesOf(history, report), report, shown)}
 ${tables.map(renderTable)}
-<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${figure(omittedCount)} are omitted`}</small></h2>
+<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${formatNumber(omittedCount)} are omitted`}</small></h2>
 ${incidents.map(renderIncident)}
 </section>
 </main>
@@ -163,7 +163,7 @@ function renderStep({
   const notes = [
     detail,
     isOngoing && 'ongoing',
-    omitted > 0 && `and ${figure(omitted)} more like it`,
+    omitted > 0 && `and ${formatNumber(omitted)} more like it`,
   ]
   const line = markup`<time>${formatTimeOfDay(event.time)}</time><span class="what" style="--depth:${Math.min(depth, 8)}">${severityIcon(severity)} ${isProbable && markup`<small>probably</small> `}<bdi>${sentence}</bdi></span><small>${notes.filter(Boolean).join(', ')}</small>`
   return more.length === 0

@@ -1,17 +1,17 @@
 /** Turns the structured facts of an event into a human-readable description. */
-import type { StoryEvent } from './absences.ts'
+import type { HistoryEvent } from './absences.ts'
 import { changeDescribers } from './descriptions/changes.ts'
 import { clientDescribers } from './descriptions/clients.ts'
 import { faultDescribers } from './descriptions/faults.ts'
 import { nodeDescribers } from './descriptions/nodes.ts'
 import { partitionDescribers } from './descriptions/partitions.ts'
 import type { Describers, EventDescription, DescriptionDraft } from './descriptions/description.ts'
-import { named } from './words.ts'
+import { displayName } from './words.ts'
 
 export type { Severity, EventDescription } from './descriptions/description.ts'
 
 /** A new event kind does not compile until it has a description. */
-const describers: Describers<StoryEvent['kind']> = {
+const describers: Describers<HistoryEvent['kind']> = {
   ...nodeDescribers,
   ...partitionDescribers,
   ...clientDescribers,
@@ -20,10 +20,10 @@ const describers: Describers<StoryEvent['kind']> = {
 }
 
 /** Returns true for the event kinds that nodes emit. */
-export const isKind = (kind: unknown): boolean =>
+export const isEmittedKind = (kind: unknown): boolean =>
   typeof kind === 'string' && Object.hasOwn(describers, kind) && !/^fault\.|^node\.away$/.test(kind)
 
-export function describeEvent(event: StoryEvent): EventDescription {
+export function describeEvent(event: HistoryEvent): EventDescription {
   const { sentence, detail, severity = 'plain', rule, loss, cost, next } = draftOf(event)
   const times = (event.count ?? 1) > 1 && !isSummed(event) ? [`${event.count} times`] : []
   return {
@@ -37,18 +37,18 @@ export function describeEvent(event: StoryEvent): EventDescription {
   }
 }
 
-const isSummed = ({ kind }: StoryEvent): boolean =>
+const isSummed = ({ kind }: HistoryEvent): boolean =>
   kind === 'writes.refused' || kind === 'segments.deleted' || kind === 'share.archived'
 
 /**
  * Newer releases add kinds and reasons, and a file may have been edited. Such an event is described
  * by its kind alone.
  */
-function draftOf(event: StoryEvent): DescriptionDraft {
-  const fallback = { sentence: `Node ${event.node} reported ${named(event.kind)}` }
+function draftOf(event: HistoryEvent): DescriptionDraft {
+  const fallback = { sentence: `Node ${event.node} reported ${displayName(event.kind)}` }
   if (!Object.hasOwn(describers, event.kind)) return fallback
   try {
-    return (describers[event.kind] as (event: StoryEvent) => DescriptionDraft)(event)
+    return (describers[event.kind] as (event: HistoryEvent) => DescriptionDraft)(event)
   } catch (error) {
     if (error instanceof TypeError) return fallback
     throw error

@@ -2,12 +2,12 @@
  * The cluster's event history: the events of all nodes, deduplicated and linked to their causes.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { detectNodeOutages, affectedNodeOf, type StoryEvent } from './absences.ts'
+import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './absences.ts'
 import { Causes } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
 
-export type { StoryEvent } from './absences.ts'
+export type { HistoryEvent } from './absences.ts'
 
 export interface EventHistoryOptions {
   /** Nodes whose processes are known to be suspended by a signal. */
@@ -18,11 +18,11 @@ export interface EventHistoryOptions {
   readonly untilMs?: number
 }
 
-export class Story {
+export class EventHistory {
   /** Each cause comes before its effects. */
-  readonly events: readonly StoryEvent[]
+  readonly events: readonly HistoryEvent[]
   readonly conditions: Conditions
-  readonly #byId: ReadonlyMap<EventId, StoryEvent>
+  readonly #byId: ReadonlyMap<EventId, HistoryEvent>
   readonly #standsFor: ReadonlyMap<EventId, EventId>
 
   constructor(
@@ -43,7 +43,7 @@ export class Story {
     const ids = new Set(events.map(({ id }) => id))
     this.conditions = new Conditions(events)
     const causes = new Causes(events, this.conditions.all)
-    const linked = events.map((event): StoryEvent => {
+    const linked = events.map((event): HistoryEvent => {
       // A completed rebalance inherits the cause of the event that started it.
       const first = replacedBy.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
       const { cause: named, certainty } = first || event
@@ -61,36 +61,36 @@ export class Story {
   }
 
   /** Finds an event, or the one that replaced it. */
-  find(id: EventId | null): StoryEvent | undefined {
+  find(id: EventId | null): HistoryEvent | undefined {
     return id === null ? undefined : this.#byId.get(this.#standsFor.get(id) ?? id)
   }
 
   /** Returns the causal chain of an event, root cause first. */
-  chainOf(id: EventId): StoryEvent[] {
-    const chain: StoryEvent[] = []
+  chainOf(id: EventId): HistoryEvent[] {
+    const chain: HistoryEvent[] = []
     for (let at = this.find(id); at !== undefined; at = this.find(at.cause)) chain.push(at)
     return chain.reverse()
   }
 }
 
-export const toEventHistory = (events: Story | Iterable<ClusterEvent>): Story =>
-  events instanceof Story ? events : new Story(events)
+export const toEventHistory = (events: EventHistory | Iterable<ClusterEvent>): EventHistory =>
+  events instanceof EventHistory ? events : new EventHistory(events)
 
 function withNodeOutages(
   events: readonly ClusterEvent[],
-  outages: readonly StoryEvent[],
+  outages: readonly HistoryEvent[],
   replacedBy: ReadonlyMap<EventId, EventId>,
-): StoryEvent[] {
+): HistoryEvent[] {
   const pending = outages.toSorted((a, b) => b.time - a.time)
-  const all: StoryEvent[] = []
+  const all: HistoryEvent[] = []
   for (const event of events) {
-    while ((pending.at(-1)?.time ?? Infinity) <= event.time) all.push(pending.pop() as StoryEvent)
+    while ((pending.at(-1)?.time ?? Infinity) <= event.time) all.push(pending.pop() as HistoryEvent)
     if (!replacedBy.has(event.id)) all.push(event)
   }
   return all
 }
 
-function clipToTime(event: StoryEvent, untilMs: number): StoryEvent[] {
+function clipToTime(event: HistoryEvent, untilMs: number): HistoryEvent[] {
   if (event.time >= untilMs) return []
   if (event.kind !== 'node.away' || (event.facts.backTime ?? 0) < untilMs) return [event]
   return [{ ...event, facts: { ...event.facts, backTime: null }, cost: {} }]

@@ -2,8 +2,8 @@
 import type { ClusterEvent } from '@trimaran/common'
 import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'
-import type { Story } from './story.ts'
-import { toClause, counted, duration, figure } from './words.ts'
+import type { EventHistory } from './story.ts'
+import { toClause, counted, duration, formatNumber } from './words.ts'
 
 export interface TextStyle {
   readonly columns?: number
@@ -21,7 +21,7 @@ const utcClock = (timeMs: number): string =>
     .join(':')
 
 /** Wraps text at spaces. An overlong word is not split, so that it can be copied. */
-export function wrapped(text: string, columns: number): string[] {
+export function wrapText(text: string, columns: number): string[] {
   const lines: string[] = []
   for (const word of text.split(' ')) {
     const last = lines.at(-1)
@@ -52,7 +52,7 @@ export function treeLines(steps: readonly Step[], style: TextStyle = {}): string
     const margin = ' '.repeat(timeWidth + 2 + branch.length)
     const availableColumns = columns - margin.length
     const sentence = `${step.isProbable ? 'probably: ' : ''}${toClause(step.sentence)}`
-    const parts = wrapped(sentence, availableColumns)
+    const parts = wrapText(sentence, availableColumns)
     const lines = parts.map(
       (part, at) =>
         (at === 0 ? `${paint(when, 'faint')}  ${paint(branch, 'faint')}` : margin) +
@@ -63,13 +63,13 @@ export function treeLines(steps: readonly Step[], style: TextStyle = {}): string
       if (gap >= 2) lines.push(`${lines.pop()}${' '.repeat(gap)}${paint(step.detail, 'faint')}`)
       else
         lines.push(
-          ...wrapped(step.detail, availableColumns).map(part =>
+          ...wrapText(step.detail, availableColumns).map(part =>
             paint(part.padStart(columns), 'faint'),
           ),
         )
     }
     if (step.omitted > 0)
-      lines.push(margin + paint(`and ${figure(step.omitted)} more like it`, 'faint'))
+      lines.push(margin + paint(`and ${formatNumber(step.omitted)} more like it`, 'faint'))
     return lines
   })
 }
@@ -90,7 +90,7 @@ export function incidentLines(incidents: readonly Incident[], style: TextStyle =
 
 /** Renders the latest incidents with their causes, in 80 columns. Empty if there are no events. */
 export function textOf(
-  events: Story | Iterable<ClusterEvent>,
+  events: EventHistory | Iterable<ClusterEvent>,
   options: TextStyle & Selection & { readonly incidentsMax?: number } = {},
 ): string {
   const incidents = incidentsOf(events, options)

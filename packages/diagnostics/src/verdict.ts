@@ -6,20 +6,20 @@ import { affectedNodeOf, type NodeOutage } from './absences.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
 import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
 import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
-import { uncheckedOf } from './findings/unchecked.ts'
+import { listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { stepOf, mergeEvents, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { Story, toEventHistory, type StoryEvent } from './story.ts'
+import { EventHistory, toEventHistory, type HistoryEvent } from './story.ts'
 import {
-  openOf,
+  activeConditions,
   stateFromEvents,
-  situationOfView,
+  stateFromSnapshot,
   type ClusterState,
   linkRejectionOf,
 } from './view.ts'
-import { toClause, counted, partitionCount, named } from './words.ts'
+import { toClause, counted, partitionCount, displayName } from './words.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'
 
@@ -58,9 +58,9 @@ export interface HealthVerdict {
 /** Evaluates a running cluster. Without a journal, the verdict has no causal chain. */
 export const verdictOf = (
   snapshot: HealthSnapshot,
-  events: Story | Iterable<ClusterEvent>,
+  events: EventHistory | Iterable<ClusterEvent>,
   context: RemedyContext = {},
-): HealthVerdict => evaluate(situationOfView(toEventHistory(events), snapshot), context)
+): HealthVerdict => evaluate(stateFromSnapshot(toEventHistory(events), snapshot), context)
 
 /** When a whole cluster is stopped, all its nodes begin to stop within this time. */
 const stopSpanMs = 2000
@@ -74,9 +74,9 @@ export function lastVerdictOf(
   paused: readonly NodeId[] = [],
 ): HealthVerdict {
   const lastMs = events.reduce((last, { time, lastTime }) => Math.max(last, lastTime ?? time), 0)
-  const fullHistory = new Story(events, { paused })
+  const fullHistory = new EventHistory(events, { paused })
   const untilMs = finalShutdownTime(events, fullHistory, lastMs)
-  const history = untilMs === null ? fullHistory : new Story(events, { paused, untilMs })
+  const history = untilMs === null ? fullHistory : new EventHistory(events, { paused, untilMs })
   return evaluate(stateFromEvents(history, untilMs ?? lastMs), context)
 }
 
@@ -85,10 +85,10 @@ export function lastVerdictOf(
  */
 function finalShutdownTime(
   events: readonly ClusterEvent[],
-  history: Story,
+  history: EventHistory,
   lastMs: number,
 ): number | null {
-  const outages = openOf(history, 'away').flatMap(({ event }) =>
+  const outages = activeConditions(history, 'away').flatMap(({ event }) =>
     event.kind === 'node.away' ? [event] : [],
   )
   const fenced = new Set(
@@ -118,8 +118,8 @@ function finalShutdownTime(
 }
 
 /** Returns true if a node survived long enough after this time to report the loss of the quorum. */
-const wasQuorumLossReported = (history: Story, timeMs: number): boolean =>
-  openOf(history, 'noQuorum').some(({ event }) => event.time >= timeMs)
+const wasQuorumLossReported = (history: EventHistory, timeMs: number): boolean =>
+  activeConditions(history, 'noQuorum').some(({ event }) => event.time >= timeMs)
 
 /** These rules follow from a node being down, and add nothing to a more severe finding. */
 const impliedRules: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
@@ -128,7 +128,7 @@ const outageRules: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline
 function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict {
   const { history, nowMs } = cluster
   const findings = findingsOf(cluster, new Remedies(cluster, context))
-  const unchecked = uncheckedOf(cluster)
+  const unchecked = listUnchecked(cluster)
   const status = statusOf(findings, unchecked.length === 0)
   const [finding, ...others] = findings
   if (finding === undefined) return withoutFindings(cluster, status, unchecked)
@@ -240,7 +240,7 @@ function withoutFindings(
 }
 
 /** The last step summarizes all symptoms with the same kind and cause. */
-function causalChainTo(symptoms: readonly StoryEvent[], history: Story): Step[] {
+function causalChainTo(symptoms: readonly HistoryEvent[], history: EventHistory): Step[] {
   const [first] = symptoms
   if (first === undefined) return []
   const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
@@ -271,7 +271,7 @@ const causedByNodeOutage: ReadonlySet<Rule> = new Set([
 /** A rejected link is why a node stays out of the cluster, so it replaces the reason it left. */
 function explanationOf(
   finding: Finding,
-  symptoms: readonly StoryEvent[],
+  symptoms: readonly HistoryEvent[],
   cluster: ClusterState,
 ): string | null {
   const { history, downNodes } = cluster
@@ -280,7 +280,7 @@ function explanationOf(
     return rejection === null ? [] : [{ node, ...rejection }]
   })
   if (rejections.length === 0) return rootCauseText(finding, symptoms, history)
-  const isExplained = (event: StoryEvent): boolean =>
+  const isExplained = (event: HistoryEvent): boolean =>
     event.kind === 'node.away' && rejections.some(({ node }) => node === affectedNodeOf(event))
   const others = symptoms.filter(({ id }) => !history.chainOf(id).some(isExplained))
   const texts = rejections
@@ -288,7 +288,7 @@ function explanationOf(
     .map(
       ({ node, reportedBy, reason }) =>
         `Node ${node} is running, but its links to the cluster are rejected. ` +
-        `Node ${reportedBy} reports: "${named(reason, reasonLengthMax)}".`,
+        `Node ${reportedBy} reports: "${displayName(reason, reasonLengthMax)}".`,
     )
   const why = rejections.length === downNodes.length ? null : (finding.why ?? null)
   return [...texts, rootCauseText({ ...finding, why }, others, history) ?? []].flat().join(' ')
@@ -300,8 +300,8 @@ function explanationOf(
  */
 function rootCauseText(
   finding: Finding,
-  symptoms: readonly StoryEvent[],
-  history: Story,
+  symptoms: readonly HistoryEvent[],
+  history: EventHistory,
 ): string | null {
   const causes = new Map<EventId, string>()
   for (const symptom of symptoms) {
@@ -313,7 +313,7 @@ function rootCauseText(
       0,
       chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
     )
-    const root = chain[at] as StoryEvent
+    const root = chain[at] as HistoryEvent
     const outageIndex = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
     const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
@@ -343,7 +343,7 @@ function rootCauseText(
 }
 
 /** Returns true if stating the root cause would only repeat the finding. */
-const repeatsFinding = ({ rule }: Finding, root: StoryEvent, symptom: StoryEvent): boolean =>
+const repeatsFinding = ({ rule }: Finding, root: HistoryEvent, symptom: HistoryEvent): boolean =>
   root.kind.startsWith('disk.')
     ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
     : root === symptom &&
@@ -380,7 +380,7 @@ function dataSafetyText(
       ({ kind, about }) => /^broker\.(un)?fenced$/.test(kind) && about.nodes?.[0] === node,
     )?.kind === 'broker.fenced'
   if (snapshot === null && !downNodes.every(isFenced)) return null
-  const suggestsLoss = (event: StoryEvent): boolean =>
+  const suggestsLoss = (event: HistoryEvent): boolean =>
     event.time >= root.event.time &&
     (['records.lost', 'replica.damaged', 'replica.salvaged'].includes(event.kind) ||
       (event.kind === 'log.truncated' && (event.cost.lostRecords ?? 0) > 0) ||

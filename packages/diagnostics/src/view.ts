@@ -9,12 +9,12 @@ import type {
 } from './health-snapshot.ts'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
-import type { Story } from './story.ts'
-import { ascending, isInternal } from './words.ts'
+import type { EventHistory } from './story.ts'
+import { sortedUnique, isInternal } from './words.ts'
 
 /** The input of each health rule. */
 export interface ClusterState {
-  readonly history: Story
+  readonly history: EventHistory
   /** Null if only events are available. */
   readonly snapshot: HealthSnapshot | null
   readonly nowMs: number
@@ -32,7 +32,7 @@ export interface ClusterState {
   readonly outOfSyncNodes: readonly NodeId[]
 }
 
-export const openOf = ({ conditions }: Story, kind: ConditionKind): Condition[] =>
+export const activeConditions = ({ conditions }: EventHistory, kind: ConditionKind): Condition[] =>
   conditions.open.filter(each => each.kind === kind)
 
 export const partitionsWhere = (
@@ -61,9 +61,9 @@ export function linkRejectionOf({ snapshot, downNodes }: ClusterState, node: Nod
   return null
 }
 
-export function situationOfView(history: Story, snapshot: HealthSnapshot): ClusterState {
+export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapshot): ClusterState {
   const { voters = [], hasLeader = true, missing = [] } = snapshot.quorum ?? {}
-  const nodesWithOutage = new Set(openOf(history, 'away').map(({ node }) => node))
+  const nodesWithOutage = new Set(activeConditions(history, 'away').map(({ node }) => node))
   const isDown = ({ id, answers }: NodeSnapshot): boolean =>
     answers !== true && (nodesWithOutage.has(id) || missing.includes(id))
   const downVoters = snapshot.nodes.filter(each => voters.includes(each.id) && isDown(each))
@@ -81,7 +81,7 @@ export function situationOfView(history: Story, snapshot: HealthSnapshot): Clust
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
   // The new replicas of a reassignment are expected to be out of sync.
-  const reassigning = history.conditions.partitionsIn(openOf(history, 'moving'))
+  const reassigning = history.conditions.partitionsIn(activeConditions(history, 'moving'))
   const reassigningByTopic = new Map(
     reassigning.map(({ name, partitions = [] }) => [name, partitions]),
   )
@@ -113,20 +113,20 @@ export function situationOfView(history: Story, snapshot: HealthSnapshot): Clust
         (each.leader >= 0 && !isInternal(name) && each.isr.some(id => full.has(id))),
     ),
     underReplicated,
-    outOfSyncNodes: ascending(outOfSyncNodes),
+    outOfSyncNodes: sortedUnique(outOfSyncNodes),
   }
 }
 
-export function stateFromEvents(history: Story, nowMs: number): ClusterState {
+export function stateFromEvents(history: EventHistory, nowMs: number): ClusterState {
   const partitionsIn = (kind: ConditionKind): TopicPartitions[] =>
-    history.conditions.partitionsIn(openOf(history, kind))
-  const downNodes = ascending(openOf(history, 'away').map(({ node }) => node))
+    history.conditions.partitionsIn(activeConditions(history, kind))
+  const downNodes = sortedUnique(activeConditions(history, 'away').map(({ node }) => node))
   const latest = history.events.findLast(
     each => each.kind === 'quorum.voters' || each.kind === 'quorum.lost',
   )
   const voters = latest?.facts.voters ?? []
   const liveVoters = voters.filter(id => !downNodes.includes(id))
-  const leaderless = new Set(openOf(history, 'noQuorum').map(({ node }) => node))
+  const leaderless = new Set(activeConditions(history, 'noQuorum').map(({ node }) => node))
   return {
     history,
     snapshot: null,
@@ -138,6 +138,6 @@ export function stateFromEvents(history: Story, nowMs: number): ClusterState {
     offline: partitionsIn('offline'),
     rejectingWrites: partitionsIn('refused'),
     underReplicated: partitionsIn('outOfSync'),
-    outOfSyncNodes: ascending(openOf(history, 'outOfSync').map(({ node }) => node)),
+    outOfSyncNodes: sortedUnique(activeConditions(history, 'outOfSync').map(({ node }) => node)),
   }
 }

@@ -2,35 +2,37 @@
 import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
 import { capitalize, formatBytes, formatList, formatNodes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
-import { figure } from '@trimaran/common/tool'
+import { formatNumber } from '@trimaran/common/tool'
 import { countOf } from '@trimaran/journal/partition-ranges'
 
-export { figure }
+export { formatNumber }
 
 export const counted = (value: number, singular: string, plural = `${singular}s`): string =>
-  `${figure(value)} ${value === 1 ? singular : plural}`
+  `${formatNumber(value)} ${value === 1 ? singular : plural}`
 
 export const listed = formatList
 
 /** Lists the first items, and counts the others. */
 export const abbreviatedList = (items: readonly (string | number)[], max = 3): string =>
   listed(
-    items.length > max ? [...items.slice(0, max), `${figure(items.length - max)} more`] : items,
+    items.length > max
+      ? [...items.slice(0, max), `${formatNumber(items.length - max)} more`]
+      : items,
   )
 
-export const ascending = (ids: Iterable<number>): number[] =>
+export const sortedUnique = (ids: Iterable<number>): number[] =>
   [...new Set(ids)].sort((a, b) => a - b)
 
 export function nodes(ids: readonly NodeId[], word = 'and'): string {
   if (ids.length === 0) return 'no node'
-  return formatNodes(ascending(ids), word)
+  return formatNodes(sortedUnique(ids), word)
 }
 
 /** A group id may have 32,000 characters. The event keeps the whole name. */
 const nameLengthMax = 64
 
 /** Shortens and escapes client-supplied text for use in a sentence. */
-export const named = (name: string, lengthMax = nameLengthMax): string =>
+export const displayName = (name: string, lengthMax = nameLengthMax): string =>
   printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
 
 /** Not for user-supplied names, which are case-sensitive. */
@@ -53,14 +55,14 @@ export function duration(ms: number): string {
   const hours = Math.floor(minutes / 60)
   return hours < 48
     ? withRemainder(`${hours} h`, minutes % 60, 'min')
-    : `${figure(hours / 24)} days`
+    : `${formatNumber(hours / 24)} days`
 }
 
 const withRemainder = (large: string, rest: number, unit: string): string =>
   rest === 0 ? large : `${large} ${rest} ${unit}`
 
 /** Formats only the largest unit, for estimates. */
-export const roughly = (ms: number): string =>
+export const roughDuration = (ms: number): string =>
   duration(Math.max(1000, Math.round(ms / 1000) * 1000))
     .split(' ', 2)
     .join(' ')
@@ -70,7 +72,7 @@ export const sizeText = (bytes: number): string => formatBytes(Math.max(0, bytes
 export const isInternal = (topic: string): boolean => topic.startsWith('__')
 
 /** Sorts user topics before internal topics. */
-export const usersFirst = <Topic extends { readonly name: string }>(
+export const userTopicsFirst = <Topic extends { readonly name: string }>(
   topics: readonly Topic[],
 ): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
 
@@ -81,7 +83,7 @@ export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): st
   topics.length === 0
     ? 'a topic'
     : abbreviatedList(
-        usersFirst(topics).map(({ name }) => named(name)),
+        userTopicsFirst(topics).map(({ name }) => displayName(name)),
         max,
       )
 
@@ -97,7 +99,7 @@ export function partitions(topics: readonly TopicPartitions[] = []): string {
   const [only] = topics
   if (count === 0) return topicNames(topics)
   if (only === undefined || topics.length > 1) return counted(count, 'partition')
-  const name = named(only.name)
+  const name = displayName(only.name)
   if (count > numbersMax) return `${counted(count, 'partition')} of ${name}`
   return `${name}${count === 1 ? '-' : ' '}${listed(numbersOf(only.partitions ?? []))}`
 }
@@ -114,10 +116,10 @@ export function partitionsWithVerb(
 
 /** Returns `clicks (8) · orders 1, 4 · 20 more topics`. */
 export function partitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
-  const items = usersFirst(topics).map(({ name, partitions: ranges = [] }) => {
+  const items = userTopicsFirst(topics).map(({ name, partitions: ranges = [] }) => {
     const count = countOf(ranges)
-    if (count === 0) return named(name)
-    return `${named(name)} ${count > 4 ? `(${figure(count)})` : numbersOf(ranges).join(', ')}`
+    if (count === 0) return displayName(name)
+    return `${displayName(name)} ${count > 4 ? `(${formatNumber(count)})` : numbersOf(ranges).join(', ')}`
   })
   const rest = items.length > max ? [counted(items.length - max, 'more topic')] : []
   return [...items.slice(0, max), ...rest].join(' · ')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { reportOf } from '../src/report.ts'
+import { renderReport } from '../src/report.ts'
 
 const event = (id, time, kind, about, facts, cause = null) => ({
   v: 1,
@@ -24,7 +24,7 @@ const frame = {
 }
 
 test('an injected fault is the root cause of the events that nodes report', () => {
-  const page = reportOf({
+  const page = renderReport({
     ...frame,
     events: [
       event('chaos.1', 5000, 'fault.injected', { nodes: [2] }, { tool: 'chaos', action: 'kill' }),
@@ -37,7 +37,7 @@ test('an injected fault is the root cause of the events that nodes report', () =
 
 test('user-supplied text is escaped everywhere', () => {
   const text = '"><script>x</script>\x1b[2J\u202e'
-  const page = reportOf({
+  const page = renderReport({
     ...frame,
     title: text,
     headline: text,
@@ -63,7 +63,7 @@ test('a report keeps the newest 300 incidents, and says so', () => {
   const events = Array.from({ length: 301 }, (_, at) =>
     event(`lab.${at}`, at, 'fault.injected', { nodes: [2] }, { tool: 'lab', action: 'pause' }),
   )
-  const page = reportOf({ ...frame, events })
+  const page = renderReport({ ...frame, events })
   expect(page).toContain('301 incidents, times in UTC; the first 1 are omitted')
   expect(page).not.toContain('<li id="lab.0"')
 })

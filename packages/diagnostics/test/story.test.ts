@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { lossEvidenceAt } from '../src/findings/unchecked.ts'
-import { amended } from '../../journal/src/folding.ts'
+import { mergeEvents } from '../../journal/src/folding.ts'
 import { incidentsOf } from '../src/incidents.ts'
 import { lanesOf } from '../src/lanes.ts'
 import { mergeJournals } from '../src/merge.ts'
 import { describeEvent } from '../src/sentences.ts'
-import { Story } from '../src/story.ts'
+import { EventHistory } from '../src/story.ts'
 import { textOf } from '../src/text.ts'
 import { lastVerdictOf, verdictOf } from '../src/verdict.ts'
 
@@ -146,7 +146,7 @@ describe('the event history', () => {
     const lost = tell('m', 0, 'node.lost', 2, { reason: 'silent' })
     const facts = { leader: 1, epoch: 2, former: 2, reason: 'silent', votes: [1, 3] }
     const events = [lost, tell('m', 2 * second, 'quorum.leader', 1, facts, { cause: lost.id })]
-    const isOngoingAt = nowMs => incidentsOf(new Story(events, { nowMs }))[0].isOngoing
+    const isOngoingAt = nowMs => incidentsOf(new EventHistory(events, { nowMs }))[0].isOngoing
     expect([isOngoingAt(5 * second), isOngoingAt(hour)]).toEqual([true, false])
     expect(titles([...events, ...fencing(tell, 2, hour)])).toEqual([
       'Node 2 stopped responding',
@@ -203,7 +203,7 @@ describe('the event history', () => {
     const facts = { type: 'classic', members: 1, partition: 0 }
     for (let n = 0; n < 10_000; n++)
       events.push(tell(1, 60, 'group.moved', { group: `g${n}` }, facts, { cause: events[2].id }))
-    const story = new Story(events)
+    const story = new EventHistory(events)
     expect(textOf(story)).toContain('and 9,996 more like it')
     expect(textOf(story, { event: events.at(-1).id })).toContain('group g9999 has')
   })
@@ -266,12 +266,12 @@ describe('the event history', () => {
         const events = drawn
           .map(([teller, time, [kind, facts], subject]) => tell(teller, time, kind, subject, facts))
           .map((event, at, all) => ({ ...event, cause: all[drawn[at][4]]?.id ?? null }))
-        const story = new Story(events)
+        const story = new EventHistory(events)
         const places = new Map(story.events.map(({ id }, at) => [id, at]))
         expect(places.size).toBe(story.events.length)
         for (const [at, { cause }] of story.events.entries())
           expect(places.get(cause) ?? -1).toBeLessThan(at)
-        expect(new Story(events.toReversed()).events).toEqual(story.events)
+        expect(new EventHistory(events.toReversed()).events).toEqual(story.events)
         const text = textOf(story)
         expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
         expect(text + JSON.stringify(lastVerdictOf(events))).not.toMatch(/undefined|NaN/)
@@ -427,7 +427,7 @@ describe('the verdict', () => {
     const tell = journal()
     const cut = facts =>
       tell(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
-    const folded = amended(cut({ acknowledgedRecords: 7 }), cut({}), true)
+    const folded = mergeEvents(cut({ acknowledgedRecords: 7 }), cut({}), true)
     expect(verdictOf(viewOf(), [folded]).sentence).toContain('up to 7 records')
   })
 

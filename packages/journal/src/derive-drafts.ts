@@ -4,7 +4,7 @@
  */
 import type {
   About,
-  Asked,
+  ClientOrigin,
   ClusterEvent,
   EventId,
   NodeId,
@@ -85,7 +85,7 @@ const union = (list: readonly NodeId[], nodes: readonly NodeId[]): readonly Node
 export class EventDrafts {
   readonly requester: ChangeOrigin | null
   /** The facts that identify the requesting client. */
-  readonly clientFacts: Asked
+  readonly clientFacts: ClientOrigin
   readonly #drafts = new Map<string, EventDraft>()
   /**
    * Caches the last draft of each kind. Thousands of consecutive records share a draft, and hashing

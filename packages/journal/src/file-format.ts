@@ -18,7 +18,7 @@ export const offsetOf = (id: EventId): Offset | null =>
 
 export const lastTimeOf = (event: ClusterEvent): number => event.lastTime ?? event.time
 
-export const lineOf = (event: ClusterEvent): string => `${JSON.stringify(event)}\n`
+export const serializeEvent = (event: ClusterEvent): string => `${JSON.stringify(event)}\n`
 
 export const fileNameOf = (stream: Stream, number: number): string =>
   `${stream}.${String(number).padStart(6, '0')}.jsonl`
@@ -49,7 +49,7 @@ function parseLine(line: string): ClusterEvent | null {
 /**
  * An updated event is written again with the same id, and the later line replaces the earlier one.
  */
-export function latestOfEach(events: Iterable<ClusterEvent>): ClusterEvent[] {
+export function latestEventVersions(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const byKey = new Map<string, ClusterEvent>()
   for (const event of events) {
     // After a quorum recovery, an offset can be reused.

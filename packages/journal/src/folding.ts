@@ -50,7 +50,7 @@ export const canAbsorbRepeats = ({ about }: ClusterEvent): boolean =>
   (about.topics?.[0]?.partitions?.length ?? 0) < rangesMax
 
 /** Merges `later` into `earlier`, which keeps its id, time and cause. */
-export function amended(
+export function mergeEvents(
   earlier: ClusterEvent,
   later: ClusterEvent,
   isRepeat: boolean,

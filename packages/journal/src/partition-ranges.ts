@@ -15,7 +15,7 @@ export const countOf = (ranges: readonly PartitionRange[]): number =>
   ranges.reduce((count, [first, last]) => count + last - first + 1, 0)
 
 /** Returns true if an event concerns the topic, or the given partition of it. */
-export const concerns = (about: About, topic: string, partition?: number): boolean =>
+export const isAboutPartition = (about: About, topic: string, partition?: number): boolean =>
   (about.topics ?? []).some(
     ({ name, partitions }) =>
       name === topic &&

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   fileNameOf,
-  latestOfEach,
-  lineOf,
+  latestEventVersions,
+  serializeEvent,
   parseFileName,
   parseLines,
   streamOf,
@@ -34,13 +34,13 @@ test('parses the stable format, including unknown kinds and facts', () => {
   const line =
     '{"v":1,"id":"m48211.1","time":1798339856465,"node":3,"kind":"of.tomorrow","about":{"topics":[{"name":"a","partitions":[[0,7]]}]},' +
     '"cause":"m48211.0","certainty":"known","by":null,"facts":{"new":true},"cost":{"pauseMs":52}}\n'
-  expect(parseLines(line).map(lineOf)).toEqual([line])
+  expect(parseLines(line).map(serializeEvent)).toEqual([line])
 })
 
 test('no text in an event can break its line or forge another', () => {
   fc.assert(
     fc.property(events, all => {
-      expect(parseLines(Buffer.from(all.map(lineOf).join('')).toString())).toEqual(all)
+      expect(parseLines(Buffer.from(all.map(serializeEvent).join('')).toString())).toEqual(all)
     }),
     seeded,
   )
@@ -49,7 +49,7 @@ test('no text in an event can break its line or forge another', () => {
 test('a hole in a file costs only the lines that it touches', () => {
   fc.assert(
     fc.property(events, fc.nat(), fc.nat(300), (all, at, length) => {
-      const lines = all.map(lineOf)
+      const lines = all.map(serializeEvent)
       const whole = lines.join('')
       const from = at % (whole.length + 1)
       const damaged = `${whole.slice(0, from)}${'\0'.repeat(length)}${whole.slice(from + length)}`
@@ -80,7 +80,7 @@ test.each([
 test('the latest version of an event wins, and a reused offset is a separate event', () => {
   const later = { ...base, lastTime: 2000 }
   const again = { ...base, time: 5000 }
-  expect(latestOfEach([base, later, base, again])).toEqual([later, again])
+  expect(latestEventVersions([base, later, base, again])).toEqual([later, again])
 })
 
 test('events and files belong to streams', () => {

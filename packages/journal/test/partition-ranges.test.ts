@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { concerns, countOf, rangesOf } from '../src/partition-ranges.ts'
+import { isAboutPartition, countOf, rangesOf } from '../src/partition-ranges.ts'
 
 test('adjacent partitions merge into one range, in any order and with duplicates', () => {
   expect(rangesOf([7, 1, 2, 0, 2, 10])).toEqual([
@@ -15,8 +15,8 @@ test('ranges hold exactly the partitions that they were made of', () => {
   const property = fc.property(fc.array(numbers), numbers, (partitions, asked) => {
     const about = { topics: [{ name: 'orders', partitions: rangesOf(partitions) }] }
     expect(countOf(about.topics[0].partitions)).toBe(new Set(partitions).size)
-    expect(concerns(about, 'orders', asked)).toBe(partitions.includes(asked))
-    expect(concerns(about, 'clicks', asked)).toBe(false)
+    expect(isAboutPartition(about, 'orders', asked)).toBe(partitions.includes(asked))
+    expect(isAboutPartition(about, 'clicks', asked)).toBe(false)
   })
   fc.assert(property, { seed: 1 })
 })

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import type { ClientSecurity, ClusterClient } from '@trimaran/client'
 import { BrokersDownError, isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
@@ -117,7 +117,7 @@ export const clientSettings = (path: string | undefined): ClientProperties =>
 
 export function readText(path: string): string {
   try {
-    return textOfFile(readFileSync(path))
+    return decodeTextFile(readFileSync(path))
   } catch (error) {
     throw new CliError(`${path} cannot be read: ${(error as Error).message}`)
   }

@@ -1,7 +1,7 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { messageOf } from '@trimaran/terminal/output'
-import { reasonOf, ResponseError, type ItemStatus } from '@trimaran/admin/client'
+import { errorMessageOf, ResponseError, type ItemStatus } from '@trimaran/admin/client'
 
 /** Java exception names that cannot be derived from the name of the error code. */
 const exceptions: Readonly<Record<number, string>> = {
@@ -49,7 +49,7 @@ export class KafkaApiError extends Error {
 }
 
 export const apiErrorOf = (status: ItemStatus): KafkaApiError =>
-  new KafkaApiError(status.errorCode, reasonOf(status))
+  new KafkaApiError(status.errorCode, errorMessageOf(status))
 
 export function throwIfError(outcome: ItemStatus): void {
   if (outcome.errorCode !== errorCodes.NONE) throw apiErrorOf(outcome)

@@ -243,7 +243,7 @@ export class KafkaListener {
 
   #serve(socket: Socket, context: ClosableContext): void {
     const authentication = usesSasl(context.securityProtocol)
-      ? this.#options.sasl?.begin(context)
+      ? this.#options.sasl?.startSession(context)
       : undefined
     this.#connections.add(new KafkaConnection(socket, context, this.#host, authentication))
   }

@@ -105,7 +105,7 @@ export class SaslListeners {
   /**
    * Creates the SASL session of a new connection, and returns the limits for its authentication.
    */
-  begin(context: ConnectionContext): AuthenticationLimits {
+  startSession(context: ConnectionContext): AuthenticationLimits {
     const { listenerName, remoteAddress } = context
     const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
     const { authTimeoutMs = defaultAuthTimeoutMs } = this.#options

@@ -67,7 +67,7 @@ const produce = request(apis.produce, 3, {
   timeoutMs: 1000,
   topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }],
 })
-const producedCount = () => node.broker.metrics.ofApi(0, 'Produce').requests.value
+const producedCount = () => node.broker.metrics.forApi(0, 'Produce').requests.value
 
 /** Sends all in one packet, and returns the frames that come until the node closes. */
 async function answersTo(frames: Buffer[], { ends = false, to = port } = {}): Promise<Buffer[]> {

@@ -10,7 +10,11 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { Prng, writeThrough } from '@trimaran/common'
-import type { Contest, Lab, Measure } from '@trimaran/common/testing/measure'
+import type {
+  BenchmarkComparison,
+  BenchmarkEnvironment,
+  Measure,
+} from '@trimaran/common/testing/measure'
 import { crc32c, encodeBatch, readBatchHeader, setInt32 } from '@trimaran/protocol'
 import { type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
 import { defaultLogConfig, unwritten } from '../src/testing/index.ts'
@@ -31,7 +35,7 @@ const batchOf = (valueBytes: number, recordCount: number, producerId = -1): Uint
     baseSequence: producerId < 0 ? -1 : 0,
   })
 
-const openDirectory = (lab: Lab, config: Partial<LogConfig> = {}): LogDirectory =>
+const openDirectory = (lab: BenchmarkEnvironment, config: Partial<LogConfig> = {}): LogDirectory =>
   LogDirectory.open({
     random: new Prng(1),
     disk: writeThrough(lab.disk),
@@ -71,7 +75,7 @@ function appender(batch: Uint8Array, log: () => PartitionLog): () => void {
  * The baseline does the minimum work of an append: it copies the batch into blocks the size of the
  * tail cache's.
  */
-function appendUnwritten(lab: Lab, batch: Uint8Array): Contest {
+function appendUnwritten(lab: BenchmarkEnvironment, batch: Uint8Array): BenchmarkComparison {
   const directory = openDirectory({ ...lab, disk: unwritten(lab.disk) })
   const log = newLog(directory, { segmentBytes: 2 ** 31 - 1 })
   let block = Buffer.allocUnsafeSlow(mib / 4)
@@ -93,7 +97,7 @@ function appendUnwritten(lab: Lab, batch: Uint8Array): Contest {
 }
 
 /** Both write into new files, since a page that is already in the cache is written faster. */
-function append(lab: Lab, batch: Uint8Array): Contest {
+function append(lab: BenchmarkEnvironment, batch: Uint8Array): BenchmarkComparison {
   const directory = openDirectory(lab)
   let log = newLog(directory)
   const path = join(lab.directory, 'naive')
@@ -128,7 +132,11 @@ function copyOf(bytes: Uint8Array): Uint8Array {
 const readBytes = mib / 2
 
 /** A consumer at the end of the log reads what was just appended. */
-function readTail(lab: Lab, batch: Uint8Array, maxBytes: number): Contest {
+function readTail(
+  lab: BenchmarkEnvironment,
+  batch: Uint8Array,
+  maxBytes: number,
+): BenchmarkComparison {
   const directory = openDirectory(lab)
   const log = newLog(directory)
   const next = appender(batch, () => log)
@@ -151,7 +159,7 @@ function readTail(lab: Lab, batch: Uint8Array, maxBytes: number): Contest {
  * A lagging consumer reads 64 MiB from one end to the other out of the page cache, half a megabyte
  * at a time.
  */
-function readCold(lab: Lab, batch: Uint8Array): Contest {
+function readCold(lab: BenchmarkEnvironment, batch: Uint8Array): BenchmarkComparison {
   const directory = openDirectory(lab)
   const log = newLog(directory)
   const next = appender(batch, () => log)
@@ -188,7 +196,7 @@ function readCold(lab: Lab, batch: Uint8Array): Contest {
 const segmentCount = 200
 
 /** Opens a log after a clean shutdown. The baseline opens each segment file and reads its size. */
-async function open(lab: Lab): Promise<Contest> {
+async function open(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
   const batch = batchOf(1024, 1)
   const config = { segmentBytes: batch.length * 4 }
   let directory = openDirectory(lab, config)

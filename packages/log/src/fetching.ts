@@ -52,8 +52,8 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   if (limits.reader === 'replica') return { records, abortedTransactions: null }
   // Some clients, such as kafkajs, resume after the last record they received, so batches without
   // records would stall them forever. Skip such batches unless nothing follows them.
-  let next = endOfEmptied(records)
-  for (; next !== null && next < limits.endOffset; next = endOfEmptied(records)) {
+  let next = endOffsetIfAllEmpty(records)
+  for (; next !== null && next < limits.endOffset; next = endOffsetIfAllEmpty(records)) {
     const nextRecords = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits))
     if (nextRecords.length === 0) break
     records = nextRecords
@@ -79,7 +79,7 @@ function lastTransactionalOffset(batches: Uint8Array): Offset {
  * Returns the end offset of batches that compaction has emptied. Returns null if any has records or
  * there are no batches.
  */
-export function endOfEmptied(batches: Uint8Array): Offset | null {
+export function endOffsetIfAllEmpty(batches: Uint8Array): Offset | null {
   let endOffset: Offset | null = null
   for (let at = 0; at < batches.length;) {
     const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, at)

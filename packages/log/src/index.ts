@@ -12,7 +12,7 @@ export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 
 export {
   batchesWithin,
-  endOfEmptied,
+  endOffsetIfAllEmpty,
   offsetAfter,
   type Fetched,
   type FetchLimits,
@@ -22,7 +22,7 @@ export { deletedSuffix, isMarkerPath } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
-export type { TruncationOptions, KeptTail } from './quarantine/kept-tail.ts'
+export type { TruncationOptions, QuarantinedTail } from './quarantine/kept-tail.ts'
 export type { Stray } from './quarantine/stray-folders.ts'
 export { expires, isLoss, type StrayReason } from './quarantine/stray-note.ts'
 export type { EpochStart } from './leader-epochs.ts'

@@ -33,7 +33,7 @@ import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
-import { type TruncationOptions, type KeptTail, keepTail } from './quarantine/kept-tail.ts'
+import { type TruncationOptions, type QuarantinedTail, keepTail } from './quarantine/kept-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**
@@ -291,7 +291,7 @@ export class PartitionLog {
    * must have established from leader epochs that the logs diverge there. The records are deleted
    * unless `quarantine` is given.
    */
-  truncateTo(offset: Offset, quarantine: KeptTail | null = null): void {
+  truncateTo(offset: Offset, quarantine: QuarantinedTail | null = null): void {
     if (this.#state.segments === null) return
     if (offset >= this.logEndOffset) {
       // An epoch that starts at `offset` has no records here, and may not exist on the leader.
@@ -319,7 +319,7 @@ export class PartitionLog {
    * Starts quarantining the records that a prepared truncation will remove. Returns null if it
    * removes none.
    */
-  keepTail(options: TruncationOptions): KeptTail | null {
+  keepTail(options: TruncationOptions): QuarantinedTail | null {
     const state = this.#state
     return state.segments === null
       ? null
@@ -330,7 +330,7 @@ export class PartitionLog {
    * Removes all records and restarts the log at `offset`, for when the leader's log does not
    * continue this one.
    */
-  truncateFullyAndStartAt(offset: Offset, quarantine: KeptTail | null = null): void {
+  truncateFullyAndStartAt(offset: Offset, quarantine: QuarantinedTail | null = null): void {
     const state = this.#writable()
     failDirectoryOnError(state, () => truncateFully(state, offset, quarantine?.commit()))
   }

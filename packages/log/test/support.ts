@@ -107,7 +107,7 @@ export class Bench {
   }
 
   open(): void {
-    this.clock.forgetWakes()
+    this.clock.clearTimers()
     this.servingDisk = writeThrough(this.disk)
     this.directory = LogDirectory.open({
       random: new Prng(1),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { BATCH_OVERHEAD, type Compression } from '@trimaran/protocol'
-import { markedEncoding, textOfFile } from '@trimaran/common/text-file'
+import { encodingFromBom, decodeTextFile } from '@trimaran/common/text-file'
 import { ClientError } from '@trimaran/client'
 import { PreparedBatch } from './prepared-batch.ts'
 
@@ -42,8 +42,8 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
  */
 function contentOf(file: string, isLineDelimited: boolean): Buffer {
   const stored = readFileSync(file)
-  const hasByteOrderMark = markedEncoding(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
-  const bytes = hasByteOrderMark ? Buffer.from(textOfFile(stored)) : stored
+  const hasByteOrderMark = encodingFromBom(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
+  const bytes = hasByteOrderMark ? Buffer.from(decodeTextFile(stored)) : stored
   if (!isLineDelimited) return bytes
   return Buffer.from(
     bytes.toString('latin1', 0, 2 * payloadBytesMax).replaceAll('\r', '\n'),

@@ -1,4 +1,4 @@
-import type { Contest, Measure } from '@trimaran/common/testing/measure'
+import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/measure'
 import {
   apis,
   codecsOf,
@@ -40,7 +40,7 @@ const joined = (parts: readonly Uint8Array[]): Buffer => Buffer.concat(parts)
 const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes)
 
 /** Six partitions with 16 KiB each, as the client of a busy producer sends them. */
-function readProduce(): Contest {
+function readProduce(): BenchmarkComparison {
   const partitionData = Array.from({ length: 6 }, (_, index) => ({
     index,
     records: batchOf(150, 100),
@@ -65,7 +65,7 @@ function readProduce(): Contest {
   }
 }
 
-function validate(recordCount: number, valueBytes: number): Contest {
+function validate(recordCount: number, valueBytes: number): BenchmarkComparison {
   const batch = batchOf(recordCount, valueBytes)
   const checked = validateProduceBatch(batch, rules)
   if (!checked.ok) throw new Error(checked.errorMessage)
@@ -76,7 +76,7 @@ function validate(recordCount: number, valueBytes: number): Contest {
   }
 }
 
-function encodeFetch(): Contest {
+function encodeFetch(): BenchmarkComparison {
   const records = batchOf(150, 100)
   const partitions = Array.from({ length: 6 }, (_, partitionIndex) => ({
     partitionIndex,
@@ -106,7 +106,7 @@ function encodeFetch(): Contest {
 /**
  * Metadata of 1,000 partitions. The baseline writes the same fields into one preallocated buffer.
  */
-function encodeMetadata(): Contest {
+function encodeMetadata(): BenchmarkComparison {
   const partitions = Array.from({ length: 1000 }, (_, partitionIndex) => ({
     errorCode: 0,
     partitionIndex,
@@ -161,7 +161,7 @@ function metadataByHand(
  * Releases of the CRC library differ by a factor of four here, and each replica checksums every
  * batch.
  */
-function sum(): Contest {
+function sum(): BenchmarkComparison {
   const bytes = copyOf(batchOf(64, 1024))
   return { stepBytes: bytes.length, ours: () => crc32c(bytes), naive: () => copyOf(bytes) }
 }

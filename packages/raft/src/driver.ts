@@ -68,13 +68,13 @@ export interface RaftStatus {
   readonly directoryId: Uuid
   readonly isVoter: boolean
   /** Since startup, the node has been the leader or received a response from one. */
-  readonly hasHeardLeader: boolean
+  readonly hasContactedLeader: boolean
   /** At some point since startup, the listener had applied all committed entries. */
   readonly hasCaughtUp: boolean
   /** Why the node has withdrawn from the quorum, or null if it is participating. */
   readonly withdrawalReason: Withdrawal | null
   /** Peers that belong to a different quorum history, with that history's ID. */
-  readonly strangers: ReadonlyMap<NodeId, HistoryName>
+  readonly foreignPeers: ReadonlyMap<NodeId, HistoryName>
   readonly epoch: QuorumEpoch
   readonly leaderId: NodeId | null
   readonly role: Role['kind']
@@ -263,10 +263,10 @@ export class RaftDriver {
       isBootstrapping: isBootstrapping(q),
       directoryId: q.directoryId,
       isVoter: q.isVoter,
-      hasHeardLeader: q.hasContactedLeader,
+      hasContactedLeader: q.hasContactedLeader,
       hasCaughtUp: this.#hasCaughtUp,
       withdrawalReason: q.withdrawal,
-      strangers: q.foreignPeers,
+      foreignPeers: q.foreignPeers,
       epoch: q.epoch,
       leaderId: q.leaderId,
       role: q.role.kind,

@@ -103,7 +103,7 @@ export class FailureDetector {
   }
 
   /** Records a message from a peer. Returns true if that clears a suspicion. */
-  heard(nodeId: NodeId, nowMs: number): boolean {
+  recordContact(nodeId: NodeId, nowMs: number): boolean {
     const peer = this.#peers.get(nodeId)
     if (peer === undefined) return false
     const runningMs = this.#runningMs(nowMs)

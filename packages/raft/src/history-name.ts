@@ -28,7 +28,7 @@ export const recoveredName = (previous: HistoryName, part: HistoryName, end: Log
   `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
 
 /** True if `name` descends from `previous` through one or more quorum recoveries. */
-export const continues = (name: HistoryName, previous: HistoryName): boolean =>
+export const descendsFrom = (name: HistoryName, previous: HistoryName): boolean =>
   name.startsWith(`${previous}.`)
 
 export const shareBootstrap = (a: HistoryName, b: HistoryName): boolean =>
@@ -61,7 +61,7 @@ export function hasEntriesDroppedByRecovery(
  * because the later one was done by nodes that had lost their disks. Of two recoveries the later
  * wins, because an operator requested it.
  */
-export function prevails(name: HistoryName, other: HistoryName): boolean {
+export function takesPrecedence(name: HistoryName, other: HistoryName): boolean {
   const [parts, others] = [name.split('.'), other.split('.')]
   const at = parts.findIndex((part, index) => part !== others[index])
   if (at < 0) return false

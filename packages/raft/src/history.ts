@@ -1,10 +1,10 @@
 import type { NodeId } from '@trimaran/common'
 import {
   compareLogs,
-  continues,
+  descendsFrom,
   type HistoryName,
   hasEntriesDroppedByRecovery,
-  prevails,
+  takesPrecedence,
   shareBootstrap,
   unnamedHistory,
 } from './history-name.ts'
@@ -26,7 +26,7 @@ import { becomeResigned, becomeUnattached } from './transitions.ts'
 export function checkStore(q: Quorum): void {
   const { recorded } = q.config
   if (recorded === null) return
-  const isRecovered = q.history !== null && continues(q.history, recorded.history ?? q.history)
+  const isRecovered = q.history !== null && descendsFrom(q.history, recorded.history ?? q.history)
   if (isRecovered) return
   const isBehind =
     q.epoch < recorded.epoch ||
@@ -65,8 +65,8 @@ function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, messag
   const ownHistory = q.history
   if (q.withdrawal !== null || peerHistory === ownHistory) return
   if (ownHistory === null) join(q, peerHistory)
-  else if (continues(peerHistory, ownHistory)) followRecovery(q, from, ownHistory, peerHistory)
-  else if (!continues(ownHistory, peerHistory)) {
+  else if (descendsFrom(peerHistory, ownHistory)) followRecovery(q, from, ownHistory, peerHistory)
+  else if (!descendsFrom(ownHistory, peerHistory)) {
     q.foreignPeers.set(from, peerHistory)
     const hasLeader =
       message.kind === 'beginQuorumEpoch' || ('leaderId' in message && message.leaderId !== null)
@@ -90,7 +90,7 @@ function mustYield(
 ): boolean {
   const isConclusive =
     !shareBootstrap(ownHistory, peerHistory) && knowsReceiver !== q.hasKnownVoter(from)
-  return isConclusive ? knowsReceiver : prevails(peerHistory, ownHistory)
+  return isConclusive ? knowsReceiver : takesPrecedence(peerHistory, ownHistory)
 }
 
 /**

@@ -27,7 +27,8 @@ class Watcher {
         this.suspected.push(...suspected)
       }
       if (this.nowMs % 500 !== 0) continue
-      for (const id of this.peers) if (!this.silent.has(id)) this.detector.heard(id, this.nowMs)
+      for (const id of this.peers)
+        if (!this.silent.has(id)) this.detector.recordContact(id, this.nowMs)
     }
   }
 
@@ -61,7 +62,7 @@ test('an unresponsive peer is probed once, suspected after 1.5 s, and cleared by
   node.run(5000)
   expect([node.probed, node.suspected]).toEqual([[2], [2]])
   expect([...node.detector.suspects]).toEqual([[2, { sinceMs: 2000, patienceMs: 1500 }]])
-  expect(node.detector.heard(2, node.nowMs)).toBe(true)
+  expect(node.detector.recordContact(2, node.nowMs)).toBe(true)
   expect(node.detector.suspects.size).toBe(0)
 })
 

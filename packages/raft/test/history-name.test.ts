@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import {
-  continues,
+  descendsFrom,
   hasEntriesDroppedByRecovery,
-  prevails,
+  takesPrecedence,
   recoveredName,
   unnamedHistory,
 } from '../src/history-name.ts'
@@ -21,17 +21,17 @@ test.each([
   ['a recovery over a later founding', recovered, second],
   ['the later of two recoveries', recoveredLater, recovered],
 ])('prevails: %s', (_, winner, loser) => {
-  expect([prevails(winner, loser), prevails(loser, winner)]).toEqual([true, false])
+  expect([takesPrecedence(winner, loser), takesPrecedence(loser, winner)]).toEqual([true, false])
 })
 
 test('a recovery continues what it came from, and nothing else', () => {
-  expect(continues(recovered, first)).toBe(true)
+  expect(descendsFrom(recovered, first)).toBe(true)
   for (const [name, former] of [
     [first, recovered],
     [first, first],
     [recoveredLater, recovered],
   ]) {
-    expect(continues(name, former)).toBe(false)
+    expect(descendsFrom(name, former)).toBe(false)
   }
 })
 

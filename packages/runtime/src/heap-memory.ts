@@ -12,7 +12,7 @@ import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
  * at full load: a few objects hold many buffers, so the young generation is rarely full.
  *
  * This function therefore lets the heap grow further, fixes the size of the young generation, and
- * enables `noteDeadBuffers`, which triggers scavenges based on traffic. Scavenges are
+ * enables `countDeadBuffers`, which triggers scavenges based on traffic. Scavenges are
  * single-threaded, because waking helper threads takes longer than the scavenge. (V8 can count
  * buffers as heap and collect sooner. At full load that costs 10% more CPU and does not lower peak
  * memory.)
@@ -20,7 +20,7 @@ import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
  * Call it only in a dedicated node process, and after loading modules: these flags invalidate the
  * compile cache.
  */
-export function letHeapGrow(memory = memoryBudgets(new Settings(new Map()))): void {
+export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))): void {
   setFlagsFromString(`--heap-growing-percent=${memory.heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
   setFlagsFromString('--no-parallel-scavenge')
@@ -31,7 +31,7 @@ export function letHeapGrow(memory = memoryBudgets(new Settings(new Map()))): vo
 /**
  * Makes V8 optimize code after a few hundred requests. A request passes through hundreds of small
  * functions and takes few branches in each, so with the default thresholds a node runs at half
- * speed for thousands of requests. The same restrictions apply as for `letHeapGrow`.
+ * speed for thousands of requests. The same restrictions apply as for `tuneHeapGrowth`.
  */
 export function optimizeEarly(): void {
   setFlagsFromString('--invocation-count-for-maglev=100')
@@ -44,7 +44,7 @@ let deadBytesMax = Infinity
 let deadBytes: number | null = null
 
 /** Counts buffers that a library has released and that only a garbage collection can free. */
-export function noteDeadBuffers(sizeBytes: number): void {
+export function countDeadBuffers(sizeBytes: number): void {
   if (deadBytes === null) return
   deadBytes += sizeBytes
   if (deadBytes < deadBytesMax) return
@@ -59,7 +59,7 @@ const bufferCheckIntervalMs = 50
 
 /**
  * Triggers full GCs earlier than V8 would on a node with little memory. A buffer that has waited
- * for a disk or socket is in the old generation, which the scavenges of `noteDeadBuffers` do not
+ * for a disk or socket is in the old generation, which the scavenges of `countDeadBuffers` do not
  * collect.
  */
 export function limitGarbage(memory: MemoryBudgets): void {

@@ -74,12 +74,12 @@ const receivingProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
   import { free } from '${import.meta.resolve('@trimaran/common')}'
   import { GrpcTransport } from '${new URL('../../transport/src/grpc-transport.ts', import.meta.url).href}'
-  import { letHeapGrow } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  import { tuneHeapGrowth } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
   const transport = await GrpcTransport.load()
   const megabyte = Buffer.alloc(1024 * 1024)
   const accept = link => link.onMessage(() => link.write([megabyte]))
   const port = await transport.listen({ host: '127.0.0.1', port: 0 }, { accept, logEvent() {} })
-  letHeapGrow()
+  tuneHeapGrowth()
   let count = 0
   new PerformanceObserver(list => {
     count += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length

@@ -1,7 +1,7 @@
 /** The equivalents of the ConfigProvider classes that Kafka ships. */
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { sourceOfJavaPattern } from './java-pattern.ts'
 import { propertyEntries } from './properties-file.ts'
 
@@ -71,7 +71,7 @@ function readAllowedFile(path: string, allowlist = ''): string {
   const stats = statSync(target)
   if (!stats.isFile() || stats.size > fileBytesMax)
     throw new Error('the path is not a regular file of at most 1 MiB')
-  return textOfFile(readFileSync(target))
+  return decodeTextFile(readFileSync(target))
 }
 
 function allowedRealPath(path: string, allowlist: string): string {

@@ -1,5 +1,5 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'
 import { pemBlocksOf } from './pem.ts'
 import { badSetting, filled, type Setting, type Settings } from './settings.ts'
@@ -109,7 +109,7 @@ async function loadFile(
 ): Promise<Store> {
   const bytes = await reader.read(source)
   const origin = { source, name: source.value }
-  const text = textOfFile(bytes)
+  const text = decodeTextFile(bytes)
   if (text.includes('-----BEGIN ')) {
     const { store, key } = passwords
     const decryptsKey = key === undefined && text.includes('ENCRYPTED')

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { printable } from '@trimaran/common/printable'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { badSetting, type Setting } from './settings.ts'
 
 /** For comparison, a bundle of all public CAs is about 250 kB. */
@@ -65,7 +65,7 @@ async function readKubernetesTlsSecret(location: Setting): Promise<Buffer | null
   const siblingPath = join(dirname(key), 'tls.crt')
   const certificate = await realpath(siblingPath).catch(() => join(location.value, 'tls.crt'))
   const read = (value: string): Promise<string> =>
-    readStoreFile({ ...location, value }).then(textOfFile)
+    readStoreFile({ ...location, value }).then(decodeTextFile)
   return Buffer.from(`${await read(key)}\n${await read(certificate)}`)
 }
 

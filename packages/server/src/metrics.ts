@@ -198,8 +198,8 @@ export function startRateUpdates(
   const update = (): void => {
     const nowMs = clock.monotonicMs()
     const { user, system } = process.cpuUsage()
-    cpuMicroseconds.look(nowMs, user + system)
-    for (const registry of registries()) registry.look(nowMs)
+    cpuMicroseconds.sample(nowMs, user + system)
+    for (const registry of registries()) registry.sample(nowMs)
     cancel = clock.wakeAt(nextRunMs(nowMs, ratesIntervalMs), update)
   }
   update()

@@ -491,7 +491,8 @@ export class ClusterNode {
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
     this.#peerMonitor.lease.onMetadata()
-    if (!this.#startGate.isOpen && this.broker?.isAdmitted === true) this.#startGate.open()
+    if (!this.#startGate.isOpen && this.broker?.isRegisteredAndUnfenced === true)
+      this.#startGate.open()
   }
 
   #raftListener(): RaftListener {

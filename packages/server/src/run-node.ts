@@ -2,7 +2,7 @@ import { openSync, readFileSync } from 'node:fs'
 import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/common/error-codes'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
@@ -174,7 +174,7 @@ function widenThreadPool(): void {
 
 export function readConfigFile(path: string): string {
   try {
-    return textOfFile(readFileSync(path))
+    return decodeTextFile(readFileSync(path))
   } catch (error) {
     throw new Error(`cannot read the configuration file ${path}: ${(error as Error).message}`, {
       cause: error,
@@ -382,7 +382,7 @@ async function claimIdentity(
  * controller-only node.
  */
 async function waitUntilUnfenced(node: ClusterNode): Promise<void> {
-  await node.whenImage(() => node.broker?.isAdmitted ?? true)
+  await node.whenImage(() => node.broker?.isRegisteredAndUnfenced ?? true)
 }
 
 async function prepareConsole(
@@ -447,9 +447,9 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
 }
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
-  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenIdle } =
+  const { tuneHeapGrowth, limitGarbage, optimizeEarly, releaseMemoryWhenIdle } =
     await import('@trimaran/runtime/heap-memory')
-  letHeapGrow(memory)
+  tuneHeapGrowth(memory)
   limitGarbage(memory)
   optimizeEarly()
   releaseMemoryWhenIdle(random)

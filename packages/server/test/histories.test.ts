@@ -5,7 +5,7 @@ import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
 import { ClosableContext } from '../../listener/src/kafka-connection.ts'
 import { newHistoryName } from '../src/node/raft-config.ts'
-import { recoverQuorum, survivorOf } from '../src/recovery/recover-quorum.ts'
+import { recoverQuorum, readSurvivor } from '../src/recovery/recover-quorum.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
@@ -42,7 +42,7 @@ async function grownWithOrders() {
 function recoverFrom(nodeId) {
   const { store, directoryId } = nodes.machine(nodeId)
   const voter = { nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
-  store.apply(recoverQuorum(survivorOf(store.load()), { voter, name: newHistoryName(nodes) }))
+  store.apply(recoverQuorum(readSurvivor(store.load()), { voter, name: newHistoryName(nodes) }))
 }
 
 function askMetadata(nodeId) {
@@ -448,7 +448,9 @@ describe('recovery', () => {
     for (const id of [1, 2]) nodes.start(id, all)
     await nodes.run(2000)
     expect(warningsOf(2)).toContain('recovered from a node with less metadata')
-    expect(survivorOf(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(true)
+    expect(readSurvivor(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(
+      true,
+    )
     nodes.kill(2)
     nodes.machine(2).store = new DurableLog()
     nodes.start(2, all)

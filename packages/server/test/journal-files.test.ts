@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { Prng } from '@trimaran/common'
-import { latestOfEach } from '@trimaran/journal/file-format'
+import { latestEventVersions } from '@trimaran/journal/file-format'
 import { expect, test } from 'vitest'
 import { JournalFiles } from '../src/journal/journal-files.ts'
 import { Journal } from '../src/journal/journal.ts'
@@ -89,7 +89,7 @@ test('pagination continues from memory into the files, across a line that is lon
   await first.files.close()
   const { journal, clock, files } = await opened(directory)
   expect(journal.events().length).toBeLessThan(300)
-  const events = latestOfEach((await allPages(journal, 'clients')).flat())
+  const events = latestEventVersions((await allPages(journal, 'clients')).flat())
   expect(events.map(each => Number.parseInt(each.about.group)).reverse()).toEqual([
     ...Array(1000).keys(),
   ])

@@ -1,4 +1,4 @@
-import { markedEncoding } from '@trimaran/common/text-file'
+import { encodingFromBom } from '@trimaran/common/text-file'
 
 const LF = 10
 const CR = 13
@@ -48,7 +48,7 @@ async function* decodeUnicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<
         continue
       }
       start = null
-      const encoding = markedEncoding(chunk)
+      const encoding = encodingFromBom(chunk)
       if (encoding !== 'utf-8') decoder = new TextDecoder(encoding)
       else if (chunk.indexOf(byteOrderMark) === 0) chunk = chunk.subarray(byteOrderMark.length)
     }

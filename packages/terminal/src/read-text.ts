@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { UsageError } from '@trimaran/common/tool'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 
 /** Reads a user-specified text file, detecting its encoding from the byte-order mark. */
 export function readText(file: string): string {
   try {
-    return textOfFile(readFileSync(file))
+    return decodeTextFile(readFileSync(file))
   } catch (error) {
     throw new UsageError(`${file} cannot be read: ${(error as Error).message}`)
   }

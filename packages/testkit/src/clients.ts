@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import {
   type Credentials,
   forConfluent,
-  forOwnClient,
+  forTrimaranClient,
   forPlatformatic,
 } from '@trimaran/local-cluster/secure/credentials'
 import { warnAboutExtraArguments } from './warnings.ts'
@@ -148,7 +148,7 @@ export class Clients {
       const connectionOptions = {
         clientId,
         bootstrapServers: brokers.join(),
-        security: forOwnClient(credentials),
+        security: forTrimaranClient(credentials),
       }
       const client = new Class({ ...connectionOptions, maxWaitMs: 50, ...more } as never)
       this.#closers.push(() => call(client, 'close'))

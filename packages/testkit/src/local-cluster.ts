@@ -154,7 +154,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     const deadlineMs = performance.now() + timeoutMs
     const reading = this.#access.read(topic, deadlineMs, isolation !== 'read_uncommitted')
     const expected = `the records of topic ${topic}`
-    const found = await this.#clusterWaits.withDeadline(reading, {
+    const found = await this.#clusterWaits.answer(reading, {
       expected,
       timeoutMs,
       deadlineMs,
@@ -207,7 +207,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       timeoutMs,
       onStored: () => batches++,
     })
-    const stored = await this.#clusterWaits.withDeadline(producing, {
+    const stored = await this.#clusterWaits.answer(producing, {
       expected: `topic ${topic} to store ${count(encodedRecords.length, 'record')}`,
       timeoutMs,
       deadlineMs: performance.now() + timeoutMs,

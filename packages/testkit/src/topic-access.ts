@@ -12,7 +12,7 @@ import {
   type Position,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import { forOwnClient, type Login } from '@trimaran/local-cluster/secure/credentials'
+import { forTrimaranClient, type Login } from '@trimaran/local-cluster/secure/credentials'
 import { mergeByTimestamp, type EncodedRecord, type RawRecord } from './record.ts'
 
 /** The interval for polling for new records. */
@@ -41,7 +41,7 @@ export class TopicAccess {
     const { timeoutMs, login, ...rest } = options
     this.#client = new ClusterClient({
       ...rest,
-      security: forOwnClient(login),
+      security: forTrimaranClient(login),
       retryTimeoutMs: timeoutMs,
     })
   }

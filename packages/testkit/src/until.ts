@@ -80,7 +80,7 @@ export class ClusterWaits implements Until {
       actual: () => `there is no such topic; ${listNames('topic', cluster.topicNames())}`,
     })
     const reading = topics().wait(topic, count, deadlineMs)
-    const found = await this.withDeadline(reading, { expected, timeoutMs, deadlineMs })
+    const found = await this.answer(reading, { expected, timeoutMs, deadlineMs })
     if (found.length < count)
       throw this.#error(timeoutMs, expected, `it has ${pluralize(found.length, 'record')}`)
     return found.map(toStored<Value>)
@@ -168,9 +168,9 @@ export class ClusterWaits implements Until {
   /**
    * Applies an overall deadline to requests of the internal client, whose retries can exceed any
    * single timeout. The deadline is extended while `progress` increases. Errors include the
-   * cluster's state.
+   * cluster's state. The name is part of the released API.
    */
-  async withDeadline<T>(
+  async answer<T>(
     request: Promise<T>,
     { expected, timeoutMs, deadlineMs, progress }: Deadline,
   ): Promise<T> {

@@ -102,7 +102,7 @@ export class GrpcLinks implements PeerLinks {
     }
     const { clients, logEvent } = options
     const bound = await transport
-      .listen(options.listen, { accept, clients, objectionTo: validateClaim, logEvent })
+      .listen(options.listen, { accept, clients, rejectionReason: validateClaim, logEvent })
       .catch((error: unknown) => {
         transport.close()
         throw error
@@ -316,7 +316,7 @@ export class GrpcLinks implements PeerLinks {
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
         // The 200 ms limit applies to the first response, not the whole handshake. If the dial
         // fails later, the peer is reported as down at that point.
-        answered: () => this.#peers.get(toNodeId)?.cancelDownTimer(),
+        onResponse: () => this.#peers.get(toNodeId)?.cancelDownTimer(),
       })
     return new Dialer(
       { clock, open, names: this.#names },

@@ -63,7 +63,7 @@ export interface ConnectionHandlers {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
   /** Returns the reason to reject an authenticated peer, or null. */
-  readonly objectionTo: (claim: Claim) => string | null
+  readonly rejectionReason: (claim: Claim) => string | null
   readonly logEvent: LogEvent
 }
 
@@ -125,7 +125,7 @@ export class GrpcTransport {
 
   #securedHandler(
     guard: LinkGuard,
-    { accept, objectionTo }: ConnectionHandlers,
+    { accept, rejectionReason }: ConnectionHandlers,
   ): (socket: Socket) => void {
     const rejectLink = (link: LinkStream, remoteAddress: string): void =>
       link.onMessage(message => {
@@ -142,7 +142,7 @@ export class GrpcTransport {
         if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
         return plain.serve(socket)
       }
-      void guard.accept(socket, objectionTo).then(secured => {
+      void guard.accept(socket, rejectionReason).then(secured => {
         if (this.#closed) secured?.socket.destroy()
         if (secured === null || secured.socket.destroyed) return
         // grpc-js does not reveal the socket of a call, so each grant needs its own server.

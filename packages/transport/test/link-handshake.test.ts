@@ -131,7 +131,7 @@ test.for([
     const claim = { clusterId: 'cluster-a', nodeId: 1, toNodeId: 2 }
     const connecting = guard.connect(
       open(port),
-      { claim, answered() {} },
+      { claim, onResponse() {} },
       new AbortController().signal,
     )
     expect(await connecting.then(({ grant }) => grant.scopes, String)).toEqual(outcome)

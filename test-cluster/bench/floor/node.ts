@@ -61,7 +61,7 @@ export class FloorNode {
       {
         accept: link => this.#addPeer(link),
         clients: socket => socket.destroy(),
-        objectionTo: () => null,
+        rejectionReason: () => null,
         logEvent: () => {},
       },
     )

@@ -7,18 +7,18 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { brokerResource, describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { surveyGroups } from '@trimaran/admin/group-survey'
+import { describeAllGroups } from '@trimaran/admin/group-survey'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import { removeThrottle, setThrottles } from '@trimaran/admin/replication-throttles'
 import { createTopics, parseAssignment } from '@trimaran/admin/topics'
-import { surveyHolds } from '@trimaran/admin/transaction-survey'
+import { findBlockingTransactions } from '@trimaran/admin/transaction-survey'
 import { deleteCredential, describeUsers, setCredential } from '@trimaran/admin/users'
 import { accessRoutes } from '@trimaran/console/access/routes'
 import { clientRoutes } from '@trimaran/console/clients/routes'
 import { groupRoutes } from '@trimaran/console/groups/routes'
-import { moveRoutes } from '@trimaran/console/reassignments/routes'
+import { reassignmentRoutes } from '@trimaran/console/reassignments/routes'
 import { aclOperations, aclPermissions, patternTypes, resourceTypes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { begin, hang } from '../../../packages/testkit/test/support/transactions.ts'
@@ -67,11 +67,11 @@ async function state() {
       [1, 2, 3].map(async id => throttlesOf(await client.broker(id), brokerResource(String(id)))),
     ),
     lists: await throttlesOf(client, topicResource('orders')),
-    groups: (await surveyGroups(round)).groups.map(each => [
+    groups: (await describeAllGroups(round)).groups.map(each => [
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await surveyHolds(round, topics)).holds.map(each => each.startOffset),
+    holds: (await findBlockingTransactions(round, topics)).holds.map(each => each.startOffset),
     acls: await describeAcls(client),
     users: await describeUsers(client),
     quotas: await describeQuotas(client, [], false),
@@ -223,7 +223,12 @@ const cases: [action: string, input: object, prepare?: () => Promise<unknown>][]
 ]
 
 test('every action on groups, transactions, reassignments and access has a case', () => {
-  const paths = Object.keys({ ...groupRoutes, ...clientRoutes, ...moveRoutes, ...accessRoutes })
+  const paths = Object.keys({
+    ...groupRoutes,
+    ...clientRoutes,
+    ...reassignmentRoutes,
+    ...accessRoutes,
+  })
   const covered = new Set(cases.map(([action]) => `actions/${action}`))
   expect(paths.filter(path => path.startsWith('actions/') && !covered.has(path))).toEqual([])
 })

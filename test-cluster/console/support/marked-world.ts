@@ -9,13 +9,13 @@ import {
   describeConfigs,
   topicResource,
 } from '@trimaran/admin/configs'
-import { surveyGroups } from '@trimaran/admin/group-survey'
+import { describeAllGroups } from '@trimaran/admin/group-survey'
 import { NodeRound } from '@trimaran/admin/node-round'
-import { ledPartitionsOf, logBounds } from '@trimaran/admin/partition-survey'
+import { partitionsWithLeaders, logBounds } from '@trimaran/admin/partition-survey'
 import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import { setThrottles } from '@trimaran/admin/replication-throttles'
-import { surveyHolds } from '@trimaran/admin/transaction-survey'
+import { findBlockingTransactions } from '@trimaran/admin/transaction-survey'
 import { describeUsers, setCredential } from '@trimaran/admin/users'
 import {
   ClusterClient,
@@ -165,7 +165,7 @@ export async function stateOf(admin: ClusterClient) {
   const round = new NodeRound(admin)
   const { topics } = await admin.metadata(null)
   const own = topics.filter(({ isInternal }) => !isInternal)
-  const partitions = [...ledPartitionsOf(own).values()]
+  const partitions = [...partitionsWithLeaders(own).values()]
   const resources = [
     ...own.map(({ name }) => topicResource(name!)),
     brokerResource(''),
@@ -181,11 +181,11 @@ export async function stateOf(admin: ClusterClient) {
       await logBounds(round, partitions, 'end'),
     ],
     settings: await describeConfigs(await admin.broker(1), resources),
-    groups: (await surveyGroups(round)).groups.map(each => [
+    groups: (await describeAllGroups(round)).groups.map(each => [
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await surveyHolds(round, own)).holds.length,
+    holds: (await findBlockingTransactions(round, own)).holds.length,
     moves: await listReassignments(admin, null),
     access: [
       await describeAcls(admin),

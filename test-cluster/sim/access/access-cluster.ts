@@ -209,7 +209,9 @@ export class AccessCluster {
     }
     keepAlive()
     for (const node of this.nodes) node.start()
-    await this.until(() => this.nodes.every(({ node }) => node?.broker?.isAdmitted === true))
+    await this.until(() =>
+      this.nodes.every(({ node }) => node?.broker?.isRegisteredAndUnfenced === true),
+    )
   }
 
   [Symbol.dispose](): void {

@@ -275,7 +275,7 @@ export class AccessSimulation {
       await cluster.pause(random.between(1, 700))
       this.#oldest.set(node, this.#acknowledged)
       node.start()
-      await cluster.until(() => node.node?.broker?.isAdmitted === true)
+      await cluster.until(() => node.node?.broker?.isRegisteredAndUnfenced === true)
     }
   }
 

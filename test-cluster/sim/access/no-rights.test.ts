@@ -162,7 +162,7 @@ test('a starting controller serves only super users until it has loaded the ACLs
     server.crash('process')
     server.start()
     const first = await Promise.all([ask(stranger), ask(admin)])
-    await cluster.until(() => server.node.broker.isAdmitted)
+    await cluster.until(() => server.node.broker.isRegisteredAndUnfenced)
     return [...first, await ask(stranger)]
   })
   expect(early).toBeNull()

@@ -16,7 +16,7 @@ export const journalMutations = {
     edits: [
       verdict(
         'const status = statusOf(findings, unchecked.length === 0)',
-        "const status = situation.lacksQuorum ? 'unhealthy' : 'healthy'",
+        "const status = cluster.lacksQuorum ? 'unhealthy' : 'healthy'",
       ),
     ],
   },
@@ -26,7 +26,7 @@ export const journalMutations = {
     edits: [
       verdict(
         'statusOf(findings, unchecked.length === 0)',
-        "statusOf(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !situation.view?.nodes.some(each => !each.answers))",
+        "statusOf(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !cluster.snapshot?.nodes.some(each => !each.answers))",
       ),
     ],
     focus: 'operators',

@@ -16,7 +16,7 @@ import {
 } from '../reassignment-control.ts'
 import { listReassignments } from '../reassignments.ts'
 import {
-  endThrottle,
+  releaseThrottle,
   setThrottleRates,
   setThrottledReplicas,
   topicsOf,
@@ -84,7 +84,7 @@ export async function executePlan(
  */
 async function removeThrottleIfIdle(client: ClusterClient): Promise<void> {
   const { topics } = await client.metadata(null)
-  await endThrottle(
+  await releaseThrottle(
     client,
     topics.map(({ name }) => name ?? ''),
   )

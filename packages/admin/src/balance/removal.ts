@@ -6,7 +6,7 @@ import { CliError, count } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
 import { alterBrokerConfigs } from '../configs.ts'
-import { describedQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
+import { describeQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
 import {
   toPlanInput,
   readLayout,
@@ -84,7 +84,7 @@ function uncleanElectionCommands(
 /** Returns the quorum voters, or none for a Kafka cluster in ZooKeeper mode. */
 export async function fetchVoters(client: ClusterClient): Promise<readonly QuorumMember[]> {
   if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
-  return (await describedQuorum(client)).voters
+  return (await describeQuorum(client)).voters
 }
 
 /**

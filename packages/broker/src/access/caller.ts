@@ -8,7 +8,7 @@ export type ResourceType = Exclude<keyof typeof resourceTypes, 'any'>
  * authorizer. An entry is an operation on any resource (`describe`) or on one resource type
  * (`read topic`). No entry implies another.
  */
-export type Ceiling = ReadonlySet<Operation | `${Operation} ${ResourceType}`>
+export type PermissionCeiling = ReadonlySet<Operation | `${Operation} ${ResourceType}`>
 
 /**
  * Authorizes the sender of one request, using the ACLs in effect when the request arrived. `name`

@@ -5,7 +5,7 @@
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
 import type { ClusterEvent } from '@trimaran/common'
-import { lineOf, type Stream, streams } from '@trimaran/journal/file-format'
+import { serializeEvent, type Stream, streams } from '@trimaran/journal/file-format'
 import { errorCodes, privateApis, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { visibleEvents } from '../access/visible-events.ts'
@@ -39,7 +39,7 @@ export const describeEvents = handler({
     if (stream === undefined || !cursorPattern.test(request.cursor ?? 'stored'))
       return failed(request, errorCodes.INVALID_REQUEST)
     const page = await context.readEvents({ ...request, stream })
-    const lines = visibleEvents(page.events, context.caller).map(lineOf)
+    const lines = visibleEvents(page.events, context.caller).map(serializeEvent)
     const events = utf8(lines.join(''))
     return { errorCode: errorCodes.NONE, events, nextCursor: page.cursor }
   },

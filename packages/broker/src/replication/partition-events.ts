@@ -1,4 +1,4 @@
-import { type Clock, EndOfTurn, type LogEvent } from '@trimaran/common'
+import { type Clock, EndOfIterationTask, type LogEvent } from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -19,13 +19,13 @@ export const partitionEventsPerIteration = 20
  */
 export class PartitionEvents {
   readonly #logEvent: LogEvent
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   readonly #summarized = new Map<string, Map<string, number[]>>()
   #loggedCount = 0
 
   constructor(clock: Clock, logEvent: LogEvent) {
     this.#logEvent = logEvent
-    this.#endOfIteration = new EndOfTurn(clock, () => this.#logSummary())
+    this.#endOfIteration = new EndOfIterationTask(clock, () => this.#logSummary())
   }
 
   log(message: string, { topicName: topic, partition }: Name, fields: () => Fields): void {

@@ -518,12 +518,12 @@ export class ReplicaManager {
     return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#corruption.warnings)
   }
 
-  lacking(): IncompleteReplica[] {
+  incompleteReplicas(): IncompleteReplica[] {
     return this.#missing.all(this.#corruption.all(), this.#corruption.unreadable.all())
   }
 
   /** Applies retention now, as the next periodic check would. */
-  retain(): void {
+  applyRetention(): void {
     if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
   }
 
@@ -547,7 +547,7 @@ export class ReplicaManager {
 
   async describeLogDirs(): Promise<LogDirDescription> {
     const volume = await this.#options.logs.volume()
-    const replicas = logDirReplicas(this.#table, this.lacking())
+    const replicas = logDirReplicas(this.#table, this.incompleteReplicas())
     const { failed } = this.#options.logs
     const errorCode = failed
       ? this.#context.storageErrors.codeForFailedDirectory(failed)

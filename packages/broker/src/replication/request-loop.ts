@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, ClusterError, EndOfTurn } from '@trimaran/common'
+import { backoffMs, type Clock, ClusterError, EndOfIterationTask } from '@trimaran/common'
 
 /**
  * When to send the next request. 'afterBackoff' means that the controller did not accept all of the
@@ -20,7 +20,7 @@ export class RequestLoop {
   readonly #clock: Clock
   readonly #send: Send
   readonly #backoff: { readonly firstMs: number; readonly limitMs: number }
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   #isInFlight = false
   #failures = 0
   #cancelRetry: (() => void) | null = null
@@ -30,7 +30,7 @@ export class RequestLoop {
     this.#clock = clock
     this.#send = send
     this.#backoff = backoff
-    this.#endOfIteration = new EndOfTurn(clock, () => this.#run())
+    this.#endOfIteration = new EndOfIterationTask(clock, () => this.#run())
   }
 
   get isStopped(): boolean {

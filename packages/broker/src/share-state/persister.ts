@@ -2,7 +2,7 @@ import {
   backoffMs,
   type BrokerId,
   type Clock,
-  EndOfTurn,
+  EndOfIterationTask,
   noLeader,
   type Timer,
   TimerQueue,
@@ -65,7 +65,7 @@ interface Pending {
 export class Persister implements ShareStateChannel {
   readonly #options: PersisterOptions
   readonly #timers: TimerQueue
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   /** The pending operations of each share partition. The first one is in flight. */
   readonly #queues = new Map<string, Pending[]>()
   #ready: Pending[] = []
@@ -74,7 +74,7 @@ export class Persister implements ShareStateChannel {
   constructor(options: PersisterOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
-    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#sendReady())
+    this.#endOfIteration = new EndOfIterationTask(options.clock, () => this.#sendReady())
   }
 
   read(request: ReadShareStateRequest): Promise<ShareStateResult> {

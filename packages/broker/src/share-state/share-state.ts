@@ -138,7 +138,7 @@ export class ShareState {
   }
 
   progressOf(key: SharePartitionKey): ShareProgress | null {
-    return this.#coordinator.progressOf(key)
+    return this.#coordinator.deliveryStateOf(key)
   }
 
   onMetadata({ removedTopics }: Delta): void {

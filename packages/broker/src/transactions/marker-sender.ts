@@ -1,4 +1,4 @@
-import { backoffMs, EndOfTurn, Timer, TimerQueue } from '@trimaran/common'
+import { backoffMs, EndOfIterationTask, Timer, TimerQueue } from '@trimaran/common'
 import type { BrokerId, Clock, LogEvent } from '@trimaran/common'
 import type { MarkerSender, TransactionPartition } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
@@ -62,13 +62,15 @@ export class RetryingMarkerSender implements MarkerSender {
   /** Deliveries to attempt at the end of this event loop iteration. */
   readonly #due = new Set<Delivery>()
   readonly #timers: TimerQueue
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   #lastId = 0
 
   constructor(options: MarkerSenderOptions) {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
-    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#attempt([...this.#due]))
+    this.#endOfIteration = new EndOfIterationTask(options.clock, () =>
+      this.#attempt([...this.#due]),
+    )
   }
 
   get size(): number {

@@ -44,7 +44,7 @@ test.each(['DeleteRecords', 'retention'])(
       await cluster.appendWithin(100, 1, transactionalPart({ baseSequence }))
     const reads = [1, 2].map(id => watch(cluster.read(id, 0, waiting)))
     const { manager } = cluster.node(1)
-    if (how === 'retention') manager.retain()
+    if (how === 'retention') manager.applyRetention()
     else void manager.recordDeletions.delete({ topicId, partition: 0, offset: 1, timeoutMs: 1000 })
     await cluster.clock.run(100)
     for (const { value } of reads) expect(value?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
@@ -59,7 +59,7 @@ test.each(['DeleteRecords', 'retention'])(
 test('only the leader reports what retention has deleted, and by which limit', async () => {
   const cluster = await startedCluster(replicaConfig({ segmentBytes: 100, retentionBytes: 50 }))
   for (let count = 0; count < 3; count++) await cluster.appendWithin(100, 1)
-  for (const id of [2, 1]) cluster.node(id).manager.retain()
+  for (const id of [2, 1]) cluster.node(id).manager.applyRetention()
   await cluster.clock.run(100)
   expect([...cluster.node(1).told, ...cluster.node(2).told]).toMatchObject([
     { kind: 'segments.deleted', facts: { reason: 'size', segments: 2, records: 2 } },

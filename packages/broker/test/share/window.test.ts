@@ -299,20 +299,20 @@ class Model {
     if (errorCode !== NONE) return
     for (const [at, record] of named.entries()) {
       if (types[at] === renew) record.untilMs = this.nowMs + 1000
-      else if (types[at] === release) this.giveBack(each => each === record)
+      else if (types[at] === release) this.release(each => each === record)
       else record.state = types[at] === accept ? acknowledged : archived
     }
   }
 
   close({ member: memberId }) {
     this.queue.window.release(memberId)
-    this.giveBack(record => record.memberId === memberId)
+    this.release(record => record.memberId === memberId)
   }
 
   wait({ ms }) {
     this.nowMs += ms
     this.queue.window.expire(this.nowMs)
-    this.giveBack(record => record.untilMs <= this.nowMs)
+    this.release(record => record.untilMs <= this.nowMs)
   }
 
   delete({ below }) {
@@ -330,7 +330,7 @@ class Model {
       Object.assign(record, { state: available, count: record.count - 1 })
   }
 
-  giveBack(isMeant) {
+  release(isMeant) {
     for (const record of this.records.filter(each => each.state === acquired && isMeant(each)))
       record.state = record.count < this.settings.deliveryCountLimit ? available : archived
   }

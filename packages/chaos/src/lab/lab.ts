@@ -10,8 +10,8 @@ import type {
   LabControls,
   LabState,
   LessonState,
-  Pace,
-  Tally,
+  LoadSettings,
+  DeliveryCounts,
 } from '@trimaran/console/lab'
 import type { PartitionStatus } from '@trimaran/server'
 import { isFault, type Action, type Fault } from '../faults.ts'
@@ -48,7 +48,7 @@ const lingerMs = 2000
 const stepTimeoutMs = 60_000
 
 export interface LabOptions {
-  readonly pace: Pace
+  readonly pace: LoadSettings
   /** Called just before each fault is injected or reverted. */
   readonly onAction: (action: Action, node: number) => void
 }
@@ -58,7 +58,7 @@ interface LessonRun {
   readonly bench: LessonContext
   readonly steps: readonly Step[]
   readonly sinceMs: number
-  readonly before: Tally
+  readonly before: DeliveryCounts
   step: number
   result: string | null
 }
@@ -68,7 +68,7 @@ export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
   readonly #orders: Orders
-  readonly #defaultRate: Pace
+  readonly #defaultRate: LoadSettings
   #partitions: readonly PartitionStatus[] = []
   #lessonRun: LessonRun | null = null
   #busyWith: string | null = null
@@ -136,7 +136,7 @@ export class Lab implements LabControls {
     })
   }
 
-  setPace(pace: Pace): void {
+  setPace(pace: LoadSettings): void {
     this.#orders.pace = pace
   }
 

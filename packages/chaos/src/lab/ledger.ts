@@ -1,4 +1,4 @@
-import type { Tally } from '@trimaran/console/lab'
+import type { DeliveryCounts } from '@trimaran/console/lab'
 
 /**
  * A lab can run for hours, so only the newest records are rechecked. At 1,000 records per second
@@ -37,7 +37,7 @@ export class Ledger {
     return this.#position
   }
 
-  get tally(): Tally {
+  get tally(): DeliveryCounts {
     return {
       acknowledged: this.#acknowledged,
       lost: this.#finalCounts.lost + this.#provisionalCounts.lost,

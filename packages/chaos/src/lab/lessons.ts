@@ -2,7 +2,7 @@
  * The lab's six lessons. The user runs the steps one at a time and watches partition 0 of the
  * topic.
  */
-import type { Pace } from '@trimaran/console/lab'
+import type { LoadSettings } from '@trimaran/console/lab'
 import type { Action } from '../faults.ts'
 
 /** The operations available to a lesson step. Each call resolves when its effect is visible. */
@@ -12,7 +12,7 @@ export interface LessonContext {
   readonly followers: readonly [number, number]
   act(action: Action, node: number): Promise<void>
   configure(settings: Readonly<Record<string, string>>): Promise<void>
-  setAcks(acks: Pace['acks']): Promise<void>
+  setAcks(acks: LoadSettings['acks']): Promise<void>
   untilLeaderIsNot(node: number): Promise<void>
   untilOutOfSync(node: number): Promise<void>
   /** Lets the load run for a moment. */

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, earliest, type OutgoingRecord } from '@trimaran/client'
 import { fetchedRecords } from '@trimaran/client/fetched-records'
 import { Subscription } from '@trimaran/client/subscription'
-import type { Pace, Tally } from '@trimaran/console/lab'
+import type { LoadSettings, DeliveryCounts } from '@trimaran/console/lab'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server'
 import { errorBackoffMs, sleepMsMax, recordsPerSendMax, Sender } from '../load/partition-writer.ts'
@@ -37,7 +37,7 @@ function parseOrderNumber(key: Uint8Array | null, offset: number): number {
 }
 
 export class Orders {
-  pace: Pace
+  pace: LoadSettings
   readonly #bootstrapServers: string
   readonly #currentPartitions: () => readonly PartitionStatus[]
   readonly #ledgers = Array.from({ length: partitions }, () => new Ledger())
@@ -48,7 +48,7 @@ export class Orders {
   /** `currentPartitions` returns the topic's partitions from the node with the newest metadata. */
   constructor(
     bootstrapServers: string,
-    pace: Pace,
+    pace: LoadSettings,
     currentPartitions: () => readonly PartitionStatus[],
   ) {
     this.#bootstrapServers = bootstrapServers
@@ -56,8 +56,8 @@ export class Orders {
     this.#currentPartitions = currentPartitions
   }
 
-  get tally(): Tally {
-    const sum = (key: keyof Tally): number =>
+  get tally(): DeliveryCounts {
+    const sum = (key: keyof DeliveryCounts): number =>
       this.#ledgers.reduce((all, { tally }) => all + tally[key], 0)
     return { acknowledged: sum('acknowledged'), lost: sum('lost'), duplicated: sum('duplicated') }
   }

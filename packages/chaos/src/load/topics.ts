@@ -50,7 +50,7 @@ const plainTopic = (name: string, partitions: number, configs: Settings): LoadTo
   compaction: null,
 })
 
-export const onlyTopic: typeof topicsWithCompaction = (name, partitions, configs) => [
+export const singleTopic: typeof topicsWithCompaction = (name, partitions, configs) => [
   plainTopic(name, partitions, configs),
 ]
 

@@ -1,4 +1,4 @@
-import { harms, restoreFaults, type Harm } from '../faults.ts'
+import { fileFaults, restoreFaults, type Harm } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
 import { randomLeader, shuffled } from './steps.ts'
 
@@ -19,7 +19,7 @@ async function prepareBackup(scene: Scene, fault: Harm, node: number): Promise<v
 }
 
 /** Applies a file fault to a leader or the controller while the other nodes keep running. */
-export async function harmOne(scene: Scene, fault: Harm): Promise<void> {
+export async function corruptOneNode(scene: Scene, fault: Harm): Promise<void> {
   const { nemesis, random, wait } = scene
   const node = await (random.chance(1, 3) ? nemesis.controller() : randomLeader(scene))
   await prepareBackup(scene, fault, node)
@@ -34,7 +34,7 @@ export async function harmOne(scene: Scene, fault: Harm): Promise<void> {
  * up to date. That node restarts first, usually followed by the node that stopped first and is
  * furthest behind. These two then form a majority without the most complete replica.
  */
-export async function harmLast(scene: Scene, fault: Harm): Promise<void> {
+export async function corruptLastStoppedNode(scene: Scene, fault: Harm): Promise<void> {
   const { nemesis, random, wait } = scene
   const order = shuffled(random, nemesis.nodes)
   const others = order.slice(0, -1)
@@ -60,8 +60,12 @@ export async function harmLast(scene: Scene, fault: Harm): Promise<void> {
 export const operator: Scenario = {
   name: 'operator',
   words: "a stopped node's files are deleted, truncated, corrupted or restored from a backup",
-  needs: ['kill', 'stop', ...harms],
+  needs: ['kill', 'stop', ...fileFaults],
   nodesMin: 3,
   compacts: true,
-  round: scene => scene.random.pick([harmOne, harmLast])(scene, scene.random.pick(harms)),
+  round: scene =>
+    scene.random.pick([corruptOneNode, corruptLastStoppedNode])(
+      scene,
+      scene.random.pick(fileFaults),
+    ),
 }

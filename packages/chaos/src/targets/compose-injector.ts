@@ -1,6 +1,6 @@
 import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import { CliError } from '@trimaran/common/tool'
-import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
+import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
 /** Injects faults into the containers of a compose project. */
@@ -13,7 +13,7 @@ export function composeInjector(cluster: ComposeCluster): Injector {
   }
   // Docker can disconnect a container from its network, but cannot block individual links.
   const isSupported = (fault: Fault): boolean =>
-    fault === 'unplug' || supportedMechanisms[meansOf(fault)]
+    fault === 'unplug' || supportedMechanisms[mechanismOf(fault)]
   return {
     bootstrapServers: cluster.bootstrapServers,
     nodes: cluster.nodes.map(({ id }) => id),

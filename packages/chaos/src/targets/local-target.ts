@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import {
   signal,
   spawnNode,
@@ -12,9 +12,9 @@ import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
-import { untilHealed, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
+import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
-import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
+import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'
 import { pendingQuorumCondition } from './quorum-obstacle.ts'
 import type { Leaders, Target } from './target.ts'
@@ -67,7 +67,7 @@ export class LocalTarget implements Target {
       route,
       files: files !== null,
     }
-    this.can = new Set(faults.filter(fault => supportedMechanisms[meansOf(fault)]))
+    this.can = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
   }
 
   async act(action: Action, node: number): Promise<void> {
@@ -116,7 +116,7 @@ export class LocalTarget implements Target {
       if (pending !== null) onWait?.(pending.awaited)
       return pending?.detail ?? null
     }
-    do await untilHealed(problem, recoveryStallTimeoutMs, recoveryTimeoutMs)
+    do await untilRecovered(problem, recoveryStallTimeoutMs, recoveryTimeoutMs)
     while (await this.#files?.restoreZeroedRanges())
   }
 
@@ -169,7 +169,7 @@ export class LocalTarget implements Target {
 function hasFaultRoutes(directory: string, node: number): boolean {
   try {
     const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))
-    return /^\s*test\.faults\s*[=:]\s*true\s*$/m.test(textOfFile(settings))
+    return /^\s*test\.faults\s*[=:]\s*true\s*$/m.test(decodeTextFile(settings))
   } catch {
     return false
   }

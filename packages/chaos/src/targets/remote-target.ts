@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
-import { untilHealed, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
+import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { Action, Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
 
@@ -78,7 +78,7 @@ export class RemoteTarget implements Target {
   }
 
   healed(onWait?: (awaited: string) => void): Promise<void> {
-    return untilHealed(async () => {
+    return untilRecovered(async () => {
       const pending = await this.#pendingCondition().catch(({ message }: Error) => ({
         awaited: 'a node to respond',
         detail: message,

@@ -17,7 +17,7 @@ import type { ClientCommandOptions } from '../program/options.ts'
 import {
   aclJson,
   aclText,
-  operationOf,
+  parseOperation,
   pairOperations,
   principalOf,
   type ResourceOptions,
@@ -40,7 +40,7 @@ function filtersOf(options: FilterOptions): AclFilter[] {
   const { user, operation, host, permission = 'any' } = options
   const entry = {
     ...(user !== undefined && { principal: principalOf(user) }),
-    ...(operation !== undefined && { operation: operationOf(operation) }),
+    ...(operation !== undefined && { operation: parseOperation(operation) }),
     ...(host !== undefined && { host }),
     ...(permission !== 'any' && { permissionType: aclPermissions[permission] }),
   }

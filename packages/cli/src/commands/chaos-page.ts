@@ -5,12 +5,12 @@
 import { writeFile } from 'node:fs/promises'
 import { describeEvents } from '@trimaran/admin/events'
 import type { Verdict } from '@trimaran/chaos/history'
-import { clock } from '@trimaran/chaos/history-file'
+import { formatElapsed } from '@trimaran/chaos/history-file'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { withClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
-import { reportOf, type Report, type ReportTable } from '@trimaran/diagnostics/report'
-import { capital, duration, figure, nodes } from '@trimaran/diagnostics/words'
+import { renderReport, type Report, type ReportTable } from '@trimaran/diagnostics/report'
+import { capital, duration, formatNumber, nodes } from '@trimaran/diagnostics/words'
 import { headlineOf } from './chaos-report.ts'
 import type { ChaosCluster } from './chaos-stage.ts'
 
@@ -28,7 +28,7 @@ export interface CompletedRun {
 export async function writeReport(path: string, run: CompletedRun): Promise<void> {
   const { scenario, seed, stage, verdict, sinceMs } = run
   const { events, notes } = await fetchJournal(run)
-  const report = reportOf({
+  const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
     ...headlineOf(verdict, run.countLeaderAcks),
     paragraphs: [`${capital(scenario.words)}.`, ...notes],
@@ -72,12 +72,14 @@ function summaryMetrics({
   progress,
 }: Verdict): NonNullable<Report['figures']> {
   return [
-    ['Acknowledged', figure(records.acknowledged)],
-    ['Lost', figure(lost), lost > 0],
-    ['Duplicated', figure(duplicated), duplicated > 0],
-    ['Reordered', figure(reordered), reordered > 0],
-    ...(transactions.committed === 0 ? [] : [['Commits', figure(transactions.committed)] as const]),
-    ['Faults', figure(progress.faults)],
+    ['Acknowledged', formatNumber(records.acknowledged)],
+    ['Lost', formatNumber(lost), lost > 0],
+    ['Duplicated', formatNumber(duplicated), duplicated > 0],
+    ['Reordered', formatNumber(reordered), reordered > 0],
+    ...(transactions.committed === 0
+      ? []
+      : [['Commits', formatNumber(transactions.committed)] as const]),
+    ['Faults', formatNumber(progress.faults)],
     ['No progress, median', duration(progress.silenceMedianMs)],
     ['No progress, max', duration(progress.silenceMaxMs)],
   ]
@@ -87,13 +89,13 @@ const reportTables = ({ evidence, progress }: Verdict): ReportTable[] => [
   ...evidence.map(({ id, what, operations }) => ({
     title: `${id}: ${what}`,
     head: ['Elapsed', 'Client', 'Operation'],
-    rows: operations.map(each => [clock(each.at).trim(), each.process, each.what]),
+    rows: operations.map(each => [formatElapsed(each.at).trim(), each.process, each.what]),
   })),
   {
     title: 'Faults',
     head: ['Elapsed', 'Fault', 'Node', 'Longest time without an acknowledgement'],
     rows: progress.each.map(({ fault, silenceMs }) => [
-      clock(fault.at).trim(),
+      formatElapsed(fault.at).trim(),
       fault.what,
       String(fault.node),
       duration(silenceMs),

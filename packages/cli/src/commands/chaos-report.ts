@@ -9,7 +9,7 @@ import {
   type Verdict,
   type VerdictOptions,
 } from '@trimaran/chaos/history'
-import { clock } from '@trimaran/chaos/history-file'
+import { formatElapsed } from '@trimaran/chaos/history-file'
 import { columnsMax } from '@trimaran/chaos/progress'
 import { bold, dim, green, red, wrap, yellow } from '@trimaran/terminal/output'
 
@@ -174,7 +174,7 @@ function evidenceLines({ id, what, operations }: Evidence): string[] {
     '',
     `${red(id)} ${printable(what)}`,
     ...operations.map(operation =>
-      printable(`${clock(operation.at)}  ${operation.process}  ${operation.what}`),
+      printable(`${formatElapsed(operation.at)}  ${operation.process}  ${operation.what}`),
     ),
   ]
 }

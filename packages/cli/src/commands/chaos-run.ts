@@ -10,9 +10,9 @@ import {
   removeGroups,
   type GroupType,
 } from '@trimaran/chaos/load/groups'
-import { onlyTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
+import { singleTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
 import { FaultEvents } from '@trimaran/chaos/fault-events'
-import { isFault, meansOf } from '@trimaran/chaos/faults'
+import { isFault, mechanismOf } from '@trimaran/chaos/faults'
 import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
@@ -78,7 +78,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   const interrupt = new AbortController()
   const release = onSignals(interrupt, print)
   const topic = `chaos-${scenario.name}-${seed}-${Date.now().toString(36)}`
-  const topics = (scenario.compacts === true ? topicsWithCompaction : onlyTopic)(
+  const topics = (scenario.compacts === true ? topicsWithCompaction : singleTopic)(
     topic,
     options.partitions,
     scenario.topicConfigs ?? {},
@@ -157,7 +157,7 @@ function requireFaults(
   const missing = needs.filter(capability => !target.can.has(capability))
   if (missing.length === 0) return
   const needsDiskFaults = missing.every(
-    capability => isFault(capability) && meansOf(capability) === 'route',
+    capability => isFault(capability) && mechanismOf(capability) === 'route',
   )
   const advice =
     needsDiskFaults && diskFaultsHint !== undefined
@@ -235,7 +235,15 @@ async function executeRun(
   const sinceMs = Date.now()
   const faults = new FaultEvents('chaos')
   const names = topics.map(({ name }) => name)
-  file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions, groups })
+  file.writeMetadata({
+    scenario: scenario.name,
+    seed,
+    topics: names,
+    acks,
+    rate,
+    transactions,
+    groups,
+  })
   let inconclusiveReasons: readonly string[] = []
   try {
     inconclusiveReasons = await runChaos({

@@ -7,7 +7,7 @@ import { respawnSync } from '@trimaran/local-cluster/processes/processes'
 import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
-import { isFault, isHarm, meansOf } from '@trimaran/chaos/faults'
+import { isFault, isFileFault, mechanismOf } from '@trimaran/chaos/faults'
 import { groupSettings } from '@trimaran/chaos/load/groups'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
@@ -15,7 +15,7 @@ import type { Progress } from '@trimaran/chaos/progress'
 import type { Rescue } from '@trimaran/chaos/run'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { composeInjector } from '@trimaran/chaos/targets/compose-injector'
-import { commandsOfFile, hookInjector } from '@trimaran/chaos/targets/hook-injector'
+import { loadHookCommands, hookInjector } from '@trimaran/chaos/targets/hook-injector'
 import { LocalTarget } from '@trimaran/chaos/targets/local-target'
 import { NodeFiles } from '@trimaran/chaos/targets/node-files'
 import { RemoteTarget, type Injector } from '@trimaran/chaos/targets/remote-target'
@@ -146,7 +146,7 @@ function rejectDestructiveScenario(
   { here, dir, bootstrapServer }: ChaosClusterOptions,
   { name, needs }: Scenario,
 ): void {
-  if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isHarm)) {
+  if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isFileFault)) {
     throw new UsageError(
       `Scenario ${name} destroys data files, including those of other topics, so it runs only on a temporary cluster. Omit --here, --dir and -b, and use --nodes and --override to match your cluster.`,
     )
@@ -173,7 +173,7 @@ async function hookCluster(
     )
   }
   const commands = {
-    ...(hooks === undefined ? {} : await commandsOfFile(hooks)),
+    ...(hooks === undefined ? {} : await loadHookCommands(hooks)),
     ...(killCommand === undefined || healCommand === undefined
       ? {}
       : { kill: killCommand, start: healCommand }),
@@ -281,7 +281,7 @@ async function temporaryCluster(
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
     print('--command-config and -X have no effect on a temporary cluster, which is not secured.')
-  const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
+  const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(mechanismOf)
   const settings = [
     ...Object.entries(mechanisms.includes('route') ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } fro
 import { arch, cpus, platform, release, tmpdir, totalmem } from 'node:os'
 import { join, resolve } from 'node:path'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
-import { endOfLog } from '@trimaran/local-cluster/processes/node-log'
+import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { shownSettings } from '@trimaran/local-cluster/processes/settings'
 import { type LocalNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
@@ -68,7 +68,7 @@ const redactNodes = (nodes: readonly LocalNode[]): Promise<unknown[]> =>
 async function collect(cluster: string, directory: string, node: LocalNode): Promise<void> {
   const nodeOutput = join(directory, `node-${node.id}`)
   mkdirSync(nodeOutput)
-  writeFileSync(join(nodeOutput, 'node.log'), endOfLog(cluster, node.id, logBytesMax))
+  writeFileSync(join(nodeOutput, 'node.log'), readLogTail(cluster, node.id, logBytesMax))
   const settings = await settingsInFile(cluster, node.id)
   writeJson(join(nodeOutput, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
   const data = settings.get('log.dirs') ?? join(nodeDirectory(cluster, node.id), 'data')

@@ -1,7 +1,7 @@
 /** `cluster kill --leader-of` kills a partition's leader and reports the failover. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
-  isLed,
+  hasLiveLeader,
   fetchView,
   type ClusterView,
   type PartitionView,
@@ -82,7 +82,7 @@ function choosePartition(
     throw new CliError(`There is no partition ${partition}; ${topic} has ${available}.`)
   }
   const [largest] = named
-    .filter(each => isLed(each, view.nodes))
+    .filter(each => hasLiveLeader(each, view.nodes))
     .toSorted((a, b) => recordCount(b) - recordCount(a) || a.partition - b.partition)
   if (largest !== undefined) return largest
   const prefix =

@@ -1,6 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
-import { isLed, fetchView, type ClusterView } from '@trimaran/local-cluster/processes/cluster-view'
+import {
+  hasLiveLeader,
+  fetchView,
+  type ClusterView,
+} from '@trimaran/local-cluster/processes/cluster-view'
 import type { ManagedCluster, NodeAction } from '@trimaran/local-cluster/processes/managed-cluster'
 import { requireNode } from '@trimaran/local-cluster/processes/state'
 import { requireCluster } from '../find-cluster.ts'
@@ -120,7 +124,7 @@ const outOfSyncCount = (view: ClusterView, id: number): number =>
   view.topics
     .flatMap(topic => topic.partitions)
     .filter(partition => partition.replicas.includes(id) && !partition.isr.includes(id))
-    .filter(partition => isLed(partition, view.nodes)).length
+    .filter(partition => hasLiveLeader(partition, view.nodes)).length
 
 /** Warns if stopping this node loses the quorum or takes partitions below min.insync.replicas. */
 async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<void> {

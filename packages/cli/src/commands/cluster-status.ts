@@ -6,7 +6,7 @@ import { directoryOfLosses, otherStrayLines } from '@trimaran/server/stray-lines
 import { unreachableLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import {
-  isLed,
+  hasLiveLeader,
   fetchViewWithHealth,
   type ViewWithHealth,
   type ClusterView,
@@ -224,13 +224,13 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
  */
 function drawTopics(view: ClusterView): string {
   const isUnhealthy = (partition: PartitionView): boolean =>
-    !isLed(partition, view.nodes) || isUnderReplicated(partition)
+    !hasLiveLeader(partition, view.nodes) || isUnderReplicated(partition)
   const topics = table(
     ['TOPIC', 'PARTITIONS', 'OFFLINE', 'UNDER-REPLICATED', 'END OFFSETS'],
     view.topics.map(topic => [
       topic.name,
       topic.partitions.length,
-      topic.partitions.filter(partition => !isLed(partition, view.nodes)).length,
+      topic.partitions.filter(partition => !hasLiveLeader(partition, view.nodes)).length,
       topic.partitions.filter(isUnderReplicated).length,
       topic.partitions.some(({ highWatermark }) => highWatermark === null)
         ? '-'

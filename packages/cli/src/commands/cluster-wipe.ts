@@ -4,7 +4,7 @@ import { type LocalCluster, nodeDirectory } from '@trimaran/local-cluster/proces
 import { count } from '@trimaran/common/tool'
 import { emptyImage } from '@trimaran/metadata'
 import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
-import { survivorOf } from '@trimaran/server/recovery/recover-quorum'
+import { readSurvivor } from '@trimaran/server/recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
 import { removedNodeDirectories } from '../strays/folders.ts'
 import { unrestoredFoldersOf } from '../strays/removed-nodes.ts'
@@ -40,7 +40,7 @@ export async function wipe(directory: string, state: LocalCluster) {
 async function summarizeData(nodeDirectories: readonly string[]) {
   let image = emptyImage
   for (const path of nodeDirectories) {
-    const stored = survivorOf((await readStore(join(path, 'data', 'quorum'))).durable)
+    const stored = readSurvivor((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }
   const strays = nodeDirectories.flatMap(unrestoredFoldersOf).map(({ metadata: stray }) => stray)

@@ -12,7 +12,7 @@ import {
   topicResource,
   brokerResource,
   groupResource,
-  ownSourceOf,
+  overrideSourceOf,
   describeConfigs,
   alterConfigs,
   toDefault,
@@ -127,7 +127,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
     if (!isDone || options.json === true) return
     const after = await fetchConfigs(connection, resource, keys)
-    printChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)
+    printChanges({ kind, name, ownSource: overrideSourceOf(resource) }, before, after)
   })
 }
 

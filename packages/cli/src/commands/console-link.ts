@@ -11,7 +11,7 @@ import {
   processState,
   readState,
 } from '@trimaran/local-cluster/processes/state'
-import { isEveryInterface, type HostPort } from '@trimaran/common'
+import { isWildcardHost, type HostPort } from '@trimaran/common'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { linkOf } from '@trimaran/security/link-codes'
 import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
@@ -25,7 +25,7 @@ export interface ConsoleLink {
 }
 
 const urlOf = ({ host, port }: HostPort, scheme = 'http'): string =>
-  `${scheme}://${isEveryInterface(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
+  `${scheme}://${isWildcardHost(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
 
 async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
   const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {

@@ -8,7 +8,7 @@ import {
   executeReset,
   fetchGroupOffsets,
   planReset,
-  resetTargetOf,
+  parseResetTarget,
   type NewOffset,
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
@@ -98,7 +98,7 @@ function printResult(groupId: string, offsets: readonly NewOffset[], options: Re
 }
 
 function targetOf({ to, by }: ResetOptions): ResetTarget {
-  const target = by === undefined ? resetTargetOf(to) : ({ kind: 'shift', by } as const)
+  const target = by === undefined ? parseResetTarget(to) : ({ kind: 'shift', by } as const)
   if (target !== null) return target
   throw new UsageError(
     `--to must be earliest, latest, an offset, or a time such as 2026-12-01T10:00, not "${to}".`,

@@ -6,7 +6,11 @@ import { duration } from '@trimaran/diagnostics/words'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import { describeEvents } from '@trimaran/admin/events'
-import { assignmentText, stepsOf, type DescribedMember } from '@trimaran/admin/group-members'
+import {
+  assignmentText,
+  pendingAssignmentChanges,
+  type DescribedMember,
+} from '@trimaran/admin/group-members'
 import { deleteGroup, describeGroup, listGroups, type DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags, type PartitionLag } from '@trimaran/admin/lag'
 import { totalLag, type Lag } from '@trimaran/common'
@@ -111,7 +115,7 @@ function jsonOf(group: DescribedGroup, rows: readonly PartitionLag[], rebalance:
     epoch: group.epoch,
     members: group.members.map(member => {
       const { memberId, clientId, host, epoch, assignment: owns } = member
-      return { memberId, clientId, host, epoch, owns, ...stepsOf(member) }
+      return { memberId, clientId, host, epoch, owns, ...pendingAssignmentChanges(member) }
     }),
     offsets: rows.map(({ topic, partition, offset, end, lag, lagMax, unread, member }) => ({
       topic,
@@ -175,7 +179,7 @@ function memberTable({ type, members }: DescribedGroup): string {
   return table(
     ['MEMBER', 'CLIENT', 'EPOCH', ...(isIncremental ? ['OWNS', 'REVOKING', 'PENDING'] : ['READS'])],
     members.map(member => {
-      const { givesUp, waitsFor } = stepsOf(member)
+      const { givesUp, waitsFor } = pendingAssignmentChanges(member)
       const lists = isIncremental ? [member.assignment, givesUp, waitsFor] : [member.assignment]
       return [
         memberText(member),

@@ -7,7 +7,7 @@ import { quorumFault } from '@trimaran/local-cluster/processes/quorum-view'
 import type { TopicPartitions } from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import type { Rule } from '@trimaran/diagnostics/findings/finding'
-import { partitionCount, usersFirst } from '@trimaran/diagnostics/words'
+import { partitionCount, userTopicsFirst } from '@trimaran/diagnostics/words'
 import { lossLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { dim, green, red, yellow } from '@trimaran/terminal/output'
@@ -68,7 +68,7 @@ function headingsOf(
 
 function firstNames(topics: readonly TopicPartitions[]): string[] {
   const names: string[] = []
-  for (const { name, partitions = [] } of usersFirst(topics)) {
+  for (const { name, partitions = [] } of userTopicsFirst(topics)) {
     for (const [first, last] of partitions) {
       for (let partition = first; partition <= last; partition++) {
         if (names.length === namesMax) return [...names, '…']

@@ -5,7 +5,7 @@ import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import {
-  describedQuorum,
+  describeQuorum,
   addVoter,
   removeVoter,
   type Quorum,
@@ -53,7 +53,7 @@ async function observerToAdd(
 ): Promise<{ readonly quorum: Quorum; readonly observer: QuorumMember }> {
   const deadlineMs = performance.now() + timeout
   for (;;) {
-    const quorum = await describedQuorum(client)
+    const quorum = await describeQuorum(client)
     const isRequested = (each: QuorumMember): boolean =>
       each.id === id && (directoryId === undefined || each.directoryId === directoryId)
     const voter = quorum.voters.find(each => each.id === id)
@@ -99,7 +99,7 @@ function notReadyReason(quorum: Quorum, id: number, directoryId: string | undefi
 
 export async function remove(options: VoterOptions): Promise<void> {
   await withClient(options, async client => {
-    const quorum = await describedQuorum(client)
+    const quorum = await describeQuorum(client)
     const voter = quorum.voters.find(({ id }) => id === options.id)
     const directoryId = options.directoryId ?? voter?.directoryId
     if (directoryId === undefined) {

@@ -1,11 +1,11 @@
 import { ago, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { describedQuorum } from '@trimaran/admin/quorum'
+import { describeQuorum } from '@trimaran/admin/quorum'
 
 export async function status(options: ClientCommandOptions): Promise<void> {
   await withClient(options, async client => {
-    const quorum = await describedQuorum(client)
+    const quorum = await describeQuorum(client)
     const { clusterId } = await client.metadata([])
     const { leaderId, leaderEpoch, highWatermark } = quorum
     const leaderEnd = quorum.voters.find(({ id }) => id === leaderId)?.logEndOffset ?? highWatermark

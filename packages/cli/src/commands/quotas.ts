@@ -1,7 +1,7 @@
 import {
   alterQuotas,
   describeQuotas,
-  filterOf,
+  toQuotaFilter,
   type QuotaEntity,
   quotaEntityTypes,
   type Quotas,
@@ -46,10 +46,10 @@ function print(all: readonly Quotas[], { json }: ClientCommandOptions): void {
 }
 
 const quotasOf = (client: ClusterClient, entity: QuotaEntity): Promise<Quotas[]> =>
-  describeQuotas(client, filterOf(entity), true)
+  describeQuotas(client, toQuotaFilter(entity), true)
 
 export async function list(options: EntityOptions): Promise<void> {
-  const filter = filterOf(entityOf(options))
+  const filter = toQuotaFilter(entityOf(options))
   print(await withClient(options, client => describeQuotas(client, filter, false)), options)
 }
 

@@ -5,10 +5,10 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printJson, printLine, printNotice, red, table } from '@trimaran/terminal/output'
 import {
-  currentMoves,
+  currentAssignments,
   parseBrokers,
   planJson,
-  propose,
+  proposeAssignments,
   parsePlan,
   type Move,
 } from '@trimaran/admin/reassign-plan'
@@ -23,7 +23,7 @@ import {
 } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import {
-  endThrottle,
+  releaseThrottle,
   removeThrottle,
   setThrottles,
   topicsOf,
@@ -127,7 +127,7 @@ async function execute(
     moves.map(({ topic }) => topic),
   )
   const wanted = new Set(moves.map(nameOf))
-  const before = currentMoves(topics).filter(each => wanted.has(nameOf(each)))
+  const before = currentAssignments(topics).filter(each => wanted.has(nameOf(each)))
   if (options.json !== true && moves.length > 0) {
     printLine('Current assignment (save for rollback):')
     printLine(planJson(before))
@@ -163,7 +163,7 @@ async function finishThrottle(
   moves: readonly { readonly topic: string }[],
   { preserveThrottles = false }: ReassignOptions,
 ): Promise<void> {
-  const throttle = preserveThrottles ? 'none' : await endThrottle(client, topicsOf(moves))
+  const throttle = preserveThrottles ? 'none' : await releaseThrottle(client, topicsOf(moves))
   if (throttle === 'stays')
     printNotice('The throttle remains until --verify finds that all reassignments are complete.')
   if (throttle === 'removed') printNotice('The throttle was removed.')
@@ -361,8 +361,8 @@ async function generate(
       ? metadata.brokers.map(({ nodeId }) => nodeId)
       : parseBrokers('--brokers', options.brokers)
   const named = topics.length === 0 ? metadata.topics : await topicsNamed(client, topics)
-  const current = currentMoves(named)
-  const proposed = propose(current, brokers, metadata, options.replicationFactor)
+  const current = currentAssignments(named)
+  const proposed = proposeAssignments(current, brokers, metadata, options.replicationFactor)
   if (options.json === true) {
     printJson({
       current: JSON.parse(planJson(current)) as unknown,

@@ -5,7 +5,7 @@ import { executePlan, type MoveProgress } from '@trimaran/admin/balance/mover'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
-import { roughly, sizeText } from '@trimaran/diagnostics/words'
+import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
 import { printNotice, table } from '@trimaran/terminal/output'
 
 export interface ThrottleOptions {
@@ -132,6 +132,6 @@ export function progressFormatter(
       return `${done} · not catching up; try a higher --throttle, or see trimaran why`
     const bytes = `${done} · ${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
     if (left === 0 || left >= firstLeft) return bytes
-    return `${bytes} · about ${roughly((left * (nowMs - startMs)) / (firstLeft - left))} left`
+    return `${bytes} · about ${roughDuration((left * (nowMs - startMs)) / (firstLeft - left))} left`
   }
 }

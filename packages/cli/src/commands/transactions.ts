@@ -3,7 +3,7 @@ import { printable, printableWord } from '@trimaran/common/printable'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
-import { hangs, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
+import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import {
   describeTransaction,
   fenceProducer,
@@ -55,7 +55,7 @@ async function listInPartitions(
   { topic, hanging, json }: ListOptions,
 ): Promise<void> {
   const open = await openTransactions(client, { topic })
-  const shown = hanging === true ? open.filter(hangs) : open
+  const shown = hanging === true ? open.filter(isHanging) : open
   if (json === true) return printJson(shown)
   if (shown.length === 0)
     return printLine(`No ${hanging === true ? 'hanging' : 'open'} transactions.`)
@@ -69,7 +69,7 @@ async function listInPartitions(
     each.transactionalId ?? painted(red, 'none (hanging)'),
   ])
   printLine(table(['TOPIC', 'PARTITION', 'START', 'PRODUCER', 'EPOCH', 'LAST WRITE', 'ID'], rows))
-  const first = shown.find(hangs)
+  const first = shown.find(isHanging)
   if (first === undefined) return
   const command = `trimaran transactions abort --topic ${first.topic} --partition ${first.partition}`
   printLine(
@@ -134,7 +134,7 @@ async function abortHanging(
     const where = startOffset === undefined ? '' : ` that starts at offset ${startOffset}`
     throw new CliError(`${name} has no open transaction${where}.`)
   }
-  const hanging = open.filter(hangs)
+  const hanging = open.filter(isHanging)
   if (hanging.length === 0) {
     throw new CliError(
       `The transaction at offset ${first.startOffset} of ${name} is not hanging, and aborting it in one partition would break its atomicity. ` +

@@ -8,7 +8,7 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { printable, printableWord } from '@trimaran/common/printable'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
 import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
@@ -34,7 +34,7 @@ interface SetOptions extends ClientCommandOptions {
 }
 
 async function passwordIn(file: string): Promise<string> {
-  const text = file === '-' ? textOfFile(await buffer(process.stdin)) : readText(file)
+  const text = file === '-' ? decodeTextFile(await buffer(process.stdin)) : readText(file)
   return text.replace(/[\r\n]+$/, '')
 }
 

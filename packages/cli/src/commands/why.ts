@@ -11,8 +11,8 @@ import { printableJson } from '@trimaran/common/printable'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { incidentsOf, isAbout, type Incident, type Subject } from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/text'
-import { openOf } from '@trimaran/diagnostics/view'
-import { ascending, capital, counted, named, nodes } from '@trimaran/diagnostics/words'
+import { activeConditions } from '@trimaran/diagnostics/view'
+import { sortedUnique, capital, counted, displayName, nodes } from '@trimaran/diagnostics/words'
 import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { dirOption } from '../find-cluster.ts'
@@ -62,7 +62,7 @@ export async function why(args: string[], options: WhyOptions, command: Command)
   if (args.length > 2 || (args.length === 2 && args[0] !== 'node' && args[0] !== 'group'))
     throw new UsageError('Specify one subject: TOPIC, TOPIC-PARTITION, node ID or group NAME.')
   if (event !== undefined && args.length > 0)
-    throw new UsageError(`Specify only one of --event and "${named(args.join(' '))}".`)
+    throw new UsageError(`Specify only one of --event and "${displayName(args.join(' '))}".`)
   const query = {
     args,
     event,
@@ -100,7 +100,7 @@ const jsonDocument = (
   source: view === null ? 'files' : 'cluster',
   verdict,
   incidents,
-  tellers: ascending(reportingNodes),
+  tellers: sortedUnique(reportingNodes),
   silent: unresponsive,
   isCut: isTruncated,
 })
@@ -121,7 +121,7 @@ function parseSubject(
   const [, topic = '', partition = ''] = /^(.+)[-:](\d+)$/.exec(first) ?? []
   if (!isTopic(topic))
     throw new CliError(
-      `Topic "${named(first)}" does not exist or you are not authorized to see it, and no events mention it. For a group, use: group NAME`,
+      `Topic "${displayName(first)}" does not exist or you are not authorized to see it, and no events mention it. For a group, use: group NAME`,
     )
   const count = view?.topics.find(({ name }) => name === topic)?.partitions.length ?? Infinity
   if (Number(partition) >= count)
@@ -134,7 +134,7 @@ function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery
   const about = parseSubject(args, reading)
   if (event !== undefined && story.find(event) === undefined)
     throw new CliError(
-      `Event "${named(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
+      `Event "${displayName(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
     return { about, shown: incidentsOf(story, { about, sinceMs, event }), omittedCount: 0 }
@@ -160,7 +160,7 @@ function linesOf(reading: ClusterReport, query: WhyQuery, sources: Sources): str
     return blocks(eventLines(event, story, { isOngoing }), trees)
   }
   const down = view === null ? stoppedClusterSummary(reading, sources) : null
-  const none = `The journal has no event${about === undefined ? '' : ` about ${named(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
+  const none = `The journal has no event${about === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return blocks(
     paragraph(down?.heading ?? ''),
     verdictLines(verdict),
@@ -193,7 +193,7 @@ function stoppedClusterSummary(
       })),
     }
   }
-  const stopped = new Set(openOf(story, 'away').map(({ node }) => node))
+  const stopped = new Set(activeConditions(story, 'away').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =
     withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`

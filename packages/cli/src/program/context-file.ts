@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { UsageError } from '@trimaran/common/tool'
 
 /** The connection settings of a cluster. */
@@ -43,7 +43,7 @@ export function readContexts(): ContextFile {
   if (!existsSync(path)) return { contexts: {} }
   let file: unknown
   try {
-    file = JSON.parse(textOfFile(readFileSync(path)).trim() || '{"contexts":{}}')
+    file = JSON.parse(decodeTextFile(readFileSync(path)).trim() || '{"contexts":{}}')
   } catch (error) {
     // The parser's message may quote file contents, including secrets, so use only the position.
     const { message } = error as Error

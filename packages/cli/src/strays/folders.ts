@@ -6,13 +6,13 @@ import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
 import {
-  draftNoteFileName,
-  formatStrayNote,
+  draftMetadataFileName,
+  formatStrayMetadata,
   parseSegmentFileName,
   parseStrayName,
-  parseStrayNote,
+  parseStrayMetadata,
   type StrayNote,
-  strayNoteFileName,
+  strayMetadataFileName,
 } from '@trimaran/log/formats'
 import { attempt } from '@trimaran/dump/read-only-file'
 import { requireLocalNodes } from '../find-cluster.ts'
@@ -104,10 +104,10 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
     (sum, each) => sum + attempt(each, () => statSync(each)).size,
     0,
   )
-  if (sizeBytes === 0 || names.includes(draftNoteFileName)) return []
-  const notePath = join(path, strayNoteFileName)
+  if (sizeBytes === 0 || names.includes(draftMetadataFileName)) return []
+  const notePath = join(path, strayMetadataFileName)
   const bytes = existsSync(notePath) ? attempt(notePath, () => readFileSync(notePath)) : null
-  return [{ path, segments, isNamed, metadata: parseStrayNote(bytes, { ...named, sizeBytes }) }]
+  return [{ path, segments, isNamed, metadata: parseStrayMetadata(bytes, { ...named, sizeBytes }) }]
 }
 
 /**
@@ -124,8 +124,8 @@ export function clusterIdOf({ path }: Folder): string | null {
  * be repeated.
  */
 export function markRestored({ path, metadata }: Folder): void {
-  const file = join(path, strayNoteFileName)
-  writeFileSync(`${file}.new`, formatStrayNote({ ...metadata, restoredAtMs: Date.now() }))
+  const file = join(path, strayMetadataFileName)
+  writeFileSync(`${file}.new`, formatStrayMetadata({ ...metadata, restoredAtMs: Date.now() }))
   renameSync(`${file}.new`, file)
 }
 

@@ -3,14 +3,14 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import {
-  formatStrayNote,
+  formatStrayMetadata,
   parsePartitionDirectoryName,
   parsePartitionMetadata,
   parseSegmentFileName,
   parseStrayName,
-  parseStrayNote,
+  parseStrayMetadata,
   retiredDirectoryName,
-  strayNoteFileName,
+  strayMetadataFileName,
 } from '@trimaran/log/formats'
 import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
 
@@ -64,11 +64,11 @@ function quarantine(data: string, name: string): void {
     ? parsePartitionMetadata(fs.readFileSync(metadata, 'utf8'))
     : null
   const { topicName: topic, partition } = parsed
-  const note = parseStrayNote(null, { topic, topicId, partition, sizeBytes: null })
+  const note = parseStrayMetadata(null, { topic, topicId, partition, sizeBytes: null })
   const setAsideAtMs = Date.now()
   fs.writeFileSync(
-    join(path, strayNoteFileName),
-    formatStrayNote({ ...note, reason: 'moved', setAsideAtMs }),
+    join(path, strayMetadataFileName),
+    formatStrayMetadata({ ...note, reason: 'moved', setAsideAtMs }),
   )
   const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
   fs.renameSync(path, join(data, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))

@@ -2,10 +2,10 @@
 import { offsetOf } from '@trimaran/journal/file-format'
 import type { Step } from '@trimaran/diagnostics/incidents'
 import { describeEvent, type Severity } from '@trimaran/diagnostics/sentences'
-import type { Story, StoryEvent } from '@trimaran/diagnostics/story'
-import { wrapped, type TextStyle } from '@trimaran/diagnostics/text'
+import type { EventHistory, HistoryEvent } from '@trimaran/diagnostics/story'
+import { wrapText, type TextStyle } from '@trimaran/diagnostics/text'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
-import { duration, figure, named, partitionList } from '@trimaran/diagnostics/words'
+import { duration, formatNumber, displayName, partitionList } from '@trimaran/diagnostics/words'
 import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
 
 const columns = 80
@@ -35,8 +35,8 @@ export const styleAt = (nowMs: number): TextStyle => ({
 function wrapLine(line: string): string[] {
   const match = /^(.*:) (trimaran .*[^.])$/.exec(line)
   return match === null
-    ? wrapped(line, columns)
-    : [...wrapped(match[1] ?? '', columns), `  ${match[2]}`]
+    ? wrapText(line, columns)
+    : [...wrapText(match[1] ?? '', columns), `  ${match[2]}`]
 }
 
 export const paragraph = (text: string, as: Severity | 'faint' = 'plain'): string[] =>
@@ -73,8 +73,8 @@ export const remedyLines = (remedies: HealthVerdict['remedies']): string[] =>
 const labelWidth = 12
 
 export function eventLines(
-  event: StoryEvent,
-  story: Story,
+  event: HistoryEvent,
+  story: EventHistory,
   step: Pick<Step, 'isOngoing'>,
 ): string[] {
   const { sentence, detail, severity, rule, loss, cost, next } = describeEvent(event)
@@ -83,22 +83,22 @@ export function eventLines(
   const unknown =
     event.cause === null
       ? 'No cause was recorded.'
-      : `Event ${named(event.cause)}, which was not read.`
+      : `Event ${displayName(event.cause)}, which was not read.`
   const rows = {
     When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
-      cause === undefined ? unknown : `${describeEvent(cause).sentence} (${named(cause.id)})`,
+      cause === undefined ? unknown : `${describeEvent(cause).sentence} (${displayName(cause.id)})`,
     Rule: rule,
     Lost: loss,
     Cost: cost,
     Partitions: partitionList(event.about.topics) || null,
-    Initiator: event.by && named(event.by),
+    Initiator: event.by && displayName(event.by),
     [offset === null ? 'Reported by' : 'Decided by']:
       event.kind === 'node.away'
         ? null
-        : `Node ${event.node}${offset === null ? '' : `, at metadata offset ${figure(offset)}`}`,
+        : `Node ${event.node}${offset === null ? '' : `, at metadata offset ${formatNumber(offset)}`}`,
     Next: next,
-    Event: `${named(event.id)}, ${named(event.kind)}`,
+    Event: `${displayName(event.id)}, ${displayName(event.kind)}`,
   }
   return [
     ...paragraph(`${sentence}${detail === null ? '' : ` (${detail})`}.`, severity).map(bold),
@@ -106,7 +106,7 @@ export function eventLines(
     ...Object.entries(rows).flatMap(([label, text]) =>
       text === null
         ? []
-        : wrapped(text, columns - labelWidth).map(
+        : wrapText(text, columns - labelWidth).map(
             (line, at) => dim((at === 0 ? label : '').padEnd(labelWidth)) + line,
           ),
     ),

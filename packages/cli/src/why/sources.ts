@@ -17,7 +17,7 @@ import {
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
-import { Story } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/story'
 import {
   lastVerdictOf,
   type RemedyContext,
@@ -29,7 +29,7 @@ import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface ClusterReport {
   readonly verdict: HealthVerdict
-  readonly story: Story
+  readonly story: EventHistory
   /** Null if only files were read. */
   readonly view: HealthSnapshot | null
   /** The nodes whose journals were read. */
@@ -189,7 +189,7 @@ export class Sources {
     const { paused } = this
     return {
       verdict: lastVerdictOf(events, this.#remedyContext(processes.length > 0), paused),
-      story: new Story(events, { paused }),
+      story: new EventHistory(events, { paused }),
       view: null,
       reportingNodes: [...reportingNodes],
       unresponsive: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { authenticationError } from '../errors.ts'
 import type { BearerLogin, UnsecuredToken } from '../security.ts'
 import { SaslFailure, type Mechanism } from './mechanism.ts'
@@ -34,7 +34,7 @@ async function readTokenFile(file: string): Promise<string> {
       `The token file of sasl.oauthbearer.token.endpoint.url cannot be read: ${error.message}`,
     )
   })
-  const text = textOfFile(bytes).trim()
+  const text = decodeTextFile(bytes).trim()
   if (/^[\w.~+/-]+=*$/.test(text)) return text
   throw authenticationError(`${file} must contain only an access token.`)
 }

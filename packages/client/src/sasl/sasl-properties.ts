@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'
 import { filled } from '@trimaran/security/settings'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
@@ -110,5 +110,5 @@ async function readClientLoginModule(
       `the file cannot be read: ${error.message}`,
     )
   })
-  return parseJaasFile(path, textOfFile(bytes), systemProperties).get('KafkaClient')?.[0]
+  return parseJaasFile(path, decodeTextFile(bytes), systemProperties).get('KafkaClient')?.[0]
 }

@@ -27,7 +27,7 @@ export function familiesText(families: Iterable<Family>): string {
   for (const family of families) {
     if (family.series.size === 0) continue
     const name = prometheusName(family.name, family.kind)
-    pushHead(lines, name, family.kind, family.name.help)
+    pushHeader(lines, name, family.kind, family.name.help)
     if (family.kind === 'histogram') {
       for (const [key, { labels, metric, recent }] of family.series) {
         pushHistogram(lines, name, labels, metric as Histogram)
@@ -44,7 +44,7 @@ export function familiesText(families: Iterable<Family>): string {
     for (const [key, { metric }] of family.series) {
       const value = valueOf(metric as Exclude<Series['metric'], Histogram>)
       // A metric without a value has no line.
-      if (!Number.isNaN(value)) samples.push(`${braced(key)} ${value}`)
+      if (!Number.isNaN(value)) samples.push(`${withBraces(key)} ${value}`)
     }
     for (const sample of samples) lines.push(name + sample)
     pushAliases(lines, family, name, samples)
@@ -70,7 +70,7 @@ function pushAliases(
   const consumerSamples = fetchSamples.map(text => text.replace('"Fetch"', '"FetchConsumer"'))
   for (const alias of aliasNames(name, kind)) {
     const isTyped = kind === 'gauge' || alias.endsWith('_total')
-    pushHead(lines, alias, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
+    pushHeader(lines, alias, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
     for (const sample of aliasedSamples) lines.push(alias + sample)
     for (const sample of consumerSamples) lines.push(alias + sample)
   }
@@ -78,7 +78,7 @@ function pushAliases(
 
 const fetchLabels = '{request="Fetch"'
 
-export function pushHead(
+export function pushHeader(
   lines: string[],
   name: string,
   kind: MetricKind | 'untyped',
@@ -91,7 +91,7 @@ export function pushHead(
 /** Returns the Prometheus text of a histogram that has no Kafka bean name. */
 export function histogramText(name: string, help: string, histogram: Histogram): string {
   const lines: string[] = []
-  pushHead(lines, name, 'histogram', help)
+  pushHeader(lines, name, 'histogram', help)
   pushHistogram(lines, name, {}, histogram)
   return `${lines.join('\n')}\n`
 }
@@ -111,12 +111,12 @@ function pushHistogram(
   }
   lines.push(
     `${name}_bucket{${labelPrefix}le="+Inf"} ${histogram.count}`,
-    `${name}_sum${braced(text)} ${histogram.sum}`,
-    `${name}_count${braced(text)} ${histogram.count}`,
+    `${name}_sum${withBraces(text)} ${histogram.sum}`,
+    `${name}_count${withBraces(text)} ${histogram.count}`,
   )
 }
 
-export const braced = (text: string): string => (text === '' ? '' : `{${text}}`)
+export const withBraces = (text: string): string => (text === '' ? '' : `{${text}}`)
 
 export function labelText(labels: MetricLabels): string {
   let text = ''

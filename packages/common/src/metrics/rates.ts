@@ -28,7 +28,7 @@ export class Meter {
     return elapsedMs === 0 ? 0 : (this.#lastCount / elapsedMs) * msPerSecond
   }
 
-  look(nowMs: number, count: number): void {
+  sample(nowMs: number, count: number): void {
     const elapsedSeconds = (nowMs - this.#lastMs) / msPerSecond
     if (elapsedSeconds <= 0) return
     const rate = (count - this.#lastCount) / elapsedSeconds
@@ -71,7 +71,7 @@ export class RecentValues {
     this.#lastMs = startMs
   }
 
-  look(nowMs: number): void {
+  sample(nowMs: number): void {
     const { count, counts } = this.#histogram
     if (count === this.#seenCount) return
     const decayFactor = Math.exp((-decayPerSecond * (nowMs - this.#lastMs)) / msPerSecond)

@@ -72,7 +72,7 @@ export class MetricsRegistry {
    * Updates the rates and recent values. The node calls this every few seconds, so that counting
    * itself stays cheap.
    */
-  look(nowMs: number): void {
+  sample(nowMs: number): void {
     const sinceMs = this.#sampledAtMs ?? nowMs
     for (const { kind, series } of this.#families.values()) {
       if (kind === 'gauge') continue
@@ -80,13 +80,13 @@ export class MetricsRegistry {
         if (each.metric instanceof Histogram) {
           if (each.metric.count === 0) continue
           each.recent ??= new RecentValues(each.metric, sinceMs)
-          each.recent.look(nowMs)
+          each.recent.sample(nowMs)
           continue
         }
         const count = valueOf(each.metric)
         if (count === 0) continue
         each.meter ??= new Meter(sinceMs)
-        each.meter.look(nowMs, count)
+        each.meter.sample(nowMs, count)
       }
     }
     this.#sampledAtMs = nowMs

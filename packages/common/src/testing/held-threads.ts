@@ -1,8 +1,8 @@
-import type { Job, LateResult, Parcel, Threads } from '../threads.ts'
+import type { Job, OffloadedResult, JobPayload, Threads } from '../threads.ts'
 
 declare function structuredClone<T>(value: T): T
 
-const cloneOf = <T>({ data, bytes }: Parcel<T>): Parcel<T> => ({
+const cloneOf = <T>({ data, bytes }: JobPayload<T>): JobPayload<T> => ({
   data: structuredClone(data),
   bytes: bytes.map(part => new Uint8Array(part)),
 })
@@ -12,9 +12,9 @@ const cloneOf = <T>({ data, bytes }: Parcel<T>): Parcel<T> => ({
  */
 export function runOnClones<Input, Output>(
   job: Job<Input, Output>,
-  input: Parcel<Input>,
+  input: JobPayload<Input>,
   elapsedMs: number,
-): LateResult<Output> {
+): OffloadedResult<Output> {
   return { ...cloneOf(job.run(cloneOf(input))), elapsedMs }
 }
 
@@ -30,8 +30,8 @@ export class HeldThreads implements Threads {
 
   run<Input, Output>(
     job: Job<Input, Output>,
-    input: Parcel<Input>,
-  ): Parcel<Output> | Promise<LateResult<Output>> {
+    input: JobPayload<Input>,
+  ): JobPayload<Output> | Promise<OffloadedResult<Output>> {
     if (!this.isHolding) return job.run(input)
     return new Promise<number>(resolve => this.#held.push(resolve)).then(elapsedMs =>
       runOnClones(job, input, elapsedMs),

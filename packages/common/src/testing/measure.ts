@@ -1,7 +1,7 @@
 import type { Clock, Disk } from '../ports.ts'
 
 /** The environment of a microbenchmark. The runner provides the production ports. */
-export interface Lab {
+export interface BenchmarkEnvironment {
   readonly clock: Clock
   readonly disk: Disk
   /** An in-memory disk, for benchmarks that do not measure file I/O. */
@@ -11,7 +11,7 @@ export interface Lab {
 }
 
 /** Two implementations of the same operation. Each call is one step and processes `stepBytes`. */
-export interface Contest {
+export interface BenchmarkComparison {
   readonly ours: () => unknown
   readonly naive: () => unknown
   /** Runs untimed before each round, for example to reset files that have grown. */
@@ -31,5 +31,7 @@ export interface Measure {
   readonly naive: string
   /** The minimum required speedup over the naive implementation. */
   readonly must: number
-  readonly prepare: (lab: Lab) => Contest | Promise<Contest>
+  readonly prepare: (
+    lab: BenchmarkEnvironment,
+  ) => BenchmarkComparison | Promise<BenchmarkComparison>
 }

@@ -82,7 +82,7 @@ export class SimClock implements Clock {
   }
 
   /** Drops all timers, as when their process is killed. */
-  forgetWakes(): void {
+  clearTimers(): void {
     this.#wakes.clear()
   }
 }

@@ -3,7 +3,7 @@ import {
   aclJson,
   aclText,
   decisionText,
-  operationOf,
+  parseOperation,
   operationWord,
   principalOf,
   resourceText,
@@ -81,7 +81,7 @@ const aclOf = (pattern: Pattern, operation: string): Acl => ({
   principal: pattern.principal,
   host: pattern.host,
   permissionType: aclPermissions[pattern.permission],
-  operation: operationOf(operation),
+  operation: parseOperation(operation),
 })
 
 /** Returns null for a resource that the `trimaran acls` command cannot express. */

@@ -2,7 +2,7 @@ import {
   alterQuotas,
   clientQuotaKeys,
   describeQuotas,
-  filterOf,
+  toQuotaFilter,
   ipQuotaKey,
   quotaEntityTypes,
   type QuotaEntity,
@@ -46,14 +46,14 @@ function entityOf(given: EntityInput): QuotaEntity {
 const typeLabels = { user: 'user', 'client-id': 'client ID', ip: 'IP address' }
 
 const entityText = (entity: QuotaEntity): string =>
-  filterOf(entity)
+  toQuotaFilter(entity)
     .map(([type, entityName]) =>
       entityName === null ? `the default ${typeLabels[type]}` : `${typeLabels[type]} ${entityName}`,
     )
     .join(' with ')
 
 const optionsOf = (entity: QuotaEntity) =>
-  Object.fromEntries(filterOf(entity).map(([type, entityName]) => [type, entityName ?? '*']))
+  Object.fromEntries(toQuotaFilter(entity).map(([type, entityName]) => [type, entityName ?? '*']))
 
 const setQuotas = action({
   input: { entity: entityField, values: mapOf(decimal({ min: 0.001 })) },
@@ -66,7 +66,7 @@ const setQuotas = action({
         400,
         `Valid quotas for ${entityText(entity)} are ${abbreviatedList(keys, 9)}.`,
       )
-    const [before] = await describeQuotas(context.client, filterOf(entity), true)
+    const [before] = await describeQuotas(context.client, toQuotaFilter(entity), true)
     const settings = [...values].map(([key, value]) => `${key}=${value}`)
     return {
       sentences: [...values].map(([key, value]) => {
@@ -90,7 +90,7 @@ const deleteQuotas = action({
   permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, keys }) {
     const entity = entityOf(given)
-    const [found] = await describeQuotas(context.client, filterOf(entity), true)
+    const [found] = await describeQuotas(context.client, toQuotaFilter(entity), true)
     const present = Object.keys(found?.values ?? {})
     if (present.length === 0 || keys.some(key => !present.includes(key)))
       throw new HttpError(404, `There is no such quota for ${entityText(entity)}.`)

@@ -1,12 +1,12 @@
 import { hasAuthorizer } from '@trimaran/admin/acls'
 import { NodeRound } from '@trimaran/admin/node-round'
-import { hangs, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
-import { ledPartitionsOf } from '@trimaran/admin/partition-survey'
+import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
+import { partitionsWithLeaders } from '@trimaran/admin/partition-survey'
 import { byPartition } from '@trimaran/admin/partitions'
 import {
-  surveyHolds,
-  surveyProducers,
-  surveyTransactions,
+  findBlockingTransactions,
+  describeLeaderProducers,
+  describeAllTransactions,
 } from '@trimaran/admin/transaction-survey'
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
@@ -23,7 +23,7 @@ const transactions = get({
   input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
   async handle({ client }, { search, ...page }) {
     const round = new NodeRound(client)
-    const survey = await surveyHolds(round, (await round.metadata(null)).topics)
+    const survey = await findBlockingTransactions(round, (await round.metadata(null)).topics)
     const open = new Map(survey.open.map(each => [each.transactionalId, each]))
     const rows = survey.listed
       .filter(each => each.transactionalId.toLowerCase().includes(search.toLowerCase()))
@@ -69,9 +69,9 @@ const producers = get({
   async handle({ client }, { topic, ...page }) {
     const round = new NodeRound(client)
     const topics = [await client.topic(topic)]
-    const found = await surveyProducers(round, [...ledPartitionsOf(topics).values()])
+    const found = await describeLeaderProducers(round, [...partitionsWithLeaders(topics).values()])
     if (found.deniedTopics.size > 0) throw permissionDenied(['read', 'topic', topic])
-    const survey = await surveyHolds(round, topics)
+    const survey = await findBlockingTransactions(round, topics)
     const ids = new Map(survey.listed.map(each => [each.producerId, each.transactionalId]))
     const hanging = new Set(
       survey.holds.filter(each => each.hangs).map(each => `${each.partition} ${each.startOffset}`),
@@ -93,7 +93,7 @@ const abortTransaction = action({
   input: { id: text() },
   permissions: ({ id }) => [['write', 'transactionalId', id]],
   async preview(context, { id }) {
-    const { open, isComplete } = await surveyTransactions(new NodeRound(context.client))
+    const { open, isComplete } = await describeAllTransactions(new NodeRound(context.client))
     const found = open.find(each => each.transactionalId === id)
     if (found === undefined && !isComplete)
       throw new HttpError(
@@ -144,7 +144,7 @@ const abortHanging = action({
         404,
         `${name} has no open transaction that starts at offset ${startOffset}.`,
       )
-    if (!hangs(found)) {
+    if (!isHanging(found)) {
       const reason = 'Aborting it in a single partition would break atomicity'
       throw new HttpError(
         409,

@@ -2,7 +2,7 @@ import {
   assignmentText,
   describeMemberships,
   groupTypes,
-  stepsOf,
+  pendingAssignmentChanges,
 } from '@trimaran/admin/group-members'
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
 import type { AssignedPartition } from '@trimaran/client'
@@ -47,7 +47,7 @@ async function denialReasons(
   group: SurveyedGroup,
 ) {
   const type = groupTypes.find(each => each === group.type) ?? 'classic'
-  const reported = await round.ask(group.coordinatorId, node =>
+  const reported = await round.request(group.coordinatorId, node =>
     describeMemberships(node, type, [group.groupId], true),
   )
   // The value is negative if the broker did not report authorized operations.
@@ -99,7 +99,7 @@ export async function groupDetail(
     members: (group.members ?? []).slice(0, membersShownMax).map(member => {
       const subset = visiblePartitions(member.assignment)
       const { memberId, instanceId, clientId, host, epoch, isMigrating } = member
-      const { givesUp, waitsFor } = stepsOf(member)
+      const { givesUp, waitsFor } = pendingAssignmentChanges(member)
       return {
         memberId,
         instanceId,

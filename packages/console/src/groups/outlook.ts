@@ -1,5 +1,5 @@
 import type { SurveyedGroup } from '@trimaran/admin/group-survey'
-import { isOfConsumers } from '@trimaran/admin/group-members'
+import { isConsumerGroup } from '@trimaran/admin/group-members'
 import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
 import type { Age } from './unread-ages.ts'
@@ -73,7 +73,7 @@ export function lagStatusOf(
   if (group.isDenied) return { kind: 'denied' }
   if (group.partitions === null) return { kind: 'unknown' }
   if (group.state.endsWith('Rebalance')) return { kind: 'rebalancing' }
-  if (partitionLags.length === 0 || !(isOfConsumers(group) || group.type === 'share'))
+  if (partitionLags.length === 0 || !(isConsumerGroup(group) || group.type === 'share'))
     return { kind: 'noOffsets' }
   const hasMembers = group.members === null ? group.state !== 'Empty' : group.members.length > 0
   // Consumers with manually assigned partitions commit without being members.

@@ -4,7 +4,7 @@ import { deleteGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
   planReset,
-  resetTargetOf,
+  parseResetTarget,
   type NewOffset,
 } from '@trimaran/admin/offset-reset'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
@@ -37,7 +37,7 @@ function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
   if (to === undefined) return { kind: 'shift', by: by ?? 0 } as const
   // Require a time zone: the equivalent command may be run in a different zone than the console's.
   const hasNoZone = /^\d{4}-\d\d-\d\d./.test(to) && !/:.*(?:Z|[+-]\d\d:?\d\d)$/.test(to)
-  const target = hasNoZone ? null : resetTargetOf(to)
+  const target = hasNoZone ? null : parseResetTarget(to)
   if (target !== null) return target
   throw new HttpError(
     400,

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { surveyGroups, type GroupSurvey } from '@trimaran/admin/group-survey'
+import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-survey'
 import { NodeRound } from '@trimaran/admin/node-round'
 import type { ClusterClient } from '@trimaran/client'
 import type { Scope } from '../route.ts'
 import { LagHistory } from './lag-history.ts'
 import { TimeLagCache } from './unread-ages.ts'
 
-export interface GroupSnapshot extends GroupSurvey {
+export interface GroupSnapshot extends GroupsSnapshot {
   readonly atMs: number
   readonly round: NodeRound
 }
@@ -53,7 +53,7 @@ export class GroupMonitor {
 
   async takeSnapshot(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
     const round = new NodeRound(client)
-    const survey = await surveyGroups(round, groupId)
+    const survey = await describeAllGroups(round, groupId)
     const atMs = this.#nowMs()
     this.history.record(survey.groups, atMs)
     return { ...survey, atMs, round }

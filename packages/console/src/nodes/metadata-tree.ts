@@ -6,7 +6,7 @@ import { requireSuccess } from '@trimaran/admin/client'
 import {
   brokerResource,
   describeConfigs,
-  ownSourceOf,
+  overrideSourceOf,
   topicResource,
   type Resource,
 } from '@trimaran/admin/configs'
@@ -70,7 +70,7 @@ function configEntry(context: RequestContext, resource: Resource, view: Authoriz
     for (const result of results) requireSuccess(result)
     const overrides = results
       .flatMap(each => each.configs)
-      .filter(each => each.configSource === ownSourceOf(resource))
+      .filter(each => each.configSource === overrideSourceOf(resource))
     return {
       config: Object.fromEntries(
         overrides.map(each => [each.name, each.isSensitive ? null : each.value]),

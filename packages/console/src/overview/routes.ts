@@ -78,7 +78,7 @@ async function allNames({ client }: RequestContext): Promise<Name[]> {
   const round = new NodeRound(client)
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(
-    brokers.map(({ nodeId }) => round.ask(nodeId, node => node.request(apis.listGroups, {}))),
+    brokers.map(({ nodeId }) => round.request(nodeId, node => node.request(apis.listGroups, {}))),
   )
   const toNames = (kind: Name['kind'], names: readonly (string | number)[]): Name[] =>
     Array.from(new Set(names), name => ({ kind, name: String(name) }))

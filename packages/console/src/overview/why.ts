@@ -13,8 +13,8 @@ import {
   type Subject,
 } from '@trimaran/diagnostics/incidents'
 import { lanesOf } from '@trimaran/diagnostics/lanes'
-import { reportOf } from '@trimaran/diagnostics/report'
-import type { Story } from '@trimaran/diagnostics/story'
+import { renderReport } from '@trimaran/diagnostics/report'
+import type { EventHistory } from '@trimaran/diagnostics/story'
 import { isInternal } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { seriesStepMs } from '../curve.ts'
@@ -153,7 +153,7 @@ function defaultIncident(
   return incidents.toSorted((a, b) => weightOf(a) - weightOf(b)).at(-1)
 }
 
-function axisStartOf({ events }: Story, spanMs: number, toMs: number): number {
+function axisStartOf({ events }: EventHistory, spanMs: number, toMs: number): number {
   const ageMs = toMs - events.reduce((first, { time }) => Math.min(first, time), toMs)
   return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
 }
@@ -224,7 +224,7 @@ export const whyRoutes = {
         ...silent.map(id => `The journal of node ${id} could not be read.`),
         ...unchecked.map(item => `Not checked: ${item}.`),
       ]
-      const html = reportOf({
+      const html = renderReport({
         title: `Cluster ${context.settings.bootstrapServers}`,
         headline: sentence,
         severity,

@@ -5,7 +5,7 @@ import { NodeRound } from '@trimaran/admin/node-round'
 import type { Move } from '@trimaran/admin/reassign-plan'
 import { startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
-import { endThrottle, topicsOf } from '@trimaran/admin/replication-throttles'
+import { releaseThrottle, topicsOf } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { nameOf } from '@trimaran/client/partition-name'
@@ -163,7 +163,7 @@ export async function startReassignment(
   throttle: number | undefined,
 ): Promise<void> {
   const rejected = await startReassignments(client, moves, { throttle })
-  if (throttle !== undefined) await endThrottle(client, topicsOf(moves))
+  if (throttle !== undefined) await releaseThrottle(client, topicsOf(moves))
   const [first] = rejected
   if (first === undefined) return
   const reason = outcomeText(first.errorCode, first.errorMessage)

@@ -1,10 +1,15 @@
 import { requireSuccess } from '@trimaran/admin/client'
 import { electLeaders } from '@trimaran/admin/partitions'
-import { currentMoves, planJson, propose, type Move } from '@trimaran/admin/reassign-plan'
+import {
+  currentAssignments,
+  planJson,
+  proposeAssignments,
+  type Move,
+} from '@trimaran/admin/reassign-plan'
 import { cancelReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import {
-  endThrottle,
+  releaseThrottle,
   removeThrottle,
   setThrottles,
   topicsOf,
@@ -74,7 +79,7 @@ async function generatePlan(client: ClusterClient, input: Input<typeof spreadFie
   const topics = [...new Set(input.topics)]
   const metadata = await requireTopics(client, topics)
   const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
-  const current = currentMoves(metadata.topics)
+  const current = currentAssignments(metadata.topics)
   const factor =
     input.replicationFactor ??
     current.reduce((most, each) => Math.max(most, each.replicas.length), 0)
@@ -86,7 +91,7 @@ async function generatePlan(client: ClusterClient, input: Input<typeof spreadFie
     topics,
     nodes,
     metadata,
-    moves: propose(current, nodes, metadata, input.replicationFactor),
+    moves: proposeAssignments(current, nodes, metadata, input.replicationFactor),
   }
 }
 
@@ -178,7 +183,7 @@ const cancelAction = action({
     const reassignments = await reassignmentsInScope(client, scope)
     const cancelled = await cancelReassignments(client, reassignments)
     for (const each of cancelled) requireSuccess(each)
-    await endThrottle(client, topicsOf(reassignments))
+    await releaseThrottle(client, topicsOf(reassignments))
     return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
   },
 })
@@ -268,7 +273,7 @@ const electPreferred = action({
   },
 })
 
-export const moveRoutes = {
+export const reassignmentRoutes = {
   moves: get({
     input: paging,
     permissions: () => [['describe', 'cluster']],

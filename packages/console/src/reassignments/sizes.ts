@@ -18,7 +18,7 @@ export async function fetchReplicaSizes(
 ): Promise<Sizes> {
   const sizes = new Map<number, NodeSizes>()
   const queryNode = async (nodeId: number): Promise<void> => {
-    const directories = await round.ask(nodeId, node => describeLogDirs(node, partitions))
+    const directories = await round.request(nodeId, node => describeLogDirs(node, partitions))
     if (directories === null || directories.length === 0) return
     const replicas = directories.flatMap(each => each.replicas)
     const free = directories.flatMap(each => each.freeBytes ?? [])

@@ -6,7 +6,7 @@ import {
   listReassignments,
   originalReplicas,
   targetReplicas,
-  type Moving,
+  type ActiveReassignment,
 } from '@trimaran/admin/reassignments'
 import { rateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
@@ -49,7 +49,7 @@ export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
 /** Returns an empty map if the node is unresponsive or denies the user DescribeConfigs. */
 async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
   const keys = [...rateKeys, isScheduledKey, intervalKey]
-  const results = await round.ask(nodeId, node =>
+  const results = await round.request(nodeId, node =>
     describeConfigs(node, [brokerResource(String(nodeId))], { keys }),
   )
   return new Map(results?.[0]?.configs.map(({ name, value }) => [name, value]))
@@ -62,7 +62,7 @@ function throttleOf(settings: ReadonlyMap<string, string | null>): number | null
 }
 
 function reassignmentProgress(
-  move: Moving,
+  move: ActiveReassignment,
   visibleIsr: readonly number[] | undefined,
   live: readonly number[],
   sizes: Sizes,

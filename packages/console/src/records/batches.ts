@@ -4,7 +4,7 @@
  */
 import { bufferOf } from '@trimaran/client/encodings'
 import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
-import { figure, sizeText } from '@trimaran/diagnostics/words'
+import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import {
   BATCH_OVERHEAD,
   forEachBatch,
@@ -56,7 +56,7 @@ export function batchesOf(
   const producers = new AbortedProducers(aborted ?? [])
   try {
     forEachBatch(records, (header, at) => {
-      const isAborted = producers.wrote(header, records, at)
+      const isAborted = producers.isAborted(header, records, at)
       const outcome = aborted === null ? 'open' : isAborted ? 'aborted' : 'committed'
       const bytes = records.subarray(at, at + header.sizeBytes)
       batches.push({ header, bytes, transaction: header.isTransactional ? outcome : null })
@@ -85,7 +85,7 @@ export class DecompressedBatch {
       return new DecompressedBatch(header, recordCursor(bytes, 0, header, decompressedBytesMax))
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
-      const [first, last] = [header.baseOffset, header.lastOffset].map(figure)
+      const [first, last] = [header.baseOffset, header.lastOffset].map(formatNumber)
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
       const reason =
         error instanceof OutputTooLargeError
@@ -105,7 +105,7 @@ export class DecompressedBatch {
       this.#starts[index] = cursor.bytes.length - cursor.remaining
       cursor.next()
       if (cursor.headerCount > headersMax)
-        throw new ProtocolError(`a record has more than ${figure(headersMax)} headers`)
+        throw new ProtocolError(`a record has more than ${formatNumber(headersMax)} headers`)
     }
   }
 

@@ -3,7 +3,7 @@ import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
 import { shellWord } from '@trimaran/common'
-import { counted, figure, abbreviatedList } from '@trimaran/diagnostics/words'
+import { counted, formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
@@ -56,7 +56,7 @@ async function deletedRangesOf(
     if (to > bounds.end)
       throw new HttpError(
         400,
-        `Partition ${partition} ends at ${figure(bounds.end)}, before offset ${figure(to)}.`,
+        `Partition ${partition} ends at ${formatNumber(bounds.end)}, before offset ${formatNumber(to)}.`,
       )
     return { partition, from: bounds.start, to }
   })
@@ -95,7 +95,7 @@ export const deleteRecords = action({
     if (ranges.length === 0)
       throw new HttpError(400, `${topic} has no matching records, so there is nothing to delete.`)
     const partitionsText = abbreviatedList(
-      ranges.map(({ partition, to }) => `${figure(to)} in partition ${partition}`),
+      ranges.map(({ partition, to }) => `${formatNumber(to)} in partition ${partition}`),
     )
     return {
       sentences: [

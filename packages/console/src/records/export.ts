@@ -4,7 +4,7 @@
  */
 import { jsonLineOf } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
-import { figure, sizeText } from '@trimaran/diagnostics/words'
+import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
@@ -68,7 +68,7 @@ export async function* exportRecords(
         ? csvLineOf(scanned, filterRecord, matcher.columns)
         : jsonLineOf({ ...record, topic, partition }, asText)
     scan.notice(
-      `Skipped offset ${figure(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
+      `Skipped offset ${formatNumber(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
     )
     return null
   }

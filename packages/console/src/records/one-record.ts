@@ -1,6 +1,6 @@
 /** Reads a single record, for the detail pane and for downloads. */
 import { Slots } from '@trimaran/common'
-import { figure } from '@trimaran/diagnostics/words'
+import { formatNumber } from '@trimaran/diagnostics/words'
 import type { BatchHeader } from '@trimaran/protocol'
 import { integer, long, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -71,7 +71,7 @@ export function readRecord(
     const notFoundError = (reason: string): HttpError =>
       new HttpError(
         404,
-        `Partition ${partition} of ${topic} has no record at offset ${figure(offset)}: ${reason}.`,
+        `Partition ${partition} of ${topic} has no record at offset ${formatNumber(offset)}: ${reason}.`,
       )
     const bounds = (await log.bounds(log.partitions([partition]))).get(partition) as
       | Bounds
@@ -79,10 +79,10 @@ export function readRecord(
     if ('why' in bounds) throw unreadableError(bounds)
     if (offset < bounds.start)
       throw notFoundError(
-        `retention or a deletion has removed everything before ${figure(bounds.start)}`,
+        `retention or a deletion has removed everything before ${formatNumber(bounds.start)}`,
       )
     if (offset >= bounds.end)
-      throw notFoundError(`the partition ends at offset ${figure(bounds.end)}`)
+      throw notFoundError(`the partition ends at offset ${formatNumber(bounds.end)}`)
     const chunk = await log.fetch(partition, offset, {
       maxBytes: 1,
       isStable: offset < bounds.stable,

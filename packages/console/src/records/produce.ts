@@ -12,7 +12,7 @@ import { outcomeText } from '@trimaran/client/outcome'
 import { fieldsOf } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
-import { counted, figure, sizeText } from '@trimaran/diagnostics/words'
+import { counted, formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
@@ -104,7 +104,7 @@ export const produceAgain = action({
     return {
       sentences: [
         ...sentences,
-        `The key, value and headers are copied from offset ${figure(offset)} in partition ${partition} of ${topic}. The timestamp is the current time.`,
+        `The key, value and headers are copied from offset ${formatNumber(offset)} in partition ${partition} of ${topic}. The timestamp is the current time.`,
       ],
       warnings,
       command: `${consume} | ${produceCommand(context, input)}`,
@@ -175,7 +175,7 @@ async function send(context: RequestContext, { topic, partition }: Target, recor
     throw isDenied ? withDetails(failure, { errorCode, topic }) : failure
   }
   return {
-    sentence: `Produced the record at offset ${figure(offset)} of partition ${stored} of ${topic}.`,
+    sentence: `Produced the record at offset ${formatNumber(offset)} of partition ${stored} of ${topic}.`,
     partition: stored,
     offset,
   }

@@ -2,7 +2,7 @@
  * Resolves a request's offset ranges, and encodes the cursor from which the next request resumes.
  * The server keeps no state between requests.
  */
-import { figure, abbreviatedList } from '@trimaran/diagnostics/words'
+import { formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
@@ -152,11 +152,11 @@ export function emptyRangeMessage(
   if (bounds.every(({ end }) => end === 0)) return `${subject} has no records yet.`
   const [{ start, end } = { start: 0, end: 0 }] = bounds
   if (bounds.every(each => each.start === each.end))
-    return `Retention or a deletion has removed ${spans.length === 1 ? `everything before ${figure(start)}` : 'every record'}.`
+    return `Retention or a deletion has removed ${spans.length === 1 ? `everything before ${formatNumber(start)}` : 'every record'}.`
   const openTransactionText = bounds.some(each => each.stable < each.end)
     ? ' A transaction is open.'
     : ''
   return spans.length === 1
-    ? `There are no records in this range. ${subject} has offsets ${figure(start)} to ${figure(end - 1)}.${openTransactionText}`
+    ? `There are no records in this range. ${subject} has offsets ${formatNumber(start)} to ${formatNumber(end - 1)}.${openTransactionText}`
     : `There are no records in this range.${openTransactionText}`
 }

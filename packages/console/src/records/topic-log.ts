@@ -14,7 +14,7 @@ import {
 } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
-import { figure, sizeText } from '@trimaran/diagnostics/words'
+import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { HttpError } from '../http-error.ts'
 import { firstDenied, isBelowCeiling, permissionText } from '../permissions.ts'
@@ -281,7 +281,7 @@ function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Read
   const size =
     error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
   if (!size) return null
-  const why = `the batch at offset ${figure(offset)} is ${sizeText(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
+  const why = `the batch at offset ${formatNumber(offset)} is ${sizeText(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
   return { why, isPermanent: true }
 }
 

@@ -5,7 +5,7 @@ import {
   brokerResource,
   configSources,
   describeConfigs,
-  ownSourceOf,
+  overrideSourceOf,
   topicResource,
   type ConfigChange,
   type Resource,
@@ -91,7 +91,7 @@ async function fetchSettings(context: RequestContext, settingsOwner: Owner): Pro
     includeDocumentation: true,
   })
   for (const result of results) requireSuccess(result)
-  const ownSource = ownSourceOf(resource)
+  const ownSource = overrideSourceOf(resource)
   const rows = (results[0]?.configs ?? []).map(
     ({ name, value, configSource, readOnly, isSensitive, synonyms, documentation }) => {
       const fallback =

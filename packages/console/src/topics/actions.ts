@@ -1,7 +1,13 @@
-import { reasonOf, requireSuccess } from '@trimaran/admin/client'
+import { errorMessageOf, requireSuccess } from '@trimaran/admin/client'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { counted, figure, nodes, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
+import {
+  counted,
+  formatNumber,
+  nodes,
+  sizeText,
+  abbreviatedList,
+} from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'
@@ -109,7 +115,7 @@ export const addPartitions = action({
           .slice(0, 10)
           .map(
             ([name, count]) =>
-              `${name} grows from ${figure(count)} to ${figure(input.partitions)} partitions.`,
+              `${name} grows from ${formatNumber(count)} to ${formatNumber(input.partitions)} partitions.`,
           ),
         ...more,
       ],
@@ -134,12 +140,12 @@ export const addPartitions = action({
       .filter(each => each.errorCode === errorCodes.NONE)
       .map(each => each.name)
     const failed = results.find(each => each.errorCode !== errorCodes.NONE)
-    const sentence = `${abbreviatedList(expanded)} ${expanded.length === 1 ? 'has' : 'have'} ${figure(input.partitions)} partitions now.`
+    const sentence = `${abbreviatedList(expanded)} ${expanded.length === 1 ? 'has' : 'have'} ${formatNumber(input.partitions)} partitions now.`
     if (failed === undefined) return { sentence }
     if (expanded.length === 0) requireSuccess(failed)
     throw new HttpError(
       400,
-      `${sentence} Adding partitions to ${failed.name} failed: ${reasonOf(failed) ?? `error ${failed.errorCode}`}`,
+      `${sentence} Adding partitions to ${failed.name} failed: ${errorMessageOf(failed) ?? `error ${failed.errorCode}`}`,
     )
   },
 })

@@ -4,7 +4,7 @@
  */
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
-import { concerns } from '@trimaran/journal/partition-ranges'
+import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import { nodes } from '@trimaran/diagnostics/words'
 import type { RequestContext } from '../route.ts'
 import { authorizedViewOf } from '../authorized-view.ts'
@@ -110,13 +110,15 @@ export async function lastChanges(
     limit: eventsMax,
     nodes: responsive,
   })
-  const topicEvents = events.filter(({ about }) => concerns(about, topic))
+  const topicEvents = events.filter(({ about }) => isAboutPartition(about, topic))
   // An earlier topic may have had the same name.
   const changeEvents = topicEvents
     .slice(topicEvents.findLastIndex(({ kind }) => kind === 'topic.created') + 1)
     .filter(event => changeOf(event) !== null)
   const lastOf = (partition: number) => {
-    const partitionEvents = changeEvents.filter(({ about }) => concerns(about, topic, partition))
+    const partitionEvents = changeEvents.filter(({ about }) =>
+      isAboutPartition(about, topic, partition),
+    )
     // Fencing changes the leader and the ISR together; the leader change is more informative.
     const last =
       partitionEvents.findLast(

@@ -14,7 +14,7 @@ import {
 import { isSecurityError } from '@trimaran/client/errors'
 import {
   forJava,
-  forOwnClient,
+  forTrimaranClient,
   propertiesOf,
   type Login,
 } from '@trimaran/local-cluster/secure/credentials'
@@ -41,7 +41,7 @@ export function withAdminClient<T>(
   // Without a custom CA, verify the certificate against the public CAs.
   const security = {
     ...(usesTls(credentials.protocol) && { tls: { context: {} } }),
-    ...forOwnClient(credentials),
+    ...forTrimaranClient(credentials),
   }
   return withClient({ bootstrapServer, security }, work)
 }

@@ -4,7 +4,7 @@
  */
 import { aclText, pairOperations, principalOf, parseAclResources } from '@trimaran/admin/acl-words'
 import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
-import { reasonOf, type ItemStatus } from '@trimaran/admin/client'
+import { errorMessageOf, type ItemStatus } from '@trimaran/admin/client'
 import {
   alterConfigs,
   configSources,
@@ -142,7 +142,7 @@ export function collectErrors(statuses: readonly ItemStatus[], done: string): st
     return []
   }
   const { errorCode } = failed
-  const text = outcomeText(errorCode, reasonOf(failed))
+  const text = outcomeText(errorCode, errorMessageOf(failed))
   if (errorInfo(errorCode).retriable || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
     throw new RetriableError(text, true)
   return [text]

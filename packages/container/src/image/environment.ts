@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { findBitnamiStores } from './certificates.ts'
 
@@ -98,7 +98,7 @@ function readCredentials(
 
 function textOf(name: string, path: string): string {
   try {
-    return textOfFile(readFileSync(path)).trim()
+    return decodeTextFile(readFileSync(path)).trim()
   } catch (error) {
     throw new CliError(`The file in ${name} cannot be read: ${(error as Error).message}`)
   }

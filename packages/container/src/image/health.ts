@@ -1,5 +1,5 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { isEveryInterface, type HostPort } from '@trimaran/common'
+import { isWildcardHost, type HostPort } from '@trimaran/common'
 import type { StartedNode } from '@trimaran/server/run-node'
 
 /**
@@ -13,7 +13,7 @@ const addressFile = '/run/trimaran/health'
  * `trimaran console`.
  */
 export function writeHealthAddress(address: HostPort, dataDirectory = ''): void {
-  const host = isEveryInterface(address.host) ? '127.0.0.1' : address.host
+  const host = isWildcardHost(address.host) ? '127.0.0.1' : address.host
   try {
     // An earlier run of the container may have written the file as another user.
     rmSync(addressFile, { force: true })

@@ -1,7 +1,7 @@
 /** Translates `redpanda start ...`, the `command` of compose files written for Redpanda's image. */
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isEveryInterface } from '@trimaran/common'
+import { isWildcardHost } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import type { ConfigNotice } from '@trimaran/config/notices'
 import type { Variables } from './environment.ts'
@@ -121,7 +121,7 @@ function translateAddresses(
     ({ name }) => `${name}:${/^(?:SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(name) ? name : 'PLAINTEXT'}`,
   )
   const local = listeners.map(each =>
-    isEveryInterface(each.host) ? { ...each, host: '127.0.0.1' } : each,
+    isWildcardHost(each.host) ? { ...each, host: '127.0.0.1' } : each,
   )
   return {
     overrides: {

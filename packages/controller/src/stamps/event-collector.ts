@@ -1,4 +1,4 @@
-import type { Asked, Clock, EventId, NodeId, Offset } from '@trimaran/common'
+import type { ClientOrigin, Clock, EventId, NodeId, Offset } from '@trimaran/common'
 import { type ChangeOrigin, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
 import type { RecentEvents } from './recent-events.ts'
 
@@ -28,7 +28,7 @@ export class EventCollector {
   }
 
   /** The event fields that identify the requesting client. */
-  get requesterFields(): { readonly by: string | null; readonly facts: Asked } {
+  get requesterFields(): { readonly by: string | null; readonly facts: ClientOrigin } {
     if (this.#requester === null) return { by: null, facts: {} }
     const { principal, clientId, host } = this.#requester
     return { by: principal, facts: { client: { id: clientId, host } } }

@@ -37,7 +37,7 @@ export interface StampedLog {
   readonly nodeId: NodeId
   readonly nextOffset: Offset
   /** The elections and voter changes since the last entry that a controller wrote. */
-  untoldChanges(): readonly QuorumChange[]
+  unreportedChanges(): readonly QuorumChange[]
   readonly voterIds: readonly NodeId[]
 }
 
@@ -139,7 +139,7 @@ export class Stamper {
     const key = trigger.kind === 'nextStep' ? keyOf(trigger.change) : ''
     const open = this.#open.get(key)
     const disk = this.#newDiskReport(image, trigger)
-    const changes = this.#log.untoldChanges()
+    const changes = this.#log.unreportedChanges()
     // Until takeover, defer the election event to the first entry with records, so that no extra
     // entry delays failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
@@ -169,7 +169,7 @@ export class Stamper {
   #startStamp(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
     const requester = requesterOf(trigger)
     const collector = new EventCollector(this.#clock, this.#recent, offset, requester)
-    const changes = this.#log.untoldChanges()
+    const changes = this.#log.unreportedChanges()
     if (changes.length > 0) {
       const isRequested = trigger.kind === 'addRaftVoter' || trigger.kind === 'removeRaftVoter'
       const term = { activeAtMs: this.#activeAtMs, voters: this.#log.voterIds, isRequested }

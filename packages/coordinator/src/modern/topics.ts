@@ -35,7 +35,7 @@ export function topicsViewOf({ endOffset, topicsByName, topicsById }: Image): To
  * Returns true if the delta creates, expands or deletes a topic. Most deltas change only leaders
  * and replicas.
  */
-export function outdatesView(view: TopicsView, delta: Delta, image: Image): boolean {
+export function invalidatesView(view: TopicsView, delta: Delta, image: Image): boolean {
   if (delta.removedTopics.size > 0) return true
   for (const id of delta.changedTopics) {
     if (view.byId(id)?.partitionCount !== image.topicsById.get(id)?.partitions.length) return true

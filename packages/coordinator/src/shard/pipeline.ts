@@ -11,7 +11,7 @@
  * Writes with a linger time extend the sharing window across iterations, until that time is over or
  * a write without one arrives.
  */
-import { type Clock, EndOfTurn, type Timer, type TimerQueue } from '@trimaran/common'
+import { type Clock, EndOfIterationTask, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { pendingCommitsMax } from '../config.ts'
 import type { AppendQueue, WriteOutcome } from './append-queue.ts'
@@ -40,7 +40,7 @@ export class Pipeline<Rec> {
   readonly #options: PipelineOptions<Rec>
   /** The in-flight batch with the latest record for each key. */
   readonly #lastInFlight = new Map<string, InFlightBatch>()
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   #shared: { readonly batch: Batch<Rec>; readonly inFlight: InFlightBatch } | null = null
   #isSharing = false
   #linger: Timer | null = null
@@ -48,7 +48,7 @@ export class Pipeline<Rec> {
 
   constructor(options: PipelineOptions<Rec>) {
     this.#options = options
-    this.#endOfIteration = new EndOfTurn(options.clock, () => this.#endSharing())
+    this.#endOfIteration = new EndOfIterationTask(options.clock, () => this.#endSharing())
   }
 
   /**

@@ -1,10 +1,10 @@
 /** Describes administrative changes: topics, configs, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
-import { affectedNodeOf, type StoryEvent } from '../absences.ts'
+import { affectedNodeOf, type HistoryEvent } from '../absences.ts'
 import {
   counted,
   duration,
-  named,
+  displayName,
   nodes,
   partitions,
   partitionsWithVerb,
@@ -20,28 +20,28 @@ import {
   type DescriptionDraft,
 } from './description.ts'
 
-const topicsSubject = ({ about }: StoryEvent, singular: string, plural: string): string =>
+const topicsSubject = ({ about }: HistoryEvent, singular: string, plural: string): string =>
   (about.topics?.length ?? 0) > 1
     ? `Topics ${topicNames(about.topics)} ${plural}`
     : `Topic ${topicNames(about.topics)} ${singular}`
 
 function valueText(key: string, value: string | null): string {
   if (value === null) return 'default'
-  if (!/^\d{1,15}$/.test(value)) return value === '' ? '""' : named(value, 32)
+  if (!/^\d{1,15}$/.test(value)) return value === '' ? '""' : displayName(value, 32)
   if (key.endsWith('.ms')) return duration(Number(value))
   return key.endsWith('.bytes') ? sizeText(Number(value)) : value
 }
 
 const changeText = ({ key, from, to, isSecret }: ConfigChangeFacts): string =>
   isSecret
-    ? `${named(key)} changed`
-    : `${named(key)} ${valueText(key, from)} → ${valueText(key, to)}`
+    ? `${displayName(key)} changed`
+    : `${displayName(key)} ${valueText(key, from)} → ${valueText(key, to)}`
 
 function describeConfigChange(event: EventOfKind<'config.changed'>): DescriptionDraft {
   const { resource, changes } = event.facts
   const owner = {
     topic: topicNames(event.about.topics),
-    group: `group ${named(event.about.group ?? '')}`,
+    group: `group ${displayName(event.about.group ?? '')}`,
     broker: `node ${affectedNodeOf(event)}`,
     cluster: 'the cluster',
   }[resource]
@@ -50,7 +50,7 @@ function describeConfigChange(event: EventOfKind<'config.changed'>): Description
     only === undefined
       ? `The configuration of ${owner} was changed`
       : second === undefined && !only.isSecret
-        ? `${named(only.key)} of ${owner} was changed from ${valueText(only.key, only.from)} to ${valueText(only.key, only.to)}`
+        ? `${displayName(only.key)} of ${owner} was changed from ${valueText(only.key, only.from)} to ${valueText(only.key, only.to)}`
         : `The configuration of ${owner} was changed: ${abbreviatedList((changes ?? []).map(changeText))}`
   return { sentence, detail: requesterText(event) }
 }
@@ -60,7 +60,7 @@ function describeAclChange(
   verb: string,
 ): DescriptionDraft {
   const { count, acls } = event.facts
-  const principals = [...new Set(acls.map(({ principal }) => named(principal)))]
+  const principals = [...new Set(acls.map(({ principal }) => displayName(principal)))]
   const principalsText = principals.length === 0 ? '' : ` for ${abbreviatedList(principals, 2)}`
   return {
     sentence: `${counted(count, 'ACL')}${principalsText} ${count === 1 ? 'was' : 'were'} ${verb}`,
@@ -87,18 +87,18 @@ export const changeDescribers: Describers<
     loss: 'All records.',
   }),
   'config.overridden': ({ facts }) => ({
-    sentence: `The configured ${named(facts.key)}=${named(facts.configured)} has no effect`,
-    detail: `the effective value is ${named(facts.effective)}, from ${facts.source}`,
+    sentence: `The configured ${displayName(facts.key)}=${displayName(facts.configured)} has no effect`,
+    detail: `the effective value is ${displayName(facts.effective)}, from ${facts.source}`,
     severity: 'warn',
-    rule: `To fix it: ${named(facts.remedy, Infinity)}`,
+    rule: `To fix it: ${displayName(facts.remedy, Infinity)}`,
   }),
   'config.override.ended': ({ facts }) => ({
-    sentence: `The configured ${named(facts.key)} is no longer overridden`,
+    sentence: `The configured ${displayName(facts.key)} is no longer overridden`,
     severity: 'good',
   }),
   'config.changed': describeConfigChange,
   'feature.changed': event => ({
-    sentence: `Feature ${named(event.facts.name)} was turned ${event.facts.level > 0 ? 'on' : 'off'}`,
+    sentence: `Feature ${displayName(event.facts.name)} was turned ${event.facts.level > 0 ? 'on' : 'off'}`,
     detail: requesterText(event),
     ...(event.facts.level === 0 && {
       next: 'Its clients get UNSUPPORTED_VERSION. Groups and their offsets are kept.',
@@ -132,7 +132,7 @@ export const changeDescribers: Describers<
     return {
       sentence:
         count === 1 && only !== undefined
-          ? `The password of ${named(only.name)} was ${only.change}`
+          ? `The password of ${displayName(only.name)} was ${only.change}`
           : `${counted(count, 'password')} ${count === 1 ? 'was' : 'were'} changed`,
       detail: requesterText(event),
     }
@@ -143,10 +143,10 @@ export const changeDescribers: Describers<
     if (count !== 1 || only === undefined)
       return { sentence: `${counted(count, 'quota')} changed`, detail: requesterText(event) }
     const parts = Object.values(only.entity).map(name =>
-      name === null ? 'the default' : named(name),
+      name === null ? 'the default' : displayName(name),
     )
     return {
-      sentence: `${named(only.key)} of ${parts.join(', ')} was changed from ${only.from ?? 'none'} to ${only.to ?? 'none'}`,
+      sentence: `${displayName(only.key)} of ${parts.join(', ')} was changed from ${only.from ?? 'none'} to ${only.to ?? 'none'}`,
       detail: requesterText(event),
     }
   },

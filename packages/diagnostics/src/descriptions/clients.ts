@@ -1,26 +1,28 @@
 /** Describes events that affect producers, groups and transactions. */
 import type { GroupMemberFacts, RebalanceFacts } from '@trimaran/common'
-import type { StoryEvent } from '../absences.ts'
+import type { HistoryEvent } from '../absences.ts'
 import {
   counted,
   duration,
-  figure,
-  named,
+  formatNumber,
+  displayName,
   partitions,
   partitionsWithVerb,
   topicNames,
 } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
 
-const groupSubject = ({ about }: StoryEvent): string => `Group ${named(about.group ?? '')}`
+const groupSubject = ({ about }: HistoryEvent): string => `Group ${displayName(about.group ?? '')}`
 
-const transactionSubject = ({ about }: StoryEvent, producerId: string | number): string =>
+const transactionSubject = ({ about }: HistoryEvent, producerId: string | number): string =>
   about.transactionalId === undefined
-    ? `A transaction of producer ${named(String(producerId))}`
-    : `Transaction ${named(about.transactionalId)}`
+    ? `A transaction of producer ${displayName(String(producerId))}`
+    : `Transaction ${displayName(about.transactionalId)}`
 
 const memberText = (member: GroupMemberFacts | null): string =>
-  member === null ? 'a member' : named(member.groupInstanceId ?? (member.clientId || 'a member'))
+  member === null
+    ? 'a member'
+    : displayName(member.groupInstanceId ?? (member.clientId || 'a member'))
 
 function rebalanceCauseText({ reason, member }: RebalanceFacts): string {
   const memberName = memberText(member)
@@ -54,9 +56,9 @@ const failureReasons = new Set([
 
 function rebalanceDetails(facts: RebalanceFacts): Pick<DescriptionDraft, 'rule' | 'severity'> {
   const { member, clientReason, reason } = facts
-  const hostText = member === null ? '' : ` The member's host is ${named(member.clientHost)}.`
+  const hostText = member === null ? '' : ` The member's host is ${displayName(member.clientHost)}.`
   const clientReasonText = clientReason
-    ? ` Reason given by the client: "${named(clientReason, reasonLengthMax)}".`
+    ? ` Reason given by the client: "${displayName(clientReason, reasonLengthMax)}".`
     : ''
   return {
     rule: `A group reassigns its partitions when its membership changes.${hostText}${clientReasonText}`,
@@ -72,7 +74,7 @@ function describeRejectedWrites({
   const count = cost.refusedRequests ?? 0
   return {
     sentence: `${partitionsWithVerb(about.topics, 'rejects', 'reject')} writes`,
-    detail: count === 0 ? null : `${figure(count)} rejected`,
+    detail: count === 0 ? null : `${formatNumber(count)} rejected`,
     severity: 'bad',
     rule:
       facts.reason === 'diskFull'
@@ -112,7 +114,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     rule: `Its coordinator is the leader of __consumer_offsets-${event.facts.partition}.`,
   }),
   'group.converted': event => ({
-    sentence: `${groupSubject(event)} is now a ${named(event.facts.to)} group`,
+    sentence: `${groupSubject(event)} is now a ${displayName(event.facts.to)} group`,
     detail: counted(event.facts.members, 'member'),
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
@@ -129,14 +131,14 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   }),
   'share.archived': event => ({
     sentence: `${groupSubject(event)} stopped delivering ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
-    detail: `${event.facts.records === 1 ? 'at' : 'including'} offset ${figure(event.facts.offset)} of partition ${event.facts.partition}`,
+    detail: `${event.facts.records === 1 ? 'at' : 'including'} offset ${formatNumber(event.facts.offset)} of partition ${event.facts.partition}`,
     severity: 'warn',
     rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released again or its lock expires.`,
     loss: 'No member has accepted these records. They stay in the topic, where any consumer can read them.',
   }),
   'share.reset': event => {
     const { reason, toOffset } = event.facts
-    const target = toOffset === null ? 'the log start offset' : `offset ${figure(toOffset)}`
+    const target = toOffset === null ? 'the log start offset' : `offset ${formatNumber(toOffset)}`
     return {
       sentence: `${groupSubject(event)} was reset to ${target} of ${partitions(event.about.topics)}`,
       detail: reason === 'stateLost' ? 'its stored state was lost' : 'the log was truncated',
@@ -160,7 +162,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   }),
   'transaction.hanging': event => ({
     sentence: `${transactionSubject(event, event.facts.producerId)} is still open in ${partitions(event.about.topics)}`,
-    detail: `from offset ${figure(event.facts.firstOffset)}`,
+    detail: `from offset ${formatNumber(event.facts.firstOffset)}`,
     severity: 'warn',
     rule: 'Consumers with read_committed read only up to the first open transaction.',
     cost: `These consumers had been blocked for ${duration(event.facts.openMs)}.`,

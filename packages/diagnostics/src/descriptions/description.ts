@@ -1,5 +1,5 @@
-import type { StoryEvent } from '../absences.ts'
-import { named } from '../words.ts'
+import type { HistoryEvent } from '../absences.ts'
+import { displayName } from '../words.ts'
 
 export type Severity = 'good' | 'plain' | 'warn' | 'bad'
 
@@ -21,21 +21,21 @@ export interface EventDescription {
 
 export type DescriptionDraft = Pick<EventDescription, 'sentence'> & Partial<EventDescription>
 
-export type EventOfKind<Kind extends StoryEvent['kind']> = Extract<StoryEvent, { kind: Kind }>
+export type EventOfKind<Kind extends HistoryEvent['kind']> = Extract<HistoryEvent, { kind: Kind }>
 
-export type Describers<Kind extends StoryEvent['kind']> = {
+export type Describers<Kind extends HistoryEvent['kind']> = {
   readonly [Each in Kind]: (event: EventOfKind<Each>) => DescriptionDraft
 }
 
 /** Selects the event kinds with one of these prefixes. */
-export type KindsOf<Word extends string> = Extract<StoryEvent['kind'], `${Word}.${string}`>
+export type KindsOf<Word extends string> = Extract<HistoryEvent['kind'], `${Word}.${string}`>
 
 /** Returns `by alice`, or identifies the client if it is not authenticated. */
-export function requesterText({ by, facts }: StoryEvent): string | null {
+export function requesterText({ by, facts }: HistoryEvent): string | null {
   if (by === null) return null
   const client = 'client' in facts ? facts.client : undefined
-  if (by !== 'User:ANONYMOUS') return `by ${named(by.replace(/^User:/, ''))}`
+  if (by !== 'User:ANONYMOUS') return `by ${displayName(by.replace(/^User:/, ''))}`
   return client === undefined
     ? 'by a client'
-    : `by ${named(client.id || 'a client')} at ${named(client.host)}`
+    : `by ${displayName(client.id || 'a client')} at ${displayName(client.host)}`
 }

@@ -1,6 +1,6 @@
 /** Describes the faults that a chaos run or the lab injected into a node. */
 import { affectedNodeOf } from '../absences.ts'
-import { named } from '../words.ts'
+import { displayName } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'
 
 const actionTexts = new Map(
@@ -29,7 +29,7 @@ function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
   const node = `node ${affectedNodeOf(event)}`
   const actionText =
     actionTexts.get(action)?.replace('NODE', node) ??
-    `tampered with the files of ${node}: ${named(action)}`
+    `tampered with the files of ${node}: ${displayName(action)}`
   return `${tool === 'lab' ? 'The lab' : 'The chaos run'} ${actionText}`
 }
 

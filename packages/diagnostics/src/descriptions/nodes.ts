@@ -1,13 +1,13 @@
 /** Describes events about nodes, their disks and the quorum. */
-import { affectedNodeOf, type StoryEvent } from '../absences.ts'
+import { affectedNodeOf, type HistoryEvent } from '../absences.ts'
 import {
   counted,
   duration,
-  figure,
+  formatNumber,
   listed,
-  named,
+  displayName,
   nodes,
-  roughly,
+  roughDuration,
   sizeText,
   abbreviatedList,
 } from '../words.ts'
@@ -19,8 +19,8 @@ import {
   type DescriptionDraft,
 } from './description.ts'
 
-const node = (event: StoryEvent): string => `Node ${affectedNodeOf(event)}`
-const disk = (event: StoryEvent): string => `The disk of node ${affectedNodeOf(event)}`
+const node = (event: HistoryEvent): string => `Node ${affectedNodeOf(event)}`
+const disk = (event: HistoryEvent): string => `The disk of node ${affectedNodeOf(event)}`
 const freeSpaceText = (bytes: number | null): string | null =>
   bytes === null ? null : `${sizeText(bytes)} free`
 
@@ -41,7 +41,7 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
     case 'died':
       return {
         ...common,
-        sentence: `${node(event)} exited with an error${error === null ? '' : `: ${named(error, errorLengthMax)}`}`,
+        sentence: `${node(event)} exited with an error${error === null ? '' : `: ${displayName(error, errorLengthMax)}`}`,
         rule: 'A node exits when it cannot guarantee the integrity of its data.',
       }
     case 'killed':
@@ -77,11 +77,11 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
 
 function describeStart(event: EventOfKind<'node.started'>): DescriptionDraft {
   const { version, previous, previousVersion, changedSettings } = event.facts
-  const keys = (changedSettings ?? []).map(({ key }) => named(key))
+  const keys = (changedSettings ?? []).map(({ key }) => displayName(key))
   const changes = [
     ...(previousVersion === null || previousVersion === version
       ? []
-      : [`version ${named(version)}`]),
+      : [`version ${displayName(version)}`]),
     ...(keys.length === 0 ? [] : [`a changed ${abbreviatedList(keys, 2)}`]),
   ]
   return {
@@ -122,7 +122,7 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
   const votes = facts.votes.length === 0 ? '' : ` It received votes from ${nodes(facts.votes)}.`
   const pause = cost.pauseMs === undefined ? null : `${duration(cost.pauseMs)} without a leader`
   return {
-    sentence: `Node ${facts.leader} became the quorum leader in epoch ${figure(facts.epoch)}`,
+    sentence: `Node ${facts.leader} became the quorum leader in epoch ${formatNumber(facts.epoch)}`,
     detail: pause,
     rule: `${reasonText}${votes}`,
     loss: 'Nothing. A majority elects only a voter that has every committed change.',
@@ -130,12 +130,12 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
   }
 }
 
-const diskLow = (event: StoryEvent, usableBytes: number | null): DescriptionDraft => ({
+const diskLow = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
   sentence: `${node(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
-const diskFull = (event: StoryEvent, usableBytes: number | null): DescriptionDraft => ({
+const diskFull = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is full`,
   detail: freeSpaceText(usableBytes),
   severity: 'bad',
@@ -143,14 +143,14 @@ const diskFull = (event: StoryEvent, usableBytes: number | null): DescriptionDra
   next: 'It accepts writes again as soon as space is freed, without a restart.',
 })
 
-const diskSlow = (event: StoryEvent, waitMs: number | null): DescriptionDraft => ({
+const diskSlow = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is slow`,
   detail: waitMs === null ? null : `a write waited ${duration(waitMs)}`,
   severity: 'warn',
   rule: 'A healthy disk finishes a write within a second.',
 })
 
-const diskHung = (event: StoryEvent, waitMs: number | null): DescriptionDraft => ({
+const diskHung = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${disk(event)} is hung`,
   detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
   severity: 'bad',
@@ -174,7 +174,7 @@ export const nodeDescribers: Describers<
   'node.stopping': event => ({ sentence: `${node(event)} is shutting down` }),
   'node.stopped': event => ({ sentence: `${node(event)} has shut down` }),
   'node.died': event => ({
-    sentence: `${node(event)} exited with an error: ${named(event.facts.error ?? event.facts.code, errorLengthMax)}`,
+    sentence: `${node(event)} exited with an error: ${displayName(event.facts.error ?? event.facts.code, errorLengthMax)}`,
     severity: 'bad',
   }),
   'node.paused': event => ({
@@ -192,7 +192,7 @@ export const nodeDescribers: Describers<
   }),
   'peer.unreachable': event => ({
     sentence: `Node ${event.node} cannot reach node ${affectedNodeOf(event)}`,
-    detail: named(event.facts.reason),
+    detail: displayName(event.facts.reason),
     severity: 'warn',
   }),
   'peer.back': event => ({
@@ -240,7 +240,8 @@ export const nodeDescribers: Describers<
 
   'disk.low': event => ({
     ...diskLow(event, event.facts.usableBytes),
-    detail: event.facts.fullInMs === null ? null : `full in about ${roughly(event.facts.fullInMs)}`,
+    detail:
+      event.facts.fullInMs === null ? null : `full in about ${roughDuration(event.facts.fullInMs)}`,
   }),
   'disk.full': event => ({
     ...diskFull(event, event.facts.usableBytes),
@@ -317,7 +318,7 @@ export const nodeDescribers: Describers<
   }),
 
   'journal.gap': ({ node: reporter, facts }) => ({
-    sentence: `Node ${reporter} has no events from offset ${figure(facts.fromOffset)} to ${figure(facts.toOffset)}`,
+    sentence: `Node ${reporter} has no events from offset ${formatNumber(facts.fromOffset)} to ${formatNumber(facts.toOffset)}`,
     rule: 'It received this metadata as a snapshot, so only other nodes have the events.',
   }),
   'format.raised': ({ facts }) => ({

@@ -4,7 +4,7 @@ import {
   capital,
   counted,
   duration,
-  figure,
+  formatNumber,
   nodes,
   partitions,
   partitionsWithVerb,
@@ -124,9 +124,9 @@ function describeTruncation({
   }
   return {
     sentence: `Node ${node} truncated ${counted(facts.records, 'record')} from its replica ${where}`,
-    detail: lost > 0 ? `${figure(lost)} committed` : null,
+    detail: lost > 0 ? `${formatNumber(lost)} committed` : null,
     severity: lost + acknowledged > 0 ? 'bad' : 'plain',
-    rule: `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${figure(facts.to)}.`,
+    rule: `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${formatNumber(facts.to)}.`,
     loss:
       lost > 0
         ? `${counted(lost, 'committed record')}.`

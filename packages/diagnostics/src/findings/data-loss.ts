@@ -1,8 +1,8 @@
 /** The rule for acknowledged records that were lost recently. */
 import { sharesPartition } from '../causes.ts'
 import { mergeEvents } from '../incidents.ts'
-import { concerns } from '@trimaran/journal/partition-ranges'
-import type { StoryEvent } from '../story.ts'
+import { isAboutPartition } from '@trimaran/journal/partition-ranges'
+import type { HistoryEvent } from '../story.ts'
 import type { ClusterState } from '../view.ts'
 import { counted, partitionCount, partitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
@@ -13,25 +13,28 @@ export const lossReportedForMs = 3_600_000
 /** A folder is quarantined just before its event, and the clocks of nodes differ. */
 const clockSlackMs = 2000
 
-const lastTimeOf = ({ time, lastTime }: StoryEvent): number => lastTime ?? time
+const lastTimeOf = ({ time, lastTime }: HistoryEvent): number => lastTime ?? time
 
 /** Records that a deposed leader had acknowledged with `acks=1`, and has truncated. */
-const uncommittedCountOf = (event: StoryEvent): number =>
+const uncommittedCountOf = (event: HistoryEvent): number =>
   event.kind === 'log.truncated' ? (event.facts.acknowledgedRecords ?? 0) : 0
 
-const isCommittedLoss = ({ kind, cost }: StoryEvent): boolean =>
+const isCommittedLoss = ({ kind, cost }: HistoryEvent): boolean =>
   kind === 'records.lost' ||
   kind === 'replica.salvaged' ||
   (kind !== 'segments.deleted' && (cost.lostRecords ?? 0) > 0)
 
-export const isLossEvent = (event: StoryEvent): boolean =>
+export const isLossEvent = (event: HistoryEvent): boolean =>
   isCommittedLoss(event) || uncommittedCountOf(event) > 0
 
 /**
  * Only the leader reports the loss of deleted segments, but the loss requires a deletion on every
  * replica. Returns the other replicas' events.
  */
-function relatedDeletions(loss: StoryEvent | undefined, { history }: ClusterState): StoryEvent[] {
+function relatedDeletions(
+  loss: HistoryEvent | undefined,
+  { history }: ClusterState,
+): HistoryEvent[] {
   if (loss?.kind !== 'replica.salvaged' || loss.facts.reason !== 'missing') return []
   const deletions = history.events.filter(
     each =>
@@ -46,15 +49,15 @@ function relatedDeletions(loss: StoryEvent | undefined, { history }: ClusterStat
 }
 
 /** Returns the recent losses, except those that `trimaran strays restore` has undone. */
-function recentLosses(cluster: ClusterState): StoryEvent[] {
+function recentLosses(cluster: ClusterState): HistoryEvent[] {
   const restored = replicaProblemsOf(cluster, 'restored')
   const outstanding = { topics: topicsOf(replicaProblemsOf(cluster, 'quarantined')) }
-  const isRestored = (loss: StoryEvent): boolean => {
+  const isRestored = (loss: HistoryEvent): boolean => {
     // Corrupt and missing records are in no stray folder.
     if (loss.kind === 'replica.salvaged' || sharesPartition(loss.about, outstanding)) return false
     const folders = restored.filter(
       ({ topic, partition, timeMs }) =>
-        timeMs >= loss.time - clockSlackMs && concerns(loss.about, topic, partition),
+        timeMs >= loss.time - clockSlackMs && isAboutPartition(loss.about, topic, partition),
     )
     return (
       folders.some(({ timeMs }) => timeMs >= lastTimeOf(loss) - clockSlackMs) &&

@@ -1,9 +1,9 @@
 /** The rules for disks that are full, filling, slow or hung. */
 import type { NodeId } from '@trimaran/common'
 import type { Condition, ConditionKind } from '../conditions.ts'
-import type { StoryEvent } from '../story.ts'
-import { openOf, type ClusterState } from '../view.ts'
-import { ascending, nodes, roughly } from '../words.ts'
+import type { HistoryEvent } from '../story.ts'
+import { activeConditions, type ClusterState } from '../view.ts'
+import { sortedUnique, nodes, roughDuration } from '../words.ts'
 import {
   type HealthRule,
   nodeConditionEvents,
@@ -22,10 +22,10 @@ function nodesWith(cluster: ClusterState, kind: ConditionKind): NodeId[] {
   // The controller is notified when a disk problem starts, but not when it ends.
   const isCurrent = ({ latest }: Condition): boolean =>
     latest.kind !== 'disk.reported' || cluster.nowMs - latest.time < reportValidMs
-  const ids = openOf(cluster.history, kind)
+  const ids = activeConditions(cluster.history, kind)
     .filter(isCurrent)
     .map(({ node }) => node)
-  return ascending(ids).filter(id => !cluster.downNodes.includes(id))
+  return sortedUnique(ids).filter(id => !cluster.downNodes.includes(id))
 }
 
 /** Prefers the nodes' current state, and falls back to events if there is no snapshot. */
@@ -34,7 +34,7 @@ export const fullDiskNodes = (cluster: ClusterState): NodeId[] =>
   nodesWith(cluster, 'diskFull')
 
 export const slowDiskNodes = (cluster: ClusterState): NodeId[] =>
-  ascending([
+  sortedUnique([
     ...nodesWith(cluster, 'diskSlow'),
     ...(cluster.snapshot?.nodes ?? [])
       .filter(each => each.diskWaitMs > diskWaitMsMax)
@@ -53,9 +53,9 @@ function withEffects(
   cluster: ClusterState,
   kind: ConditionKind,
   ids: readonly NodeId[],
-): StoryEvent[] {
+): HistoryEvent[] {
   const diskEvents = nodeConditionEvents(cluster, kind, ids)
-  const isEffect = ({ id }: StoryEvent): boolean =>
+  const isEffect = ({ id }: HistoryEvent): boolean =>
     cluster.history.chainOf(id).some(cause => diskEvents.some(each => each.id === cause.id))
   return [...nodeConditionEvents(cluster, 'outOfSync', ids).filter(isEffect), ...diskEvents]
 }
@@ -76,7 +76,7 @@ export const diskFull: HealthRule = (cluster, remedies) => {
 
 /** A hung disk can get its node fenced, so the node counts for as long as it responds. */
 const hungDiskNodes = ({ history, snapshot }: ClusterState): NodeId[] =>
-  ascending(openOf(history, 'diskHung').map(({ node }) => node)).filter(
+  sortedUnique(activeConditions(history, 'diskHung').map(({ node }) => node)).filter(
     node =>
       snapshot === null ||
       snapshot.nodes.some(({ id, answers }) => id === node && answers === true),
@@ -117,7 +117,7 @@ export const slowDisk: HealthRule = (cluster, remedies) => {
 
 export const soonFull: HealthRule = (cluster, remedies) => {
   const ids = nodesWith(cluster, 'diskLow').filter(id => !fullDiskNodes(cluster).includes(id))
-  const [first] = openOf(cluster.history, 'diskLow')
+  const [first] = activeConditions(cluster.history, 'diskLow')
     .filter(({ node }) => ids.includes(node))
     .map(({ node, latest }) => {
       const inMs = latest.kind === 'disk.low' ? latest.facts.fullInMs : null
@@ -135,7 +135,7 @@ export const soonFull: HealthRule = (cluster, remedies) => {
     rule: 'soonFull',
     severity: 'warn',
     label: 'Low disk space',
-    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughly(first.remainingMs)}.`,
+    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughDuration(first.remainingMs)}.`,
     symptoms: [first.latest],
     note: 'The node will then reject produce requests.',
     remedies: remedies.forFullDisk(first.node),

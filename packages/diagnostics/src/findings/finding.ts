@@ -8,8 +8,8 @@ import { sharesPartition } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
 import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { StoryEvent } from '../story.ts'
-import { openOf, partitionsWhere, type ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../story.ts'
+import { activeConditions, partitionsWhere, type ClusterState } from '../view.ts'
 import { capital, nodes, partitionsWithVerb } from '../words.ts'
 
 export type Rule =
@@ -41,7 +41,7 @@ export interface Finding {
   /** The affected partitions, for the rules about availability and replication. */
   readonly topics?: readonly TopicPartitions[]
   /** The events that show the problem. Their causes explain it. */
-  readonly symptoms: readonly StoryEvent[]
+  readonly symptoms: readonly HistoryEvent[]
   /** The fallback explanation, used if no event gives a cause. */
   readonly why?: string | null
   /** Further impact on clients, or what is at risk. */
@@ -51,21 +51,24 @@ export interface Finding {
 
 export type HealthRule = (cluster: ClusterState, remedies: Remedies) => Finding | null
 
-export const eventsOf = (conditions: readonly Condition[]): StoryEvent[] =>
+export const eventsOf = (conditions: readonly Condition[]): HistoryEvent[] =>
   conditions.map(({ event }) => event)
 
 export const nodeConditionEvents = (
   { history }: ClusterState,
   kind: ConditionKind,
   ids: readonly NodeId[],
-): StoryEvent[] => eventsOf(openOf(history, kind).filter(({ node }) => ids.includes(node)))
+): HistoryEvent[] =>
+  eventsOf(activeConditions(history, kind).filter(({ node }) => ids.includes(node)))
 
 export const partitionConditionEvents = (
   { history }: ClusterState,
   kind: ConditionKind,
   topics: readonly TopicPartitions[],
-): StoryEvent[] =>
-  eventsOf(openOf(history, kind)).filter(({ about }) => sharesPartition(about, { topics }))
+): HistoryEvent[] =>
+  eventsOf(activeConditions(history, kind)).filter(({ about }) =>
+    sharesPartition(about, { topics }),
+  )
 
 export const nodesWithVerb = (ids: readonly NodeId[], singular: string, plural: string): string =>
   `${capital(nodes(ids))} ${ids.length === 1 ? singular : plural}`

@@ -3,9 +3,9 @@ import type { NodeId } from '@trimaran/common'
 import { affectedNodeOf } from '../absences.ts'
 import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
-import type { StoryEvent } from '../story.ts'
+import type { HistoryEvent } from '../story.ts'
 import type { ClusterState } from '../view.ts'
-import { ascending, isInternal, nodes, partitionCount, partitionsWithVerb } from '../words.ts'
+import { sortedUnique, isInternal, nodes, partitionCount, partitionsWithVerb } from '../words.ts'
 import {
   nodesWithVerb,
   type HealthRule,
@@ -37,18 +37,18 @@ function blockerText(cluster: ClusterState): string | null {
 }
 
 /** Returns the nodes that are down and whose return would end the outage. */
-function awaitedNodes(cluster: ClusterState, events: readonly StoryEvent[]): NodeId[] {
+function awaitedNodes(cluster: ClusterState, events: readonly HistoryEvent[]): NodeId[] {
   const { snapshot, downNodes } = cluster
   const eligible = events
     .flatMap(each => (each.kind === 'partition.offline' ? each.facts.waitsFor : []))
     .filter(id => downNodes.includes(id))
-  if (snapshot === null) return ascending(eligible)
+  if (snapshot === null) return sortedUnique(eligible)
   const awaited = offlinePartitions(cluster).flatMap(({ replicas, blockers = [] }) => {
     if (blockers.length > 0) return blockers.flatMap(each => each.nodes)
     const preferred = replicas.filter(id => eligible.includes(id))
     return preferred.length > 0 ? preferred : replicas
   })
-  return ascending(awaited).filter(id => downNodes.includes(id))
+  return sortedUnique(awaited).filter(id => downNodes.includes(id))
 }
 
 export const offline: HealthRule = (cluster, remedies) => {

@@ -1,19 +1,19 @@
 /** The rules for records that do not reach consumers. */
 import { mergeEvents } from '../incidents.ts'
-import { openOf } from '../view.ts'
+import { activeConditions } from '../view.ts'
 import {
   counted,
   duration,
-  named,
+  displayName,
   partitions,
-  roughly,
+  roughDuration,
   abbreviatedList,
   topicNames,
 } from '../words.ts'
 import { type HealthRule, eventsOf } from './finding.ts'
 
 export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) => {
-  const symptoms = eventsOf(openOf(history, 'hanging'))
+  const symptoms = eventsOf(activeConditions(history, 'hanging'))
   const [first] = symptoms
   if (first?.kind !== 'transaction.hanging') return null
   const { topics = [] } = mergeEvents(symptoms).about
@@ -33,7 +33,7 @@ export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) =>
     rule: 'hanging',
     severity: 'warn',
     label: 'Open transaction',
-    sentence: `An open transaction has blocked ${partitions(topics)} for ${roughly(forMs)}.`,
+    sentence: `An open transaction has blocked ${partitions(topics)} for ${roughDuration(forMs)}.`,
     symptoms,
     note: 'Consumers with read_committed cannot read past its first record.',
     remedies: [
@@ -55,13 +55,13 @@ export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) =>
 }
 
 export const stalledGroups: HealthRule = ({ history, nowMs }, remedies) => {
-  const stalls = openOf(history, 'stalled')
+  const stalls = activeConditions(history, 'stalled')
   const first = stalls[0]?.event
   if (first?.kind !== 'group.stalled') return null
   const groups = [...new Set(stalls.map(({ event }) => event.about.group ?? ''))]
   const [group = ''] = groups
   const names = abbreviatedList(
-    groups.map(each => named(each)),
+    groups.map(each => displayName(each)),
     2,
   )
   const forMs = nowMs - first.time + first.facts.idleMs
@@ -71,10 +71,10 @@ export const stalledGroups: HealthRule = ({ history, nowMs }, remedies) => {
     label: 'Group stalled',
     sentence:
       groups.length === 1
-        ? `Group ${names} has made no progress on ${topicNames(mergeEvents(eventsOf(stalls)).about.topics)} for ${roughly(forMs)}.`
+        ? `Group ${names} has made no progress on ${topicNames(mergeEvents(eventsOf(stalls)).about.topics)} for ${roughDuration(forMs)}.`
         : `Groups ${names} are making no progress.`,
     symptoms: eventsOf(stalls),
-    why: `${groups.length === 1 ? 'It' : `Group ${named(group)}`} has ${counted(first.facts.members, 'member')} and a lag of at least ${counted(first.facts.lag, 'record')}, but commits no new offsets.`,
+    why: `${groups.length === 1 ? 'It' : `Group ${displayName(group)}`} has ${counted(first.facts.members, 'member')} and a lag of at least ${counted(first.facts.lag, 'record')}, but commits no new offsets.`,
     remedies: [
       {
         text: 'Find the consumer and its offset. It may be hung, or failing repeatedly on one record.',

@@ -2,10 +2,10 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { ReplicaProblem } from '../health-snapshot.ts'
-import { concerns, rangesOf } from '@trimaran/journal/partition-ranges'
-import type { StoryEvent } from '../story.ts'
+import { isAboutPartition, rangesOf } from '@trimaran/journal/partition-ranges'
+import type { HistoryEvent } from '../story.ts'
 import { partitionsWhere, type ClusterState } from '../view.ts'
-import { ascending, nodes, partitions, partitionsWithVerb } from '../words.ts'
+import { sortedUnique, nodes, partitions, partitionsWithVerb } from '../words.ts'
 import type { HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }
@@ -25,12 +25,12 @@ export const topicsOf = (problems: readonly ReplicaProblem[]): TopicPartitions[]
   )
 
 const nodesOf = (problems: readonly NodeProblem[]): NodeId[] =>
-  ascending(problems.map(({ node }) => node))
+  sortedUnique(problems.map(({ node }) => node))
 
 function describeCorruption({ history }: ClusterState, problems: readonly NodeProblem[]) {
   const about = { topics: topicsOf(problems) }
   const ids = nodesOf(problems)
-  const eventOf = (node: NodeId): StoryEvent | undefined =>
+  const eventOf = (node: NodeId): HistoryEvent | undefined =>
     history.events.findLast(
       each =>
         each.kind === 'replica.damaged' && each.node === node && sharesPartition(each.about, about),
@@ -44,7 +44,7 @@ function describeCorruption({ history }: ClusterState, problems: readonly NodePr
 /** Describes the corrupt replicas of these partitions; null if they have none. */
 export function corruptionIn(cluster: ClusterState, topics: readonly TopicPartitions[]) {
   const problems = replicaProblemsOf(cluster, 'corrupt').filter(({ topic, partition }) =>
-    concerns({ topics }, topic, partition),
+    isAboutPartition({ topics }, topic, partition),
   )
   return problems.length === 0 ? null : describeCorruption(cluster, problems)
 }

@@ -2,17 +2,17 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { StoryEvent } from '../story.ts'
-import { openOf, partitionsWhere, type ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../story.ts'
+import { activeConditions, partitionsWhere, type ClusterState } from '../view.ts'
 import {
-  ascending,
+  sortedUnique,
   counted,
-  figure,
+  formatNumber,
   isInternal,
-  named,
+  displayName,
   partitionCount,
   partitionsWithVerb,
-  roughly,
+  roughDuration,
   topicNames,
 } from '../words.ts'
 import {
@@ -43,14 +43,14 @@ export const isolatedNode: HealthRule = (cluster, remedies) => {
   if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
     return null
   // Peers that are known to have stopped are a better explanation than a network partition.
-  const failureModes = eventsOf(openOf(history, 'away')).map(
+  const failureModes = eventsOf(activeConditions(history, 'away')).map(
     each => each.kind === 'node.away' && each.facts.how,
   )
   if (failureModes.some(failureMode => failureMode !== 'silent' && failureMode !== 'cutOff'))
     return null
   const symptoms = nodeConditionEvents(cluster, 'noQuorum', [via])
   const age =
-    symptoms[0] === undefined ? 'may be stale' : `is ${roughly(nowMs - symptoms[0].time)} old`
+    symptoms[0] === undefined ? 'may be stale' : `is ${roughDuration(nowMs - symptoms[0].time)} old`
   return {
     rule: 'cutOff',
     severity: 'bad',
@@ -90,7 +90,7 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
         : liveVoterCount * 2 > voters.length
           ? 'The quorum has no leader, although a majority of its voters is running.'
           : `No quorum leader can be elected: ${liveVoterCount} of ${counted(voters.length, 'voter')} ${liveVoterCount === 1 ? 'is' : 'are'} available.`,
-    symptoms: [...eventsOf(openOf(history, 'noQuorum')), ...symptoms.toReversed()],
+    symptoms: [...eventsOf(activeConditions(history, 'noQuorum')), ...symptoms.toReversed()],
     why: downNodesText(cluster),
     note: `${writes}Leaders, topics and configs cannot change.`,
     remedies:
@@ -118,8 +118,9 @@ function rejectedWritesText(
   }
   const all = snapshot?.topics.find(({ name }) => name === only.name)?.partitions.length
   if (all === undefined) return `${partitionsWithVerb(topics, 'rejects', 'reject')} writes.`
-  const share = count === all ? '' : ` on ${figure(count)} of its ${counted(all, 'partition')}`
-  return `${named(only.name)} rejects writes${share}.`
+  const share =
+    count === all ? '' : ` on ${formatNumber(count)} of its ${counted(all, 'partition')}`
+  return `${displayName(only.name)} rejects writes${share}.`
 }
 
 export const writesRejected: HealthRule = (cluster, remedies) => {
@@ -150,7 +151,7 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
         : 'Fewer replicas are in sync than min.insync.replicas requires.'),
     remedies: [
       ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
-      ...ascending([...outOfSyncNodes, ...full])
+      ...sortedUnique([...outOfSyncNodes, ...full])
         .filter(hostsReplica)
         .flatMap(node => outOfSyncRemedies(cluster, remedies, node)),
     ],
@@ -161,7 +162,7 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
  * Returns the events that took partitions below min.insync.replicas. Used when no write has been
  * rejected yet.
  */
-function minIsrCauses(cluster: ClusterState): StoryEvent[] {
+function minIsrCauses(cluster: ClusterState): HistoryEvent[] {
   const shrinks = partitionConditionEvents(
     cluster,
     'outOfSync',
@@ -219,7 +220,7 @@ const warnedNodes = ({ snapshot }: ClusterState) =>
 
 export const reducedRedundancy: HealthRule = (cluster, remedies) => {
   const { downNodes, underReplicated, outOfSyncNodes, snapshot } = cluster
-  const ids = ascending([...downNodes, ...outOfSyncNodes])
+  const ids = sortedUnique([...downNodes, ...outOfSyncNodes])
   if (ids.length === 0) return null
   const state =
     downNodes.length > 0
@@ -255,7 +256,7 @@ export const warning: HealthRule = cluster => {
   if (warned.length === 0) return null
   const ids = warned.map(({ id }) => id)
   const texts = [...new Set(warned.flatMap(({ warnings }) => warnings))]
-  const lines = texts.slice(0, warningsMax).map(text => named(text, 1000))
+  const lines = texts.slice(0, warningsMax).map(text => displayName(text, 1000))
   if (texts.length > warningsMax)
     lines.push(`"trimaran cluster status" lists all ${texts.length} warnings.`)
   return {

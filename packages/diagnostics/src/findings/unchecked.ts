@@ -4,7 +4,7 @@ import { affectedNodeOf } from '../absences.ts'
 import { sharesPartition } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { mergeEvents } from '../incidents.ts'
-import type { Story, StoryEvent } from '../story.ts'
+import type { EventHistory, HistoryEvent } from '../story.ts'
 import type { ClusterState } from '../view.ts'
 import { nodes, partitions } from '../words.ts'
 import { isLossEvent, lossReportedForMs } from './data-loss.ts'
@@ -25,7 +25,7 @@ const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) =>
   journalTruncated: names => `data loss on ${names} (not all events of the last hour were read)`,
 }
 
-export function uncheckedOf(cluster: ClusterState): string[] {
+export function listUnchecked(cluster: ClusterState): string[] {
   const { snapshot } = cluster
   if (snapshot === null) return ['the current state (only journal files were read)']
   const { quorumRecoveredAtMs, nowMs } = snapshot
@@ -44,24 +44,24 @@ export function uncheckedOf(cluster: ClusterState): string[] {
   ]
 }
 
-const isRecoveryElection = (event: StoryEvent): boolean =>
+const isRecoveryElection = (event: HistoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 
 /** The events that `unverifiedTruncations` relates to each other. */
-const isTruncationEvidence = (event: StoryEvent): boolean =>
+const isTruncationEvidence = (event: HistoryEvent): boolean =>
   event.kind === 'partition.offline' ||
   (event.kind === 'partition.leader' && event.facts.from.length === 0) ||
   (event.kind === 'log.truncated' && event.facts.records !== 0)
 
 /** The events that `keptUnflushedRecords` needs, apart from the outage itself. */
-const isShutdownEvidence = ({ kind }: StoryEvent): boolean =>
+const isShutdownEvidence = ({ kind }: HistoryEvent): boolean =>
   kind === 'node.started' || kind === 'broker.unfenced' || kind === 'replica.damaged'
 
 /** The events that a collector must not miss, because the current state does not show a loss. */
 export const lossEvidenceAt = (nowMs: number) => ({
   sinceMs: nowMs - lossReportedForMs,
   streams: ['metadata', 'node'] as const,
-  matches: (event: StoryEvent): boolean =>
+  matches: (event: HistoryEvent): boolean =>
     isLossEvent(event) ||
     isRecoveryElection(event) ||
     isTruncationEvidence(event) ||
@@ -73,7 +73,7 @@ export const lossEvidenceAt = (nowMs: number) => ({
  * is at risk if the previous leaders shut down cleanly, which flushes their logs, and nothing but
  * the start of a log is missing. The rule `recordsLost` reports the deleted records.
  */
-function keptUnflushedRecords({ time, about }: StoryEvent, history: Story): boolean {
+function keptUnflushedRecords({ time, about }: HistoryEvent, history: EventHistory): boolean {
   const corruptions = history.events
     .filter(each => each.kind === 'replica.damaged')
     .filter(each => (each.lastTime ?? each.time) > time - lossReportedForMs)
@@ -98,7 +98,7 @@ function keptUnflushedRecords({ time, about }: StoryEvent, history: Story): bool
  * registration is no evidence, because a broker that lost files always registers as unclean.
  */
 function restartedCleanly(
-  history: Story,
+  history: EventHistory,
   node: NodeId,
   outageMs: number,
   untilMs: number,

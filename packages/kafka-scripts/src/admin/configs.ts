@@ -19,7 +19,7 @@ import {
   brokerResource,
   groupResource,
   resourceTypes,
-  ownSourceOf,
+  overrideSourceOf,
   describeConfigs,
   alterConfigs,
   toDefault,
@@ -267,7 +267,7 @@ async function describeOne(
       : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${printable(name)} are:`,
   )
   const shown = result.configs
-    .filter(({ configSource }) => isAll || configSource === ownSourceOf(resource))
+    .filter(({ configSource }) => isAll || configSource === overrideSourceOf(resource))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   for (const config of shown) {
     const synonyms = config.synonyms.map(

@@ -4,7 +4,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printLine, messageOf } from '@trimaran/terminal/output'
-import { isOfConsumers } from '@trimaran/admin/group-members'
+import { isConsumerGroup } from '@trimaran/admin/group-members'
 import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
 import { byPartition } from '@trimaran/admin/partitions'
 import { actionOf, atMostOneOf } from '../actions.ts'
@@ -109,7 +109,7 @@ function parseOperation(
     throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
   const groupIds = async (client: ClusterClient): Promise<string[]> =>
     options.has('all-groups')
-      ? (await listedGroups(client)).filter(isOfConsumers).map(({ groupId }) => groupId)
+      ? (await listedGroups(client)).filter(isConsumerGroup).map(({ groupId }) => groupId)
       : [...new Set(options.all('group'))]
   switch (action) {
     case 'describe':
@@ -151,7 +151,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
   const wantedStates = filterOf(options, 'state', states)
   const wantedTypes = filterOf(options, 'type', types)
   const groups = (await listedGroups(client))
-    .filter(isOfConsumers)
+    .filter(isConsumerGroup)
     .filter(
       ({ state, type }) =>
         (wantedStates?.includes(state) ?? true) && (wantedTypes?.includes(type) ?? true),

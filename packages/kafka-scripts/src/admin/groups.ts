@@ -3,7 +3,7 @@ import type { ClusterClient, TopicMetadata, AssignedPartition } from '@trimaran/
 import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { isOfConsumers } from '@trimaran/admin/group-members'
+import { isConsumerGroup } from '@trimaran/admin/group-members'
 import {
   describeGroup,
   listGroups,
@@ -28,7 +28,7 @@ export async function consumerGroup(
   groupId: string,
 ): Promise<DescribedGroup | null> {
   const group = await describeGroup(client, groupId)
-  if (group === null || isOfConsumers(group)) return group
+  if (group === null || isConsumerGroup(group)) return group
   if (group.type === 'share')
     throw new KafkaApiError(
       errorCodes.GROUP_ID_NOT_FOUND,

@@ -7,7 +7,7 @@ import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
-import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
+import { describeQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
 
 const commands = {
   describe: { optional: ['status', 'replication', 'human-readable'] },
@@ -44,7 +44,7 @@ export const metadataQuorum: Script = {
         const { changeVoters } = await import('./quorum-changes.ts')
         return changeVoters(client, command, options)
       }
-      const quorum = await describedQuorum(client)
+      const quorum = await describeQuorum(client)
       return options.has('status')
         ? printStatus(client, quorum)
         : printReplication(quorum, options.has('human-readable'))

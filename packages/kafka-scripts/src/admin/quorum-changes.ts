@@ -4,7 +4,7 @@ import { printLine } from '@trimaran/terminal/output'
 import { clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { adminTimeoutMs } from '@trimaran/admin/client'
-import { describedQuorum, addVoter, removeVoter } from '@trimaran/admin/quorum'
+import { describeQuorum, addVoter, removeVoter } from '@trimaran/admin/quorum'
 
 export async function changeVoters(
   client: ClusterClient,
@@ -19,7 +19,7 @@ export async function changeVoters(
     throw new UsageError(
       `Failed to parse --controller-directory-id: "${named}" is not an id. Run describe --replication to list the directory ids.`,
     )
-  const { voters } = await describedQuorum(client)
+  const { voters } = await describeQuorum(client)
   const directoryId = named ?? voters.find(each => each.id === id)?.directoryId
   if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
@@ -39,7 +39,7 @@ function newVoterId(options: ScriptOptions): number {
 }
 
 async function add(client: ClusterClient, id: number, isDryRun: boolean): Promise<void> {
-  const { observers } = await describedQuorum(client)
+  const { observers } = await describeQuorum(client)
   const observer = observers.find(each => each.id === id)
   if (observer?.address === undefined || observer.address === null)
     throw new CliError(

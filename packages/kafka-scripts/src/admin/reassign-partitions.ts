@@ -3,9 +3,9 @@ import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import {
-  currentMoves,
+  currentAssignments,
   parseBrokers,
-  propose,
+  proposeAssignments,
   parsePlan,
   parseTopicsToMove,
   parseJsonList,
@@ -123,13 +123,13 @@ async function generate(client: ClusterClient, options: ScriptOptions): Promise<
   const file = options.require('topics-to-move-json-file')
   const wanted = parseTopicsToMove(readText(file), file)
   const topics = await Promise.all(wanted.map(name => topicOf(client, name)))
-  const current = currentMoves(topics)
+  const current = currentAssignments(topics)
   const brokers = parseBrokers('--broker-list', options.require('broker-list'))
   const live = (await client.metadata([])).brokers
   const targetBrokers = options.has('disable-rack-aware')
     ? live.map(each => ({ ...each, rack: null }))
     : live
-  const proposed = propose(current, brokers, { brokers: targetBrokers })
+  const proposed = proposeAssignments(current, brokers, { brokers: targetBrokers })
   printLine(`Current partition replica assignment\n${planText(current)}\n`)
   printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
 }
@@ -150,7 +150,7 @@ async function fetchCurrentReplicas(
   plan: readonly Move[],
 ): Promise<ReadonlyMap<string, Move>> {
   const topics = await permittedTopics(client, topicsOf(plan))
-  return new Map(currentMoves(topics).map(move => [nameOf(move), move]))
+  return new Map(currentAssignments(topics).map(move => [nameOf(move), move]))
 }
 
 async function execute(

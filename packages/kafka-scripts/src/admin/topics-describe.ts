@@ -6,7 +6,7 @@ import type { ScriptOptions } from '../options.ts'
 import { inJavaOrder } from './java-order.ts'
 import { describePartitions } from '@trimaran/admin/partitions'
 import { configSources, topicResource, describeConfigs } from '@trimaran/admin/configs'
-import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
+import { listReassignments, type ActiveReassignment } from '@trimaran/admin/reassignments'
 import { throwIfError } from '../errors.ts'
 import { type ResponseStatus } from '@trimaran/admin/client'
 
@@ -111,7 +111,7 @@ interface Row {
    */
   readonly eligible: readonly number[] | null
   readonly lastEligible: readonly number[] | null
-  readonly move: Moving | null
+  readonly move: ActiveReassignment | null
   readonly topic: string
   readonly partition: Partition
   /** Excludes replicas that a reassignment is adding. */

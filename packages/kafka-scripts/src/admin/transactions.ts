@@ -3,7 +3,7 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
   describeProducers,
-  hangs,
+  isHanging,
   openTransactions,
   writeAbortMarker,
 } from '@trimaran/admin/partition-producers'
@@ -149,7 +149,7 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
   printTable(
     'Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)',
     open
-      .filter(each => hangs(each) && nowMs - each.lastTimestampMs > idleMsMin)
+      .filter(each => isHanging(each) && nowMs - each.lastTimestampMs > idleMsMin)
       .map(each => [
         each.topic,
         each.partition,

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isEveryInterface } from '@trimaran/common'
+import { isWildcardHost } from '@trimaran/common'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticResolver } from '@trimaran/config/provider-references'
 import type { StartedNode } from '@trimaran/server/run-node'
@@ -168,7 +168,7 @@ export function announce(
   zookeeper: string | null,
 ): RunningNode {
   const [first] = config.listeners
-  const isNamed = first !== undefined && !isEveryInterface(first.host)
+  const isNamed = first !== undefined && !isWildcardHost(first.host)
   const host = isNamed ? first.host : '127.0.0.1'
   const node: RunningNode = {
     pid: process.pid,

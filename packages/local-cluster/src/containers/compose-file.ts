@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
@@ -19,7 +19,7 @@ export function composeDirectory(from = process.cwd()): string | null {
 
 function mentionsTrimaran(file: string): boolean {
   try {
-    return textOfFile(readFileSync(file)).includes('trimaran')
+    return decodeTextFile(readFileSync(file)).includes('trimaran')
   } catch {
     // Compose cannot have started anything from an unreadable file.
     return false

@@ -1,6 +1,6 @@
-import { mostCurrent } from '@trimaran/diagnostics/health-snapshot'
+import { mostCurrentReport } from '@trimaran/diagnostics/health-snapshot'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnostics/partition-health'
-import { Story } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/story'
 import type { NodeStatus } from '@trimaran/server'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import { explainStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
@@ -104,7 +104,7 @@ export async function fetchViewWithHealth(
   }))
   const events = observations.flatMap(({ status }) => status?.events ?? [])
   const paused = observations.filter(({ state }) => state === 'paused').map(({ id }) => id)
-  const eventHistory = new Story(events, { paused, nowMs })
+  const eventHistory = new EventHistory(events, { paused, nowMs })
   const health = healthOf(snapshotOfStatuses(observed, nowMs), eventHistory, includesTopic)
   return { ...buildView(cluster, observations, includesTopic), health }
 }
@@ -115,7 +115,7 @@ function buildView(
   includesTopic: (topic: string) => boolean,
 ): ClusterView {
   const statuses = observations.flatMap(({ status }) => (status === null ? [] : [status]))
-  const newest = mostCurrent(statuses) ?? null
+  const newest = mostCurrentReport(statuses) ?? null
   const allTopics = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
   const topics = allTopics.filter(({ name }) => includesTopic(name))
   const nodes = observations.map(node => nodeView(node, newest))
@@ -137,7 +137,7 @@ export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
   const partitions = topics.flatMap(topic => topic.partitions)
   return {
     ...view,
-    offlinePartitions: partitions.filter(partition => !isLed(partition, nodes)).length,
+    offlinePartitions: partitions.filter(partition => !hasLiveLeader(partition, nodes)).length,
     partitionsThatRefuseWrites: partitions.filter(partition => partition.refusesWrites).length,
     underReplicatedPartitions: partitions.filter(isUnderReplicated).length,
   }
@@ -147,7 +147,7 @@ export function withTotals(view: Omit<ClusterView, Totals>): ClusterView {
  * Returns false if the leader is down or paused. Without a quorum, the metadata still lists it as
  * the leader.
  */
-export function isLed(partition: PartitionView, nodes: readonly NodeView[]): boolean {
+export function hasLiveLeader(partition: PartitionView, nodes: readonly NodeView[]): boolean {
   const down = nodes
     .filter(({ state }) => state === 'down' || state === 'paused')
     .map(({ id }) => id)

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { settingsOf } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
@@ -205,7 +205,7 @@ export async function requireUsableConfig(
 
 function readTextIfExists(file: string): string | undefined {
   try {
-    return textOfFile(readFileSync(file))
+    return decodeTextFile(readFileSync(file))
   } catch {
     return undefined
   }

@@ -6,10 +6,10 @@ const tailBytes = 32 * 1024
 
 /** Returns the last lines of the node's log, or an empty string if there is no log. */
 export const lastLogLines = (directory: string, id: number, lines: number): string =>
-  endOfLog(directory, id, tailBytes).trimEnd().split('\n').slice(-lines).join('\n')
+  readLogTail(directory, id, tailBytes).trimEnd().split('\n').slice(-lines).join('\n')
 
 /** Returns the tail of the node's log, which may start in the middle of a line. */
-export function endOfLog(directory: string, id: number, bytesMax: number): string {
+export function readLogTail(directory: string, id: number, bytesMax: number): string {
   const path = logFile(directory, id)
   return bytesFrom(path, Math.max(0, fileSize(path) - bytesMax)).toString()
 }

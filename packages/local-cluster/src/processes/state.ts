@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
-import { textOfFile } from '@trimaran/common/text-file'
+import { decodeTextFile } from '@trimaran/common/text-file'
 
 /** The state that `cluster up` saves so that the other `cluster` commands can find the nodes. */
 export interface LocalCluster {
@@ -52,7 +52,7 @@ const pidFile = (directory: string, id: number): string =>
 export function readState(directory: string): LocalCluster | null {
   const file = stateFile(directory)
   if (!existsSync(file)) return null
-  const text = textOfFile(readFileSync(file))
+  const text = decodeTextFile(readFileSync(file))
   try {
     return JSON.parse(text) as LocalCluster
   } catch (error) {

@@ -38,7 +38,7 @@ export const statusPollIntervalMs = 50
  * measured from the last change, and `totalTimeoutMs` from the start. The timeout error includes
  * the last description.
  */
-export async function untilHealed(
+export async function untilRecovered(
   problem: () => Promise<string | null>,
   timeoutMs: number,
   totalTimeoutMs = timeoutMs,

@@ -156,7 +156,7 @@ function omitUndefined<Value>(fields: Record<string, Value | undefined>): Record
 const tokenSeconds = 100 * 365 * 24 * 3600
 
 /** Returns the settings for the clients of `trimaran/client`. */
-export function forOwnClient(login: Login): ClientSecurity {
+export function forTrimaranClient(login: Login): ClientSecurity {
   const { mechanism, username = '', password = '', ca, certificate: cert, key } = login
   const tls = ca === undefined ? {} : { tls: { context: { ca, cert, key } } }
   if (mechanism === undefined) return tls

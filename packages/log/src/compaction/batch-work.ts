@@ -1,4 +1,4 @@
-import type { Job, Parcel, Threads } from '@trimaran/common'
+import type { Job, JobPayload, Threads } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import { fromDisk, type Reading } from '../segment/reading.ts'
 import { type BatchKeys, digestKeys, keyWords, type Rewrite, rewriteBatches } from './batch-jobs.ts'
@@ -61,7 +61,10 @@ export class BatchWork {
     return bytes.length === 0 ? [] : (yield* this.#run(rewriteBatches, { data, bytes })).bytes
   }
 
-  #run<Input, Output>(job: Job<Input, Output>, input: Parcel<Input>): Reading<Parcel<Output>> {
+  #run<Input, Output>(
+    job: Job<Input, Output>,
+    input: JobPayload<Input>,
+  ): Reading<JobPayload<Output>> {
     return fromDisk({
       now: () => job.run(input),
       later: () => Promise.resolve(this.#threads.run(job, input)),

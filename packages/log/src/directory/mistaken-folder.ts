@@ -1,11 +1,11 @@
 import { ClusterError } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
 import {
-  formatStrayNote,
+  formatStrayMetadata,
   parseStrayName,
-  parseStrayNote,
+  parseStrayMetadata,
   type StrayNote,
-  strayNoteFileName,
+  strayMetadataFileName,
 } from '../quarantine/stray-note.ts'
 import { textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
@@ -69,7 +69,7 @@ const pathOf = (
  * that merely has the name of a topic that was just deleted.
  */
 const isOriginalRestored = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
-  disk.exists(`${path}/${strayNoteFileName}`) ||
+  disk.exists(`${path}/${strayMetadataFileName}`) ||
   new LogFiles(disk, path).endOffset() > served.endOffset()
 
 function restore(
@@ -80,8 +80,8 @@ function restore(
   const isComplete = copy.endOffset() === 0 || original.containsLastBatchOf(copy)
   const isExpired = original.endOffset() <= (copy.baseOffsets[0] ?? 0)
   if (!isComplete && !isExpired && !copy.containsLastBatchOf(original)) {
-    const note = formatStrayNote({ ...stray.note, reason: 'cut' })
-    disk.replaceFile(`${stray.directory}/${strayNoteFileName}`, note)
+    const note = formatStrayMetadata({ ...stray.note, reason: 'cut' })
+    disk.replaceFile(`${stray.directory}/${strayMetadataFileName}`, note)
   }
   const from = isComplete ? stray.directory : copy.directory
   disk.inOrder(from)
@@ -96,11 +96,11 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
   for (const name of disk.list(context.directory)) {
     const named = parseStrayName(name)
     const directory = `${context.directory}/${name}`
-    const notePath = `${directory}/${strayNoteFileName}`
+    const notePath = `${directory}/${strayMetadataFileName}`
     if (named === null || !disk.exists(notePath)) continue
     let note: StrayNote
     try {
-      note = parseStrayNote(disk.readFile(notePath), { ...named, sizeBytes: null })
+      note = parseStrayMetadata(disk.readFile(notePath), { ...named, sizeBytes: null })
     } catch (error) {
       // `StrayFolders.open` logs a folder that cannot be read.
       if (!(error instanceof ClusterError)) throw error

@@ -6,10 +6,10 @@ import { tryReadAsync, recordsRead } from '../segment/reading.ts'
 import type { QuarantineTarget } from '../segment/segments.ts'
 import { type TruncationPlan, truncationPlanFor } from '../truncation.ts'
 import {
-  draftNoteFileName,
-  formatStrayNote,
+  draftMetadataFileName,
+  formatStrayMetadata,
   type StrayNote,
-  strayNoteFileName,
+  strayMetadataFileName,
 } from './stray-note.ts'
 
 /** Describes a truncation that a follower is about to perform. */
@@ -36,12 +36,14 @@ const chunkBytes = 1024 * 1024
 const spareBytes = 1024 * 1024
 
 /** See PartitionLog.keepTail. */
-export function keepTail(state: LogState, options: TruncationOptions): KeptTail | null {
+export function keepTail(state: LogState, options: TruncationOptions): QuarantinedTail | null {
   const { toOffset, leaderLogStartOffset } = options
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
   const plan = toOffset === null ? null : truncationPlanFor(state, toOffset)
   const firstOffset = Math.max(plan?.endOffset ?? 0, state.logStartOffset, leaderLogStartOffset)
-  return firstOffset < state.logEndOffset ? new KeptTail(state, options, plan, firstOffset) : null
+  return firstOffset < state.logEndOffset
+    ? new QuarantinedTail(state, options, plan, firstOffset)
+    : null
 }
 
 /**
@@ -50,7 +52,7 @@ export function keepTail(state: LogState, options: TruncationOptions): KeptTail 
  * is durable, the truncation moves the later segments into the folder. After a crash, each record
  * is therefore in the log, the folder, or both.
  */
-export class KeptTail {
+export class QuarantinedTail {
   readonly path: string
   readonly note: StrayNote
   /** Resolves when the copy has finished, successfully or not. */
@@ -180,16 +182,16 @@ export class KeptTail {
   async #writeFolder(): Promise<void> {
     if (!this.#shouldContinue) return
     const { disk } = this.#state.context
-    const draftPath = `${this.path}/${draftNoteFileName}`
+    const draftPath = `${this.path}/${draftMetadataFileName}`
     const draft = disk.open(draftPath, { create: true })
     try {
-      draft.append([formatStrayNote(this.note)])
+      draft.append([formatStrayMetadata(this.note)])
       await Promise.all([draft.sync(), this.#plan && this.#copy(this.#plan)])
     } finally {
       draft.close()
     }
     if (!this.#shouldContinue) return
-    disk.rename(draftPath, `${this.path}/${strayNoteFileName}`)
+    disk.rename(draftPath, `${this.path}/${strayMetadataFileName}`)
     await disk.syncDirectoryAsync(this.path)
   }
 

@@ -2,15 +2,15 @@ import { ClusterError, type Offset, Slots } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, retiredDirectoryName } from '../directory/file-names.ts'
 import {
-  draftNoteFileName,
+  draftMetadataFileName,
   expires,
-  formatStrayNote,
+  formatStrayMetadata,
   isLoss,
   parseStrayName,
-  parseStrayNote,
+  parseStrayMetadata,
   type StrayNote,
   type StrayReason,
-  strayNoteFileName,
+  strayMetadataFileName,
 } from './stray-note.ts'
 
 /** A stray folder (`…-stray`) in a data directory, holding quarantined records. */
@@ -88,7 +88,7 @@ export class StrayFolders {
     const { disk } = this.#context
     const path = `${this.#directory}/${name}`
     const names = disk.list(path)
-    if (names.includes(draftNoteFileName)) return this.#context.removeDirectory(path)
+    if (names.includes(draftMetadataFileName)) return this.#context.removeDirectory(path)
     let sizeBytes = 0
     let bytes: Uint8Array | null = null
     try {
@@ -98,13 +98,14 @@ export class StrayFolders {
         sizeBytes += file.sizeBytes
         file.close()
       }
-      if (names.includes(strayNoteFileName)) bytes = disk.readFile(`${path}/${strayNoteFileName}`)
+      if (names.includes(strayMetadataFileName))
+        bytes = disk.readFile(`${path}/${strayMetadataFileName}`)
     } catch (error) {
       // An unreadable stray folder must not prevent startup.
       if (!(error instanceof ClusterError)) throw error
       this.#context.logEvent('warn', 'stray folder cannot be read', { path, err: error })
     }
-    const metadata = parseStrayNote(bytes, { ...parsedName, sizeBytes })
+    const metadata = parseStrayMetadata(bytes, { ...parsedName, sizeBytes })
     if (sizeBytes === 0 && !expires(metadata)) return
     this.add(path, metadata)
     if (isLoss(metadata))
@@ -152,7 +153,8 @@ export class StrayFolders {
     }
     // The path that blocks a new log may be a file instead of a folder.
     const hasFiles = disk.list(from).length > 0
-    if (hasFiles) disk.replaceFile(`${from}/${strayNoteFileName}`, formatStrayNote(metadata))
+    if (hasFiles)
+      disk.replaceFile(`${from}/${strayMetadataFileName}`, formatStrayMetadata(metadata))
     disk.rename(from, to)
     if (hasFiles && metadata.sizeBytes !== 0) this.add(to, metadata)
     const fields = { directory: from, now: to, reason }
@@ -194,7 +196,7 @@ export class StrayFolders {
   async #refresh(stray: Stray): Promise<void> {
     const { disk } = this.#context
     const { path } = stray
-    const metadataPath = `${path}/${strayNoteFileName}`
+    const metadataPath = `${path}/${strayMetadataFileName}`
     try {
       const modifiedAtMs = await disk.modifiedAtMsAsync(path)
       if (modifiedAtMs === this.#modifiedAtMs.get(stray)) return
@@ -206,7 +208,7 @@ export class StrayFolders {
     }
     try {
       if (!disk.exists(metadataPath)) return
-      const { restoredAtMs } = parseStrayNote(await disk.readFileAsync(metadataPath), stray)
+      const { restoredAtMs } = parseStrayMetadata(await disk.readFileAsync(metadataPath), stray)
       if (restoredAtMs !== stray.restoredAtMs) this.#byPath.set(path, { ...stray, restoredAtMs })
     } catch (error) {
       // If `stray.json` has become unreadable, keep the last known state.

@@ -1,12 +1,12 @@
 import type { Offset, TopicId } from '@trimaran/common'
 import { bytesOf, textOf } from '../directory/checkpoints.ts'
 
-export const strayNoteFileName = 'stray.json'
+export const strayMetadataFileName = 'stray.json'
 /**
  * The name of `stray.json` until the copied records are durable. Nothing has been truncated at that
  * point, so such a folder can be deleted.
  */
-export const draftNoteFileName = 'stray.json.copying'
+export const draftMetadataFileName = 'stray.json.copying'
 
 /**
  * Why records were quarantined. The first three indicate data loss: see `isLoss`.
@@ -84,7 +84,7 @@ export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean 
 export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
-export const formatStrayNote = (note: StrayNote): Uint8Array =>
+export const formatStrayMetadata = (note: StrayNote): Uint8Array =>
   bytesOf(`${JSON.stringify(note, null, 2)}\n`)
 
 /** Returns null if the name is not that of a stray folder. */
@@ -101,7 +101,7 @@ export function parseStrayName(
  * Parses `stray.json`. Missing fields come from `found`, because older releases wrote no such file
  * and it may be corrupt.
  */
-export function parseStrayNote(
+export function parseStrayMetadata(
   bytes: Uint8Array | null,
   found: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
 ): StrayNote {

@@ -3,7 +3,11 @@ import type { LogIdentity } from '../directory/context.ts'
 import { segmentFilePath } from '../directory/file-names.ts'
 import { fromDisk, type ReadableFile, readBytes, type Reading } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
-import { formatStrayNote, type StrayNote, strayNoteFileName } from '../quarantine/stray-note.ts'
+import {
+  formatStrayMetadata,
+  type StrayNote,
+  strayMetadataFileName,
+} from '../quarantine/stray-note.ts'
 
 const chunkBytes = 1024 * 1024
 
@@ -56,7 +60,7 @@ export function* quarantineRanges(
     restoredAtMs: null,
   }
   disk.makeDirectory(path)
-  disk.replaceFile(`${path}/${strayNoteFileName}`, formatStrayNote(metadata))
+  disk.replaceFile(`${path}/${strayMetadataFileName}`, formatStrayMetadata(metadata))
   for (const range of ranges) {
     const copy = disk.open(segmentFilePath(path, range.offset, 'log'), { create: true })
     try {

@@ -1,4 +1,4 @@
-import { type HostPort, isEveryInterface } from '@trimaran/common'
+import { type HostPort, isWildcardHost } from '@trimaran/common'
 import type { BrokerImage, Image } from '../image-types.ts'
 import { configKey } from '../image.ts'
 
@@ -23,7 +23,7 @@ function parseAdvertised(text: string): ReadonlyMap<string, HostPort> | string {
     const [host, port] = [v6 ?? plain ?? '', Number(digits)]
     if (name === undefined || port < 1 || port > 65_535)
       return `'${item}' is not a listener; write NAME://host:port`
-    if (isEveryInterface(host) || isPlaceholder(host)) return `clients cannot connect to '${host}'`
+    if (isWildcardHost(host) || isPlaceholder(host)) return `clients cannot connect to '${host}'`
     if (addresses.has(name.toUpperCase())) return `listener ${name} is given twice`
     addresses.set(name.toUpperCase(), { host, port })
   }

@@ -1,5 +1,5 @@
 /** The compression work of a Produce request, as a job that can run on a worker thread. */
-import type { Job, Parcel } from '@trimaran/common'
+import type { Job, JobPayload } from '@trimaran/common'
 import { uint32At } from '../big-endian.ts'
 import { errorCodes } from '../errors.ts'
 import {
@@ -68,9 +68,9 @@ export const checkBatches: Job<readonly BatchRules[], readonly BatchCheckResult[
 type DecompressionBudget = NonNullable<ProduceRules['decompressionBudget']>
 
 function checkAll(
-  { data, bytes }: Parcel<readonly BatchRules[]>,
+  { data, bytes }: JobPayload<readonly BatchRules[]>,
   budget: DecompressionBudget,
-): Parcel<readonly BatchCheckResult[]> {
+): JobPayload<readonly BatchCheckResult[]> {
   const changed: Uint8Array[] = []
   const results = bytes.map((batch, at): BatchCheckResult => {
     const checked = check(batch, { ...(data[at] as BatchRules), decompressionBudget: budget })

@@ -200,10 +200,10 @@ class Simulation {
           if (driver.checkpoint !== null) this.#recorded.set(nodeId, driver.checkpoint)
         },
         problemChanged: () => {
-          const { withdrawalReason, strangers, directoryId } = driver.status
+          const { withdrawalReason, foreignPeers, directoryId } = driver.status
           const seen = JSON.stringify({
             withdrawalReason,
-            strangers: [...strangers],
+            foreignPeers: [...foreignPeers],
             directoryId,
           })
           throw new Violation(`R18: node ${nodeId} doubts its history or its store: ${seen}`)

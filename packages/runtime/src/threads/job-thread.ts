@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import type { Job, LateResult, Parcel } from '@trimaran/common'
+import type { Job, OffloadedResult, JobPayload } from '@trimaran/common'
 import { lightThread } from './light-thread.ts'
 import {
   type Message,
@@ -13,14 +13,14 @@ import {
 /** A job that is queued or running. */
 export interface Task {
   readonly job: Job<unknown, unknown>
-  readonly input: Parcel<unknown>
-  readonly resolve: (result: LateResult<unknown>) => void
+  readonly input: JobPayload<unknown>
+  readonly resolve: (result: OffloadedResult<unknown>) => void
   readonly reject: (error: unknown) => void
 }
 
 export interface ThreadEvents {
   hasCapacity(): void
-  finished(task: Task, outcome: Parcel<JobResult>): void
+  finished(task: Task, outcome: JobPayload<JobResult>): void
   /** The thread has exited. `error` is null unless the exit was unexpected. */
   ended(unfinished: readonly Task[], error: unknown): void
 }

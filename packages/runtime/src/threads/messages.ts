@@ -3,7 +3,7 @@
  * buffer.
  */
 import type { MessagePort } from 'node:worker_threads'
-import { type Parcel, totalLength } from '@trimaran/common'
+import { type JobPayload, totalLength } from '@trimaran/common'
 
 export interface Message<T> {
   readonly parcels: readonly { readonly data: T; readonly sizes: readonly number[] }[]
@@ -21,7 +21,7 @@ export type JobResult = { readonly output: unknown; readonly elapsedMs: number }
 /** The first message that a worker sends. */
 export const ready = 'ready'
 
-export const sizeOf = ({ bytes }: Parcel<unknown>): number => totalLength(bytes)
+export const sizeOf = ({ bytes }: JobPayload<unknown>): number => totalLength(bytes)
 
 /**
  * Copies the bytes once and transfers the copy. Cloning a view would copy its entire underlying
@@ -29,7 +29,7 @@ export const sizeOf = ({ bytes }: Parcel<unknown>): number => totalLength(bytes)
  */
 export function post<T>(
   port: Pick<MessagePort, 'postMessage'>,
-  parcels: readonly Parcel<T>[],
+  parcels: readonly JobPayload<T>[],
 ): void {
   const joined = Buffer.allocUnsafeSlow(parcels.reduce((sum, each) => sum + sizeOf(each), 0))
   let at = 0
@@ -46,7 +46,7 @@ export function post<T>(
   port.postMessage(message, [joined.buffer])
 }
 
-export function parcelsOf<T>({ parcels, buffer }: Message<T>): Parcel<T>[] {
+export function parcelsOf<T>({ parcels, buffer }: Message<T>): JobPayload<T>[] {
   let at = 0
   const take = (size: number): Uint8Array => {
     at += size

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import type { Job, Parcel } from '@trimaran/common'
+import type { Job, JobPayload } from '@trimaran/common'
 import {
   type Message,
   type JobRequest,
@@ -14,7 +14,7 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
   const port = parentPort
   if (port === null) throw new Error('serveJobs must be called in a worker thread')
   const byName = new Map(jobs.map(job => [job.name, job]))
-  const run = ({ data: { name, input }, bytes }: Parcel<JobRequest>): Parcel<JobResult> => {
+  const run = ({ data: { name, input }, bytes }: JobPayload<JobRequest>): JobPayload<JobResult> => {
     const job = byName.get(name)
     if (job === undefined) throw new Error(`the job ${name} is not listed in threads/jobs.ts`)
     const startMs = performance.now()

@@ -1,5 +1,5 @@
 import { siblingModuleUrl } from '@trimaran/common'
-import type { Clock, Job, LateResult, LogEvent, Parcel, Threads } from '@trimaran/common'
+import type { Clock, Job, OffloadedResult, LogEvent, JobPayload, Threads } from '@trimaran/common'
 import { Demand } from './demand.ts'
 import { JobThread, type Task } from './job-thread.ts'
 import { type JobResult, sizeOf } from './messages.ts'
@@ -62,8 +62,8 @@ export class ThreadPool implements Threads {
 
   run<Input, Output>(
     job: Job<Input, Output>,
-    input: Parcel<Input>,
-  ): Parcel<Output> | Promise<LateResult<Output>> {
+    input: JobPayload<Input>,
+  ): JobPayload<Output> | Promise<OffloadedResult<Output>> {
     const startMs = this.#nowMs
     if (this.#threadsInUse(this.#demand.threadCount(startMs))[0]?.isReady !== true) {
       const result = job.runBriefly === undefined ? job.run(input) : job.runBriefly(input)
@@ -72,11 +72,11 @@ export class ThreadPool implements Threads {
       if (result !== null) return result
       this.#demand.needsThread(nowMs)
     }
-    const result = new Promise<LateResult<unknown>>((resolve, reject) => {
+    const result = new Promise<OffloadedResult<unknown>>((resolve, reject) => {
       this.#waiting.push({ job, input, resolve, reject })
     })
     this.#scheduleDispatch()
-    return result as Promise<LateResult<Output>>
+    return result as Promise<OffloadedResult<Output>>
   }
 
   /** Terminates the threads without waiting for them. Unfinished jobs never settle. */
@@ -128,7 +128,7 @@ export class ThreadPool implements Threads {
     })
   }
 
-  #finished(task: Task, { data, bytes }: Parcel<JobResult>): void {
+  #finished(task: Task, { data, bytes }: JobPayload<JobResult>): void {
     if (data === null) this.#fallbackTasks.push(task)
     else {
       this.#demand.recordJob(data.elapsedMs, this.#nowMs)

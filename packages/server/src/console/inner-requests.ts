@@ -2,7 +2,7 @@
  * Handles Kafka requests from a local or remote console as if they had arrived on a client
  * connection.
  */
-import { type Ceiling, CloseConnection } from '@trimaran/broker'
+import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
 import { anonymous, free, type NodeId, totalLength, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -12,7 +12,7 @@ import type { ClusterNode } from '../node.ts'
 import {
   type ClientRequest,
   type ClientResponse,
-  closedFor,
+  closedResponse,
 } from '@trimaran/transport/rpc/client-request'
 
 /**
@@ -34,7 +34,7 @@ const innerRequestTimeoutMs = 40_000
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
-const observerPermissions: Ceiling = new Set(['describe', 'describeConfigs'])
+const observerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
 
 /**
  * A delegation token's HMAC is a password that no node stores, so even a principal asserted by a
@@ -68,7 +68,7 @@ export class InnerRequests {
    */
   async execute(request: ClientRequest, signal: AbortSignal | null): Promise<ClientResponse> {
     const rejection = this.#rejectionReason(request)
-    if (rejection !== null) return closedFor(rejection)
+    if (rejection !== null) return closedResponse(rejection)
     const { listenerName, principal, remoteAddress, ceiling, isObserver, frame } = request
     const context = Object.assign(this.#createContext(listenerName, remoteAddress), {
       principal,
@@ -76,7 +76,7 @@ export class InnerRequests {
         ? observerPermissions
         : ceiling === null
           ? undefined
-          : (new Set(ceiling) as Ceiling),
+          : (new Set(ceiling) as PermissionCeiling),
       isObserver,
     })
     const close = (): void => context.close()
@@ -106,13 +106,13 @@ export class InnerRequests {
     const { length } = request.frame
     const waiting = this.#relayed.get(to) ?? { count: 0, sizeBytes: 0 }
     if (waiting.count >= relayedMax || waiting.sizeBytes + length > relayedBytesMax)
-      return closedFor(`node ${to} has not responded to the last ${waiting.count} requests`)
+      return closedResponse(`node ${to} has not responded to the last ${waiting.count} requests`)
     this.#relayed.set(to, waiting)
     waiting.count += 1
     waiting.sizeBytes += length
     const response = await node
       .relay(to, request, innerRequestTimeoutMs)
-      .catch((error: Error) => closedFor(error.message))
+      .catch((error: Error) => closedResponse(error.message))
     waiting.count -= 1
     waiting.sizeBytes -= length
     return response
@@ -121,7 +121,7 @@ export class InnerRequests {
   /** Returns a connection context that allows only authentication until that has succeeded. */
   startAuthentication(listenerName: string, remoteAddress: string): ClosableContext {
     const context = this.#createContext(listenerName, remoteAddress)
-    this.#listener.sasl?.begin(context)
+    this.#listener.sasl?.startSession(context)
     return context
   }
 
@@ -140,9 +140,9 @@ export class InnerRequests {
     try {
       return { frame: concatAndFree((await handle(context, frame)) ?? []), closeReason: '' }
     } catch (error) {
-      if (error instanceof CloseConnection) return closedFor(error.message)
+      if (error instanceof CloseConnection) return closedResponse(error.message)
       failed(error)
-      return closedFor('internal error')
+      return closedResponse('internal error')
     } finally {
       room.close()
     }

@@ -1,5 +1,5 @@
 /** What a configuration exposes. Binding, the startup log and `security check` all use this. */
-import { isEveryInterface, type LogEvent } from '@trimaran/common'
+import { isWildcardHost, type LogEvent } from '@trimaran/common'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { assessConsole, assessHttp } from './http.ts'
@@ -72,7 +72,7 @@ function onLoopback(found: Finding): Finding[] {
 }
 
 function addressText({ host, port, isIpv4Only }: NodeSocket): string {
-  if (isEveryInterface(host) && isIpv4Only !== true) return `*:${port}`
+  if (isWildcardHost(host) && isIpv4Only !== true) return `*:${port}`
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 

@@ -5,16 +5,16 @@
 import { itemsText } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
 import { findingsOf, ruleNames, statusOf } from '@trimaran/diagnostics/findings'
-import { uncheckedOf } from '@trimaran/diagnostics/findings/unchecked'
+import { listUnchecked } from '@trimaran/diagnostics/findings/unchecked'
 import {
   knowsQuorumLeader,
   type HealthSnapshot,
   type NodeSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
 import { Remedies } from '@trimaran/diagnostics/remedies'
-import { Story } from '@trimaran/diagnostics/story'
-import { situationOfView } from '@trimaran/diagnostics/view'
-import { ascending } from '@trimaran/diagnostics/words'
+import { EventHistory } from '@trimaran/diagnostics/story'
+import { stateFromSnapshot } from '@trimaran/diagnostics/view'
+import { sortedUnique } from '@trimaran/diagnostics/words'
 import { effectiveTopicConfig } from '@trimaran/metadata'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
@@ -28,14 +28,14 @@ const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'un
 
 export function healthMetricsText(node: ClusterNode): string {
   const sources = node.statusSources()
-  const situation = situationOfView(
+  const situation = stateFromSnapshot(
     cachedEventHistory(node.journal, sources.nowMs),
     healthSnapshot(sources),
   )
   const findings = findingsOf(situation, new Remedies(situation, {}))
   const current = statusOf(
     findings,
-    node.raft.status.hasCaughtUp && uncheckedOf(situation).length === 0,
+    node.raft.status.hasCaughtUp && listUnchecked(situation).length === 0,
   )
   const status = {
     name: 'trimaran_health_status',
@@ -53,13 +53,13 @@ export function healthMetricsText(node: ClusterNode): string {
   )
 }
 
-const historyCache = new WeakMap<Journal, Story>()
+const historyCache = new WeakMap<Journal, EventHistory>()
 
 /** Parsing the journal is the expensive part, so it is repeated only after a relevant event. */
-function cachedEventHistory(journal: Journal, nowMs: number): Story {
+function cachedEventHistory(journal: Journal, nowMs: number): EventHistory {
   const cached = historyCache.get(journal)
   if (cached !== undefined) return cached
-  const history = new Story(journal.events().filter(isHealthEvent), { nowMs })
+  const history = new EventHistory(journal.events().filter(isHealthEvent), { nowMs })
   historyCache.set(journal, history)
   const unsubscribe = journal.subscribe(event => {
     if (!isHealthEvent(event)) return
@@ -72,7 +72,7 @@ function cachedEventHistory(journal: Journal, nowMs: number): Story {
 function healthSnapshot(sources: StatusSources): HealthSnapshot {
   const { config, image, raft, nowMs } = sources
   const voters = raft.status.voters.map(({ nodeId }) => nodeId)
-  const ids = ascending([config.nodeId, ...voters, ...image.brokers.keys()])
+  const ids = sortedUnique([config.nodeId, ...voters, ...image.brokers.keys()])
   return {
     nowMs,
     via: null,

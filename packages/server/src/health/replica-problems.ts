@@ -31,7 +31,7 @@ export const replicaProblemsOf = (broker: Broker | null): ReplicaProblem[] =>
     ? []
     : replicaProblems(
         broker.replicas
-          .lacking()
+          .incompleteReplicas()
           .map(({ topicName, partition }) => ({ topic: topicName, partition })),
         broker.replicas.strays(),
       )

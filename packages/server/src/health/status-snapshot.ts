@@ -2,12 +2,12 @@
 import { partitionKey, type NodeId } from '@trimaran/common'
 import {
   knowsQuorumLeader,
-  mostCurrent,
+  mostCurrentReport,
   type HealthSnapshot,
   type NodeSnapshot,
   type TopicSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
-import { ascending } from '@trimaran/diagnostics/words'
+import { sortedUnique } from '@trimaran/diagnostics/words'
 import type { NodeStatus } from '../node/node-status.ts'
 import { recoveryTimeOf } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'
@@ -22,10 +22,10 @@ interface Observed {
 
 export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number): HealthSnapshot {
   const statuses = observed.flatMap(({ status }) => status ?? [])
-  const newest = mostCurrent(statuses)
+  const newest = mostCurrentReport(statuses)
   const voters = newest?.quorum.voters ?? observed.map(({ id }) => id)
   // A node that was removed from the cluster and stopped is not missing.
-  const ids = ascending([
+  const ids = sortedUnique([
     ...voters,
     ...statuses.map(({ nodeId }) => nodeId),
     ...(newest?.brokers ?? []).map(({ id }) => id),

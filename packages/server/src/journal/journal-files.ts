@@ -7,8 +7,8 @@ import type { ClusterEvent, EventId, LogEvent } from '@trimaran/common'
 import {
   fileNameOf,
   lastTimeOf,
-  latestOfEach,
-  lineOf,
+  latestEventVersions,
+  serializeEvent,
   type Stream,
   streamOf,
   streams,
@@ -124,13 +124,13 @@ export class JournalFiles implements JournalStore {
         sizeBytes += block.sizeBytes
         if (sizeBytes >= recentBytes / 4) break
       }
-      const events = latestOfEach(blocks.flat())
+      const events = latestEventVersions(blocks.flat())
       this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
       const file = this.#files[stream]
       file.number = (await fileNumbers(this.#folder, stream)).at(-1) ?? 1
       file.sizeBytes = (await fs.stat(this.#pathOf(stream)).catch(() => null))?.size ?? 0
       file.mayBeTorn = file.sizeBytes > 0
-      for (const event of own) this.#queue(stream, lineOf(event))
+      for (const event of own) this.#queue(stream, serializeEvent(event))
     }
     this.#isOpen = true
     // Allocate the reserve file now, before the disk can fill up.
@@ -251,7 +251,7 @@ export class JournalFiles implements JournalStore {
     for (const [id, { event, dueMs }] of this.#amended) {
       if (dueMs > nowMs) continue
       this.#amended.delete(id)
-      this.#queue(streamOf(event), lineOf(event))
+      this.#queue(streamOf(event), serializeEvent(event))
     }
   }
 

@@ -8,9 +8,15 @@ import type {
   NodeId,
   Offset,
 } from '@trimaran/common'
-import { lastTimeOf, lineOf, offsetOf, streamOf, streams } from '@trimaran/journal/file-format'
+import {
+  lastTimeOf,
+  serializeEvent,
+  offsetOf,
+  streamOf,
+  streams,
+} from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
-import { amended, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/folding'
+import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/folding'
 import { findCause } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'
@@ -124,11 +130,11 @@ export class Journal {
     const event = this.#complete(newEvent, this.#ports)
     const recent = this.#recent[streamOf(event)]
     const continued = newEvent.continues === undefined ? undefined : recent.get(newEvent.continues)
-    if (continued !== undefined) return this.#amend(amended(continued, event, false))
+    if (continued !== undefined) return this.#amend(mergeEvents(continued, event, false))
     const repeated = this.#findMergeTarget(event, recent, this.#ports.clock.monotonicMs())
     const id = repeated?.id ?? event.id
     this.#log({ ...event, id }, newEvent.details)
-    if (repeated !== undefined) return this.#amend(amended(repeated, event, true))
+    if (repeated !== undefined) return this.#amend(mergeEvents(repeated, event, true))
     this.#count++
     this.#append(event)
     return id
@@ -211,7 +217,7 @@ export class Journal {
     const recent = this.#recent[stream]
     if (hasOlder) recent.evictedUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
     for (const event of events) {
-      recent.put(event, lineOf(event))
+      recent.put(event, serializeEvent(event))
       if (stream === 'metadata') this.#trackReplicated(event)
       else this.#incarnation = Math.max(this.#incarnation, incarnationOf(event.id))
     }
@@ -270,14 +276,14 @@ export class Journal {
   }
 
   #append(event: ClusterEvent): void {
-    const line = lineOf(event)
+    const line = serializeEvent(event)
     this.#store?.append(event, line)
     this.#publish(event, line)
   }
 
   #amend(event: ClusterEvent): EventId {
     this.#store?.amend(event)
-    this.#publish(event, lineOf(event))
+    this.#publish(event, serializeEvent(event))
     return event.id
   }
 

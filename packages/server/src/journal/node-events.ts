@@ -29,7 +29,7 @@ interface PeerOutage {
   isUnreachable: boolean
 }
 
-type QuorumState = Pick<RaftStatus, 'leaderId' | 'role' | 'voters' | 'hasHeardLeader'>
+type QuorumState = Pick<RaftStatus, 'leaderId' | 'role' | 'voters' | 'hasContactedLeader'>
 
 /** Emits events about a node's lifecycle and its view of its peers. */
 export class NodeEvents {
@@ -133,7 +133,7 @@ export class NodeEvents {
    * Nothing is replicated without a leader, so these local events are the only record of quorum
    * loss or of a network partition.
    */
-  #reportQuorum({ leaderId, role, voters, hasHeardLeader }: QuorumState): void {
+  #reportQuorum({ leaderId, role, voters, hasContactedLeader }: QuorumState): void {
     const about = { nodes: [this.#nodeId] }
     if (leaderId !== null && (role === 'leader' || role === 'follower')) {
       const cost = { pauseMs: this.#leaderlessChecks * checkIntervalMs }
@@ -143,7 +143,7 @@ export class NodeEvents {
       this.#quorumLoss = null
       this.#leaderlessChecks = 0
     } else if (
-      ++this.#leaderlessChecks > leaderlessChecksMax[hasHeardLeader ? 'running' : 'starting']
+      ++this.#leaderlessChecks > leaderlessChecksMax[hasContactedLeader ? 'running' : 'starting']
     ) {
       const facts = { voters: voters.map(({ nodeId }) => nodeId) }
       this.#quorumLoss ??= this.#emit({ kind: 'quorum.lost', about, facts })

@@ -5,7 +5,7 @@ import type { ClusterEvent } from '@trimaran/common'
 import {
   fileNameOf,
   lastTimeOf,
-  latestOfEach,
+  latestEventVersions,
   parseFileName,
   parseLines,
   type Stream,
@@ -113,5 +113,7 @@ export async function readJournal(
       blocks.push(events.filter(isWanted))
   }
   const reserved = (await readReserve(folder)).filter(isWanted)
-  return latestOfEach([...blocks.reverse().flat(), ...reserved]).sort((a, b) => a.time - b.time)
+  return latestEventVersions([...blocks.reverse().flat(), ...reserved]).sort(
+    (a, b) => a.time - b.time,
+  )
 }

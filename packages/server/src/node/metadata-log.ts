@@ -70,7 +70,7 @@ export class QuorumMetadataLog implements MetadataLog {
     return this.#raft.status.voters.map(({ nodeId }) => nodeId)
   }
 
-  untoldChanges(): readonly QuorumChange[] {
+  unreportedChanges(): readonly QuorumChange[] {
     return this.#raft.changesAtEnd()
   }
 

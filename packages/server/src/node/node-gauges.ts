@@ -51,7 +51,7 @@ export function registerNodeGauges(
   gauge(
     'nodes-of-other-histories',
     'Peers whose quorum was bootstrapped separately',
-    now => now.strangers.size,
+    now => now.foreignPeers.size,
   )
   gauge('stands-aside', '1 while the node has withdrawn from the quorum', now =>
     now.withdrawalReason === null ? 0 : 1,

@@ -206,7 +206,7 @@ function corruptionWarnings(
   // An election does not help against read errors, which have a warning of their own.
   const unreadable = new Set(
     broker?.replicas
-      .lacking()
+      .incompleteReplicas()
       .filter(each => each.isUnreadable)
       .map(each => partitionKey(each.topicId, each.partition)),
   )
@@ -234,7 +234,7 @@ function partitionStatuses(image: Image, broker: Broker | null): readonly Partit
   for (const each of broker?.partitions() ?? [])
     hosted.set(partitionKey(each.topicId, each.partition), each)
   const incomplete = new Map<string, IncompleteReplica>()
-  for (const each of broker?.replicas.lacking() ?? [])
+  for (const each of broker?.replicas.incompleteReplicas() ?? [])
     incomplete.set(partitionKey(each.topicId, each.partition), each)
   const statuses: PartitionStatus[] = []
   for (const topic of image.topicsById.values()) {

@@ -73,7 +73,8 @@ export class PeerMonitor {
   onPeerActivity(nodeId: NodeId): void {
     this.lease.peerActive(nodeId)
     if (!this.#triggersElections && !this.#fencesBrokers) return
-    if (this.#detector.heard(nodeId, this.#ports.clock.monotonicMs())) this.#notifyController()
+    if (this.#detector.recordContact(nodeId, this.#ports.clock.monotonicMs()))
+      this.#notifyController()
     else if (this.#detector.deadlineMs === Infinity) this.#check()
   }
 
@@ -87,7 +88,8 @@ export class PeerMonitor {
     const detector = this.#detector
     const nowMs = clock.monotonicMs()
     const suspectCount = detector.suspects.size
-    for (const nodeId of this.#watched) if (this.#isReceiving(nodeId)) detector.heard(nodeId, nowMs)
+    for (const nodeId of this.#watched)
+      if (this.#isReceiving(nodeId)) detector.recordContact(nodeId, nowMs)
     this.#checkedMs = nowMs
     this.#watched = this.#expectedPeers() ?? this.#watched
     const { probe, suspected } = detector.check(this.#watched, nowMs)

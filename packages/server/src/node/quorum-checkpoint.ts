@@ -1,6 +1,6 @@
 import { ClusterError } from '@trimaran/common'
 import type { Clock, DiskCalls, ServingDisk, Uuid } from '@trimaran/common'
-import { continues, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
+import { descendsFrom, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 
 /** Each write costs two syncs, and a busy controller commits a thousand times a second. */
@@ -59,7 +59,7 @@ export function verifiedCheckpoint(
   }
   const [stored, checkpointed] = [vote.history, recorded.history]
   if (stored === undefined || checkpointed === null || stored === checkpointed) return recorded
-  if (continues(stored, checkpointed) || continues(checkpointed, stored)) return recorded
+  if (descendsFrom(stored, checkpointed) || descendsFrom(checkpointed, stored)) return recorded
   throw new ClusterError(
     'WRONG_DIRECTORY',
     `the partitions in ${location.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}; ` +

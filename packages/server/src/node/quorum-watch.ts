@@ -63,12 +63,12 @@ export class QuorumWatch {
 
   #problems(status: RaftStatus): readonly QuorumProblem[] {
     const { nodeId } = this.#config
-    const { withdrawalReason, history, strangers } = status
+    const { withdrawalReason, history, foreignPeers } = status
     if (withdrawalReason !== null) {
       const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(withdrawalReason, history)}`
       return [{ level: 'error', message: 'node withdrew from the quorum', text }]
     }
-    const conflicts = [...strangers].map(([peer, theirs]): QuorumProblem => ({
+    const conflicts = [...foreignPeers].map(([peer, theirs]): QuorumProblem => ({
       level: 'error',
       message: 'conflicting quorum detected',
       text:
@@ -88,10 +88,10 @@ export class QuorumWatch {
     history,
     isBootstrapping,
     isVoter,
-    hasHeardLeader,
+    hasContactedLeader,
     voters,
   }: RaftStatus): string | null {
-    if (hasHeardLeader) return null
+    if (hasContactedLeader) return null
     const { nodeId, roles } = this.#config
     const ids = voters.map(voter => voter.nodeId).join(', ')
     if (isBootstrapping) {

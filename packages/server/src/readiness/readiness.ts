@@ -119,7 +119,7 @@ export class Readiness {
     const { broker } = node
     const quorumCondition = quorumWait(node.raft.status, nodeId, node.controller !== null)
     if (quorumCondition !== null) return [quorumCondition]
-    if (broker?.isAdmitted === false) return [{ what: 'the controller to unfence it' }]
+    if (broker?.isRegisteredAndUnfenced === false) return [{ what: 'the controller to unfence it' }]
     const linksCondition = await this.#linksWait()
     const waits = [linksCondition, broker && this.#replicasWait(broker)].filter(
       wait => wait !== null,

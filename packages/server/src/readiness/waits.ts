@@ -1,6 +1,6 @@
 /** An unmet condition that keeps a started node from being ready. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
-import { count, figure } from '@trimaran/common/tool'
+import { count, formatNumber } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
@@ -93,7 +93,7 @@ export function replicasWait(
 ): Wait {
   const { total, lag, isDiskFull } = progress
   const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
-  const replicas = `${figure(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
+  const replicas = `${formatNumber(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
     names: outOfSync.slice(0, namesMax + 1).map(nameOf),

@@ -41,7 +41,7 @@ export interface Survivor extends LogEnd {
   readonly image: Image
 }
 
-export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableState): Survivor {
+export function readSurvivor({ vote, snapshot, logStartOffset, entries }: DurableState): Survivor {
   const loader = new MetadataLoader({ publishers: [] })
   if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
   const endOffset = logStartOffset + entries.length

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import { compareLogs, continues, prevails, unnamedHistory } from '@trimaran/raft'
+import { compareLogs, descendsFrom, takesPrecedence, unnamedHistory } from '@trimaran/raft'
 import { type DirectoryIdentity, storedIdentity } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
@@ -18,7 +18,12 @@ import {
   replaceStore,
   storedPartitions,
 } from '@trimaran/storage/quorum-store/survivor-files'
-import { recoverQuorum, type Survivor, survivorOf, withStoredPartitions } from './recover-quorum.ts'
+import {
+  recoverQuorum,
+  type Survivor,
+  readSurvivor,
+  withStoredPartitions,
+} from './recover-quorum.ts'
 import { mayBeSecured, withLockdown } from './recovery-lockdown.ts'
 import { beginLineage } from '../relocation/location-file.ts'
 
@@ -58,7 +63,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
   }
   const source = from === undefined ? place.metadataDirectory : findStore(from, identity)
   const { durable, problem } = await readStore(source)
-  const read = survivorOf(durable)
+  const read = readSurvivor(durable)
   const recorded = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
     ...identity,
     logDirectory: '.',
@@ -68,8 +73,8 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     own !== null &&
     history !== null &&
     own !== history &&
-    !continues(history, own) &&
-    !continues(own, history)
+    !descendsFrom(history, own) &&
+    !descendsFrom(own, history)
   ) {
     throw wrongDirectory(
       `the partitions in ${dataDirectory} belong to quorum history ${own}, but ${source} belongs to ${history}; recover on a node with the same history`,
@@ -98,7 +103,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
       image: isBehind && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
       epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
-      history: own !== null && (history === null || continues(own, history)) ? own : history,
+      history: own !== null && (history === null || descendsFrom(own, history)) ? own : history,
     },
     problem,
     knownOffset,
@@ -123,7 +128,7 @@ export function compareSurvivors(
   if (hasLog !== 0) return hasLog
   if (first === second)
     return compareLogs(b, a) || b.image.topicsById.size - a.image.topicsById.size
-  return continues(first, second) || prevails(first, second) ? -1 : 1
+  return descendsFrom(first, second) || takesPrecedence(first, second) ? -1 : 1
 }
 
 /**

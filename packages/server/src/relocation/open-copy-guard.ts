@@ -133,9 +133,9 @@ async function storedAddresses({
   durable,
   logEvent,
 }: Start): Promise<Record<'brokers' | 'voters', readonly PeerAddress[]>> {
-  const { survivorOf } = await import('../recovery/recover-quorum.ts')
+  const { readSurvivor } = await import('../recovery/recover-quorum.ts')
   try {
-    const { image, voters } = survivorOf(durable)
+    const { image, voters } = readSurvivor(durable)
     const brokers = Array.from(image.brokers.values(), ({ id, nodeHost, nodePort }) => ({
       nodeId: id,
       host: nodeHost,

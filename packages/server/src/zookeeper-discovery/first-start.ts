@@ -136,7 +136,7 @@ async function listenForPeers(
   await transport.listen(listen, {
     logEvent,
     clients: socket => socket.destroy(),
-    objectionTo: () => null,
+    rejectionReason: () => null,
     accept: stream =>
       stream.onMessage(message => {
         const hello = helloIn(message)

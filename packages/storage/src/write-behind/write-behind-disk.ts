@@ -482,7 +482,7 @@ export class WriteBehindDisk implements ServingDisk {
     } finally {
       if (file !== null) this.#descriptors.callEnded(file)
       if (operation !== undefined) this.#hungDisk?.end(operation)
-      slots.giveBack()
+      slots.release()
     }
     if (watched !== undefined) this.#watch?.end(watched)
     if (file !== null) this.release(file)

@@ -1,7 +1,7 @@
 import type { ClusterEvent, EventId, EventKind, NodeId, Offset } from '@trimaran/common'
 import { offsetOf } from '@trimaran/journal/file-format'
-import { concerns } from '@trimaran/journal/partition-ranges'
-import { isKind } from '@trimaran/diagnostics/sentences'
+import { isAboutPartition } from '@trimaran/journal/partition-ranges'
+import { isEmittedKind } from '@trimaran/diagnostics/sentences'
 import { check, is, isObject, optional, text, integer } from './arguments.ts'
 
 /** Selects journal events. An event must match every field that is set. */
@@ -24,7 +24,7 @@ const eventsMax = 10_000
 export function filterOf(method: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
-    kind: optional(is('an event kind listed in docs/reference/events.md', isKind)),
+    kind: optional(is('an event kind listed in docs/reference/events.md', isEmittedKind)),
     node: optional(integer('a node ID')),
     topic: optional(text('a topic name')),
     partition: optional(
@@ -68,7 +68,7 @@ export class EventLog {
         event =>
           (kind === undefined || event.kind === kind) &&
           (node === undefined || event.about.nodes?.includes(node) === true) &&
-          (topic === undefined || concerns(event.about, topic, partition)) &&
+          (topic === undefined || isAboutPartition(event.about, topic, partition)) &&
           (group === undefined || event.about.group === group),
       )
   }

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path'
 import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
-import { Story } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/story'
 import { textOf as incidentsText } from '@trimaran/diagnostics/text'
 import { printable } from '@trimaran/common/printable'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
@@ -132,7 +132,7 @@ export function explain(sources: {
   const transactions = transactionsOf(members)
   const nowMs = Date.now() + clockAheadMs
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
-  const eventHistory = new Story(sources.events, { paused, nowMs })
+  const eventHistory = new EventHistory(sources.events, { paused, nowMs })
   const observed = nodes.map(({ nodeId: id, status }) => ({
     id,
     status: paused.includes(id) ? null : status,
@@ -165,7 +165,7 @@ export function explain(sources: {
   return { ...report, toString }
 }
 
-function recentEventsText(eventHistory: Story): string {
+function recentEventsText(eventHistory: EventHistory): string {
   const text = incidentsText(eventHistory, { incidentsMax })
   return text === '' ? '' : `\n\nRecent events (UTC):\n${text}`
 }

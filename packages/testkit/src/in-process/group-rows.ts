@@ -1,4 +1,4 @@
-import type { Holding } from '@trimaran/coordinator'
+import type { MemberAssignment } from '@trimaran/coordinator'
 import type { Members } from './members.ts'
 
 export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'REVOKING', 'PENDING']
@@ -14,7 +14,7 @@ export function groupRows(members: Members): string[][] {
     if (coordinator === undefined) continue
     const { groups } = coordinator.listGroups({ statesFilter: [], typesFilter: [] })
     for (const { groupId, groupType, groupState } of groups) {
-      for (const { memberId, assigned, target } of coordinator.holdingsOf(groupId)) {
+      for (const { memberId, assigned, target } of coordinator.assignmentsOf(groupId)) {
         if (rows.length === rowsMax) return [...rows, groupColumns.map(() => '…')]
         const lists = [
           formatPartitions(assigned, []),
@@ -29,7 +29,10 @@ export function groupRows(members: Members): string[][] {
 }
 
 /** Formats the partitions that are not in `except`, as `orders:0,1;payments:3`. */
-function formatPartitions(topics: Holding['assigned'], except: Holding['assigned']): string {
+function formatPartitions(
+  topics: MemberAssignment['assigned'],
+  except: MemberAssignment['assigned'],
+): string {
   const texts = topics.flatMap(({ topicName, partitions }) => {
     const excepted = new Set(except.find(each => each.topicName === topicName)?.partitions)
     const remaining = partitions.filter(each => !excepted.has(each))

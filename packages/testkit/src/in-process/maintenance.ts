@@ -61,7 +61,7 @@ export class Maintenance {
 
   /** Runs the retention check on all logs now, without waiting for its interval. */
   retainAll(): void {
-    for (const { broker } of this.#admin.members.running) broker?.replicas.retain()
+    for (const { broker } of this.#admin.members.running) broker?.replicas.applyRetention()
   }
 
   #topic(method: string, name: string, policy: 'compact' | 'delete'): TopicImage {

@@ -1,6 +1,6 @@
 import type { Http2Stream } from 'node:http2'
 import { ClusterError, free, markOwned } from '@trimaran/common'
-import { noteDeadBuffers } from '@trimaran/runtime/heap-memory'
+import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
 import { frameMessages, GatheredMessage, MessageReader } from './message-framing.ts'
 
@@ -85,7 +85,7 @@ export class CallStream implements LinkStream {
     message.copy(joined, 0)
     this.#grpcPendingCount++
     this.#options.call.write(joined, () => {
-      noteDeadBuffers(joined.length)
+      countDeadBuffers(joined.length)
       this.#queuedBytes -= message.length
       this.#grpcPendingCount--
     })
@@ -119,7 +119,7 @@ export class CallStream implements LinkStream {
     if (!isFirst) return
     // A call that is not read does not report its end, even if it has no messages.
     this.#options.call.on('data', message => {
-      noteDeadBuffers(message.length)
+      countDeadBuffers(message.length)
       this.#deliver(markOwned(message))
     })
     if (this.#stream !== null) this.#read(this.#stream)
@@ -128,7 +128,7 @@ export class CallStream implements LinkStream {
   #read(stream: Http2Stream): void {
     let reader: MessageReader | null = new MessageReader(this.#options.receivedBytesMax)
     stream.on('data', (chunk: Buffer) => {
-      noteDeadBuffers(chunk.length)
+      countDeadBuffers(chunk.length)
       let messages: readonly Buffer[] = []
       try {
         messages = reader?.add(chunk) ?? messages

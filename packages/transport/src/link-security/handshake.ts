@@ -57,7 +57,7 @@ export interface Initiator {
    * Called on the peer's first response, which shows that it is alive. Authentication may take
    * longer.
    */
-  answered(): void
+  onResponse(): void
 }
 
 /** Rejects with one of the errors above, or with the error of the connection. */
@@ -76,7 +76,7 @@ export async function initiateHandshake(
   })
   socket.write(Buffer.concat([Buffer.from(securedPreface), offer]))
   const { message: choice, frame } = await readMessage(socket, messages.choice)
-  initiator.answered()
+  initiator.onResponse()
   if (choice.refusal !== '') throw new LinkAuthError(printable(choice.refusal))
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {

@@ -157,13 +157,13 @@ export class LinkGuard {
     signal.addEventListener('abort', () => socket.destroy())
     socket.on('error', () => {})
     let hasResponded = false
-    const answered = (): void => {
+    const onResponse = (): void => {
       hasResponded = true
-      dial.answered()
+      dial.onResponse()
     }
     try {
       if (this.#methods.length === 0) throw new LinkAuthError(this.#unavailableReason)
-      const secured = await initiateHandshake(socket, this.#credentials(), { ...dial, answered })
+      const secured = await initiateHandshake(socket, this.#credentials(), { ...dial, onResponse })
       this.#fallbacks.delete(toNodeId)
       return this.#createGrant(secured, 'initiator')
     } catch (error) {

@@ -40,7 +40,7 @@ export const clientRequest = { number: 40, request, response }
 export type ClientRequest = MessageOf<typeof request>
 export type ClientResponse = MessageOf<typeof response>
 
-export const closedFor = (closeReason: string): ClientResponse => ({
+export const closedResponse = (closeReason: string): ClientResponse => ({
   frame: new Uint8Array(),
   closeReason,
 })
@@ -55,7 +55,7 @@ export const relayTo = async (
   send: () => Promise<ClientResponse>,
 ): Promise<ClientResponse> =>
   links.qualityOf?.(to)?.relaysClients === false
-    ? closedFor(`node ${to} runs an earlier release, which has no console`)
+    ? closedResponse(`node ${to} runs an earlier release, which has no console`)
     : send()
 
 /**
@@ -72,20 +72,21 @@ export async function serveRelayed(
   },
 ): Promise<ClientResponse> {
   if (node.links.qualityOf?.(from)?.isBelowOwnSecurity !== false)
-    return closedFor(
+    return closedResponse(
       `the link to node ${from} is not secured, so its console requests are rejected`,
     )
   const relayedResponse =
-    (await node.answerClient?.(relayed)) ?? closedFor('this node does not serve console requests')
+    (await node.answerClient?.(relayed)) ??
+    closedResponse('this node does not serve console requests')
   const { length } = relayedResponse.frame
   // The console, including that of earlier releases, parses "the answer has N bytes" to report a
   // batch that is too large to relay, so that phrase must not change.
   if (length > responseBytesMax)
-    return closedFor(
+    return closedResponse(
       `the answer has ${length} bytes, and a console gets ${responseBytesMax} from another node`,
     )
   const isBusy = node.links.transfer?.(from, 'clients', 'outgoing')?.isUnfinished === true
   return isBusy && length > largeResponseBytes
-    ? closedFor('the link is busy with another response')
+    ? closedResponse('the link is busy with another response')
     : relayedResponse
 }

@@ -1,5 +1,5 @@
 /** The lab's controls, docked below every screen. */
-import type { LabAction, LabState, LessonState, Pace } from '@trimaran/console/lab'
+import type { LabAction, LabState, LessonState, LoadSettings } from '@trimaran/console/lab'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { asApiError, run, useApi, type ActionPath, type InputOf } from '../api.ts'
@@ -65,7 +65,7 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
   )
 }
 
-function Load({ pace }: { readonly pace: Pace }): VNode {
+function Load({ pace }: { readonly pace: LoadSettings }): VNode {
   const rates = [...new Set([0, 6, 60, 600, pace.recordsPerSecond])].sort((a, b) => a - b)
   return (
     <div class="row">
@@ -77,7 +77,7 @@ function Load({ pace }: { readonly pace: Pace }): VNode {
           runLabAction('actions/lab-pace', { ...pace, recordsPerSecond })
         }
       />
-      <Select<Pace['acks']>
+      <Select<LoadSettings['acks']>
         label="acks"
         value={pace.acks}
         options={[

@@ -59,7 +59,9 @@ function divergenceText(snapshot: PartitionSnapshot): string {
 }
 
 /** Returns the partition's state and its consequence, as two sentences. */
-export function sentencesOf(snapshot: PartitionSnapshot): readonly [fact: string, rest: string] {
+export function partitionSummaryText(
+  snapshot: PartitionSnapshot,
+): readonly [fact: string, rest: string] {
   const { leaderId, isr, replicas, copies, state, minInSyncReplicas, lacks } = snapshot
   const divergence = divergenceText(snapshot)
   if (leaderId === null)

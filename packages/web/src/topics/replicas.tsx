@@ -17,7 +17,7 @@ import {
 import { href, setQuery, useQuery } from '../location.ts'
 import { QuorumCard } from '../nodes/quorum.tsx'
 import { ReplicaDiagram, type Reader } from './replica-diagram.tsx'
-import { sentencesOf } from './log-words.ts'
+import { partitionSummaryText } from './log-words.ts'
 
 const limit = 50
 type Changes = ResponseOf<'topic/changes'>
@@ -123,7 +123,7 @@ function Logs({
   readonly snapshot: PartitionSnapshot
   readonly readers: readonly Reader[]
 }): VNode {
-  const [fact, rest] = sentencesOf(snapshot)
+  const [fact, rest] = partitionSummaryText(snapshot)
   const isDrawn = snapshot.copies.some(({ replica }) => replica !== null)
   return (
     <>

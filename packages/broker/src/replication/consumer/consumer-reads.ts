@@ -8,7 +8,7 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import {
-  endOfEmptied,
+  endOffsetIfAllEmpty,
   type Fetched,
   type FetchLimits,
   nothingFetched,
@@ -225,7 +225,7 @@ export class ConsumerReads {
       sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
-      if (endOfEmptied(result.records) === null) usefulBytes += result.records.length
+      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += result.records.length
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
     }
     // An empty request has nothing to wait for.

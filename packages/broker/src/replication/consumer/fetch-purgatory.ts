@@ -1,4 +1,4 @@
-import { type Clock, EndOfTurn, type TimerQueue } from '@trimaran/common'
+import { type Clock, EndOfIterationTask, type TimerQueue } from '@trimaran/common'
 import type { ParkedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
@@ -21,13 +21,13 @@ export class FetchPurgatory {
   readonly #attempt: AttemptFetch
   readonly #parked = new Set<ParkedFetch>()
   readonly #woken = new Set<ParkedFetch>()
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
 
   constructor(clock: Clock, timers: TimerQueue, attempt: AttemptFetch) {
     this.#clock = clock
     this.#timers = timers
     this.#attempt = attempt
-    this.#endOfIteration = new EndOfTurn(clock, () => this.#tryWoken())
+    this.#endOfIteration = new EndOfIterationTask(clock, () => this.#tryWoken())
   }
 
   get size(): number {

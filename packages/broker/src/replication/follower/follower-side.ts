@@ -1,4 +1,4 @@
-import { type BrokerId, ClusterError, EndOfTurn } from '@trimaran/common'
+import { type BrokerId, ClusterError, EndOfIterationTask } from '@trimaran/common'
 import { ReadError } from '@trimaran/log'
 import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
@@ -37,7 +37,7 @@ export class FollowerSide {
     this.#flusher = flusher
     this.#peers = peers
     this.#truncations = new LogTruncator(context, partition => this.refetch(partition))
-    const notifyLeaders = new EndOfTurn(context.clock, () => this.send())
+    const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
     context.disks.local.onStateChange?.(() => notifyLeaders.request())
   }
 

@@ -1,5 +1,5 @@
 import { ClusterError, type Offset } from '@trimaran/common'
-import type { TruncationOptions, KeptTail } from '@trimaran/log'
+import type { TruncationOptions, QuarantinedTail } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
@@ -33,7 +33,7 @@ const noSpaceReportIntervalMs = 60_000
 export class LogTruncator {
   readonly #context: ReplicationContext
   readonly #refetch: (partition: Partition) => void
-  readonly #quarantines = new Map<Partition, KeptTail>()
+  readonly #quarantines = new Map<Partition, QuarantinedTail>()
   #noSpaceReportedMs = -Infinity
 
   constructor(context: ReplicationContext, refetch: (partition: Partition) => void) {
@@ -96,7 +96,7 @@ export class LogTruncator {
    * Returns the quarantine copy for this truncation, starting it if necessary. Returns null if no
    * records are removed.
    */
-  #quarantineTail(partition: Partition, options: TruncationOptions): KeptTail | null {
+  #quarantineTail(partition: Partition, options: TruncationOptions): QuarantinedTail | null {
     const known = this.#quarantines.get(partition)
     if (known !== undefined && known.statusFor(options) !== 'outdated') return known
     this.cancel(partition)
@@ -107,7 +107,7 @@ export class LogTruncator {
     return quarantine
   }
 
-  #waitForSpace(partition: Partition, { note }: KeptTail): 'backOff' {
+  #waitForSpace(partition: Partition, { note }: QuarantinedTail): 'backOff' {
     this.cancel(partition)
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#noSpaceReportedMs < noSpaceReportIntervalMs) return 'backOff'
@@ -123,7 +123,7 @@ export class LogTruncator {
     partition: Partition,
     { kind }: TruncationRequest,
     from: Offset,
-    quarantine: KeptTail | null,
+    quarantine: QuarantinedTail | null,
   ): void {
     const { leader, leaderEpoch, logEndOffset: to } = partition
     const { reason, firstOffset, endOffset, highWatermark } = quarantine?.note ?? {}
@@ -148,7 +148,7 @@ export class LogTruncator {
   }
 
   /** Logs and counts the truncated, uncommitted records up to the last acks=1 acknowledgement. */
-  #reportAcknowledged(partition: Partition, quarantine: KeptTail | null): number {
+  #reportAcknowledged(partition: Partition, quarantine: QuarantinedTail | null): number {
     const endOffset = partition.acknowledgedEndOffset
     partition.acknowledgedEndOffset = Math.min(endOffset, partition.logEndOffset)
     if (quarantine === null || quarantine.note.reason === 'outdated') return 0
@@ -168,7 +168,7 @@ export class LogTruncator {
     return endOffset - firstOffset
   }
 
-  #report({ leader, leaderEpoch }: Partition, { path, note }: KeptTail): void {
+  #report({ leader, leaderEpoch }: Partition, { path, note }: QuarantinedTail): void {
     const { logEvent } = this.#context
     const { topic, partition, reason, firstOffset, endOffset, highWatermark } = note
     const location = { topic, partition, leader, leaderEpoch }

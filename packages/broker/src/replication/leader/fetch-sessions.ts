@@ -1,4 +1,4 @@
-import { type BrokerId, EndOfTurn, partitionKey } from '@trimaran/common'
+import { type BrokerId, EndOfIterationTask, partitionKey } from '@trimaran/common'
 import { offsetAfter } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type {
@@ -49,11 +49,11 @@ export class FetchSessions {
   /** Positions in partitions that are not hosted here (yet). */
   readonly #unhosted = new Map<string, Set<FollowerPosition>>()
   readonly #ready = new Set<FetchSession>()
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
 
   constructor(context: ReplicationContext) {
     this.#context = context
-    this.#endOfIteration = new EndOfTurn(context.clock, () => this.#respondToReady())
+    this.#endOfIteration = new EndOfIterationTask(context.clock, () => this.#respondToReady())
   }
 
   get size(): number {

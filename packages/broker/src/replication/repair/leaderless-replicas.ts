@@ -1,4 +1,10 @@
-import { ClusterError, EndOfTurn, noLeader, partitionKey, type TopicId } from '@trimaran/common'
+import {
+  ClusterError,
+  EndOfIterationTask,
+  noLeader,
+  partitionKey,
+  type TopicId,
+} from '@trimaran/common'
 import type { LogDirectory } from '@trimaran/log'
 import type { ControllerRequests, ElectionBlocker, PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
@@ -27,7 +33,7 @@ export class LeaderlessReplicas {
   readonly #logs: LogDirectory
   readonly #isCorrupt: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
-  readonly #endOfIteration: EndOfTurn
+  readonly #endOfIteration: EndOfIterationTask
   #isInFlight = false
   #cancelRepeat: (() => void) | null = null
   #isStopped = false
@@ -42,7 +48,7 @@ export class LeaderlessReplicas {
     this.#context = context
     this.#logs = logs
     this.#isCorrupt = isCorrupt
-    this.#endOfIteration = new EndOfTurn(context.clock, () => this.#report())
+    this.#endOfIteration = new EndOfIterationTask(context.clock, () => this.#report())
   }
 
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {

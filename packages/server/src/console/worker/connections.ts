@@ -6,7 +6,7 @@ import type { MessagePort } from 'node:worker_threads'
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { Endpoint } from '@trimaran/metadata'
 import type { ClusterNode } from '../../node.ts'
-import { closedFor } from '@trimaran/transport/rpc/client-request'
+import { closedResponse } from '@trimaran/transport/rpc/client-request'
 import type { ConsoleNode } from '../lazy-console.ts'
 import type { KafkaResponse, Caller } from './messages.ts'
 
@@ -73,7 +73,7 @@ function authenticationExchange(
   closed.addEventListener('abort', () => context.close())
   return async frame => {
     if (context.principal !== null)
-      return closedFor('this connection can only be used to authenticate')
+      return closedResponse('this connection can only be used to authenticate')
     const response = await host.innerRequests.handle(context, frame)
     const { principal, sasl } = context
     if (principal === null || sasl === undefined) return response
@@ -95,7 +95,7 @@ function createExchange(
   const { node } = host
   if (config.roles.broker && node?.hasBeenAdmitted !== true) {
     const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
-    return async () => closedFor(reason)
+    return async () => closedResponse(reason)
   }
   if (principal === null) return authenticationExchange(console, caller, closed)
   const target = node && findTarget(console, node, to)
@@ -104,7 +104,7 @@ function createExchange(
       to.host === anyBroker.host
         ? 'this node is a controller only, and knows no live broker that accepts unauthenticated clients; open the console of a broker'
         : 'no node of the cluster has this address'
-    return async () => closedFor(reason)
+    return async () => closedResponse(reason)
   }
   const { nodeId, listenerName } = target
   return frame => {

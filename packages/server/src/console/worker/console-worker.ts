@@ -8,7 +8,7 @@ import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:w
 import { assets } from '@trimaran/console/assets'
 import { isBuffered, type HttpRequest } from '@trimaran/console/exchange'
 import type { Identity, Login } from '@trimaran/console/host'
-import { logInOver } from '@trimaran/console/password-login'
+import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
 import { FrameReader } from '@trimaran/protocol'
@@ -98,7 +98,7 @@ const router = new Router({
     let login: Login | null = null
     const caller = { principal: null, address, ceiling: [], isObserver: false }
     const dial = async (to: HostPort) => connect(to, caller, result => (login = result))
-    return (await logInOver({ bootstrapServers, dial }, mechanisms, account)) && login
+    return (await verifyPassword({ bootstrapServers, dial }, mechanisms, account)) && login
   },
   onInternalError: (path, error) =>
     send({ kind: 'internalError', path, stack: (error as Error | null)?.stack ?? String(error) }),
