@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { divergenceOf } from '../../packages/console/src/topics/divergence.ts'
 import { cellsOf, spansOf } from '../../packages/web/src/topics/log-cells.ts'
-import { partitionSummaryText } from '../../packages/web/src/topics/log-words.ts'
+import { partitionSummaryText } from '../../packages/web/src/topics/log-labels.ts'
 
 /** A log is given as the start of each epoch, and its end. */
 const log = (starts: Record<number, number>, logEndOffset: number, more = {}) => ({

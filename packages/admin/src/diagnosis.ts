@@ -6,7 +6,7 @@ import { ClientError, ConnectionError, type ClusterClient, type Metadata } from 
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestEventVersions } from '@trimaran/journal/file-format'
 import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
-import { EventHistory } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
 import { verdictOf, type RemedyContext, type HealthVerdict } from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,

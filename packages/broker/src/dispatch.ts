@@ -20,7 +20,7 @@ import {
   type Api,
 } from '@trimaran/protocol'
 import type { Caller } from './access/caller.ts'
-import { AccessControl, authorizeAndHandle } from './access/gate.ts'
+import { AccessControl, authorizeAndHandle } from './access/access-control.ts'
 import { listAdvertisedApis, apiVersions, type AdvertisedApi } from './api/18-api-versions.ts'
 import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api/handler.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'

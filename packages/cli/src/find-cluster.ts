@@ -17,7 +17,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import { UsageError } from '@trimaran/common/tool'
 import type { AnyClusterOptions } from './program/options.ts'
-import type { PropertyOptions } from './program/typed-properties.ts'
+import type { PropertyOptions } from './program/command-line-properties.ts'
 import {
   bootstrapVariable,
   chooseBrokers,
@@ -81,7 +81,7 @@ export async function securityFor(
   options: PropertyOptions = {},
 ): Promise<ClientSecurity> {
   const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
-  const { commandLineProperties } = await import('./program/typed-properties.ts')
+  const { commandLineProperties } = await import('./program/command-line-properties.ts')
   const file =
     cluster instanceof LocalNodes
       ? clientPropertiesIn(cluster.directory)
@@ -111,7 +111,7 @@ export async function requireAnyCluster(
 ): Promise<FoundCluster | RemoteCluster> {
   const { bootstrapServer, context, dir, commandConfig, commandProperty } = options
   const { env } = process
-  const { commandLineProperties } = await import('./program/typed-properties.ts')
+  const { commandLineProperties } = await import('./program/command-line-properties.ts')
   const isListed = dir === undefined && commandLineProperties(options).has('bootstrap.servers')
   if ((bootstrapServer ?? context) === undefined && !isListed) {
     const { cluster, warning } = await searchCluster(dir)

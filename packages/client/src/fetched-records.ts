@@ -67,7 +67,9 @@ export function skippedOffsets(
   return skipped
 }
 
-/** Identifies the batches of aborted transactions. Call `isAborted` for each batch, in offset order. */
+/**
+ * Identifies the batches of aborted transactions. Call `isAborted` for each batch, in offset order.
+ */
 export class AbortedProducers {
   readonly #upcoming: AbortedTransaction[]
   readonly #open = new Set<number>()

@@ -2,9 +2,9 @@
  * CMAK's ten status endpoints, with the same field names, for existing monitoring scripts. The
  * console serves a single cluster, so any cluster name is accepted.
  */
-import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'
-import { partitionsWithLeaders, logBounds } from '@trimaran/admin/partition-survey'
+import { partitionsWithLeaders, logBounds } from '@trimaran/admin/leader-queries'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'

@@ -1,5 +1,5 @@
 import type { Traffic } from '@trimaran/admin/nodes'
-import { seriesStepMs } from './curve.ts'
+import { seriesStepMs } from './time-series.ts'
 import { sum } from './node-sample.ts'
 import type { AuthorizedView, RateSeries } from './authorized-view.ts'
 

@@ -2,7 +2,7 @@ import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { historyMs, LagHistory } from '../src/groups/lag-history.ts'
 import { GroupLagView } from '../src/groups/rows.ts'
-import { TimeLagCache } from '../src/groups/unread-ages.ts'
+import { TimeLagCache } from '../src/groups/time-lag.ts'
 import { GroupMonitor } from '../src/groups/watch.ts'
 
 const place = (offset: number, end: number, more = {}) => ({

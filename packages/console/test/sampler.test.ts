@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { TimeSeries } from '../src/curve.ts'
+import { TimeSeries } from '../src/time-series.ts'
 import { summarizeQuorum } from '../src/nodes/quorum.ts'
 import { ratesOf } from '../src/rates.ts'
 import { dataLossWarning } from '../src/settings/warnings.ts'

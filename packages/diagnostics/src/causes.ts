@@ -4,7 +4,7 @@
  * the time. The journal package's `local-causes.ts` covers single-node causes.
  */
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { affectedNodeOf, type HistoryEvent } from './absences.ts'
+import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import type { Condition, ConditionKind } from './conditions.ts'
 
 export interface CausalLink {

@@ -1,6 +1,6 @@
 /** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
-import { affectedNodeOf, type HistoryEvent } from './absences.ts'
+import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
 
 export type ConditionKind =

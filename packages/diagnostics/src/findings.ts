@@ -14,7 +14,7 @@ import {
   writesRejected,
 } from './findings/service.ts'
 import type { Remedies } from './remedies.ts'
-import type { ClusterState } from './view.ts'
+import type { ClusterState } from './cluster-state.ts'
 
 /** In order of precedence. */
 const rules: Readonly<Record<Rule, HealthRule>> = {

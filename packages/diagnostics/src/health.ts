@@ -1,6 +1,6 @@
 /** The part of the verdict that `cluster status` and `explain()` report. */
 import type { HealthSnapshot } from './health-snapshot.ts'
-import type { EventHistory } from './story.ts'
+import type { EventHistory } from './event-history.ts'
 import { verdictOf, type HealthVerdict } from './verdict.ts'
 
 export type Health = Pick<

@@ -2,7 +2,7 @@
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { isAboutPartition, rangesOf } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
-import { toEventHistory, type EventHistory, type HistoryEvent } from './story.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
 import { sortedUnique } from './words.ts'
 
 export interface Step extends EventDescription {

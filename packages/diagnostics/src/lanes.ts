@@ -1,10 +1,10 @@
 /** Lays events out on a timeline, with one lane per node and one per kind of change. */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { affectedNodeOf } from './absences.ts'
+import { affectedNodeOf } from './node-outages.ts'
 import type { Condition } from './conditions.ts'
 import { isAbout, severities, type Subject } from './incidents.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { toEventHistory, type EventHistory, type HistoryEvent } from './story.ts'
+import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
 import { sortedUnique, toClause, formatNumber, displayName, partitionCount } from './words.ts'
 
 /** A point in time. */

@@ -1,8 +1,8 @@
 /** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
-import type { HistoryEvent } from './story.ts'
-import { linkRejectionOf, activeConditions, type ClusterState } from './view.ts'
+import type { HistoryEvent } from './event-history.ts'
+import { linkRejectionOf, activeConditions, type ClusterState } from './cluster-state.ts'
 
 export interface Remedy {
   readonly text: string

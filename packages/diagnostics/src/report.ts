@@ -7,7 +7,7 @@ import { incidentsOf, type Incident, type Selection, type Step } from './inciden
 import { lanesOf, type Lane, type Mark } from './lanes.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './sentences.ts'
-import { toEventHistory, type EventHistory } from './story.ts'
+import { toEventHistory, type EventHistory } from './event-history.ts'
 import { counted, duration, formatNumber } from './words.ts'
 
 export interface ReportTable {

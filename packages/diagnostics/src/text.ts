@@ -2,7 +2,7 @@
 import type { ClusterEvent } from '@trimaran/common'
 import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'
-import type { EventHistory } from './story.ts'
+import type { EventHistory } from './event-history.ts'
 import { toClause, counted, duration, formatNumber } from './words.ts'
 
 export interface TextStyle {

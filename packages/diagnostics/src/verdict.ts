@@ -2,7 +2,7 @@
  * The health verdict: the impact on clients, its cause, whether data is safe, and suggested fixes.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { affectedNodeOf, type NodeOutage } from './absences.ts'
+import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
 import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
 import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
@@ -11,14 +11,14 @@ import type { HealthSnapshot } from './health-snapshot.ts'
 import { stepOf, mergeEvents, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
 import { describeEvent, type Severity } from './sentences.ts'
-import { EventHistory, toEventHistory, type HistoryEvent } from './story.ts'
+import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
 import {
   activeConditions,
   stateFromEvents,
   stateFromSnapshot,
   type ClusterState,
   linkRejectionOf,
-} from './view.ts'
+} from './cluster-state.ts'
 import { toClause, counted, partitionCount, displayName } from './words.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'

@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { nodePortOf, noticeOfOtherMachines } from '../src/server/zookeeper-era.ts'
+import { nodePortOf, noticeOfOtherMachines } from '../src/server/zookeeper-mode.ts'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { trimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
 

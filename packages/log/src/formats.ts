@@ -11,4 +11,4 @@ export {
 export { parseInventory } from './directory/inventory-file.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { abortedEntryBytes } from './segment/transaction-index.ts'
-export * from './quarantine/stray-note.ts'
+export * from './quarantine/stray-metadata.ts'

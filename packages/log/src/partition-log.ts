@@ -33,7 +33,11 @@ import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
-import { type TruncationOptions, type QuarantinedTail, keepTail } from './quarantine/kept-tail.ts'
+import {
+  type TruncationOptions,
+  type QuarantinedTail,
+  keepTail,
+} from './quarantine/quarantined-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
 /**

@@ -16,7 +16,7 @@ import type { MapEditor } from './persistent-map.ts'
 import type { MetadataRecord, PartitionChangeRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
 import { LiveSecurity } from './security-image.ts'
-import { internOverrides } from './shared.ts'
+import { internOverrides } from './intern.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 
 /**

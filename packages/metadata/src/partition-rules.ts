@@ -2,7 +2,7 @@ import { assert, type BrokerId, noLeader } from '@trimaran/common'
 import type { Image, PartitionImage } from './image-types.ts'
 import type { PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { isBrokerActive } from './replica-states.ts'
-import { internIds } from './shared.ts'
+import { internIds } from './intern.ts'
 
 /** Omits empty lists, because most partitions have neither. */
 const eligibleFields = (

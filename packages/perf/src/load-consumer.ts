@@ -9,7 +9,7 @@ import {
   type FetchSettings,
   type FetchedBatch,
 } from './fetch-format.ts'
-import { MetadataRefresher } from './leader-search.ts'
+import { MetadataRefresher } from './metadata-refresher.ts'
 import type { Layout } from './load-producer.ts'
 import { openChannel } from './raw-socket.ts'
 

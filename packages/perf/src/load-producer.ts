@@ -3,7 +3,7 @@ import { errorCodes, errorInfo, sequenceAfter, BATCH_OVERHEAD } from '@trimaran/
 import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
 import type { Channel } from '@trimaran/client/channel'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
-import { MetadataRefresher } from './leader-search.ts'
+import { MetadataRefresher } from './metadata-refresher.ts'
 import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
 import type { Tally } from './tally.ts'

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { httpAccessOf } from '../src/http/http-access.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { authorizeRequest } from '../src/http/gate.ts'
+import { authorizeRequest } from '../src/http/authorize.ts'
 import { serveHttp } from '../src/http/http-server.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 

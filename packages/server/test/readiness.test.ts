@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
-import { openAccess } from '../src/http/gate.ts'
+import { openAccess } from '../src/http/authorize.ts'
 import { Readiness } from '../src/readiness/readiness.ts'
 import { isBehind, replicasWait, waitText } from '../src/readiness/waits.ts'
 import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'

@@ -4,7 +4,7 @@ import { Bar, Brand } from './bar.tsx'
 import { classes, Empty, Loading, Title, Toasts } from './kit/index.ts'
 import { currentLocation } from './location.ts'
 import { LoginScreen } from './login.tsx'
-import { ConnectionBanner } from './lost-banner.tsx'
+import { ConnectionBanner } from './connection-banner.tsx'
 import { Dock, screenAt } from './screens.ts'
 import { connectionLoss, session } from './session.ts'
 

@@ -9,13 +9,13 @@ import {
   describeConfigs,
   topicResource,
 } from '@trimaran/admin/configs'
-import { describeAllGroups } from '@trimaran/admin/group-survey'
+import { describeAllGroups } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'
-import { partitionsWithLeaders, logBounds } from '@trimaran/admin/partition-survey'
+import { partitionsWithLeaders, logBounds } from '@trimaran/admin/leader-queries'
 import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import { setThrottles } from '@trimaran/admin/replication-throttles'
-import { findBlockingTransactions } from '@trimaran/admin/transaction-survey'
+import { findBlockingTransactions } from '@trimaran/admin/transaction-snapshot'
 import { describeUsers, setCredential } from '@trimaran/admin/users'
 import {
   ClusterClient,

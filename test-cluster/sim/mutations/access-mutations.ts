@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const authorizer = at('protocol/src/authorizer.ts')
-const gate = at('broker/src/access/gate.ts')
+const gate = at('broker/src/access/access-control.ts')
 const rules = at('broker/src/access/rules.ts')
 
 export const accessMutations = {

@@ -1,4 +1,4 @@
-/** Building blocks for the handlers' access rules. `gate.ts` enforces the rules. */
+/** Building blocks for the handlers' access rules. `access-control.ts` enforces the rules. */
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from '../api/handler.ts'
 import type { Operation } from './caller.ts'

@@ -22,7 +22,7 @@
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { selectReadReplica } from '../near-replica.ts'
+import { selectReadReplica } from '../read-replica.ts'
 import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'

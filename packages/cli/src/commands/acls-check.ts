@@ -14,7 +14,7 @@ import {
   type ResourceOptions,
   parseAclResources,
   resourceText,
-} from '@trimaran/admin/acl-words'
+} from '@trimaran/admin/acl-text'
 
 /**
  * Evaluates the request locally, using the brokers' authorizer code and the ACLs and settings

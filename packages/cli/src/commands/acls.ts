@@ -23,7 +23,7 @@ import {
   type ResourceOptions,
   parseAclResources,
   resourceText,
-} from '@trimaran/admin/acl-words'
+} from '@trimaran/admin/acl-text'
 
 interface PatternOptions extends ClientCommandOptions, ResourceOptions {
   readonly literal?: boolean

@@ -12,7 +12,7 @@ import type { ClusterEvent } from '@trimaran/common'
 import { renderReport, type Report, type ReportTable } from '@trimaran/diagnostics/report'
 import { capital, duration, formatNumber, nodes } from '@trimaran/diagnostics/words'
 import { headlineOf } from './chaos-report.ts'
-import type { ChaosCluster } from './chaos-stage.ts'
+import type { ChaosCluster } from './chaos-cluster.ts'
 
 export interface CompletedRun {
   readonly scenario: Scenario

@@ -28,7 +28,7 @@ import {
   type RunOutcome,
   type ChaosCluster,
   type ChaosClusterOptions,
-} from './chaos-stage.ts'
+} from './chaos-cluster.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { Compression } from '@trimaran/protocol'
 import { withClient } from '@trimaran/terminal/with-client'

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
-import { cancelMoves } from '@trimaran/admin/balance/mover'
+import { cancelMoves } from '@trimaran/admin/balance/plan-executor'
 import {
   planDecommission,
   setCordon,

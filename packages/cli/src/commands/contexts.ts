@@ -12,7 +12,7 @@ import {
   type Context,
   type ContextFile,
 } from '../program/context-file.ts'
-import { commandLineProperties, type PropertyOptions } from '../program/typed-properties.ts'
+import { commandLineProperties, type PropertyOptions } from '../program/command-line-properties.ts'
 import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
 
 interface ContextOptions extends PropertyOptions {

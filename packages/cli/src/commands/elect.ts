@@ -9,7 +9,7 @@ import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { partitionsOfTopics, electLeaders } from '@trimaran/admin/partitions'
-import { waitUntilServing } from './once-serving.ts'
+import { waitUntilServing } from './wait-until-serving.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ElectOptions extends ClientCommandOptions {

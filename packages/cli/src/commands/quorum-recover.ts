@@ -26,7 +26,7 @@ import { confirm } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
-import type { PropertyOptions } from '../program/typed-properties.ts'
+import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { countedNames, nameList } from './name-lists.ts'
 
 interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {

@@ -1,7 +1,7 @@
 /** Formats the reassignment plan and progress for `rebalance` and `cluster remove`. */
 import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
-import { executePlan, type MoveProgress } from '@trimaran/admin/balance/mover'
+import { executePlan, type MoveProgress } from '@trimaran/admin/balance/plan-executor'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'

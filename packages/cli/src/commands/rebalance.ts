@@ -6,7 +6,7 @@ import {
   withActiveReassignments,
   type Layout,
 } from '@trimaran/admin/balance/layout'
-import { cancelMoves, electPreferred } from '@trimaran/admin/balance/mover'
+import { cancelMoves, electPreferred } from '@trimaran/admin/balance/plan-executor'
 import { planRebalance } from '@trimaran/admin/balance/planner'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'

@@ -19,7 +19,7 @@ import {
 } from '../strays/folders.ts'
 import { type Plan, planFor, type PlanOptions, type Progress, totalCounts } from '../strays/plan.ts'
 import { securityFor } from '../find-cluster.ts'
-import type { PropertyOptions } from '../program/typed-properties.ts'
+import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning } from '../strays/skipped-tails.ts'
 import { targetOf, TargetReader } from '../strays/target.ts'

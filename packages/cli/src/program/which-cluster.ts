@@ -65,7 +65,7 @@ async function propertiesOf(explicit: ExplicitOptions): Promise<ReadonlyMap<stri
     undefined
   )
     return new Map()
-  const { commandLineProperties } = await import('./typed-properties.ts')
+  const { commandLineProperties } = await import('./command-line-properties.ts')
   const { isConnectionProperty } = await import('@trimaran/terminal/client-properties')
   const { commandProperty = [], producerProperty = [] } = explicit as Readonly<
     Record<string, readonly string[] | undefined>

@@ -2,7 +2,7 @@
 import { offsetOf } from '@trimaran/journal/file-format'
 import type { Step } from '@trimaran/diagnostics/incidents'
 import { describeEvent, type Severity } from '@trimaran/diagnostics/sentences'
-import type { EventHistory, HistoryEvent } from '@trimaran/diagnostics/story'
+import type { EventHistory, HistoryEvent } from '@trimaran/diagnostics/event-history'
 import { wrapText, type TextStyle } from '@trimaran/diagnostics/text'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import { duration, formatNumber, displayName, partitionList } from '@trimaran/diagnostics/words'

@@ -17,7 +17,7 @@ import {
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
-import { EventHistory } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
 import {
   lastVerdictOf,
   type RemedyContext,

@@ -7,7 +7,7 @@ import {
   operationWord,
   principalOf,
   resourceText,
-} from '@trimaran/admin/acl-words'
+} from '@trimaran/admin/acl-text'
 import {
   aclKey,
   type AclFilter,

@@ -1,13 +1,13 @@
 import { hasAuthorizer } from '@trimaran/admin/acls'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
-import { partitionsWithLeaders } from '@trimaran/admin/partition-survey'
+import { partitionsWithLeaders } from '@trimaran/admin/leader-queries'
 import { byPartition } from '@trimaran/admin/partitions'
 import {
   findBlockingTransactions,
   describeLeaderProducers,
   describeAllTransactions,
-} from '@trimaran/admin/transaction-survey'
+} from '@trimaran/admin/transaction-snapshot'
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { nameOf, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'

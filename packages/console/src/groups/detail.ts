@@ -4,7 +4,7 @@ import {
   groupTypes,
   pendingAssignmentChanges,
 } from '@trimaran/admin/group-members'
-import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import type { AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'

@@ -2,7 +2,7 @@
  * One hour of consumer lag history per group and topic. All users share it; each gets only the sum
  * over the topics that appear in their own survey.
  */
-import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { consumerLag, totalLag } from '@trimaran/common'
 
 interface Point {

@@ -1,5 +1,5 @@
 import { requireSuccess } from '@trimaran/admin/client'
-import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { deleteGroup } from '@trimaran/admin/groups'
 import {
   executeReset,

@@ -1,11 +1,11 @@
 import { nodeTimeoutMs } from '@trimaran/admin/every-node'
-import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
-import { lagStatusOf, urgencyRankOf, type LagStatus, type PartitionLag } from './outlook.ts'
-import type { Age, UnreadPartition } from './unread-ages.ts'
+import { lagStatusOf, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
+import type { Age, UnreadPartition } from './time-lag.ts'
 import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './watch.ts'
 
 export interface GroupRow extends Lag {

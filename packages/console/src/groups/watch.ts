@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-survey'
+import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'
 import type { ClusterClient } from '@trimaran/client'
 import type { Scope } from '../route.ts'
 import { LagHistory } from './lag-history.ts'
-import { TimeLagCache } from './unread-ages.ts'
+import { TimeLagCache } from './time-lag.ts'
 
 export interface GroupSnapshot extends GroupsSnapshot {
   readonly atMs: number

@@ -1,6 +1,6 @@
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { NodeId } from '@trimaran/common'
-import type { Points } from '../curve.ts'
+import type { Points } from '../time-series.ts'
 import { unknownRates, type Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
 import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'

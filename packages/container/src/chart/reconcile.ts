@@ -2,7 +2,7 @@
  * Reconciles a cluster's users, ACLs, quotas and topics with the Helm values. Every step is
  * idempotent.
  */
-import { aclText, pairOperations, principalOf, parseAclResources } from '@trimaran/admin/acl-words'
+import { aclText, pairOperations, principalOf, parseAclResources } from '@trimaran/admin/acl-text'
 import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { errorMessageOf, type ItemStatus } from '@trimaran/admin/client'
 import {

@@ -1,6 +1,6 @@
 /** Describes administrative changes: topics, configs, reassignments and security. */
 import type { ConfigChangeFacts } from '@trimaran/common'
-import { affectedNodeOf, type HistoryEvent } from '../absences.ts'
+import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import {
   counted,
   duration,

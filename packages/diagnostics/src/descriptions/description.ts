@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../absences.ts'
+import type { HistoryEvent } from '../node-outages.ts'
 import { displayName } from '../words.ts'
 
 export type Severity = 'good' | 'plain' | 'warn' | 'bad'

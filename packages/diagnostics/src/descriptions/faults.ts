@@ -1,5 +1,5 @@
 /** Describes the faults that a chaos run or the lab injected into a node. */
-import { affectedNodeOf } from '../absences.ts'
+import { affectedNodeOf } from '../node-outages.ts'
 import { displayName } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'
 

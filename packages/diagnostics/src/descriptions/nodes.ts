@@ -1,5 +1,5 @@
 /** Describes events about nodes, their disks and the quorum. */
-import { affectedNodeOf, type HistoryEvent } from '../absences.ts'
+import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import {
   counted,
   duration,

@@ -1,5 +1,5 @@
 /** Describes events about leaders, replicas and their logs. */
-import { affectedNodeOf } from '../absences.ts'
+import { affectedNodeOf } from '../node-outages.ts'
 import {
   capital,
   counted,

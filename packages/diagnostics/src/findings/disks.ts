@@ -1,8 +1,8 @@
 /** The rules for disks that are full, filling, slow or hung. */
 import type { NodeId } from '@trimaran/common'
 import type { Condition, ConditionKind } from '../conditions.ts'
-import type { HistoryEvent } from '../story.ts'
-import { activeConditions, type ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../event-history.ts'
+import { activeConditions, type ClusterState } from '../cluster-state.ts'
 import { sortedUnique, nodes, roughDuration } from '../words.ts'
 import {
   type HealthRule,

@@ -8,8 +8,8 @@ import { sharesPartition } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
 import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { HistoryEvent } from '../story.ts'
-import { activeConditions, partitionsWhere, type ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../event-history.ts'
+import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { capital, nodes, partitionsWithVerb } from '../words.ts'
 
 export type Rule =

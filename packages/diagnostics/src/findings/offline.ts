@@ -1,10 +1,10 @@
 /** The rule for partitions without a leader. */
 import type { NodeId } from '@trimaran/common'
-import { affectedNodeOf } from '../absences.ts'
+import { affectedNodeOf } from '../node-outages.ts'
 import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
-import type { HistoryEvent } from '../story.ts'
-import type { ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../event-history.ts'
+import type { ClusterState } from '../cluster-state.ts'
 import { sortedUnique, isInternal, nodes, partitionCount, partitionsWithVerb } from '../words.ts'
 import {
   nodesWithVerb,

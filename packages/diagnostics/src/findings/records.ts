@@ -1,6 +1,6 @@
 /** The rules for records that do not reach consumers. */
 import { mergeEvents } from '../incidents.ts'
-import { activeConditions } from '../view.ts'
+import { activeConditions } from '../cluster-state.ts'
 import {
   counted,
   duration,

@@ -2,8 +2,8 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import type { HistoryEvent } from '../story.ts'
-import { activeConditions, partitionsWhere, type ClusterState } from '../view.ts'
+import type { HistoryEvent } from '../event-history.ts'
+import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import {
   sortedUnique,
   counted,

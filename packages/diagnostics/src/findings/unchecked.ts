@@ -1,11 +1,11 @@
 /** Lists what could not be checked. The status is never healthy while this list has entries. */
 import type { NodeId } from '@trimaran/common'
-import { affectedNodeOf } from '../absences.ts'
+import { affectedNodeOf } from '../node-outages.ts'
 import { sharesPartition } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
 import { mergeEvents } from '../incidents.ts'
-import type { EventHistory, HistoryEvent } from '../story.ts'
-import type { ClusterState } from '../view.ts'
+import type { EventHistory, HistoryEvent } from '../event-history.ts'
+import type { ClusterState } from '../cluster-state.ts'
 import { nodes, partitions } from '../words.ts'
 import { isLossEvent, lossReportedForMs } from './data-loss.ts'
 

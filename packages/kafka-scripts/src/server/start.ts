@@ -20,7 +20,7 @@ import {
   usesZookeeperDiscovery,
   noticeOfOtherMachines,
   localPeerSettings,
-} from './zookeeper-era.ts'
+} from './zookeeper-mode.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 
 /**

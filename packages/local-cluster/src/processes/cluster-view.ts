@@ -1,6 +1,6 @@
 import { mostCurrentReport } from '@trimaran/diagnostics/health-snapshot'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnostics/partition-health'
-import { EventHistory } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
 import type { NodeStatus } from '@trimaran/server'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import { explainStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'

@@ -1,5 +1,5 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
-import type { StrayReason } from '../quarantine/stray-note.ts'
+import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext, LogIdentity } from './context.ts'
 import * as names from './file-names.ts'

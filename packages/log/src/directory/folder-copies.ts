@@ -4,7 +4,7 @@
  */
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
-import { parseStrayName } from '../quarantine/stray-note.ts'
+import { parseStrayName } from '../quarantine/stray-metadata.ts'
 import { bytesOf, textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'

@@ -18,10 +18,10 @@ import { PartitionLog } from '../partition-log.ts'
 import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
 import { previousEndOffsetOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { CorruptLogError, listSegmentFiles, unlocatedGaps } from '../recovery/survey.ts'
+import { CorruptLogError, listSegmentFiles, unlocatedGaps } from '../recovery/surviving-data.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
-import type { StrayReason } from '../quarantine/stray-note.ts'
+import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
   LogContext,

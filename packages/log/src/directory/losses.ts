@@ -1,7 +1,7 @@
 import type { BrokerEpoch, ClusterError, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import type { SurvivingData } from '../recovery/survey.ts'
+import type { SurvivingData } from '../recovery/surviving-data.ts'
 import type { LogIdentity, NewLog } from './context.ts'
 import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
 
@@ -23,8 +23,8 @@ const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
 })
 
 /**
- * A log that is corrupt before its end and therefore not open. `quarantine` quarantines it so that it
- * can be replicated again, and `salvage` repairs it.
+ * A log that is corrupt before its end and therefore not open. `quarantine` quarantines it so that
+ * it can be replicated again, and `salvage` repairs it.
  */
 export interface CorruptLog extends NewLog {
   readonly directory: string

@@ -6,7 +6,7 @@ import {
   parseStrayMetadata,
   type StrayNote,
   strayMetadataFileName,
-} from '../quarantine/stray-note.ts'
+} from '../quarantine/stray-metadata.ts'
 import { textOf } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'

@@ -11,7 +11,7 @@ import {
   type StrayNote,
   type StrayReason,
   strayMetadataFileName,
-} from './stray-note.ts'
+} from './stray-metadata.ts'
 
 /** A stray folder (`…-stray`) in a data directory, holding quarantined records. */
 export interface Stray extends StrayNote {

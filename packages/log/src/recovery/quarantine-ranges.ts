@@ -7,7 +7,7 @@ import {
   formatStrayMetadata,
   type StrayNote,
   strayMetadataFileName,
-} from '../quarantine/stray-note.ts'
+} from '../quarantine/stray-metadata.ts'
 
 const chunkBytes = 1024 * 1024
 

@@ -31,7 +31,7 @@ import {
   hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
-import { CorruptLogError, scanSurvivingData } from './survey.ts'
+import { CorruptLogError, scanSurvivingData } from './surviving-data.ts'
 import { syncInterruptedTruncation, withTruncationMarker } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */

@@ -12,8 +12,8 @@ import {
   type NodeSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
 import { Remedies } from '@trimaran/diagnostics/remedies'
-import { EventHistory } from '@trimaran/diagnostics/story'
-import { stateFromSnapshot } from '@trimaran/diagnostics/view'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
+import { stateFromSnapshot } from '@trimaran/diagnostics/cluster-state'
 import { sortedUnique } from '@trimaran/diagnostics/words'
 import { effectiveTopicConfig } from '@trimaran/metadata'
 import type { Journal } from '../journal/journal.ts'

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import type { LogEvent } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import type { HttpAccess } from './gate.ts'
+import type { HttpAccess } from './authorize.ts'
 import { hasHttpTls } from '@trimaran/config/http-tls'
 import { itemsOf } from '@trimaran/config/listeners'
 import { badConfig } from '@trimaran/config/notices'

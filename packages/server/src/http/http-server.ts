@@ -12,7 +12,7 @@ import {
   isJolokiaPath,
   openAccess,
   type AccessDecision,
-} from './gate.ts'
+} from './authorize.ts'
 import { serveJolokia } from './jolokia/serve.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { LazyConsole } from '../console/lazy-console.ts'

@@ -16,7 +16,7 @@ import {
   streams,
 } from '@trimaran/journal/file-format'
 import type { Stream } from '@trimaran/journal/file-format'
-import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/folding'
+import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/merging'
 import { findCause } from '@trimaran/journal/local-causes'
 import { logLineOf } from '@trimaran/journal/log-lines'
 import { eventOf, RecentEvents } from './recent-events.ts'

@@ -1,6 +1,6 @@
 import { isAbsolute } from 'node:path'
 import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
-import { EventHistory } from '@trimaran/diagnostics/story'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
 import { textOf as incidentsText } from '@trimaran/diagnostics/text'
 import { printable } from '@trimaran/common/printable'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'

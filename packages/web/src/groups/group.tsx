@@ -1,4 +1,4 @@
-import type { LagStatus } from '@trimaran/console/groups/outlook'
+import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted, duration, rate, roughly, unknown } from '../format.ts'

@@ -1,4 +1,4 @@
-import type { LagStatus } from '@trimaran/console/groups/outlook'
+import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
 import { count, counted, duration, roughly, unknown } from '../format.ts'

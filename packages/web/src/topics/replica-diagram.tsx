@@ -3,7 +3,7 @@ import type { VNode } from 'preact'
 import { count, counted } from '../format.ts'
 import { classes, useWidth, escapeInvisible } from '../kit/index.ts'
 import { cellsOf, highWatermarkOf, leaderOf, spansOf, type Cell, type Span } from './log-cells.ts'
-import { divergentRecordsOf, roleOf } from './log-words.ts'
+import { divergentRecordsOf, roleOf } from './log-labels.ts'
 
 export interface Reader {
   readonly group: string

@@ -17,7 +17,7 @@ import {
 import { href, setQuery, useQuery } from '../location.ts'
 import { QuorumCard } from '../nodes/quorum.tsx'
 import { ReplicaDiagram, type Reader } from './replica-diagram.tsx'
-import { partitionSummaryText } from './log-words.ts'
+import { partitionSummaryText } from './log-labels.ts'
 
 const limit = 50
 type Changes = ResponseOf<'topic/changes'>

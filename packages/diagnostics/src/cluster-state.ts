@@ -9,7 +9,7 @@ import type {
 } from './health-snapshot.ts'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { rangesOf } from '@trimaran/journal/partition-ranges'
-import type { EventHistory } from './story.ts'
+import type { EventHistory } from './event-history.ts'
 import { sortedUnique, isInternal } from './words.ts'
 
 /** The input of each health rule. */

@@ -16,7 +16,7 @@ import {
   partitionsWithLeaders,
   logBounds,
   type PartitionWithLeader,
-} from './partition-survey.ts'
+} from './leader-queries.ts'
 import { byPartition, byTopic } from './partitions.ts'
 import {
   toDescribedTransaction,

@@ -2,12 +2,12 @@
  * The cluster's event history: the events of all nodes, deduplicated and linked to their causes.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './absences.ts'
+import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { Causes } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
 
-export type { HistoryEvent } from './absences.ts'
+export type { HistoryEvent } from './node-outages.ts'
 
 export interface EventHistoryOptions {
   /** Nodes whose processes are known to be suspended by a signal. */

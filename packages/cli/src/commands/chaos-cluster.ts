@@ -30,7 +30,7 @@ import {
   type FoundCluster,
 } from '../find-cluster.ts'
 import { bold, dim } from '@trimaran/terminal/output'
-import type { PropertyOptions } from '../program/typed-properties.ts'
+import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface ChaosClusterOptions extends PropertyOptions {

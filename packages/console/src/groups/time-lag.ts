@@ -1,6 +1,6 @@
-import type { GroupPartition } from '@trimaran/admin/group-survey'
+import type { GroupPartition } from '@trimaran/admin/group-snapshot'
 import type { NodeRound } from '@trimaran/admin/node-round'
-import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/partition-survey'
+import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/leader-queries'
 import { nameOf } from '@trimaran/client/partition-name'
 
 /** The age of the first unread record in milliseconds, or the reason why it is unavailable. */

@@ -10,7 +10,7 @@ import {
   formatStrayMetadata,
   type StrayNote,
   strayMetadataFileName,
-} from './stray-note.ts'
+} from './stray-metadata.ts'
 
 /** Describes a truncation that a follower is about to perform. */
 export interface TruncationOptions {

@@ -1,8 +1,8 @@
-import type { SurveyedGroup } from '@trimaran/admin/group-survey'
+import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
-import type { Age } from './unread-ages.ts'
+import type { Age } from './time-lag.ts'
 
 /**
  * A group's lag status and trend, which the API returns as `outlook`. The web console turns it into

@@ -14,7 +14,7 @@ import {
   partitionsWithLeaders,
   logBounds,
   type PartitionWithLeader,
-} from './partition-survey.ts'
+} from './leader-queries.ts'
 import { byPartition } from './partitions.ts'
 import { describeShareOffsets } from './share-offsets.ts'
 
