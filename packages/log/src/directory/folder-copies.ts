@@ -75,7 +75,7 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
   const parsedName = { ...parsed, topicName: names.topicNameInMetadata(text) ?? parsed.topicName }
   if (names.aliasDirectoryName({ ...parsedName, topicId }) === name)
     return { name, topicId, parsedName }
-  // `identify` repairs an alias whose partition.metadata is corrupt.
+  // `identifyLogDirectory` repairs an alias whose partition.metadata is corrupt.
   return name.includes(topicId) && names.topicNameInMetadata(text) !== null
     ? { name, topicId, parsedName: null }
     : null
