@@ -111,7 +111,7 @@ export function retireIncarnation(
   const records = removeFromLeaderAndIsr(
     cluster,
     previous.id,
-    hasNewDisk || isUncleanShutdown ? { lossKind: lossKind, hasNewDisk, ...scope } : {},
+    hasNewDisk || isUncleanShutdown ? { lossKind, hasNewDisk, ...scope } : {},
   )
   return [...records, ...suspendDeletions(cluster, previous.id), ...fenceRecords(previous)]
 }

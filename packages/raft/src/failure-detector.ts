@@ -157,7 +157,7 @@ export class FailureDetector {
         lastContactMs: nowMs,
         gapStartMs: runningMs,
         state: 'alive',
-        recentGaps: recentGaps,
+        recentGaps,
       })
     }
   }

@@ -231,7 +231,7 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
     })
     return { request: topicRequest, slots }
   })
-  return { reads, topics, hasRedirect: hasRedirect, batchBytesMax }
+  return { reads, topics, hasRedirect, batchBytesMax }
 }
 
 function buildResponse(

@@ -30,7 +30,7 @@ export const offsetDelete = handler({
       return {
         name,
         indexes: partitions.map(each => each.partitionIndex),
-        partitionExists: partitionExists,
+        partitionExists,
       }
     })
     const deleted = await context.groups.deleteOffsets({

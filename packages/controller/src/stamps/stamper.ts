@@ -274,7 +274,7 @@ export class Stamper {
       ...emitFenced(collector, broker, {
         reason,
         cause: loss.id,
-        lastContactMs: lastContactMs,
+        lastContactMs,
         patienceMs: suspicion?.patienceMs,
       }),
       lostAt: loss.time,
