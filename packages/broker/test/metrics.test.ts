@@ -81,7 +81,7 @@ test('the parser of these tests rejects invalid Prometheus text', () => {
     ['a series twice', `${head}gauge\na_b 1\na_b 2\n`],
     ['not cumulative', `${head}histogram\n${buckets}a_b_sum 1\na_b_count 2\n`],
     ['not the count', `${head}histogram\na_b_bucket{le="+Inf"} 2\na_b_sum 1\na_b_count 3\n`],
-    ['does not end', `${head}gauge\na_b 1`],
+    ['has no newline', `${head}gauge\na_b 1`],
   ]) {
     expect(() => readPrometheusText(text as string)).toThrow(what)
   }

@@ -109,7 +109,7 @@ function leaderWith(valueBytes: number, compression: string) {
   })
   const round = {
     fetches: 0,
-    async ask() {
+    async request() {
       round.fetches++
       return { responses: [{ partitions: [{ errorCode: 0, records }] }] }
     },

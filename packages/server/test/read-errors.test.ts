@@ -7,7 +7,7 @@ const repaired = nodes => nodes.lines('rebuilding corrupt replica').map(line => 
 
 async function expectRepair(nodes, id) {
   await nodes.until(() => repaired(nodes).includes(id) && nodes.partition().isr.length === 3)
-  expect(nodes.node(id).broker.replicas.lacking()).toEqual([])
+  expect(nodes.node(id).broker.replicas.incompleteReplicas()).toEqual([])
   expect(nodes.leader).not.toBe(id)
 }
 

@@ -178,15 +178,15 @@ test('a fetch reserves memory for a full batch, and fetches get less as the budg
 
 test('requests that waited for memory are handled one by one, so that each response is counted', async () => {
   const budget = new ResponseBudget(100)
-  budget.adjust(100)
+  budget.change(100)
   let handled = 0
   for (let at = 0; at < 10; at++) {
     budget.wait({}, () => {
       handled++
-      queueMicrotask(() => budget.adjust(60))
+      queueMicrotask(() => budget.change(60))
     })
   }
-  budget.adjust(-100)
+  budget.change(-100)
   for (let turn = 0; turn < 10; turn++) await nextTurn()
   expect(handled).toBe(2)
 })
