@@ -183,7 +183,10 @@ const topicBeans: Readonly<Record<keyof TopicMetrics, MetricName>> = {
   messagesIn: topicBean('MessagesInPerSec', 'Records appended for clients'),
   bytesIn: topicBean('BytesInPerSec', 'Bytes of batches appended for clients'),
   bytesOut: topicBean('BytesOutPerSec', 'Bytes of batches sent to consumers'),
-  bytesRejected: topicBean('BytesRejectedPerSec', 'Bytes of batches over max.message.bytes'),
+  bytesRejected: topicBean(
+    'BytesRejectedPerSec',
+    'Total size of batches rejected for exceeding max.message.bytes',
+  ),
   produceRequests: topicBean(
     'TotalProduceRequestsPerSec',
     'Produce requests, counted per partition',

@@ -11,14 +11,14 @@ const keysRequiringValue: ReadonlySet<string> = new Set([
   'metadata.log.dir',
 ])
 /**
- * An empty data directory never falls back to `./data`, because the node's records are not there.
+ * An empty value of these keys never falls back to `./data`, which would hide the node's records.
  */
 const directoryKeys: ReadonlySet<string> = new Set(['log.dir', 'log.dirs'])
 
 /**
  * As in Kafka, an empty value means the empty list or string. Kafka rejects it for other types, but
  * compose files often contain `${NAME:-}`. Such a key is therefore removed from `given` with a
- * warning, as is an empty key that has one of the image's `defaults`.
+ * warning, as is an empty key for which the container image has a value in `defaults`.
  */
 export function dropInvalidEmptyValues(
   given: Map<string, string>,

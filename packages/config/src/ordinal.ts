@@ -31,7 +31,9 @@ export function applyOrdinal(given: Map<string, string>, givenId: number | null)
     )
   }
   if (offset > 0 && (nodeId === null || nodeId < offset)) {
-    throw badConfig(`node.id.offset requires node.ordinal; set node.ordinal to the name of the pod`)
+    throw badConfig(
+      `node.id.offset requires node.ordinal; set node.ordinal to the name of the pod, which ends in its ordinal`,
+    )
   }
   if (nodeId !== null && nodeId > nodeIdMax)
     throw badConfig(

@@ -57,10 +57,15 @@ export interface ServedConsole {
 const connectionsMax = 256
 const requestTimeoutMs = 10_000
 
-function policyOf({ security = {}, hasSasl = false, account, isLab }: ConsoleOptions): AuthPolicy {
+function createAuthPolicy({
+  security = {},
+  hasSasl = false,
+  account,
+  isLab,
+}: ConsoleOptions): AuthPolicy {
   const { sasl, tls } = security
-  // Guests would act with this console's credentials or certificate, and only a broker could
-  // enforce their ceiling.
+  // Unauthenticated users would act with this console's credentials or certificate, and only a
+  // broker could limit their permissions. `admits` says who has access without logging in.
   const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
   return {
     admits: isOpen ? 'this machine' : 'nobody',
@@ -81,9 +86,9 @@ async function logIn(options: ConsoleOptions, account: Account): Promise<Login |
   return security && { principal: userPrincipal(account.user), security, endsMs: Infinity }
 }
 
-function hostOf(options: ConsoleOptions): ConsoleHost {
+function createConsoleHost(options: ConsoleOptions): ConsoleHost {
   const { bootstrapServers, dial, moreRoutes, moreEvents, isLab } = options
-  const policy = policyOf(options)
+  const policy = createAuthPolicy(options)
   return {
     settings: {
       nodeId: null,
@@ -148,7 +153,7 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
     throw new CliError(`The console cannot listen on ${name}:${requestedPort}: ${error.message}`)
   })
   const { address, port } = server.address() as AddressInfo
-  const host = hostOf(options)
+  const host = createConsoleHost(options)
   const router = new Router(host)
   const adapter = new HttpAdapter(router.answer)
   server.on('request', (request, response) => {

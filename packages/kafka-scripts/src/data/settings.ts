@@ -5,39 +5,43 @@ import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
 
 /** Parses `name=value` verbatim: whitespace and further equals signs are part of the value. */
-function settingOf(text: string): readonly [name: string, value: string] {
+function parseProperty(text: string): readonly [name: string, value: string] {
   const at = text.indexOf('=')
   if (at === 0) throw new UsageError(`"${text}" is not a property; expected name=value.`)
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)]
 }
 
 /**
- * Collects properties from files and from the command line, which wins. Each release names the
- * options differently.
+ * Collects properties from files and from the command line, which wins. Each Kafka release names
+ * the options differently.
  */
 export function settingsOf(
   options: ScriptOptions,
   names: { readonly files: readonly string[]; readonly lines: readonly string[] },
 ): Map<string, string> {
   const fromFiles = names.files.flatMap(name => [...clientSettings(options.value(name))])
-  const typed = names.lines.flatMap(name => options.all(name).map(settingOf))
-  return new Map([...fromFiles, ...typed])
+  const fromCommandLine = names.lines.flatMap(name => options.all(name).map(parseProperty))
+  return new Map([...fromFiles, ...fromCommandLine])
 }
 
 /** Warns about unsupported properties. Most of them apply only to the Java client. */
 export function warnUnsupported(
   settings: ReadonlyMap<string, string>,
-  read: readonly string[],
+  supported: readonly string[],
 ): void {
   const others = [...settings.keys()].filter(
-    name => !read.includes(name) && !isConnectionProperty(name),
+    name => !supported.includes(name) && !isConnectionProperty(name),
   )
   if (others.length > 0) logLine('WARN', `Ignoring unsupported properties: ${keysText(others)}.`)
 }
 
 /** Reads a boolean formatter or reader property. As in Kafka, anything but "true" is false. */
-export function isOn(settings: ReadonlyMap<string, string>, name: string, unset = false): boolean {
-  const word = settings.get(name)?.trim().toLowerCase() ?? String(unset)
+export function isOn(
+  settings: ReadonlyMap<string, string>,
+  name: string,
+  defaultValue = false,
+): boolean {
+  const word = settings.get(name)?.trim().toLowerCase() ?? String(defaultValue)
   if (word !== 'true' && word !== 'false')
     logLine('WARN', `${name} should be true or false; treating "${word}" as false.`)
   return word === 'true'

@@ -287,8 +287,8 @@ export class FetchSessions {
   }
 
   /**
-   * A follower with a backlog does not wait for `minBytes`, which complete batches within its
-   * limits may never reach.
+   * A follower with a backlog does not wait for `minBytes`, because batches are not split, and
+   * those that fit its size limits may never add up to it.
    */
   readonly #hasMore = ({ position, result }: PositionResult): boolean => {
     const partition = this.#context.table.get(position.topicId, position.partition)
