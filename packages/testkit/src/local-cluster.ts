@@ -185,7 +185,7 @@ export class LocalCluster extends Cluster implements TestCluster {
    * cluster.
    */
   override async stop(nodeId?: number): Promise<void> {
-    if (nodeId === undefined) this.#clusterWaits.cancelAll()
+    if (nodeId === undefined) this.#clusterWaits.stopped()
     await super.stop(nodeId)
   }
 

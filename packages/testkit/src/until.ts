@@ -196,7 +196,7 @@ export class ClusterWaits implements Until {
   }
 
   /** Cancels all pending waits. */
-  cancelAll(): void {
+  stopped(): void {
     this.#stops++
   }
 

@@ -74,7 +74,7 @@ export class RequestFaults {
     }
   }
 
-  cancelAll(): void {
+  stopped(): void {
     for (const rule of this.#rules) this.#cancel(rule)
   }
 
