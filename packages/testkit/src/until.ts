@@ -195,7 +195,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  /** Cancels all pending waits. */
+  /** Cancels all pending waits. The name is part of the released API. */
   stopped(): void {
     this.#stops++
   }

@@ -329,7 +329,7 @@ export class Cluster implements AsyncDisposable {
     this.#cancelStopWarning()
     this.#waits.onStopped()
     await this.closeClients()
-    this.#requests.stopped()
+    this.#requests.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
       this.#members.all.map(async member => {
@@ -350,7 +350,7 @@ export class Cluster implements AsyncDisposable {
     this.#prepareToStart()
     await this.closeClients()
     this.throwIfStopped()
-    this.#requests.stopped()
+    this.#requests.cancelAll()
     this.#clock.jump(systemClock.wallMs())
     this.heal()
     for (const member of this.#members.all) member.resume()

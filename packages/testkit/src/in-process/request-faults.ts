@@ -74,7 +74,7 @@ export class RequestFaults {
     }
   }
 
-  stopped(): void {
+  cancelAll(): void {
     for (const rule of this.#rules) this.#cancel(rule)
   }
 
