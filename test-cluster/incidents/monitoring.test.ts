@@ -61,7 +61,9 @@ test('missing permissions make the verdict unknown, and reveal no names', async 
   const { broker, journal } = cluster.node(1)
   expect(JSON.stringify(journal.events())).toContain('User:')
   expect(JSON.stringify(healthEvents(journal))).not.toContain('User:')
-  vi.spyOn(broker.replicas, 'lacking').mockReturnValue([{ topicName: 'payroll', partition: 0 }])
+  vi.spyOn(broker.replicas, 'incompleteReplicas').mockReturnValue([
+    { topicName: 'payroll', partition: 0 },
+  ])
   for (const user of Object.keys(users)) {
     const properties = cluster.credentials(user).properties.match(/.*=.*/g)
     const flags = [
