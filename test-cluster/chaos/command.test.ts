@@ -49,7 +49,9 @@ test(
     expect(survivors()).toEqual([])
     const report = readFileSync(join(scratch, 'leader-kill.html'), 'utf8')
     expect(report).toContain('<h1>Every promise was kept. Nothing was lost.</h1>')
-    expect(report).toMatch(/chaos run killed node \d.*\n(.*\n)*?.*--depth:1">.*Node \d stopped/)
+    expect(report).toMatch(
+      /chaos run killed node \d.*\n(.*\n)*?.*--depth:1">.*Node \d crashed or was killed/,
+    )
     const { silenceMaxMs } = verdict.progress
     measured(
       `chaos run: ${verdict.records.acknowledged} records, silent for ${seconds(silenceMaxMs)}`,
