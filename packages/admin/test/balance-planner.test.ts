@@ -123,7 +123,7 @@ test('brokers with equal replica counts swap large replicas for small ones', () 
 test('a drain keeps racks apart, and rejects fewer replicas, a full disk and the loss of the last replica', () => {
   const input = layout(6, 6, Array(12).fill(100), { racks: 3 })
   expect(new Set(planDrain(input, [0], false).flatMap(addedReplicas))).toEqual(new Set([3]))
-  expect(() => planDrain(input, [0, 1, 2, 3], false)).toThrow('--fewer-copies')
+  expect(() => planDrain(input, [0, 1, 2, 3], false)).toThrow('--reduce-replication-factor')
   expect(() => planDrain(input, upTo(6), true)).toThrow('No other node can host')
   const targets = input.targets.map(each => ({ ...each, availableBytes: 99 }))
   expect(() => planDrain({ ...input, targets }, [0], true)).toThrow(

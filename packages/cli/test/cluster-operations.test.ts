@@ -180,7 +180,10 @@ test('a node is added and then decommissioned with its data', async () => {
   const topics = await trimaran('topics', 'describe', '--json', '-b', `127.0.0.1:${port}`)
   expect(topics.stdout).not.toMatch(/\b3\b/)
   const more = await cluster('remove', '2')
-  expect(more).toMatchObject({ code: 1, stderr: expect.stringContaining('--fewer-copies') })
+  expect(more).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--reduce-replication-factor'),
+  })
 }, 90_000)
 
 test('a node warns of overridden settings, and the command that it names fixes one', async () => {

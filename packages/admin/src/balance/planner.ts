@@ -132,7 +132,7 @@ class Plan {
       throw new CliError(`No other node can host ${name}: all of them are down or cordoned.`)
     if (!mayShrink) {
       throw new CliError(
-        `${name} has ${entry.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --fewer-copies.`,
+        `${name} has ${entry.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --reduce-replication-factor.`,
       )
     }
     entry.replicas.splice(entry.replicas.indexOf(from), 1)
