@@ -5,7 +5,7 @@ import { compactAndLead } from '../support/compacted-leader.ts'
 import { Cluster, replicaConfig, topicId } from '../support/replica-cluster.ts'
 
 const dayMs = 86_400_000
-const anew = 'follower is rebuilding its log'
+const rebuildMessage = 'follower is rebuilding its log'
 
 function keyed(key: string, value: string | null, timestampMs: number): Uint8Array {
   const bytes = value === null ? null : Buffer.from(value)
@@ -52,7 +52,7 @@ test('a follower drops a deleted key whose tombstone its leader has compacted aw
   const log = cluster.log(3)
   const records = log.read(0, { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true })
   expect(Buffer.from(records).includes('deleted')).toBe(false)
-  expect(cluster.node(3).phrases.filter(phrase => phrase === anew)).toHaveLength(1)
+  expect(cluster.node(3).phrases.filter(phrase => phrase === rebuildMessage)).toHaveLength(1)
 })
 
 test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)', async offset => {
@@ -65,7 +65,7 @@ test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)
     }
   })
   const { phrases, logs } = cluster.node(3)
-  expect(phrases).toContain(anew)
+  expect(phrases).toContain(rebuildMessage)
   expect([...logs.strayFolders()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
 })
 
@@ -74,5 +74,5 @@ test.each([
   ['has been in sync since its start', { ageMs: 2 * dayMs, wasInSyncBefore: true }],
 ])('a follower keeps a log that %s', async (_, options) => {
   const cluster = await returnAfterCompaction(options)
-  expect(cluster.node(3).phrases).not.toContain(anew)
+  expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
 })
