@@ -71,7 +71,7 @@ function aggregateItems<T>(
     const groups = Map.groupBy(items, keyOf)
     if (groups.size > itemSeriesMax) continue
     return [...groups.values()].map(members => ({
-      labels: withBraces(labelsOf(must(members[0], 'a group has members'))),
+      labels: withBraces(labelsOf(must(members[0], 'a group of metric items is empty'))),
       members,
     }))
   }

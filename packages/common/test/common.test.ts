@@ -81,6 +81,6 @@ test('concatenating a single part does not copy it', () => {
 })
 
 test('must() throws an assertion error for a missing value', () => {
-  expect(must(0, 'zero is a value')).toBe(0)
-  expect(() => must(undefined, 'broker 3 is registered')).toThrow('broker 3 is registered')
+  expect(must(0, 'zero must count as a value')).toBe(0)
+  expect(() => must(undefined, 'broker 3 is not registered')).toThrow('broker 3 is not registered')
 })

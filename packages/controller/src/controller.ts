@@ -524,7 +524,7 @@ export class Controller {
   #onAppended(term: Term, record: MetadataRecord, offset: Offset): void {
     if (record.kind === 'registerBroker') {
       const epoch: number = record.brokerEpoch
-      assert(epoch === offset, 'a broker epoch is the offset of its registration')
+      assert(epoch === offset, 'a broker epoch must equal the offset of its registration')
     }
     if (record.kind !== 'partitionChange') return
     const { topicId, partition, leader = noLeader } = record

@@ -40,5 +40,5 @@ export function upgradeFormatVersion(cluster: Cluster, isBootstrapping: boolean)
  */
 export function assertReadable(formatVersion: number, record: MetadataRecord): void {
   const isReadable = record.kind === 'formatVersion' || formatVersionOf(record) <= formatVersion
-  assert(isReadable, 'all nodes can read what the controller writes')
+  assert(isReadable, 'cannot write a record that requires a newer format version')
 }

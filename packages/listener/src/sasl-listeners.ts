@@ -107,7 +107,7 @@ export class SaslListeners {
    */
   startSession(context: ConnectionContext): AuthenticationLimits {
     const { listenerName, remoteAddress } = context
-    const listener = must(this.#listeners.get(listenerName), 'a listener with SASL has mechanisms')
+    const listener = must(this.#listeners.get(listenerName), 'no SASL mechanisms for the listener')
     const { authTimeoutMs = defaultAuthTimeoutMs } = this.#options
     context.sasl = new SaslSession(listener, context)
     return {

@@ -39,10 +39,10 @@ export function appendAsLeader(
   options?: AppendOptions,
 ): AppendResult {
   const unstamped = readBatchHeader(batch, 0)
-  assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
+  assert(unstamped.sizeBytes === batch.length, 'a leader must append exactly one batch at a time')
   assert(
     leaderEpoch >= state.epochs.latestEpoch,
-    `append in epoch ${leaderEpoch} after ${state.epochs.latestEpoch}`,
+    `cannot append in leader epoch ${leaderEpoch} after epoch ${state.epochs.latestEpoch}`,
   )
   // Markers are exempt from the size limit, because nothing else can end their transaction.
   if (batch.length > state.log.config.segmentBytes && !unstamped.isControl) {

@@ -47,7 +47,7 @@ export class LeaderEpochs {
   assign(epoch: LeaderEpoch, startOffset: Offset): void {
     const latest = this.#starts.at(-1)
     if (latest !== undefined && epoch <= latest.epoch) {
-      assert(epoch === latest.epoch, `leader epoch ${epoch} after ${latest.epoch}`)
+      assert(epoch === latest.epoch, `cannot assign leader epoch ${epoch} after ${latest.epoch}`)
       return
     }
     while (

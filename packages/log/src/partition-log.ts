@@ -231,7 +231,10 @@ export class PartitionLog {
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array {
     const state = this.#state
-    assert(offset >= state.logStartOffset && offset <= state.logEndOffset, 'read within the log')
+    assert(
+      offset >= state.logStartOffset && offset <= state.logEndOffset,
+      'read offset out of range',
+    )
     const isAtEnd = offset >= limits.endOffset || offset === state.logEndOffset
     if (isAtEnd || state.segments === null) return emptyBytes
     return state.tail?.read(offset, limits) ?? readSync(state.segments.read(offset, limits))
@@ -242,7 +245,7 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset))
       return nothingFetched(limits)
-    assert(offset >= state.logStartOffset, 'read within the log')
+    assert(offset >= state.logStartOffset, 'cannot fetch below the log start offset')
     return readSync(readFetch(state, offset, limits))
   }
 

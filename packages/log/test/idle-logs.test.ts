@@ -258,7 +258,9 @@ test('a log without files behaves like an empty log with files', async () => {
   }))
   expect(mine).toEqual(other)
   for (const log of logs) {
-    expect(() => log.read(1, { maxBytes: 1, endOffset: 1, minOneBatch: true })).toThrow('within')
+    expect(() => log.read(1, { maxBytes: 1, endOffset: 1, minOneBatch: true })).toThrow(
+      'out of range',
+    )
     expect(() => log.incrementLogStartOffset(1)).toThrow('must not exceed the log end offset')
     log.truncateTo(1)
     log.truncateTo(0)

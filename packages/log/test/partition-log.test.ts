@@ -45,7 +45,7 @@ test('a batch larger than a segment is rejected, and nothing is appended', () =>
 test('an append in an old epoch fails an assertion', () => {
   const bench = new Bench()
   bench.append({}, 3)
-  expect(() => bench.append({}, 2)).toThrow('append in epoch 2 after 3')
+  expect(() => bench.append({}, 2)).toThrow('cannot append in leader epoch 2 after epoch 3')
 })
 
 test('a read begins with the batch that holds the offset and ends before the bound', () => {
@@ -56,7 +56,7 @@ test('a read begins with the batch that holds the offset and ends before the bou
   expect(offsetsIn(bench.read(0, { endOffset: 8 }))).toEqual([0, 3])
   expect(bench.read(9, { endOffset: 9 })).toHaveLength(0)
   expect(bench.read(12)).toHaveLength(0)
-  expect(() => bench.read(13)).toThrow('read within the log')
+  expect(() => bench.read(13)).toThrow('read offset out of range')
 })
 
 test('a read returns a first batch larger than the limit only when asked to', () => {

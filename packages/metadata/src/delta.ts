@@ -125,7 +125,7 @@ export class Delta {
   }
 
   replay(record: MetadataRecord): void {
-    assert(this.#image === null, 'no record is replayed after a delta was applied')
+    assert(this.#image === null, 'cannot replay a record after the delta was applied')
     switch (record.kind) {
       case 'registerBroker':
         return this.#registerBroker(record)
@@ -146,14 +146,14 @@ export class Delta {
       case 'producerIds':
         assert(
           record.nextProducerId > this.#live.nextProducerId,
-          'producer ids are allocated only once',
+          'producer ids must not be allocated twice',
         )
         this.#live.nextProducerId = record.nextProducerId
         return
       case 'replicaDeletion':
         return this.#changeDeletion(record)
       case 'formatVersion':
-        assert(record.version > this.#live.formatVersion, 'the format version only increases')
+        assert(record.version > this.#live.formatVersion, 'the format version must increase')
         this.#live.formatVersion = record.version
         return
       case 'featureLevel':
@@ -167,16 +167,19 @@ export class Delta {
   }
 
   apply(endOffset: Offset): Image {
-    assert(endOffset >= this.base.endOffset, 'the metadata end offset never decreases')
+    assert(endOffset >= this.base.endOffset, 'the metadata end offset must not decrease')
     if (this.#image === null) {
       assert(
         this.#awaitingDeletionRecord.size === 0,
-        'each replica of a removed topic has a deletion state',
+        'a replica of a removed topic has no deletion state',
       )
       this.#builders.clear()
       this.#image = this.#live.freeze(endOffset)
     }
-    assert(this.#image.endOffset === endOffset, 'a delta is applied once')
+    assert(
+      this.#image.endOffset === endOffset,
+      'the delta was already applied at another end offset',
+    )
     return this.#image
   }
 
@@ -197,7 +200,7 @@ export class Delta {
     const before = this.#live.brokers.get(brokerId)
     assert(
       before === undefined || before.epoch < brokerEpoch,
-      'a broker epoch increases with each registration',
+      'a broker epoch must increase with each registration',
     )
     this.#setBroker({
       id: brokerId,
@@ -209,8 +212,8 @@ export class Delta {
   }
 
   #unregisterBroker(brokerId: BrokerId, brokerEpoch: number): void {
-    const before = must(this.#live.brokers.get(brokerId), `broker ${brokerId} is registered`)
-    assert(before.epoch === brokerEpoch, 'a broker is unregistered in its own epoch')
+    const before = must(this.#live.brokers.get(brokerId), `broker ${brokerId} is not registered`)
+    assert(before.epoch === brokerEpoch, 'cannot unregister a broker: broker epoch mismatch')
     this.#live.brokers.delete(brokerId)
     this.#changes.brokers.add(brokerId)
     this.#log.broker(brokerId, before, undefined)
@@ -219,9 +222,9 @@ export class Delta {
   #changeBroker(record: Extract<MetadataRecord, { kind: 'brokerChange' }>): void {
     const before = must(
       this.#live.brokers.get(record.brokerId),
-      `broker ${record.brokerId} is registered`,
+      `broker ${record.brokerId} is not registered`,
     )
-    assert(before.epoch === record.brokerEpoch, 'a broker changes in its own epoch')
+    assert(before.epoch === record.brokerEpoch, 'cannot change a broker: broker epoch mismatch')
     this.#setBroker({
       ...before,
       fenced: record.fenced ?? before.fenced,
@@ -237,8 +240,8 @@ export class Delta {
   }
 
   #createTopic(topicId: TopicId, name: string): void {
-    assert(!this.#live.topicsById.has(topicId), `topic id ${topicId} is used once`)
-    assert(!this.#live.topicsByName.has(name), `topic ${name} exists once`)
+    assert(!this.#live.topicsById.has(topicId), `topic id ${topicId} is already in use`)
+    assert(!this.#live.topicsByName.has(name), `topic ${name} already exists`)
     this.#setTopic({ id: topicId, name, partitions: [] })
   }
 
@@ -253,14 +256,14 @@ export class Delta {
   #builder(topicId: TopicId): TopicBuilder {
     const existing = this.#builders.get(topicId)
     if (existing !== undefined) return existing
-    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} exists`)
+    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
     const copy = { id: topic.id, name: topic.name, partitions: topic.partitions.slice() }
     this.#setTopic(copy)
     return copy
   }
 
   #removeTopic(topicId: TopicId): void {
-    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} exists`)
+    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
     this.#log.topicRemoved(topic, this.#live)
     for (const { partition, replicas } of topic.partitions) {
       for (const brokerId of replicas) {
@@ -283,7 +286,10 @@ export class Delta {
 
   #createPartition(topicId: TopicId, partition: PartitionImage): void {
     const topic = this.#builder(topicId)
-    assert(partition.partition === topic.partitions.length, 'partitions are numbered without gaps')
+    assert(
+      partition.partition === topic.partitions.length,
+      'partitions must be numbered without gaps',
+    )
     checkPartition(topic.name, partition, this.#live)
     topic.partitions.push(partition)
     addTo(this.#changes.partitions, topicId, partition.partition)
@@ -294,7 +300,7 @@ export class Delta {
     const topic = this.#builder(record.topicId)
     const before = must(
       topic.partitions[record.partition],
-      `${topic.name}-${record.partition} exists`,
+      `partition ${topic.name}-${record.partition} does not exist`,
     )
     const after = changedPartition(before, record)
     checkPartition(topic.name, after, this.#live)
@@ -307,7 +313,7 @@ export class Delta {
     if (record.resourceType === 'topic') {
       assert(
         this.#live.topicsByName.has(record.resourceName),
-        `topic ${record.resourceName} exists`,
+        `topic ${record.resourceName} does not exist`,
       )
     }
     const key = configKey(record.resourceType, record.resourceName)
@@ -323,11 +329,11 @@ export class Delta {
     const key = deletionKey(record.topicId, record.brokerId)
     const before = this.#live.deletions.get(key)
     const partitions = before?.partitions ?? this.#awaitingDeletionRecord.get(key)
-    assert(partitions !== undefined, `${key} belongs to a removed topic`)
+    assert(partitions !== undefined, `${key} does not belong to a removed topic`)
     const isSame =
       partitions.length === record.partitions.length &&
       partitions.every((partition, at) => partition === record.partitions[at])
-    assert(isSame, 'a deletion keeps its partitions')
+    assert(isSame, 'the partitions of a replica deletion must not change')
     // A removed topic's replicas are offline until their first deletion record.
     const from = before === undefined ? 'offline' : replicaStateOfDeletion(before)
     const { kind: _kind, state, ...rest } = record

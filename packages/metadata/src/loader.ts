@@ -60,11 +60,14 @@ export class MetadataLoader {
    * offset, which may be beyond the last entry because Raft writes entries of its own.
    */
   committed(entries: readonly MetadataEntry[], endOffset: Offset): void {
-    assert(endOffset >= this.#image.endOffset, 'the committed end offset never decreases')
+    assert(endOffset >= this.#image.endOffset, 'the committed end offset must not decrease')
     const delta = new Delta(this.#image, this.#onTransition)
     let next = this.#image.endOffset
     for (const { offset, payload } of entries) {
-      assert(offset >= next && offset < endOffset, 'committed entries come in order, once')
+      assert(
+        offset >= next && offset < endOffset,
+        'a committed entry is duplicated, out of order or out of range',
+      )
       for (const record of decodeRecords(payload)) {
         this.#observer?.onRecord(record, delta.view)
         delta.replay(record)
@@ -77,7 +80,7 @@ export class MetadataLoader {
 
   /** Replaces the image with a snapshot that covers all entries below `endOffset`. */
   snapshotLoaded(state: Uint8Array, endOffset: Offset): void {
-    assert(endOffset >= this.#image.endOffset, 'a snapshot is not older than the image')
+    assert(endOffset >= this.#image.endOffset, 'cannot load a snapshot older than the image')
     const image = decodeSnapshot(state, endOffset)
     this.#publish(deltaBetween(this.#image, image), image)
   }

@@ -64,16 +64,28 @@ export function checkPartition(topicName: string, partition: PartitionImage, vie
     if (!holds) assert(false, `${before}${topicName}-${partition.partition}${after}`)
   }
   const isActive = (id: BrokerId): boolean => isBrokerActive(view.brokers.get(id))
-  check(replicas.length > 0, '', ' has replicas')
-  check(isSubset(replicas, replicas), '', ' has each replica once')
-  check(isSubset(isr, replicas), 'the ISR of ', ' is part of its replicas')
-  check(isSubset(elr, replicas), 'the ELR of ', ' is part of its replicas')
-  check(!elr.some(id => isr.includes(id)), 'the ELR of ', ' is disjoint from its ISR')
-  check(isSubset(lastKnownElr, replicas), 'the last known ELR of ', ' is part of its replicas')
-  check(isSubset(partition.addingReplicas, replicas), '', ' adds replicas it has')
-  check(isSubset(partition.removingReplicas, replicas), '', ' removes replicas it has')
-  check(partition.removingReplicas.length < replicas.length, '', ' keeps a replica')
+  check(replicas.length > 0, '', ' has no replicas')
+  check(isSubset(replicas, replicas), '', ' has duplicate replicas')
+  check(isSubset(isr, replicas), 'the ISR of ', ' must be a subset of its replicas')
+  check(isSubset(elr, replicas), 'the ELR of ', ' must be a subset of its replicas')
+  check(!elr.some(id => isr.includes(id)), 'the ELR of ', ' overlaps its ISR')
+  check(
+    isSubset(lastKnownElr, replicas),
+    'the last known ELR of ',
+    ' must be a subset of its replicas',
+  )
+  check(
+    isSubset(partition.addingReplicas, replicas),
+    'the adding replicas of ',
+    ' must be a subset of its replicas',
+  )
+  check(
+    isSubset(partition.removingReplicas, replicas),
+    'the removing replicas of ',
+    ' must be a subset of its replicas',
+  )
+  check(partition.removingReplicas.length < replicas.length, '', ' must keep at least one replica')
   if (leader === noLeader) return
-  check(isr.includes(leader), 'the leader of ', ' is in its ISR')
-  check(isr.every(isActive), 'the ISR of ', ' is unfenced and not shutting down')
+  check(isr.includes(leader), 'the leader of ', ' is not in its ISR')
+  check(isr.every(isActive), 'the ISR of ', ' has an unregistered, fenced or shutting-down broker')
 }

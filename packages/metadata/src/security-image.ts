@@ -62,11 +62,11 @@ export class LiveSecurity implements SecurityImage {
     switch (record.kind) {
       case 'acl': {
         const { kind: _kind, id, ...acl } = record
-        assert(!this.acls.has(id), `ACL id ${id} is used once`)
+        assert(!this.acls.has(id), `ACL id ${id} is already in use`)
         return void this.acls.set(id, acl)
       }
       case 'removeAcl':
-        return assert(this.acls.delete(record.id), `ACL ${record.id} exists`)
+        return assert(this.acls.delete(record.id), `ACL ${record.id} does not exist`)
       case 'scramCredential': {
         const { kind: _kind, user, mechanism, ...credential } = record
         return this.#setCredential(user, mechanism, credential)
@@ -74,7 +74,7 @@ export class LiveSecurity implements SecurityImage {
       case 'removeScramCredential':
         assert(
           this.scramCredentials.get(record.user)?.has(record.mechanism) === true,
-          'a credential that is removed exists',
+          'cannot remove a SCRAM credential that does not exist',
         )
         return this.#setCredential(record.user, record.mechanism, null)
       case 'scramDecoyKey':
@@ -91,11 +91,14 @@ export class LiveSecurity implements SecurityImage {
         return void this.delegationTokens.set(token.tokenId, token)
       }
       case 'removeDelegationToken':
-        return assert(this.delegationTokens.delete(record.tokenId), 'a removed token exists')
+        return assert(
+          this.delegationTokens.delete(record.tokenId),
+          'cannot remove an unknown token',
+        )
       case 'initialized':
         assert(
           !this.initialized.includes(record.subject),
-          `${record.subject} are initialized only once`,
+          `${record.subject} are already initialized`,
         )
         this.initialized = [...this.initialized, record.subject].toSorted()
         return

@@ -129,7 +129,7 @@ export class StateChangeLog {
     let from = partitionStateOf(before)
     const target = partitionStateOf(after)
     if (from === target && before?.leaderEpoch !== after.leaderEpoch) {
-      assert(isLegalPartitionTransition(from, target), `no election in state ${from}`)
+      assert(isLegalPartitionTransition(from, target), `cannot elect a leader in state ${from}`)
       this.#notifyPartition(topic, after, from, target)
     }
     for (const to of partitionPath(from, target)) {

@@ -155,25 +155,29 @@ test('a replica that is taken out of the assignment is deleted where it was', ()
 })
 
 test.each<[string, readonly MetadataRecord[], string]>([
-  ['a partition of no topic', [partition(topicId(7), 0)], 'exists'],
+  ['a partition of no topic', [partition(topicId(7), 0)], 'does not exist'],
   ['a partition number with a gap', [partition(orders, 3)], 'without gaps'],
-  ['a topic id twice', [{ kind: 'topic', topicId: orders, name: 'other' }], 'used once'],
-  ['a topic name twice', [{ kind: 'topic', topicId: topicId(5), name: 'orders' }], 'exists once'],
-  ['removal of no topic', [{ kind: 'removeTopic', topicId: topicId(5) }], 'exists'],
+  ['a topic id twice', [{ kind: 'topic', topicId: orders, name: 'other' }], 'already in use'],
+  [
+    'a topic name twice',
+    [{ kind: 'topic', topicId: topicId(5), name: 'orders' }],
+    'already exists',
+  ],
+  ['removal of no topic', [{ kind: 'removeTopic', topicId: topicId(5) }], 'does not exist'],
   [
     'a change of no partition',
     [{ kind: 'partitionChange', topicId: orders, partition: 2, leader: 1 }],
-    'exists',
+    'does not exist',
   ],
   [
     'a leader outside the ISR',
     [{ kind: 'partitionChange', topicId: orders, partition: 0, isr: [2, 3] }],
-    'in its ISR',
+    'not in its ISR',
   ],
   [
     'an ISR outside the replicas',
     [{ kind: 'partitionChange', topicId: orders, partition: 0, isr: [1, 4] }],
-    'part of its replicas',
+    'subset of its replicas',
   ],
   [
     'an ISR that loses its last member',
@@ -183,7 +187,7 @@ test.each<[string, readonly MetadataRecord[], string]>([
   [
     'an ELR that overlaps the ISR',
     [{ kind: 'partitionChange', topicId: orders, partition: 0, elr: [1] }],
-    'disjoint',
+    'overlaps its ISR',
   ],
   [
     'a fenced leader',
@@ -191,24 +195,24 @@ test.each<[string, readonly MetadataRecord[], string]>([
       { ...unfenced(1, 1), fenced: true },
       { kind: 'partitionChange', topicId: orders, partition: 0, isr: [1, 2] },
     ],
-    'unfenced',
+    'fenced or shutting-down broker',
   ],
-  ['a broker epoch that goes back', [registration(1, 1)], 'increases'],
-  ['a change in another broker epoch', [unfenced(1, 7)], 'own epoch'],
-  ['a change of an unknown broker', [unfenced(8, 7)], 'registered'],
+  ['a broker epoch that goes back', [registration(1, 1)], 'must increase'],
+  ['a change in another broker epoch', [unfenced(1, 7)], 'broker epoch mismatch'],
+  ['a change of an unknown broker', [unfenced(8, 7)], 'not registered'],
   [
     'an unknown broker that leaves',
     [{ kind: 'unregisterBroker', brokerId: 8, brokerEpoch: 1 }],
-    'registered',
+    'not registered',
   ],
-  ['a config of no topic', [config('topic:x', 'a', 'b')], 'exists'],
+  ['a config of no topic', [config('topic:x', 'a', 'b')], 'does not exist'],
   [
     'producer ids that were given out before',
     [
       { kind: 'producerIds', brokerId: 1, nextProducerId: 1000 },
       { kind: 'producerIds', brokerId: 1, nextProducerId: 1000 },
     ],
-    'once',
+    'allocated twice',
   ],
   ['deletion of a replica whose topic lives', [deletion('started')], 'removed topic'],
   [

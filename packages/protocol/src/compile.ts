@@ -148,7 +148,7 @@ function decodeStruct(context: Context, fields: Struct): string {
     values.set(name, decodeValue(context, field))
   if (context.flexible) decodeTagged(context, taggedFields(context, fields), values)
   const members = Object.entries(fields).map(([name, field]) => {
-    assert(NAME.test(name), `field name ${name}`)
+    assert(NAME.test(name), `invalid field name ${name}`)
     return `${name}: ${values.get(name) ?? fallbackSource(field)}`
   })
   return `{ ${members.join(', ')} }`
@@ -216,7 +216,7 @@ function encodeValue(context: Context, field: Field, value: string, w: string): 
 
 function encodeStruct(context: Context, fields: Struct, value: string, w: string): void {
   for (const [name, field] of untaggedFields(context, fields)) {
-    assert(NAME.test(name), `field name ${name}`)
+    assert(NAME.test(name), `invalid field name ${name}`)
     const member = `${value}.${name}`
     if (field.facts.since === undefined) encodeValue(context, field, member, w)
     else encodeValue(context, field, orFallback(context, field, member), w)

@@ -110,7 +110,7 @@ export class Writer {
    * Writes a 64-bit zigzag varint. `value` is within ±2^52, since twice the value must be exact.
    */
   varlong(value: number): void {
-    assert(Math.abs(value) <= varlongMax, `varlong of ${value}`)
+    assert(Math.abs(value) <= varlongMax, `varlong ${value} is out of range`)
     let rest = value >= 0 ? value * 2 : -value * 2 - 1
     while (rest >= 0x80) {
       this.int8((rest % 128) | 0x80)
@@ -122,7 +122,7 @@ export class Writer {
   uuid(value: string): void {
     const at = this.#take(16)
     const written = value.length === 22 ? this.#buffer.write(value, at, 16, 'base64url') : 0
-    assert(written === 16, `a uuid is 22 characters of base64url, not "${value}"`)
+    assert(written === 16, `a uuid must be 22 characters of base64url, not "${value}"`)
   }
 
   string(value: string): void {

@@ -161,7 +161,7 @@ describe('text', () => {
     const bytes = Uint8Array.from({ length: 16 }, (_, at) => 240 + at)
     expect(read(bytes, r => r.uuid())).toBe('8PHy8_T19vf4-fr7_P3-_w')
     expect(written(w => w.uuid('8PHy8_T19vf4-fr7_P3-_w'))).toEqual(bytes)
-    expect(() => written(w => w.uuid('short'))).toThrow('a uuid is')
+    expect(() => written(w => w.uuid('short'))).toThrow('a uuid must be')
   })
 })
 

@@ -90,7 +90,7 @@ export class Outbox {
   }
 
   truncate(offset: Offset): void {
-    assert(this.#append === undefined, 'a step truncates before it appends')
+    assert(this.#append === undefined, 'cannot truncate after an append in the same step')
     this.#truncateTo = Math.min(this.#truncateTo ?? offset, offset)
   }
 

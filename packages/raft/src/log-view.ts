@@ -67,7 +67,7 @@ export class LogView {
   }
 
   append(entry: Entry): void {
-    assert(entry.epoch >= this.lastEpoch, 'epochs never decrease along the log')
+    assert(entry.epoch >= this.lastEpoch, 'cannot append an entry from an older epoch')
     if (this.#epochStarts.at(-1)?.epoch !== entry.epoch) {
       const change = entry.kind === 'leaderChange' ? decodeLeaderChange(entry.payload) : null
       this.#epochStarts.push({ epoch: entry.epoch, startOffset: this.endOffset, change })
@@ -80,14 +80,14 @@ export class LogView {
 
   /** Removes the entries at and above `offset`. */
   truncate(offset: Offset): void {
-    assert(offset >= this.#startOffset, 'entries covered by a snapshot are never truncated')
+    assert(offset >= this.#startOffset, 'cannot truncate entries covered by a snapshot')
     this.#entries.length = Math.min(this.#entries.length, offset - this.#startOffset)
     while ((this.#epochStarts.at(-1)?.startOffset ?? -1) >= offset) this.#epochStarts.pop()
   }
 
   /** Removes the entries below a snapshot's end offset, which must be within the log. */
   dropPrefix(snapshot: SnapshotId): void {
-    assert(snapshot.endOffset <= this.endOffset, 'a snapshot ends within the log it was made from')
+    assert(snapshot.endOffset <= this.endOffset, 'the snapshot ends beyond the log end offset')
     this.#startIncarnationId = this.incarnationOf(snapshot.epoch)
     this.#entries.splice(0, snapshot.endOffset - this.#startOffset)
     this.#startOffset = snapshot.endOffset
@@ -112,7 +112,7 @@ export class LogView {
   }
 
   entryAt(offset: Offset): Entry {
-    return must(this.#entries[offset - this.#startOffset], 'the offset is within the log')
+    return must(this.#entries[offset - this.#startOffset], 'the offset is outside the log')
   }
 
   /** Epoch of the last entry below `endOffset`. */

@@ -142,7 +142,7 @@ export class Quorum {
     this.led = durable.vote.led
     this.snapshot = durable.snapshot
     const snapshotEnd = durable.snapshot?.id.endOffset ?? 0
-    assert(durable.logStartOffset === snapshotEnd, 'the log starts where the snapshot ends')
+    assert(durable.logStartOffset === snapshotEnd, 'the log must start where the snapshot ends')
     this.log = new LogView(
       durable.snapshot?.id ?? null,
       durable.entries,
@@ -287,7 +287,7 @@ export class Quorum {
   }
 
   setEpoch(epoch: QuorumEpoch): void {
-    assert(epoch > this.epoch, 'an epoch never decreases')
+    assert(epoch > this.epoch, 'the quorum epoch must increase')
     this.epoch = epoch
     this.votedFor = null
     this.led = false
@@ -296,7 +296,7 @@ export class Quorum {
   }
 
   voteFor(nodeId: NodeId): void {
-    assert(this.votedFor === null || this.votedFor === nodeId, 'one vote per epoch')
+    assert(this.votedFor === null || this.votedFor === nodeId, 'cannot vote twice in one epoch')
     if (this.votedFor === nodeId) return
     this.votedFor = nodeId
     this.#persistVote()
@@ -304,8 +304,8 @@ export class Quorum {
 
   /** Records that this node leads the epoch, so that it never leads it again after a restart. */
   markLed(): void {
-    assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
-    assert(!this.led, 'a node never leads an epoch twice')
+    assert(this.votedFor === this.nodeId, 'a leader must have voted for itself')
+    assert(!this.led, 'a node must not lead the same epoch twice')
     this.led = true
     this.hasContactedLeader = true
     this.leaderOfEpoch = this.nodeId
@@ -349,8 +349,8 @@ export class Quorum {
   }
 
   truncate(offset: Offset): void {
-    assert(this.role.kind !== 'leader', 'a leader never truncates its log')
-    assert(offset >= this.highWatermark, 'nothing below the high watermark is truncated')
+    assert(this.role.kind !== 'leader', 'a leader must not truncate its log')
+    assert(offset >= this.highWatermark, 'cannot truncate below the high watermark')
     this.log.truncate(offset)
     this.voters.truncate(offset)
     this.out.truncate(offset)
@@ -370,8 +370,11 @@ export class Quorum {
   /** Replaces the entire log with a snapshot from the leader. */
   installSnapshot(snapshot: Snapshot): void {
     const { id } = snapshot
-    assert(this.role.kind !== 'leader', 'a leader never replaces its log')
-    assert(id.endOffset > this.highWatermark, 'a snapshot never rolls back applied entries')
+    assert(this.role.kind !== 'leader', 'a leader must not replace its log with a snapshot')
+    assert(
+      id.endOffset > this.highWatermark,
+      'an installed snapshot must end above the high watermark',
+    )
     const voters = decodeVoters(snapshot.voters)
     // Only a leader with metadata format 1 sends a snapshot to a node without a history.
     if (this.history === null) this.setHistory(unnamedHistory)
@@ -386,8 +389,8 @@ export class Quorum {
   }
 
   setHighWatermark(offset: Offset): void {
-    assert(offset >= this.highWatermark, 'the high watermark never goes back')
-    assert(offset <= this.log.endOffset, 'the high watermark is within the log')
+    assert(offset >= this.highWatermark, 'the high watermark must not decrease')
+    assert(offset <= this.log.endOffset, 'the high watermark exceeds the log end offset')
     if (offset === this.highWatermark) return
     const entries: CommittedEntry[] = []
     this.log.slice(this.highWatermark, offset).forEach(({ kind, epoch, payload }, at) => {

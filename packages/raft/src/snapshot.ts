@@ -22,7 +22,7 @@ type FetchSnapshotResponse = Extract<Message, { kind: 'fetchSnapshotResponse' }>
  */
 export function saveSnapshot(q: Quorum, state: Uint8Array, endOffset: Offset): void {
   if (endOffset > q.highWatermark || endOffset <= q.log.startOffset) return
-  assert(state.length <= snapshotBytesMax / 2, 'a snapshot is small enough to be fetched')
+  assert(state.length <= snapshotBytesMax / 2, 'the snapshot is too large to be fetched')
   if (!isBeingFetched(q)) q.saveSnapshot(state, endOffset)
 }
 

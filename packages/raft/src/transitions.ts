@@ -21,8 +21,8 @@ export function becomeUnattached(q: Quorum, electionInMs: number = q.electionTim
  * fetch.
  */
 export function becomeFollower(q: Quorum, leaderId: NodeId): void {
-  assert(leaderId !== q.nodeId, 'a node never follows itself')
-  assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'one leader per epoch')
+  assert(leaderId !== q.nodeId, 'a node must not follow itself')
+  assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'two leaders in the same epoch')
   q.leaderOfEpoch = leaderId
   const { fetchTimeoutMs } = q.config
   const timeoutMs = fetchTimeoutMs + q.random.between(0, Math.floor(fetchTimeoutMs / 8))
@@ -123,7 +123,7 @@ export function becomeLeader(q: Quorum): void {
  */
 export function becomeResigned(q: Quorum): void {
   const { role } = q
-  assert(role.kind === 'leader', 'only a leader resigns')
+  assert(role.kind === 'leader', 'cannot resign: this node is not the leader')
   const endOf = (nodeId: NodeId): Offset => role.replicas.get(nodeId)?.endOffset ?? 0
   const preferredSuccessors = [...q.peers].sort((a, b) => endOf(b) - endOf(a))
   for (const peer of q.peers) {

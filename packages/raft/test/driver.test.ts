@@ -309,7 +309,7 @@ test('an idle leader’s status shows every replica and when it was caught up', 
 test('a log that does not start where its snapshot ends is rejected', () => {
   const durable: DurableState = { ...new DurableLog().load(), logStartOffset: 4 }
   const disk = Object.assign(new DurableLog(), { load: () => durable })
-  expect(() => rig({ disk })).toThrow('the log starts where the snapshot ends')
+  expect(() => rig({ disk })).toThrow('the log must start where the snapshot ends')
 })
 
 test('a follower reports which uncommitted entries it truncates, and for which leader', () => {

@@ -118,7 +118,7 @@ test('a read stops at its byte limit, but returns at least one entry', () => {
 })
 
 test('an entry of an older epoch than the last is rejected', () => {
-  expect(() => logOf(2, 1)).toThrow('epochs never decrease')
+  expect(() => logOf(2, 1)).toThrow('from an older epoch')
 })
 
 test('an entry does not keep the message that it came in', () => {

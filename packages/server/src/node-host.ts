@@ -382,7 +382,7 @@ function openLinks(
 ): Promise<GrpcLinks> {
   const listen = must(
     sockets.find(({ role }) => role === 'inter-node'),
-    'the inter-node socket',
+    'the inter-node socket is missing',
   )
   const servesKafka = listen.services.some(({ service }) => service === 'kafka')
   return GrpcLinks.open({

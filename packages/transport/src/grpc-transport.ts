@@ -115,7 +115,7 @@ export class GrpcTransport {
 
   /** Returns the peer's permissions. Valid once the link has delivered a message. */
   grantOf(link: LinkStream): LinkGrant {
-    return must(this.#grants.get(link), 'the grant of a link')
+    return must(this.#grants.get(link), 'no permissions are recorded for the link')
   }
 
   #plaintextHandler(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
@@ -210,7 +210,11 @@ export class GrpcTransport {
     const secure: Secure | null =
       guard &&
       (async (socket, signal) => {
-        const connected = await guard.connect(socket, must(dial, 'the claim of a dial'), signal)
+        const connected = await guard.connect(
+          socket,
+          must(dial, 'missing identity claim for an outbound connection'),
+          signal,
+        )
         const first = this.#grants.get(link) ?? connected.grant
         this.#grants.set(link, first)
         if (grantKey(first) === grantKey(connected.grant)) return connected

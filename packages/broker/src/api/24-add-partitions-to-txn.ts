@@ -92,7 +92,11 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     connection,
   })
   return topicResults(topics, at =>
-    fencedCodeFor(header, firstVersionWithFenced, must(codes[at], 'each partition has a result')),
+    fencedCodeFor(
+      header,
+      firstVersionWithFenced,
+      must(codes[at], 'missing result for a partition'),
+    ),
   )
 }
 

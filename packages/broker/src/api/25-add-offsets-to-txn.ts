@@ -35,7 +35,7 @@ export const addOffsetsToTxn = handler({
       transactionVersion: 0,
       connection: context.connection,
     })
-    const errorCode = must(codes[0], 'the partition has a result')
+    const errorCode = must(codes[0], 'missing result for the partition')
     return {
       errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode),
     }

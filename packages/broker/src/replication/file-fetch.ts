@@ -65,7 +65,7 @@ export class FileFetch {
   take(available: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome
-    const fetched = must(outcome, 'records are taken after they are loaded')
+    const fetched = must(outcome, 'cannot take records before they are loaded')
     const records = batchesWithin(fetched.records, available)
     return records.length === 0 ? nothingFetched(this.#limits) : { ...fetched, records }
   }

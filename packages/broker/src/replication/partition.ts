@@ -214,7 +214,7 @@ export class Partition implements HostedPartition {
   /** Returns true if the high watermark has risen. */
   raiseHighWatermark(offset: Offset): boolean {
     if (offset === this.#highWatermark) return false
-    assert(offset > this.#highWatermark, 'the high watermark never falls within an epoch')
+    assert(offset > this.#highWatermark, 'the high watermark must not decrease within an epoch')
     this.#highWatermark = offset
     this.#checkpointDue.add(this)
     this.assertOffsetOrder()
@@ -232,9 +232,15 @@ export class Partition implements HostedPartition {
   assertOffsetOrder(): void {
     const { logStartOffset, logEndOffset } = this.log
     const lastStableOffset = this.log.lastStableOffset(this.#highWatermark)
-    assert(logStartOffset <= lastStableOffset, 'log start ≤ last stable offset')
-    assert(lastStableOffset <= this.#highWatermark, 'last stable offset ≤ high watermark')
-    assert(this.#highWatermark <= logEndOffset, 'high watermark ≤ log end')
+    assert(
+      logStartOffset <= lastStableOffset,
+      'the log start offset exceeds the last stable offset',
+    )
+    assert(
+      lastStableOffset <= this.#highWatermark,
+      'the last stable offset exceeds the high watermark',
+    )
+    assert(this.#highWatermark <= logEndOffset, 'the high watermark exceeds the log end offset')
   }
 
   ensureWaiters(): PartitionWaiters {

@@ -111,7 +111,7 @@ export class ShareSession {
     requester: Requester,
   ): Promise<(Delivery | undefined)[]> {
     const joined = partitions.map(each =>
-      must(each.joined, 'a partition is joined before it is fetched'),
+      must(each.joined, 'cannot fetch from a share partition before joining it'),
     )
     const fetch = new ShareFetch(
       this.#context,

@@ -169,8 +169,8 @@ export class ShareWindow {
     selection.select(Math.max(read.offset, this.startOffset), read.batches)
     const { selectedRanges, ranges, recordCount, suspectDeliveryCount } = selection
     const lock = (run: Run): Run => {
-      assert(run.state === available, 'an offset is locked by one member at most')
-      assert(run.deliveryCount < limit, 'no record is delivered more often than the limit allows')
+      assert(run.state === available, 'cannot lock an offset that is not available')
+      assert(run.deliveryCount < limit, 'cannot deliver a record that reached the delivery limit')
       return {
         ...run,
         state: acquired,
@@ -308,7 +308,7 @@ export class ShareWindow {
     const doneCount = runs.findIndex(run => !isDone(run))
     const before = this.#runs[0]?.first ?? 0
     this.#runs = doneCount === 0 ? runs : runs.slice(doneCount)
-    assert(this.startOffset >= before, 'the start offset of a share partition never falls')
+    assert(this.startOffset >= before, 'the start offset of a share partition must not decrease')
     this.#version++
     this.#size = 0
     this.#lockCount = 0
@@ -317,7 +317,7 @@ export class ShareWindow {
     this.#hasChangedRuns = false
     let next = this.startOffset
     for (const run of this.#runs) {
-      assert(run.first === next && run.last >= next, 'runs are in order, without holes or overlaps')
+      assert(run.first === next && run.last >= next, 'runs must be ordered, with no gap or overlap')
       if (run.last === Infinity) break
       next = run.last + 1
       if (!isGap(run)) this.#size += lengthOf(run)

@@ -447,6 +447,6 @@ test('a fetch from a broker that is not a replica does not count', () => {
 })
 
 test('a leader outside of its ISR, or that truncates, is a broken invariant', () => {
-  expect(() => leaderOf({ image: { isr: [2, 3] } })).toThrow('the leader is in the ISR')
-  expect(() => leaderOf().onAppend(9, 9, 0)).toThrow('never truncates')
+  expect(() => leaderOf({ image: { isr: [2, 3] } })).toThrow('the leader is not in the ISR')
+  expect(() => leaderOf().onAppend(9, 9, 0)).toThrow('must not truncate')
 })

@@ -51,7 +51,7 @@ export function* balanceDifferentTopics(
       topicId,
       count: partitionCounts.get(topicId) ?? 0,
       subscribers: subscribers.map(assignee =>
-        must(holders.get(assignee), 'a subscriber is a member'),
+        must(holders.get(assignee), 'a subscriber is not a group member'),
       ),
       shares: new Map(),
     }
@@ -122,7 +122,7 @@ function* assignRemaining(topic: Topic, steps: StepCounter): Work<void> {
   if (rest === 0) return
   const lightest = yield* heapOf(topic.subscribers, isLessLoaded, steps)
   for (; rest > 0; rest--) {
-    const recipient = must(lightest.first, 'a topic has a subscriber')
+    const recipient = must(lightest.first, 'cannot assign a topic that has no subscribers')
     recipient.load++
     addPartitions(topic, recipient.holder, 1)
     lightest.put(recipient)

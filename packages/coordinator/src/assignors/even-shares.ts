@@ -128,7 +128,9 @@ function* assignRemaining(
         // When partitions are shared the quota is one, and some remaining members may already have
         // this partition.
         const at = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
-        must(withoutExtra[at], 'every open slot is assigned to a member').partitions.push(partition)
+        must(withoutExtra[at], 'no member can take the remaining partition').partitions.push(
+          partition,
+        )
         withoutExtra.splice(at, 1)
       } else {
         next++

@@ -108,7 +108,7 @@ function join(
     ...joinError(errorCodes.NONE, memberId),
     generationId: group.currentAssignmentOf(memberId).epoch,
     protocolType: group.protocolType,
-    protocolName: must(protocols[0], 'a subscription was read').name,
+    protocolName: must(protocols[0], 'the joining member has no protocols').name,
   }
   if (!isReplacing) return draft.end(response)
   return finishOrDowngrade(draft, response, ({ generation, protocolName }) => ({
@@ -126,7 +126,7 @@ function sync(
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
   if (errorCode !== errorCodes.NONE) return { response: syncError(errorCode) }
-  const memberMetadata = must(group.members.get(memberId), 'the member is known')
+  const memberMetadata = must(group.members.get(memberId), 'the member is not in the group')
   const { protocolType } = group
   const protocols = memberMetadata.classic?.protocols ?? []
   // A member that joined before the group was converted names the protocol that the classic group
@@ -171,7 +171,7 @@ function heartbeat(
 function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
   const { epoch, state } = group.currentAssignmentOf(memberId)
   if (epoch < group.targetEpoch || state === 'unrevoked') return true
-  const memberMetadata = must(group.members.get(memberId), 'the member is known')
+  const memberMetadata = must(group.members.get(memberId), 'the member is not in the group')
   return (
     reconcile(
       group,

@@ -57,12 +57,12 @@ export class Draft {
     const before = group.currentAssignmentOf(memberId)
     assert(
       current.epoch <= Math.max(group.targetEpoch, before.epoch),
-      'a member epoch does not exceed the target epoch',
+      'a member epoch must not exceed the target epoch',
     )
     forEachOwned(current.assigned, (topicId, partition) => {
       const owner = group.ownerOf(topicId, partition)
       const isKept = before.assigned.get(topicId)?.has(partition) === true
-      assert(isKept || (owner ?? memberId) === memberId, 'a partition has one owner')
+      assert(isKept || (owner ?? memberId) === memberId, 'the partition already has another owner')
     })
     this.write('consumerCurrentAssignment', memberId, current)
   }

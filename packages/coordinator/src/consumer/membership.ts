@@ -158,7 +158,7 @@ export function removeMember(
   clientReason: string | null = null,
 ): void {
   const { group } = draft
-  const memberMetadata = must(group.members.get(memberId), 'a member is removed once')
+  const memberMetadata = must(group.members.get(memberId), 'cannot remove an unknown member')
   writeMemberTombstones(draft, memberId)
   releasePattern(draft, memberMetadata.pattern)
   draft.bumpGroupEpoch({
@@ -232,7 +232,7 @@ export function armSession(draft: Draft, memberId: string): void {
 export function armRebalanceDeadline(draft: Draft, memberId: string, action: PendingAction): void {
   const { rebalanceTimeoutMs } = must(
     draft.group.members.get(memberId),
-    'only a member has a rebalance deadline',
+    'cannot set a rebalance deadline for an unknown member',
   )
   arm(draft, memberId, action, rebalanceTimeoutMs)
 }

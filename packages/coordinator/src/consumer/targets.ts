@@ -114,7 +114,7 @@ function* compute(host: ModernHost, group: ConsumerGroup): Work<ComputedTarget> 
     })
     if (steps.shouldYield(stepsPerEntry)) yield
   }
-  const targets = yield* must(consumerAssignors.get(assignor), 'the configured assignor exists')(
+  const targets = yield* must(consumerAssignors.get(assignor), 'unknown consumer group assignor')(
     members,
     partitionCounts,
   )
@@ -139,16 +139,17 @@ function* assertCovers(
       const flags = seen.get(topicId)
       assert(
         flags !== undefined && topics.has(topicId),
-        'a target has only topics that its member subscribes to',
+        'the target assignment gives a member an unknown or unsubscribed topic',
       )
       for (const partition of partitions) {
-        assert(flags[partition] === 0, 'a target has no partition twice')
+        assert(flags[partition] === 0, 'the target assignment has a duplicate or unknown partition')
         flags[partition] = 1
       }
       if (steps.shouldYield(stepsPerEntry + partitions.length)) yield
     }
   }
-  for (const flags of seen.values()) assert(!flags.includes(0), 'a target has every partition')
+  for (const flags of seen.values())
+    assert(!flags.includes(0), 'the target assignment omits a partition')
 }
 
 /**
@@ -180,7 +181,7 @@ function store(draft: Draft, computed: ComputedTarget): void {
   const { epoch, metadataHash: hash, assignor } = computed
   assert(
     group.targetEpoch < epoch && epoch <= group.epoch,
-    'the target epoch increases and does not exceed the group epoch',
+    'the target epoch must increase and must not exceed the group epoch',
   )
   if (hash !== group.metadataHash)
     draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })

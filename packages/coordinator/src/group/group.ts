@@ -142,13 +142,13 @@ export class ClassicGroup implements GroupSummary {
   }
 
   add(member: Member): void {
-    assert(!this.#members.has(member.memberId), `member ${member.memberId} joins twice`)
+    assert(!this.#members.has(member.memberId), `member ${member.memberId} has already joined`)
     if (member.groupInstanceId !== null) {
       // A static instance has at most one live member (invariant G8 in
       // docs/internals/invariants.md).
       assert(
         !this.#memberIdByInstance.has(member.groupInstanceId),
-        `instance ${member.groupInstanceId} joins twice`,
+        `instance ${member.groupInstanceId} has already joined`,
       )
       this.#memberIdByInstance.set(member.groupInstanceId, member.memberId)
     }
@@ -246,7 +246,11 @@ export class ClassicGroup implements GroupSummary {
     }
     let selected: string | undefined
     for (const [name, count] of votes) {
-      if (selected === undefined || count > must(votes.get(selected), 'a vote')) selected = name
+      if (
+        selected === undefined ||
+        count > must(votes.get(selected), 'the selected protocol has no votes')
+      )
+        selected = name
     }
     return must(selected, `members of group ${this.groupId} have no protocol in common`)
   }

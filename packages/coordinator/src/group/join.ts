@@ -267,7 +267,7 @@ function rejoinStatic(
     takeOverAssignment(host, group, joining, { oldMemberId, successor })
     return
   }
-  assert(group.state !== 'Empty', 'an empty group has no static member')
+  assert(group.state !== 'Empty', 'an empty group must not have a static member')
   fenceAndReplace(host, group, oldMemberId, successor)
   group.parkJoin(successor, { reply, carriesNewMemberId: true })
   armSession(host, successor)

@@ -100,9 +100,9 @@ export class PendingOffsets {
 
   #remove(pending: PendingOffset): void {
     const { groupId, topic, partition, producerId } = pending
-    const topics = must(this.#byGroup.get(groupId), 'a pending offset has its group')
-    const partitions = must(topics.get(topic), 'a pending offset has its topic')
-    const list = must(partitions.get(partition), 'a pending offset has its partition')
+    const topics = must(this.#byGroup.get(groupId), 'no pending offsets for the group')
+    const partitions = must(topics.get(topic), 'no pending offsets for the topic')
+    const list = must(partitions.get(partition), 'no pending offsets for the partition')
     list.splice(list.indexOf(pending), 1)
     if (list.length === 0) partitions.delete(partition)
     if (partitions.size === 0) topics.delete(topic)

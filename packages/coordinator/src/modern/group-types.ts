@@ -13,7 +13,7 @@ const groupTypes: readonly GroupType[] = [consumerType, shareType]
 export const typeNamed = (name: ModernTypeName): GroupType =>
   must(
     groupTypes.find(type => type.name === name),
-    'a group has a type',
+    'unknown group type',
   )
 
 export const isModernRecord = (record: GroupRecord): record is ModernRecord =>
@@ -22,7 +22,7 @@ export const isModernRecord = (record: GroupRecord): record is ModernRecord =>
 export const typeOfRecord = ({ kind }: ModernRecord): GroupType =>
   must(
     groupTypes.find(type => kind.startsWith(type.name)),
-    'a record has a type',
+    'the record belongs to no known group type',
   )
 
 export const typeOfKey = (keyType: number): GroupType | undefined =>

@@ -56,7 +56,7 @@ export class Mailbox<Subject> {
   }
 
   hold(): void {
-    assert(!this.#isHeld, 'a mailbox waits for one thing at a time')
+    assert(!this.#isHeld, 'cannot hold a mailbox that is already held')
     this.#isHeld = true
   }
 

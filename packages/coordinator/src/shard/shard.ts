@@ -181,7 +181,7 @@ export abstract class Shard<Rec, Subject> {
   ): void {
     const mailbox = this.#hold(key)
     let done: { readonly result: T } | undefined
-    const run = (subject: Subject) => next.run(subject, must(done, 'the step has ended').result)
+    const run = (subject: Subject) => next.run(subject, must(done, 'the step has not ended').result)
     this.enqueue(key, { ...next, run }, 'first')
     void step.then(result => {
       done = { result }

@@ -150,7 +150,7 @@ function applyUpdate(
     stateBatches.every(
       ({ firstOffset }, at) => firstOffset > (stateBatches[at - 1]?.lastOffset ?? startOffset - 1),
     ),
-    'the state batches of a share partition are sorted and not below its start offset',
+    'the state batches of a share partition must be sorted and not below its start offset',
   )
   const deliveryCompleteCount = Math.min(completeCountOf(stateBatches), int32Max)
   const after = { ...uncounted, deliveryCompleteCount }

@@ -70,7 +70,7 @@ export function storeTarget(
   group: ShareGroup,
   { epoch, byMember }: Pick<Target, 'epoch' | 'byMember'>,
 ): { readonly records: ShareRecord[]; readonly effects: () => void } {
-  assert(epoch > group.assignmentEpoch, 'the assignment epoch of a share group grows')
+  assert(epoch > group.assignmentEpoch, 'the assignment epoch of a share group must increase')
   const { groupId } = group
   const records = Array.from(
     changedTargets(byMember, memberId => group.targets.get(memberId)),

@@ -320,7 +320,7 @@ class HeartbeatDecision {
     memberEpoch: number,
     target = noPartitions,
   ): CurrentAssignment {
-    assert(memberEpoch <= this.#groupEpoch, 'no member is ahead of its share group')
+    assert(memberEpoch <= this.#groupEpoch, 'a member epoch must not exceed the share group epoch')
     const mayDiffer = this.#isEpochNew || this.#request.subscribedTopicNames !== null
     if (memberEpoch === before.memberEpoch && !mayDiffer) return before
     const subscribed = filterToSubscribed(target, this.#member, this.#host.topics())

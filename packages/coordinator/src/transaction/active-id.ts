@@ -194,7 +194,7 @@ export class TransactionStateMachine {
     for (const value of values) {
       assert(
         isValidTransition(last, value),
-        `a transaction goes from ${last?.state} to ${value?.state}`,
+        `illegal transaction state transition from ${last?.state} to ${value?.state}`,
       )
       last = value
     }

@@ -74,7 +74,7 @@ export async function alterClient(
   parts: readonly ClientPart[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
-  const { type, name = '' } = must(parts[0], 'an entity has at least one part')
+  const { type, name = '' } = must(parts[0], 'an entity must have at least one part')
   if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, parts, changes)
   else await alterQuotas(client, Object.fromEntries(filterOf(parts)), quotasOf(type, changes))
   printLine(

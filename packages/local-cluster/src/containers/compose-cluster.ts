@@ -149,13 +149,13 @@ export class ComposeCluster implements ManagedCluster {
   #node(id: number): NodeContainer {
     return must(
       this.nodes.find(node => node.id === id),
-      `the container of node ${id}`,
+      `no container found for node ${id}`,
     )
   }
 
   async #inspect(id: number): Promise<NodeContainer> {
     const [container] = await inspect([this.#node(id).containerId])
-    return must(container, `the container of node ${id}`)
+    return must(container, `no container found for node ${id}`)
   }
 
   async #status(id: number, path: StatusPath = '/status'): Promise<NodeStatus | null> {

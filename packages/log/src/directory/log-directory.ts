@@ -349,7 +349,7 @@ export class LogDirectory {
   create(log: NewLog): PartitionLog {
     const { topicId, topicName, partition } = log
     const exists = this.#logs.get(topicId, partition) !== undefined
-    assert(!exists, `${topicName}-${partition} exists`)
+    assert(!exists, `the log of ${topicName}-${partition} already exists`)
     const corrupt = this.#corrupt.get(partitionKey(topicId, partition))
     if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed

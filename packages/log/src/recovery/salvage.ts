@@ -112,7 +112,7 @@ export class Salvage {
       gapCount: this.#gaps.length,
       logEndOffset: replayed.nextOffset,
     })
-    return log => this.#open(log, files, must(last, 'a log has a segment'), replayed)
+    return log => this.#open(log, files, must(last, 'the log has no segments'), replayed)
   }
 
   /** Repairs one segment, and returns its rebuilt indexes and new size. */

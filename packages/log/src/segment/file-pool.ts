@@ -14,7 +14,7 @@ export class FilePool {
   #newest: PooledFile | null = null
 
   constructor(disk: ServingDisk, openCountMax: number) {
-    assert(openCountMax >= 1, 'a file pool holds at least one open file')
+    assert(openCountMax >= 1, 'a file pool must allow at least one open file')
     this.#disk = disk
     this.#openCountMax = openCountMax
   }

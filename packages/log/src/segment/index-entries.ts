@@ -85,7 +85,7 @@ export class IndexEntries {
   }
 
   truncateTo(count: number): void {
-    assert(count <= this.#count, 'truncation cannot extend an index')
+    assert(count <= this.#count, 'cannot truncate an index beyond its end')
     this.#count = count
     if (count < this.#writtenCount) {
       this.#writtenCount = count

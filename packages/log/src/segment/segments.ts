@@ -99,11 +99,11 @@ export class Segments implements SegmentOwner {
   }
 
   get first(): Segment {
-    return must(this.#list[0], 'a log has a segment')
+    return must(this.#list[0], 'the log has no segments')
   }
 
   get active(): Segment {
-    return must(this.#list.at(-1), 'a log has an active segment')
+    return must(this.#list.at(-1), 'the log has no active segment')
   }
 
   get sizeBytes(): number {
@@ -172,7 +172,7 @@ export class Segments implements SegmentOwner {
 
   #push(baseOffset: Offset, file: PooledFile): Segment {
     const last = this.#list.at(-1)
-    assert(last === undefined || last.baseOffset < baseOffset, 'segments are added at the end')
+    assert(last === undefined || last.baseOffset < baseOffset, 'segment base offsets must increase')
     const segment = new Segment(baseOffset, file, this, this.context.clock.wallMs())
     // An array literal takes less memory than one grown with `push`, and most logs have one
     // segment.
@@ -197,7 +197,7 @@ export class Segments implements SegmentOwner {
   }
 
   at(number: number): Segment {
-    return must(this.#list[number], `a log has segment ${number}`)
+    return must(this.#list[number], `the log has no segment ${number}`)
   }
 
   /**
@@ -433,7 +433,7 @@ export class Segments implements SegmentOwner {
     for (const source of sources)
       writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source))
     const { files, disk, clock } = this.context
-    const { baseOffset, stableOffsetAtStart } = must(sources[0], 'a group has a segment')
+    const { baseOffset, stableOffsetAtStart } = must(sources[0], 'no source segments to compact')
     const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
     const segment = new Segment(baseOffset, file, this, clock.wallMs())
@@ -459,7 +459,7 @@ export class Segments implements SegmentOwner {
   replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
     const { disk } = this.context
     this.#version++
-    const number = this.#list.indexOf(must(sources[0], 'a group has a segment'))
+    const number = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
     clearSegmentSummary(disk, endSnapshot)
     const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
@@ -482,7 +482,7 @@ export class Segments implements SegmentOwner {
    * reads can finish.
    */
   removeOldest(count: number, delayMs: number): void {
-    assert(count < this.#list.length, 'the active segment is never removed')
+    assert(count < this.#list.length, 'cannot remove the active segment')
     this.startMarker.moveTo(this.at(count).baseOffset)
     const paths: string[] = []
     for (const segment of this.#list.slice(0, count)) {

@@ -62,7 +62,7 @@ export const blockingGuarantees: DiskGuarantees<Disk> = {
       disk.rename('x/a', 'x/b')
       disk.removeFile('x/gone')
       const found = crash()
-      assert(found.list('x').join() === 'b', 'the names are written')
+      assert(found.list('x').join() === 'b', 'a rename or removal was lost in the crash')
       expectBytes(found.readFile('x/b'), bytes(1, 2))
     },
   },
@@ -85,7 +85,7 @@ export const blockingGuarantees: DiskGuarantees<Disk> = {
       disk.writeFileAtomic('x/a', bytes(4))
       const found = crash()
       expectBytes(found.readFile('x/a'), bytes(4))
-      assert(found.list('x').join() === 'a', 'no temporary file is left')
+      assert(found.list('x').join() === 'a', 'an atomic write must leave no temporary file')
     },
   },
 }
@@ -97,7 +97,7 @@ export const servingGuarantees: DiskGuarantees<ServingDisk> = {
       const file = create(disk, 'x/a', 1)
       file.append([bytes(2)])
       await file.written
-      assert(file.written === null, 'nothing is left to wait for')
+      assert(file.written === null, 'file.written must be null after the write completes')
       file.close()
       expectBytes(crash().readFile('x/a'), bytes(1, 2))
     },
@@ -147,7 +147,7 @@ export const servingGuarantees: DiskGuarantees<ServingDisk> = {
       await disk.settled('x')
       const found = crash()
       expectBytes(found.readFile('x/a'), bytes(4))
-      assert(found.list('x').join() === 'a', 'no temporary file is left')
+      assert(found.list('x').join() === 'a', 'an atomic write must leave no temporary file')
     },
     async 'a replaced file is durable before a later change of its queue is written'(disk, crash) {
       await makeDurably(disk, 'x')

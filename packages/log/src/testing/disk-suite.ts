@@ -59,8 +59,8 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     file.append([bytes(4)])
     expectBytes(file.read(0, 10), bytes(1, 2, 3, 4))
     expectBytes(file.read(1, 2), bytes(2, 3))
-    assert(file.read(4, 1).length === 0, 'a read at the end is empty')
-    assert(file.sizeBytes === 4, 'the size is what was appended')
+    assert(file.read(4, 1).length === 0, 'a read at the end of the file must be empty')
+    assert(file.sizeBytes === 4, 'the file size must equal the number of bytes appended')
     file.close()
   },
   'many parts in one append arrive complete'(disk) {
@@ -74,7 +74,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     const file = disk.open('a', { create: true })
     file.append([])
     file.append([bytes()])
-    assert(file.sizeBytes === 0, 'the file is empty')
+    assert(file.sizeBytes === 0, 'an empty append changed the file size')
     file.close()
   },
   'a read result belongs to the caller'(disk) {
@@ -94,7 +94,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     return Promise.all([all, some, none]).then(([whole, part, end]) => {
       expectBytes(whole, bytes(1, 2, 3))
       expectBytes(part, bytes(2))
-      assert(end.length === 0, 'a read at the end is empty')
+      assert(end.length === 0, 'a read at the end of the file must be empty')
     })
   },
   'appends to a truncated file continue at its new end'(disk) {
@@ -110,7 +110,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     first.append([bytes(1)])
     first.close()
     const second = disk.open('a', { create: true })
-    assert(second.sizeBytes === 1, 'the byte is there')
+    assert(second.sizeBytes === 1, 'reopening the file changed its size')
     second.append([bytes(2)])
     second.close()
     expectBytes(disk.readFile('a'), bytes(1, 2))
@@ -118,7 +118,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
   'a file that is not there is not opened without create'(disk) {
     expectFailure(() => disk.open('a'))
     expectFailure(() => disk.readFile('a'))
-    assert(!disk.exists('a'), 'trying did not create it')
+    assert(!disk.exists('a'), 'a failed open or read created the file')
   },
   'a sync resolves, and the file stays usable'(disk) {
     const file = disk.open('a', { create: true })
@@ -134,10 +134,13 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     disk.makeDirectory('x/y')
     disk.open('x/b', { create: true }).close()
     disk.open('x/a', { create: true }).close()
-    assert(disk.list('x').join() === 'a,b,y', 'names are sorted')
-    assert(disk.list('nowhere').length === 0, 'a missing directory lists as empty')
-    assert(disk.list('x/a').length === 0, 'a file lists as empty')
-    assert(disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'), 'just these exist')
+    assert(disk.list('x').join() === 'a,b,y', 'a directory must list all its entries in order')
+    assert(disk.list('nowhere').length === 0, 'a missing directory must list as empty')
+    assert(disk.list('x/a').length === 0, 'a file must list as empty')
+    assert(
+      disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'),
+      'exists() must be true for exactly the created paths',
+    )
   },
   'a rename moves files and directories and replaces a file'(disk) {
     disk.makeDirectory('x')
@@ -145,7 +148,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     file.append([bytes(1)])
     disk.open('x/b', { create: true }).close()
     disk.rename('x/a', 'x/b')
-    assert(!disk.exists('x/a'), 'the old name is free')
+    assert(!disk.exists('x/a'), 'the old name still exists after the rename')
     file.append([bytes(2)])
     file.close()
     disk.rename('x', 'z')
@@ -156,7 +159,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     const file = disk.open('a', { create: true })
     file.append([bytes(1)])
     disk.removeFile('a')
-    assert(!disk.exists('a'), 'the name is gone')
+    assert(!disk.exists('a'), 'the file still exists after its removal')
     expectBytes(file.read(0, 1), bytes(1))
     file.close()
     expectFailure(() => disk.removeFile('a'))
@@ -166,7 +169,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     disk.open('x/y/a', { create: true }).close()
     await disk.syncDirectoryAsync('x/y')
     await disk.removeDirectory('x')
-    assert(!disk.exists('x'), 'it is gone')
+    assert(!disk.exists('x'), 'the directory still exists after its removal')
     await disk.removeDirectory('x')
   },
   'the page cache id is unchanged by writes and renames'(disk) {
@@ -177,7 +180,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
       file.append([bytes(1)])
       file.close()
       disk.rename('x', 'y')
-      assert(before === disk.pageCacheId('y/a'), 'a write and a rename change nothing')
+      assert(before === disk.pageCacheId('y/a'), 'a write or rename changed the page cache ID')
     })
   },
   async 'readFileAsync returns everything appended before the call'(disk) {
@@ -186,7 +189,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
     file.close()
     expectBytes(await disk.readFileAsync('a'), bytes(1, 2))
     const modifiedAtMs = await disk.modifiedAtMsAsync('a')
-    assert(modifiedAtMs === disk.modifiedAtMs('a'), 'both calls return the same modification time')
+    assert(modifiedAtMs === disk.modifiedAtMs('a'), 'the sync and async modification times differ')
   },
 }
 
@@ -196,9 +199,9 @@ function expectFailure(work: () => unknown): void {
   } catch (error) {
     assert(
       error instanceof ClusterError && error.code === 'DISK_FAILED',
-      'a failure is a ClusterError DISK_FAILED',
+      'a disk failure must be a ClusterError with code DISK_FAILED',
     )
     return
   }
-  assert(false, 'an operation on a missing path fails')
+  assert(false, 'an operation on a missing path must fail')
 }

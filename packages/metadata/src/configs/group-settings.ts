@@ -60,7 +60,7 @@ const assignorName = (text: string): string => assignorClass.exec(text)?.[1]?.to
 const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as const
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
-  const def = must(brokerConfigDef(key), `${key} is defined in a config table`)
+  const def = must(brokerConfigDef(key), `${key} is not defined in any config table`)
   return checkedConfigValue(def, synonymsOf([key], layers)[0]?.value ?? def.defaultValue ?? '')
 }
 
@@ -87,7 +87,7 @@ function boundsOf(layers: Layers, name: string): { readonly min: Bound; readonly
  * Clamps the override to this broker's bounds, because the controller validated it against its own.
  */
 function effectiveValue(overrides: Values, layers: Layers, name: string): ConfigValue {
-  const def = must(groupConfigs.get(name), `${name} is a group config`)
+  const def = must(groupConfigs.get(name), `${name} is not a group config`)
   const [synonym] = def.brokerSynonyms
   const configured = overrides.get(name)
   if (synonym === undefined) return checkedConfigValue(def, configured ?? def.defaultValue ?? '')
@@ -137,7 +137,7 @@ function resolve(overrides: Values, layers: Layers): GroupSettings {
       recordLockDurationMs: Number(value('share.record.lock.duration.ms')),
       deliveryCountLimit: Number(value('share.delivery.count.limit')),
       partitionMaxRecordLocks: Number(value('share.partition.max.record.locks')),
-      autoOffsetReset: must(reset, 'a validated value can be parsed'),
+      autoOffsetReset: must(reset, 'cannot parse the validated share.auto.offset.reset value'),
       isolationLevel: value('share.isolation.level') as ShareGroupSettings['isolationLevel'],
       renewAcknowledgeEnable: value('share.renew.acknowledge.enable') === true,
     },

@@ -102,4 +102,4 @@ export class Settings {
 }
 
 const defOf = (key: string): ConfigDef =>
-  must(settingDef(key), `${key} is defined in a config table`)
+  must(settingDef(key), `${key} is not defined in any config table`)

@@ -60,7 +60,7 @@ const noLimit = '-1'
 /** Returns a topic key's default from the broker config, converted to the topic key's unit. */
 export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLayer[]): string {
   const [synonym] = synonymsOf(def.brokerSynonyms, layers)
-  if (synonym === undefined) return must(def.defaultValue, `${def.name} has a default`)
+  if (synonym === undefined) return must(def.defaultValue, `${def.name} has no default`)
   const scale = millisecondsPerUnit(synonym.name)
   const value = Number(synonym.value.trim())
   if (def.name === 'retention.ms' && value < 0) return noLimit

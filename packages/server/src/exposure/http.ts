@@ -37,10 +37,7 @@ export function assessHttp(config: ServerConfig): Assessment {
 }
 
 export function assessConsole(config: ServerConfig): Assessment {
-  const consoleConfig = must(
-    consoleConfigOf(config),
-    'the configuration of a console that is served',
-  )
+  const consoleConfig = must(consoleConfigOf(config), 'the console configuration is missing')
   const mTLS = requiresCertificate(config)
   const isOpen = consoleConfig.admits === 'anybody' && !mTLS
   const local = consoleConfig.admits === 'this machine'

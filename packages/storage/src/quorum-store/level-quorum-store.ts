@@ -149,7 +149,10 @@ export class LevelQuorumStore implements QuorumStore {
     if (truncateTo !== undefined) this.#truncate(truncateTo, operations)
     if (append !== undefined) {
       let { endOffset, endCrc } = this.#state
-      assert(append.baseOffset === endOffset, `append at ${append.baseOffset}, end is ${endOffset}`)
+      assert(
+        append.baseOffset === endOffset,
+        `cannot append at ${append.baseOffset}: the log ends at ${endOffset}`,
+      )
       for (const entry of append.entries) {
         const { bytes, crc } = encodeEntry({ offset: endOffset, previousCrc: endCrc, entry })
         operations.push({ type: 'put', key: entryKey(endOffset), value: bytes })

@@ -49,7 +49,10 @@ export class MemoryQuorumStore {
     }
     if (append !== undefined) {
       const endOffset = this.#logStartOffset + this.#entries.length
-      assert(append.baseOffset === endOffset, `append at ${append.baseOffset}, end is ${endOffset}`)
+      assert(
+        append.baseOffset === endOffset,
+        `cannot append at ${append.baseOffset}: the log ends at ${endOffset}`,
+      )
       for (const entry of append.entries) this.#entries.push(entry)
     }
     if (snapshot !== undefined) {

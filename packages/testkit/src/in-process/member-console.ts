@@ -28,7 +28,7 @@ export class MemberConsole {
       import('@trimaran/server/http/http-server'),
       import('@trimaran/server/http/http-access'),
     ])
-    const consoleConfig = must(consoleConfigOf(config), 'a member with a console has its settings')
+    const consoleConfig = must(consoleConfigOf(config), 'the console configuration is missing')
     this.#hasKey = consoleConfig.hasKey
     const key = consoleConfig.hasKey ? this.#key : null
     this.#console = new LazyConsole({

@@ -97,7 +97,7 @@ export class Members {
   of(node: ClusterNode): Member {
     return must(
       this.all.find(member => member.node === node),
-      'a live node has a member',
+      'the node is not a member of this cluster',
     )
   }
 

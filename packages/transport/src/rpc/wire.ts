@@ -48,7 +48,7 @@ function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unk
   const codec: FieldCodec<unknown> =
     typeof type === 'string' ? scalars[type](number) : enumCodec(number, type.words)
   if (form === 'single') return codec
-  assert(type !== 'bytes', `${name}: bytes are empty, never null`)
+  assert(type !== 'bytes', `${name}: a bytes field must not be nullable`)
   return nullable(number, codec)
 }
 

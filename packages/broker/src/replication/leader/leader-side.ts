@@ -123,7 +123,7 @@ export class LeaderSide {
 
   /** The ISR or the replicas have changed within the leader epoch. */
   onMetadata(partition: Partition, image: PartitionImage): void {
-    const leader = must(partition.leading, 'this broker leads the partition')
+    const leader = must(partition.leading, 'this broker is not the partition leader')
     partition.image = image
     const before = leader.partitionEpoch
     const sizeBefore = leader.isrState.isr.size

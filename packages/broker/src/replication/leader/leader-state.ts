@@ -142,8 +142,8 @@ export class LeaderState {
   constructor(options: LeaderStateOptions) {
     const { context, image } = options
     const { selfId } = context
-    assert(image.leader === selfId, 'a leader is elected by the metadata')
-    assert(image.isr.includes(selfId), 'the leader is in the ISR')
+    assert(image.leader === selfId, 'the metadata does not name this broker as the leader')
+    assert(image.isr.includes(selfId), 'the leader is not in the ISR')
     this.#context = context
     this.#image = image
     this.epochStartOffset = options.logEndOffset
@@ -234,7 +234,7 @@ export class LeaderState {
   }
 
   onAppend(logEndOffset: Offset, durable: Offset, nowMs: number): void {
-    assert(logEndOffset >= this.#logEndOffset, 'a leader never truncates its log')
+    assert(logEndOffset >= this.#logEndOffset, 'a leader must not truncate its log')
     // Fetches list only changed partitions, so a replica that had everything before this append was
     // caught up until now.
     for (const replica of this.#followers) {
@@ -249,7 +249,7 @@ export class LeaderState {
    * watermark.
    */
   onDurable(endOffset: Offset, nowMs: number): void {
-    assert(endOffset <= this.#logEndOffset, 'the durable end is within the log')
+    assert(endOffset <= this.#logEndOffset, 'the durable end offset exceeds the log end offset')
     if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset
     this.#advanceHighWatermark(nowMs)
   }
@@ -273,7 +273,7 @@ export class LeaderState {
   ): boolean {
     const replica = this.#progressOf(brokerId)
     if (!replica || fetch.brokerEpoch < replica.brokerEpoch) return false
-    assert(fetch.fetchOffset <= this.#logEndOffset, 'a follower is not ahead of its leader')
+    assert(fetch.fetchOffset <= this.#logEndOffset, 'a follower must not be ahead of its leader')
     // Within an epoch, a log shrinks only if it was lost. The replica must then catch up from
     // scratch.
     const isLost = fetch.fetchOffset < replica.logEndOffset
@@ -310,7 +310,10 @@ export class LeaderState {
    * response is ignored.
    */
   onMetadata(image: PartitionImage, nowMs: number): void {
-    assert(image.leaderEpoch === this.leaderEpoch, 'a LeaderState lasts for one leader epoch')
+    assert(
+      image.leaderEpoch === this.leaderEpoch,
+      'cannot apply metadata from another leader epoch',
+    )
     if (image.partitionEpoch < this.#partitionEpoch) return
     const isNewer = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
@@ -376,7 +379,7 @@ export class LeaderState {
   }
 
   #commit(isr: readonly BrokerId[], partitionEpoch: PartitionEpoch): void {
-    assert(isr.includes(this.#context.selfId), 'the leader is in the ISR')
+    assert(isr.includes(this.#context.selfId), 'the leader is not in the new ISR')
     for (const replica of this.#followers) {
       const hasLeft = this.#maximal.has(replica.brokerId) && !isr.includes(replica.brokerId)
       if (hasLeft) replica.leftInPartitionEpoch = partitionEpoch
@@ -491,7 +494,7 @@ export class LeaderState {
     let committed = this.#durableEndOffset
     for (const brokerId of this.#maximal) {
       if (brokerId === this.#context.selfId) continue
-      const replica = must(this.#progressOf(brokerId), 'the ISR is among the replicas')
+      const replica = must(this.#progressOf(brokerId), 'an ISR member is not an assigned replica')
       committed = Math.min(committed, replica.logEndOffset)
     }
     if (committed <= this.#highWatermark) return

@@ -23,7 +23,7 @@ import type {
 } from './messages.ts'
 
 const { settings, policy, memory, mechanisms, bootstrapServers } = workerData as WorkerData
-const parent = must(parentPort, 'the console runs in a worker')
+const parent = must(parentPort, 'the console must run in a worker thread')
 const send = (message: FromWorker, ...ports: MessagePort[]): void =>
   parent.postMessage(message, ports)
 
