@@ -59,21 +59,19 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
   const { readme = false, pages = false } = values
   if (only.length > 0 && (readme || again.length > 0))
     throw new UsageError(
-      '--only begins a run of its own. --readme takes a whole run, and --again repeats a part of it.',
+      '--only cannot be combined with --readme or --again. Use --again to repeat part of a run.',
     )
   if (pages && (readme || only.length > 0 || again.length > 0))
-    throw new UsageError(
-      '--pages measures nothing, so it goes without --readme, --only and --again.',
-    )
+    throw new UsageError('--pages cannot be combined with --readme, --only or --again.')
   if (pages && values.release !== undefined)
-    throw new UsageError('--pages measures nothing, so it goes without --release.')
+    throw new UsageError('--pages cannot be combined with --release.')
   const besideControl = values['beside-control'] ?? null
   if (besideControl !== null && values.beside === undefined)
     throw new UsageError(
-      '--beside-control needs --beside HOST:PORT,…: where its nodes listen once they are up.',
+      '--beside-control requires --beside HOST:PORT,… with the broker addresses.',
     )
   if (besideControl?.trim() === '')
-    throw new UsageError('--beside-control takes a shell command, and it is empty.')
+    throw new UsageError('--beside-control requires a non-empty shell command.')
   return {
     only: [...only, ...again],
     isMeasuring: !pages,
@@ -102,14 +100,12 @@ function namesFrom(lists: readonly string[] | undefined, names: readonly string[
 function loadNamed(name: string): LoadName {
   const known = loadNames.find(each => each === name)
   if (known !== undefined) return known
-  throw new UsageError(
-    `--loads takes some of ${loadNames.join(', ')}, and "${name}" is none of them.`,
-  )
+  throw new UsageError(`Unknown load "${name}" in --loads. Valid loads: ${loadNames.join(', ')}.`)
 }
 
 function assertMeasured(name: string, names: readonly string[]): void {
   if (names.includes(name)) return
-  throw new UsageError(`There is no measurement "${name}"; there are ${names.join(', ')}.`)
+  throw new UsageError(`Unknown measurement "${name}". Valid measurements: ${names.join(', ')}.`)
 }
 
 /** Parses a list of `N` and `NAME=N`. */
@@ -120,7 +116,7 @@ function roundsFrom(text: string | undefined, names: readonly string[]): Rounds 
     const [, name, count] = /^(?:([^=]+)=)?(\d+)$/.exec(part.trim()) ?? []
     if (count === undefined || Number(count) < 1) {
       throw new UsageError(
-        `--rounds takes N or NAME=N, whole numbers of at least 1, and "${part}" is neither.`,
+        `Invalid --rounds value "${part}": expected N or NAME=N, where N is a positive integer.`,
       )
     }
     if (name === undefined) ofAll = Number(count)
@@ -135,7 +131,7 @@ function roundsFrom(text: string | undefined, names: readonly string[]): Rounds 
 function addressOf(text: string): Address {
   const [, host = '', port = ''] = /^(.+):(\d{1,5})$/.exec(text.trim()) ?? []
   if (host === '' || Number(port) > 65_535)
-    throw new UsageError(`--beside takes HOST:PORT,…, and "${text}" is not of that form.`)
+    throw new UsageError(`Invalid --beside address "${text}": expected HOST:PORT.`)
   return { host, port: Number(port) }
 }
 
@@ -173,45 +169,54 @@ export function usage(
   }[],
 ): string {
   const width = Math.max(...measurements.map(({ name }) => name.length))
-  return `Measures Trimaran from outside, over its own raw Kafka connections, on a cluster that it starts itself.
+  return `Starts a Trimaran cluster and benchmarks it as an external client, using the Kafka protocol.
 
-  node test-cluster/bench/main.ts [--only NAME,…] [--rounds N,NAME=N,…] [--beside HOST:PORT,… [--beside-control COMMAND]]
-                           [--beside-name TEXT] [--release COMMIT|FOLDER] [--perf-test COMMAND] [--loads NAME,…] [--json]
-                           [--readme] [--again NAME,…] [--pages] [--samples FILE]
+  node test-cluster/bench/main.ts [--only NAME,…] [--rounds N,NAME=N,…] [--loads NAME,…]
+      [--beside HOST:PORT,… [--beside-control COMMAND]] [--beside-name TEXT]
+      [--release COMMIT|FOLDER] [--perf-test COMMAND] [--json]
+      [--readme] [--again NAME,…] [--pages] [--samples FILE]
 
-  --only NAME,…    these measurements instead of a whole run, which leaves out those with a *
-  --loads NAME,…   some of the loads of sustained: ${loadNames.join(', ')}
+  --only NAME,…    Run only these measurements. The default is all except those marked *.
+  --loads NAME,…   Load generators for "sustained": ${loadNames.join(', ')}.
   --rounds N,NAME=N,…
-                   instead of each measurement's own number of rounds; N of all, NAME=N of one
+                   Override the number of rounds: N for all measurements, NAME=N for one.
   --beside HOST:PORT,…
-                   another Kafka cluster, every one of its brokers: measured in turns with ours, with the same client and
-                   load, and printed with the ratio of the medians. Its processes are found by their ports
+                   Compare with another Kafka cluster; list all of its brokers. Rounds alternate
+                   between the clusters with the same client and load, and the report shows the
+                   ratio of the medians. Broker processes are identified by their ports.
   --beside-control COMMAND
-                   how that cluster is started and stopped: a shell command in which {} is replaced by one of
-                     up              starts all nodes and returns when they listen, on empty directories if there are none
-                     up --nodes 1    the same with only the first node, as a cluster of its own
-                     … --set K=V     after either, adds a setting to every node
-                     down --wipe     stops all nodes and removes their data
-                     kill N, start N SIGKILL to node N, start it again
-                   (without {} they go to the end). With it start, memory and fail-over are measured on both, and one
-                   cluster is down while the other is measured. It is left stopped and wiped; one that holds topics at
-                   the beginning is refused. Without it the cluster has to run, and those figures are ours alone
+                   Shell command that controls the comparison cluster. One of these actions
+                   replaces {}, or is appended if the command has no {}:
+                     up              start all nodes, creating missing data directories, and
+                                     return when they are listening
+                     up --nodes 1    start only the first node, as a single-node cluster
+                     … --set K=V     after either form of up, add a setting to every node
+                     down --wipe     stop all nodes and delete their data
+                     kill N          send SIGKILL to node N
+                     start N         restart node N
+                   With this option, startup, memory and failover are measured on both clusters,
+                   and one is stopped while the other is measured. The comparison cluster must have
+                   no topics, and is stopped and wiped afterward. Without this option, it must
+                   already be running, and those measurements cover only Trimaran.
   --beside-name TEXT
-                   the software of that cluster, as the conditions name it: 'Apache Kafka 4.3.1'
+                   Name of the comparison software in the report, such as 'Apache Kafka 4.3.1'.
   --release COMMIT|FOLDER
-                   an earlier release, as a commit of this clone or a checkout: installed, and measured in turns with
-                   ours in start, failover, memory, throughput and the awaited records of awaited and single-node
+                   Install an earlier release from a commit of this clone or a checkout, and
+                   compare with it in alternating rounds. Applies to start, failover, memory,
+                   throughput, and the synchronous produce rows of awaited and single-node.
   --perf-test COMMAND
-                   how kafka-producer-perf-test is called here, for a second opinion on produce; kcat gives another if it
-                   is installed
-  --json           one JSON document instead of the table, with every sample
-  --readme         a whole run that saves its samples and rewrites the figures of docs/reference/benchmarks.md and README.md
-                   (about 22 minutes, with --beside and --release 55)
-  --again NAME,…   repeats these measurements into the saved samples, which must be of this commit and machine
-  --pages          rewrites the two pages from the saved samples, and measures nothing
-  --samples FILE   where samples are saved after each measurement (test-cluster/bench/samples.json for the three
-                   options above); a new run keeps those of the last one as FILE.old
-  --ratios         another benchmark: how time and memory grow with the job; see --ratios --help
+                   Command that runs kafka-producer-perf-test, to cross-check produce throughput.
+                   kcat is also used if it is installed.
+  --json           Print one JSON document with every sample instead of the table.
+  --readme         Do a full run, save its samples, and update docs/reference/benchmarks.md and
+                   README.md. Takes about 22 minutes, or 55 with --beside and --release.
+  --again NAME,…   Rerun these measurements and update the saved samples, which must come from the
+                   same commit and machine.
+  --pages          Update both pages from the saved samples without measuring.
+  --samples FILE   Save samples to FILE after each measurement. With --readme, --again or --pages,
+                   the default is test-cluster/bench/samples.json. A new run keeps the previous
+                   samples as FILE.old.
+  --ratios         Run the scaling benchmark for CPU time and memory instead; see --ratios --help.
 
 Measurements:
 ${measurements.map(({ name, title, isOnDemand = false }) => `  ${name.padEnd(width)} ${isOnDemand ? '*' : ' '} ${title}`).join('\n')}
@@ -227,7 +232,7 @@ Examples:
       --beside-control './my-kafka.sh {}'
   $ node test-cluster/bench/main.ts --only start,in-process --json | jq .measurements
 
-Ports 25000–27999 and a directory in the system's temporary folder are used and given back.
-Ends with 1 if a figure is not what it must be, with 2 if it was called wrongly.
+Uses ports 25000–27999 and a temporary directory, which is removed on exit.
+Exits with code 1 if a measurement fails or misses its target, and 2 on a usage error.
 `
 }

@@ -15,7 +15,7 @@ const rows: AwaitedRows = {
  */
 export const awaited: Measurement = {
   name: 'awaited',
-  title: 'clients of franz-go and kafkajs that each await one record after the other',
+  title: 'synchronous produce with franz-go and kafkajs, one record at a time',
   areRunning: true,
   async measure(context) {
     const { figures, settings } = await withRunning(

@@ -24,5 +24,5 @@ export async function* linesOfChild<T>(
   })
   for await (const line of createInterface({ input: child.stdout })) yield JSON.parse(line) as T
   const code = await ended
-  if (code !== 0) throw new Error(`${script} ended with ${String(code)}`)
+  if (code !== 0) throw new Error(`${script} exited with code ${String(code)}`)
 }

@@ -53,12 +53,12 @@ export class ComparisonCluster implements Cluster {
     const facts = await factsOf(this.addresses)
     if (facts.brokerCount !== this.addresses.length)
       throw new Error(
-        `the cluster beside has ${facts.brokerCount} brokers: name every one in --beside HOST:PORT,…`,
+        `the comparison cluster has ${facts.brokerCount} brokers: list all of them in --beside`,
       )
     const held = this.isControlled ? await topicNames(this.addresses) : []
     if (held.length > 0)
       throw new Error(
-        `the cluster beside holds topics (${held.slice(0, 3).join(', ')}${held.length > 3 ? ', …' : ''}), and the bench wipes it: empty it first (down --wipe), or leave --beside-control out`,
+        `the comparison cluster has topics (${held.slice(0, 3).join(', ')}${held.length > 3 ? ', …' : ''}) that the benchmark would delete: wipe it first (down --wipe), or omit --beside-control`,
       )
     this.#nodeIds = [...(await brokersOf(this.addresses)).keys()].toSorted((a, b) => a - b)
     this.#isOwned = this.isControlled
@@ -84,7 +84,8 @@ export class ComparisonCluster implements Cluster {
     await this.#up('up --nodes 1')
     await untilHealthy(addresses)
     const { brokerCount } = await factsOf(addresses)
-    if (brokerCount !== 1) throw new Error(`\`up --nodes 1\` has started ${brokerCount} brokers`)
+    if (brokerCount !== 1)
+      throw new Error(`\`up --nodes 1\` started ${brokerCount} brokers instead of one`)
     return addresses
   }
 
@@ -171,7 +172,7 @@ export class ComparisonCluster implements Cluster {
       child.once('exit', code => {
         child.stderr.destroy()
         if (code === 0) settle()
-        else fail(new Error(`\`${command}\` ended with ${String(code)}: ${said.trim()}`))
+        else fail(new Error(`\`${command}\` exited with code ${String(code)}: ${said.trim()}`))
       })
     })
   }

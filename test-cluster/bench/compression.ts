@@ -27,7 +27,7 @@ const lineItems = 7
  */
 export const compression: Measurement = {
   name: 'compression',
-  title: 'produce with lz4 and zstd batches of the client, JSON of 1 KB',
+  title: 'produce 1 KB JSON records with client-side lz4 and zstd compression',
   areRunning: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)

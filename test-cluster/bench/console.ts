@@ -32,7 +32,7 @@ const durationMs = 5000
 /** Measures a node's web console as seen by a local user. */
 export const consoleRows: Measurement = {
   name: 'console',
-  title: 'searches beside produce, and the lists of a large cluster with a paused node',
+  title: 'produce latency during searches; listing a large cluster with a paused node',
   isOnDemand: true,
   async measure(context) {
     const figures: Figure[] = []
@@ -56,7 +56,7 @@ async function ask(cluster: OwnCluster, path: string, signal?: AbortSignal): Pro
     signal: signal ?? null,
   })
   if (!response.ok)
-    throw new Error(`${path} was answered with ${response.status}: ${await response.text()}`)
+    throw new Error(`${path} returned HTTP ${response.status}: ${await response.text()}`)
   return response
 }
 
@@ -69,7 +69,7 @@ async function searchUntil(cluster: OwnCluster, stop: AbortSignal): Promise<numb
       bytes = 0
       const { body } = await ask(cluster, `records/search?${query}`, stop)
       for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-        if (/"error":|"notices":\["/.test(text)) throw new Error(`a search has failed: ${text}`)
+        if (/"error":|"notices":\["/.test(text)) throw new Error(`search failed: ${text}`)
         bytes = Number([...text.matchAll(/"bytes":(\d+),/g)].at(-1)?.[1] ?? bytes)
       }
     }
@@ -110,7 +110,7 @@ async function searchesBesideProduce(
     const rate = (bytes[0] + bytes[1]) / 1000 / (performance.now() - startMs)
     taken.push({ alone, beside, rate })
     context.progress(
-      `${at}/${rounds}: p99 ${alone.toFixed(1)} ms alone, ${beside.toFixed(1)} ms beside searches of ${rate.toFixed(0)} MB/s`,
+      `${at}/${rounds}: p99 ${alone.toFixed(1)} ms baseline, ${beside.toFixed(1)} ms during searches at ${rate.toFixed(0)} MB/s`,
     )
   }
   const group = 'two searches beside produce'

@@ -153,7 +153,7 @@ async function besideOldReads(
     const after = await rate()
     shares.push((2 * beside) / (before + after))
     context.progress(
-      `${at}/${rounds}: ${beside.toFixed(0)} MB/s beside a reader of ${megabytesPerSecond(read).toFixed(0)} MB/s of old records, ${before.toFixed(0)} and ${after.toFixed(0)} MB/s alone`,
+      `${at}/${rounds}: ${beside.toFixed(0)} MB/s during catch-up reads at ${megabytesPerSecond(read).toFixed(0)} MB/s, ${before.toFixed(0)} MB/s before, ${after.toFixed(0)} MB/s after`,
     )
   }
   return shares

@@ -98,7 +98,7 @@ async function failOver(
   const brokers = await brokersOf(cluster.addresses)
   const others = [...brokers.keys()].filter(nodeId => nodeId !== target)
   const address = brokers.get(target)
-  if (address === undefined) throw new Error(`node ${target} leads the quorum and is no broker`)
+  if (address === undefined) throw new Error(`quorum leader ${target} is not a broker`)
   const topic = `failover-${round}`
   const admin = await connect(address)
   await createTopic(admin, { name: topic, replicas: [target, ...others] })

@@ -16,7 +16,7 @@ const durationMs = 5_000
  */
 export const fsync: Measurement = {
   name: 'fsync',
-  title: 'throughput with an fsync before every acknowledgement, of that without',
+  title: 'throughput with an fsync before every acknowledgement, relative to no fsync',
   areRunning: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
@@ -33,7 +33,7 @@ export const fsync: Measurement = {
         const withFsync = await rate(`fsync-on-${at}-${process.pid}`, { 'flush.messages': '1' })
         taken.push(withFsync / without)
         context.progress(
-          `${at}/${rounds}: ${withFsync.toFixed(0)} MB/s with, ${without.toFixed(0)} MB/s without`,
+          `${at}/${rounds}: ${withFsync.toFixed(0)} MB/s with fsync, ${without.toFixed(0)} MB/s without`,
         )
       }
       return taken

@@ -210,7 +210,7 @@ class GroupLoads {
     )
     for (const { errorCode, errorMessage } of responses)
       if (errorCode !== errorCodes.NONE)
-        throw new Error(`settings of a group: ${errorMessage ?? errorInfo(errorCode).name}`)
+        throw new Error(`cannot set the group config: ${errorMessage ?? errorInfo(errorCode).name}`)
     return resourceName
   }
 

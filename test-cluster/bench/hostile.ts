@@ -38,8 +38,7 @@ export interface HostileRound {
 /** Measures how clients that misbehave affect a well-behaved one. */
 export const hostile: Measurement = {
   name: 'hostile',
-  title:
-    'six abuses: p99 of a well-behaved client beside each, memory, and that it shows in /metrics',
+  title: 'six hostile clients: effect on p99 of a normal client, memory and /metrics',
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     await fillCompileCache(context)
@@ -201,6 +200,6 @@ export const sumOf = (pages: readonly string[], { name, labels }: Series): numbe
 export function assertShown({ name, series }: Abuse, before: number, after: number): void {
   if (after - before >= series.grows) return
   throw new Error(
-    `${name} does not show in /metrics: ${series.name} went from ${before} to ${after}, and must grow by ${series.grows}`,
+    `${name} is not reflected in /metrics: ${series.name} went from ${before} to ${after}, expected an increase of at least ${series.grows}`,
   )
 }

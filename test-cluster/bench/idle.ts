@@ -91,7 +91,7 @@ async function connectionBytes(address: Address, pid: number): Promise<number> {
       )
     await sleep(settleMs)
     const isWhole = connections.every(({ isOpen }) => isOpen)
-    if (!isWhole) throw new Error('the node closed connections that were idle')
+    if (!isWhole) throw new Error('the node closed idle connections')
     return (residentBytes(pid) - before) / connectionCount
   } finally {
     for (const connection of connections) connection.close()

@@ -107,6 +107,6 @@ async function heartbeat({ groupId, topic }: GroupShape, member: Member, isChang
     topicPartitions: isChanged ? member.owned : null,
   })
   if (response.errorCode !== errorCodes.NONE)
-    throw new Error(`a heartbeat was answered with ${errorInfo(response.errorCode).name}`)
+    throw new Error(`heartbeat failed with ${errorInfo(response.errorCode).name}`)
   return response
 }

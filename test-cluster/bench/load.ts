@@ -132,7 +132,7 @@ export async function consumeFor(
   let { bytes, elapsedMs } = first
   for (let at = 2; elapsedMs < durationMs; at++) {
     const next = await pass(at)
-    if (next.bytes === 0) throw new Error(`A pass through ${topic} has read nothing.`)
+    if (next.bytes === 0) throw new Error(`Consuming ${topic} returned no data.`)
     bytes += next.bytes
     elapsedMs += next.elapsedMs
   }

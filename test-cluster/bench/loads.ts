@@ -40,11 +40,11 @@ export interface Load {
 export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   const [hasGo, hasKcat] = await Promise.all([isThere('go', 'version'), isThere('kcat', '-V')])
   const absent = [
-    ...(hasGo ? [] : ['franz-go: there is no go']),
-    ...(hasKcat ? [] : ['kcat']),
-    ...(context.perfTest === null ? ["Apache's producer: --perf-test is not given"] : []),
+    ...(hasGo ? [] : ['franz-go (Go is not installed)']),
+    ...(hasKcat ? [] : ['kcat (not installed)']),
+    ...(context.perfTest === null ? ["Apache's producer (requires --perf-test)"] : []),
   ]
-  if (absent.length > 0) context.progress(`left out: ${absent.join(', ')}`)
+  if (absent.length > 0) context.progress(`skipped: ${absent.join(', ')}`)
   const { loads, perfTest: command } = context
   return [
     ...(hasKcat && loads.includes('kcat') ? [kcat(writeLines(context))] : []),
@@ -120,7 +120,7 @@ const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
       if (counts.length >= wanted) break
     }
     end()
-    if (counts.length < wanted) throw new Error(`\`${command}\` ended early`)
+    if (counts.length < wanted) throw new Error(`\`${command}\` exited early`)
     return ratesOf(counts.slice(2), 2)
   },
 })

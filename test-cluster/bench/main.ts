@@ -20,7 +20,7 @@ const say = (text: string): void => {
 
 /** Errors here are usage errors, so this runs before any measurement. */
 async function describeBeside(cluster: ComparisonCluster): Promise<ClusterFacts> {
-  say('— beside: what it is')
+  say('— inspecting the comparison cluster')
   try {
     return await cluster.describe()
   } catch (error) {
@@ -59,12 +59,12 @@ async function measureAll(options: BenchOptions): Promise<Results> {
   const run = new Run({ ...options, root, besideCluster, say })
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
-      say('Stopping what was started…')
+      say('Stopping and cleaning up…')
       void run.end().finally(() => process.exit(130))
     })
   }
   // A concurrent load may fail before it is awaited. That must not abort the run.
-  process.on('unhandledRejection', error => say(`    in the background: ${String(error)}`))
+  process.on('unhandledRejection', error => say(`    background task failed: ${String(error)}`))
   const chosen = measurements.filter(({ name, isOnDemand = false }) =>
     only.length === 0 ? !isOnDemand : only.includes(name),
   )
@@ -73,7 +73,7 @@ async function measureAll(options: BenchOptions): Promise<Results> {
     let results = await firstResults(options, besideCluster, release)
     if (samples !== null) {
       saveSamples(samples, results)
-      say(`Samples go to ${samples}.`)
+      say(`Saving samples to ${samples}.`)
     }
     for await (const attempt of run.attempts(chosen)) {
       results = withAttempt(results, attempt)
@@ -102,7 +102,7 @@ async function main(): Promise<number> {
   )
   if (options.writesPages) {
     const problems = writePages(root, results)
-    say(problems.length === 0 ? 'The pages have the new figures.' : problems.join('\n'))
+    say(problems.length === 0 ? 'Updated the results in the documentation.' : problems.join('\n'))
     if (problems.length > 0) return 1
   }
   return allHold(results) ? 0 : 1
@@ -112,6 +112,6 @@ try {
   process.exitCode = await main()
 } catch (error) {
   if (!(error instanceof UsageError)) throw error
-  say(`error: ${error.message}\n(add --help for what is possible)`)
+  say(`error: ${error.message}\n(run with --help for usage)`)
   process.exitCode = 2
 }

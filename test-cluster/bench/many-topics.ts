@@ -95,7 +95,9 @@ async function inChunks(
       const results = await request(connection, names.slice(at, at + topicsPerRequest))
       const refused = results.find(({ errorCode }) => errorCode !== errorCodes.NONE)
       if (refused !== undefined)
-        throw new Error(`topic ${refused.name} was refused: ${errorInfo(refused.errorCode).name}`)
+        throw new Error(
+          `request for topic ${refused.name} failed: ${errorInfo(refused.errorCode).name}`,
+        )
     }
   })
 }
@@ -151,7 +153,7 @@ async function untilLeads(address: Address, led: Led): Promise<void> {
   let missing = led
   try {
     await untilGiven(
-      `${address.host}:${address.port} leads what the metadata says`,
+      `${address.host}:${address.port} leads its assigned partitions`,
       async () => {
         missing = await notLed(connection, missing)
         return missing.size === 0 ? true : null

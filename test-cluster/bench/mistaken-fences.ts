@@ -37,7 +37,7 @@ export const mistakenFences: Measurement = {
       for (let at = 1; at <= minutes; at++) {
         const rate = megabytesPerSecond(await produceTo(cluster.addresses, topic, load))
         context.progress(
-          `${at}/${minutes}: ${rate.toFixed(0)} MB/s, ${count('peer is unresponsive')} suspicions so far`,
+          `${at}/${minutes}: ${rate.toFixed(0)} MB/s, ${count('peer is unresponsive')} unresponsive-peer reports so far`,
         )
       }
     }

@@ -39,7 +39,7 @@ export const mixed: Measurement = {
           }
         })
         context.progress(
-          `${at}/${rounds}${label}: produce ${round.produced.toFixed(0)} MB/s, ${(round.share * 100).toFixed(0)} % of it read meanwhile`,
+          `${at}/${rounds}${label}: produce ${round.produced.toFixed(0)} MB/s, ${(round.share * 100).toFixed(0)} % consumed concurrently`,
         )
         return { ...round, both: round.produced * (1 + round.share) }
       }),

@@ -38,6 +38,6 @@ export function writePages(root: string, results: Results): string[] {
   }
   const missing = missingOf(results)
   if (missing.length > 0)
-    problems.push(`The pages lack figures; add them with --readme --again ${missing.join()}.`)
+    problems.push(`Some results are missing; add them with --readme --again ${missing.join()}.`)
   return problems
 }

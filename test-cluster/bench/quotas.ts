@@ -90,6 +90,6 @@ async function alterQuotas(
   )
   const errorCode = entries[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
   if (errorCode !== errorCodes.NONE)
-    throw new Error(`The quotas of ${id} are not changed: ${errorInfo(errorCode).name}`)
+    throw new Error(`Cannot alter the quotas of ${id}: ${errorInfo(errorCode).name}`)
   await sleep(settleMs)
 }

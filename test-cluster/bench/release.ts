@@ -25,7 +25,8 @@ export function findRelease(root: string, name: string): Release {
   const { status, stdout } = spawnSync('git', args, { cwd: root, encoding: 'utf8' })
   if (status === 0) return { commit: stdout.trim(), checkout: null }
   throw new UsageError(
-    `--release takes a checkout of Trimaran or a commit of this clone, and "${name}" is neither. A shallow clone needs git fetch --unshallow.`,
+    `Invalid --release value "${name}": expected a Trimaran checkout or a commit of ` +
+      'this clone. In a shallow clone, run git fetch --unshallow.',
   )
 }
 

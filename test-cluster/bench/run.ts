@@ -78,7 +78,7 @@ export class Run {
     }
     await this.#cleanUp()
     const minutesSince = (ms: number): string => ((performance.now() - ms) / 60_000).toFixed(1)
-    say(`    ${minutesSince(startMs)} min, ${minutesSince(this.#startMs)} min in all`)
+    say(`    ${minutesSince(startMs)} min, ${minutesSince(this.#startMs)} min total`)
     return { name, outcome, errors }
   }
 

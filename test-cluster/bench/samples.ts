@@ -36,7 +36,7 @@ export function readSamples(path: string): Results {
   }
   const { conditions, outcomes, failures } = read ?? {}
   if (conditions === undefined || outcomes === undefined || failures === undefined)
-    throw new UsageError(`${path} does not hold the samples of a run.`)
+    throw new UsageError(`${path} is not a valid samples file.`)
   return { conditions, outcomes, failures }
 }
 
@@ -47,16 +47,17 @@ export function assertSameRun(saved: Conditions, now: Conditions, hasBeside: boo
   for (const key of ['commit', 'node', 'cpu', 'cores'] as const) {
     if (saved[key] === now[key]) continue
     throw new UsageError(
-      `The saved samples are of ${key} ${saved[key]}, and this is ${now[key]}. The figures of a page are of one run.`,
+      `The saved samples have ${key} ${saved[key]}, but this run has ${now[key]}. ` +
+        'Results from different conditions cannot be combined.',
     )
   }
   if (saved.release !== now.release)
     throw new UsageError(
-      `The saved samples were taken ${saved.release === undefined ? 'without --release' : `with --release ${saved.release}`}; repeat a measurement in the same way.`,
+      `The saved samples were taken ${saved.release === undefined ? 'without --release' : `with --release ${saved.release}`}; use the same options with --again.`,
     )
   if ((saved.beside !== undefined) !== hasBeside)
     throw new UsageError(
-      `The saved samples were taken ${hasBeside ? 'without' : 'with'} --beside; repeat a measurement in the same way.`,
+      `The saved samples were taken ${hasBeside ? 'without' : 'with'} --beside; use the same options with --again.`,
     )
 }
 

@@ -45,7 +45,7 @@ interface Rates {
  */
 export const security: Measurement = {
   name: 'security',
-  title: 'ACLs beside none, and TLS beside the other cluster over TLS',
+  title: 'throughput with and without ACLs, and over TLS on both clusters',
   isOnDemand: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)

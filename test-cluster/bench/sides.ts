@@ -36,7 +36,7 @@ export function samplesOf<T>(
     return picked.length > 0 && picked.every(each => each !== null) ? picked : null
   }
   const samples = known('ours')
-  if (samples === null) throw new Error('this system does not tell what processes use (/proc)')
+  if (samples === null) throw new Error('cannot read process resource usage from /proc')
   const others = otherSides.map(side => [side, known(side)]).filter(([, some]) => some !== null)
   return { samples, ...Object.fromEntries(others) }
 }

@@ -45,7 +45,7 @@ export const silentPartition: Measurement = {
       const controller = await silence(cluster, 'controller', at)
       await cluster.stop()
       context.progress(
-        `${at}/${options.rounds}${cluster.label}: ${follower?.toFixed(0)} and ${controller?.toFixed(0)} ms`,
+        `${at}/${options.rounds}${cluster.label}: follower ${follower?.toFixed(0)} ms, controller ${controller?.toFixed(0)} ms`,
       )
       return { follower, controller }
     })
@@ -68,7 +68,7 @@ async function silence(cluster: Cluster, role: Role, round: number): Promise<num
   const controller = await untilHealthy(cluster.addresses)
   const brokers = await brokersOf(cluster.addresses)
   const [leader = -1, follower = -1] = [...brokers.keys()].filter(id => id !== controller)
-  const addressOf = (id: number) => [must(brokers.get(id), 'the cluster has three brokers')]
+  const addressOf = (id: number) => [must(brokers.get(id), 'the cluster must have three brokers')]
   const processes = await processesAt(addressOf(role === 'follower' ? follower : controller))
   const [pid] = 'pids' in processes ? processes.pids : []
   if (pid === undefined) return null

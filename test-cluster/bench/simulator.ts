@@ -16,7 +16,7 @@ export const simulator: Measurement = {
     'three nodes under load and faults in the simulator: simulated time per real time and core',
   async measure(context) {
     const main = join(context.root, 'test-cluster/sim/main.ts')
-    if (!existsSync(main)) throw new Error('test-cluster/sim/main.ts is not there')
+    if (!existsSync(main)) throw new Error('test-cluster/sim/main.ts does not exist')
     const rounds = context.rounds(usualRounds)
     const samples: number[] = []
     for (let at = 1; at <= rounds; at++) {
@@ -52,7 +52,6 @@ async function simulate(main: string, firstSeed: number): Promise<number> {
     maxBuffer: outputBytesMax,
   })
   const { speedPerCore: speed } = JSON.parse(stdout) as SimulatorReport
-  if (typeof speed !== 'number')
-    throw new Error('the report of the simulator has no `speedPerCore`')
+  if (typeof speed !== 'number') throw new Error('the simulator report has no `speedPerCore`')
   return speed
 }

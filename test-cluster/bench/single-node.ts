@@ -32,7 +32,7 @@ const awaitedRows: AwaitedRows = {
  */
 export const singleNode: Measurement = {
   name: 'single-node',
-  title: 'compressed batches and awaited records to a single node that has the machine to itself',
+  title: 'compressed batches and synchronous produce with only one node running',
   async measure(context) {
     const clusters = await launchAll(context)
     const compressed = await measureCompressed(

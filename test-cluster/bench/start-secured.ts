@@ -17,7 +17,7 @@ export interface PairOfStarts {
 /** Measures what `security: true` adds to the start of a cluster for tests. */
 export const startSecured: Measurement = {
   name: 'secured-start',
-  title: '`startCluster({ security: true })` beside a plain `startCluster()`',
+  title: '`startCluster({ security: true })` compared with a plain `startCluster()`',
   isOnDemand: true,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
@@ -25,7 +25,9 @@ export const startSecured: Measurement = {
     const args = [String(rounds)]
     for await (const pair of linesOfChild<PairOfStarts>(context, 'start-secured-child.ts', args)) {
       const [plain, secured] = [pair.plain, pair.secured].map(({ startMs }) => Math.round(startMs))
-      context.progress(`${pairs.push(pair)}/${rounds}: ${secured} ms beside ${plain} ms`)
+      context.progress(
+        `${pairs.push(pair)}/${rounds}: ${secured} ms secured, ${plain} ms unsecured`,
+      )
     }
     const ratio = (name: string, time: keyof StartTimes, must: Figure['must']): Figure => ({
       name,

@@ -39,7 +39,7 @@ interface Round {
 /** Measures what minutes at full load do to the rate, to another client and to the event loops. */
 export const sustained: Measurement = {
   name: 'sustained',
-  title: 'producing for minutes without a rest, and a modest client beside it',
+  title: 'sustained produce throughput, and latency of a concurrent low-rate client',
   areRunning: true,
   async measure(context) {
     const figures: Figure[] = []
@@ -141,7 +141,7 @@ const told = ({
   machinePauseMs,
   cpuMsPerMegabyte,
 }: Round): string =>
-  `${rate.toFixed(0)} MB/s, at least ${(lowest * 100).toFixed(0)} % of it; other client p99 ${modestP99Ms.toFixed(0)} ms, standstill ${standstillMs?.toFixed(0) ?? '?'} ms (machine ${machinePauseMs.toFixed(0)} ms), ${cpuMsPerMegabyte?.toFixed(1) ?? '?'} ms of CPU per MB`
+  `${rate.toFixed(0)} MB/s, minimum ${(lowest * 100).toFixed(0)} % of that rate; low-rate client p99 ${modestP99Ms.toFixed(0)} ms, longest stall ${standstillMs?.toFixed(0) ?? '?'} ms (machine pause ${machinePauseMs.toFixed(0)} ms), ${cpuMsPerMegabyte?.toFixed(1) ?? '?'} ms of CPU per MB`
 
 async function measureRound(addresses: readonly Address[], load: Load, at: number): Promise<Round> {
   const topic = `sustained-${at}-${process.pid}-${load.name.replaceAll(/\W/g, '')}`

@@ -34,7 +34,7 @@ export const topics: Measurement = {
     const turns = await inTurns(context, options, async (cluster, at) => {
       const taken = await measureTopics(cluster)
       context.progress(
-        `${at}/${rounds}${cluster.label}: created ${Math.round(taken.createdMs)} ms, led ${Math.round(taken.ledMs)} ms, idle ${taken.idleCores?.toFixed(3) ?? '?'} cores, ${taken.megabytes?.toFixed(0) ?? '?'} MB`,
+        `${at}/${rounds}${cluster.label}: created ${Math.round(taken.createdMs)} ms, leaders ready ${Math.round(taken.ledMs)} ms, idle ${taken.idleCores?.toFixed(3) ?? '?'} cores, ${taken.megabytes?.toFixed(0) ?? '?'} MB`,
       )
       return taken
     })

@@ -57,7 +57,7 @@ interface Taken {
 
 export const transactions: Measurement = {
   name: 'transactions',
-  title: 'transactions of one producer per second, their latency, and a copy with its offsets',
+  title: 'transaction rate and latency of one producer, and consume-transform-produce',
   areRunning: true,
   async measure(context) {
     if (!(await isThere('go', 'version')))

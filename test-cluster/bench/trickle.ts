@@ -37,7 +37,7 @@ interface Lane {
 
 export const trickle: Measurement = {
   name: 'trickle',
-  title: `${topicCount * partitionCount} partitions with a record every five seconds: processor time of the nodes`,
+  title: `${topicCount * partitionCount} partitions with a record every five seconds: CPU time of the nodes`,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     await fillCompileCache(context)
@@ -121,7 +121,7 @@ async function sendFirst(lanes: readonly Lane[]): Promise<void> {
     for (const { connection, topic, partition } of waiting) {
       const errorCode = await produce(connection, topic, partition, batch)
       if (errorCode !== errorCodes.NONE)
-        throw new Error(`produce was refused: ${errorInfo(errorCode).name}`)
+        throw new Error(`produce failed: ${errorInfo(errorCode).name}`)
     }
   }
   await Promise.all(Array.from({ length: firstAtOnce }, sendOn))
@@ -142,7 +142,7 @@ async function sendEvenly(lanes: readonly Lane[], stop: AbortSignal): Promise<vo
     try {
       const errorCode = await produce(connection, topic, partition, batch)
       if (errorCode !== errorCodes.NONE)
-        throw new Error(`produce was refused: ${errorInfo(errorCode).name}`)
+        throw new Error(`produce failed: ${errorInfo(errorCode).name}`)
     } catch (error) {
       failure ??= error as Error
     }
@@ -157,7 +157,7 @@ async function sendEvenly(lanes: readonly Lane[], stop: AbortSignal): Promise<vo
     if (failure !== null) throw failure
     if (underWay > underWayMax)
       throw new Error(
-        `${underWay} records wait for their answer: the cluster does not carry the trickle`,
+        `${underWay} records are unacknowledged: the cluster cannot sustain the produce rate`,
       )
     await sleep(tickMs)
   }

@@ -46,10 +46,10 @@ export const franzGo = (program: string): AwaitingClient => ({
     }
     const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`)
     const running = new Running(program, args)
-    const input = must(running.child.stdout, 'a tool has a pipe')
+    const input = must(running.child.stdout, 'the client process has no stdout pipe')
     createInterface({ input }).on('line', () => job.mark())
     const { code, stdout, stderr } = await running.outcome()
-    if (code !== 0) throw new Error(`franz-go ended with ${code}: ${stderr.trim()}`)
+    if (code !== 0) throw new Error(`franz-go exited with code ${code}: ${stderr.trim()}`)
     return JSON.parse(stdout.slice(stdout.indexOf('{'))) as AwaitedReport
   },
 })

@@ -64,7 +64,7 @@ export async function measureAwaited(
   rows: AwaitedRows,
 ): Promise<{ readonly figures: readonly Figure[]; readonly settings: string }> {
   const hasGo = await isThere('go', 'version')
-  if (!hasGo) context.progress('left out: franz-go: there is no go')
+  if (!hasGo) context.progress('skipped: franz-go (Go is not installed)')
   const first = hasGo ? franzGo(await buildGoProgram(context, 'awaited-load')) : kafkajs
   const clusters = [...brokers, running('floor', await launchFloor(context, rows.nodeCount))]
   await Promise.all(brokers.map(({ addresses }) => makeTopic(addresses, topic)))
@@ -104,7 +104,7 @@ async function measureTurns(
     const round = await measureRound(client, cluster, count, roundMs[client.name])
     const { perSecond, p50Ms, p99Ms, costMicros } = round
     context.progress(
-      `${count} × ${client.name} ${at}/${rounds}${cluster.label}: ${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(2)} p99 ${p99Ms.toFixed(1)} ms, ${costMicros?.toFixed(0) ?? '?'} µs of CPU a record`,
+      `${count} × ${client.name} ${at}/${rounds}${cluster.label}: ${perSecond.toFixed(0)}/s, p50 ${p50Ms.toFixed(2)} p99 ${p99Ms.toFixed(1)} ms, ${costMicros?.toFixed(0) ?? '?'} µs of CPU time per record`,
     )
     return round
   })

@@ -9,7 +9,9 @@ import { floorHost, type FloorPorts } from './node.ts'
 const nextMessage = <T>(child: ChildProcess): Promise<T> =>
   new Promise((resolve, reject) => {
     child.once('message', message => resolve(message as T))
-    child.once('exit', code => reject(new Error(`a node of the floor ended with ${code}`)))
+    child.once('exit', code =>
+      reject(new Error(`a baseline (floor) node exited with code ${code}`)),
+    )
   })
 
 /** Starts one process per baseline node. They run until the measurement ends. */

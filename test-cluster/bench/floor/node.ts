@@ -89,7 +89,7 @@ export class FloorNode {
   }
 
   readonly #append: Append = (partition, batch, written) =>
-    must(this.#files[partition], 'a client names a partition of the topic').append(batch, written)
+    must(this.#files[partition], 'the request names an unknown partition').append(batch, written)
 
   readonly #flushSoon = (): void => {
     if (this.#isFlushDue) return
@@ -140,7 +140,7 @@ export class FloorNode {
     { topicData }: RequestOf<typeof apis.produce>,
     respond: (body: ResponseOf<typeof apis.produce>) => void,
   ): void {
-    const { name, partitionData } = must(topicData[0], 'a request has a topic')
+    const { name, partitionData } = must(topicData[0], 'the request has no topic')
     let missing = partitionData.length * this.#nodes.length
     const written = (): void => {
       if (--missing > 0) return
@@ -153,7 +153,7 @@ export class FloorNode {
       respond({ responses: [{ name, topicId, partitionResponses }] })
     }
     for (const { index, records } of partitionData) {
-      const batch = must(records, 'a request has records')
+      const batch = must(records, 'the request has no records')
       this.#append(index, batch, written)
       for (const peer of this.#peers) peer.copy(index, batch, written)
     }

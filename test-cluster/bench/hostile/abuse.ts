@@ -60,7 +60,7 @@ export function open(address: Address): Promise<Socket> {
 export function ledOf({
   layout,
 }: Target): readonly { readonly address: Address; readonly partitions: readonly number[] }[] {
-  if (layout === null) throw new Error('this abuse needs a topic')
+  if (layout === null) throw new Error('this scenario requires a topic')
   return [...layout.addresses].flatMap(([nodeId, address]) => {
     const partitions = [...layout.leaders.keys()].filter(at => layout.leaders[at] === nodeId)
     return partitions.length === 0 ? [] : [{ address, partitions }]

@@ -15,7 +15,9 @@ export async function startAbuser(order: Order): Promise<Abuser> {
   const wordOf = (): Promise<AbuserMessage> =>
     new Promise((settle, fail) => {
       child.once('message', word => settle(word as AbuserMessage))
-      child.once('exit', code => fail(new Error(`the abuser ended with ${String(code)}`)))
+      child.once('exit', code =>
+        fail(new Error(`the hostile client exited with code ${String(code)}`)),
+      )
       child.once('error', fail)
     })
   const next = async <K extends AbuserMessage['kind']>(
@@ -25,7 +27,7 @@ export async function startAbuser(order: Order): Promise<Abuser> {
     if (word.kind === kind) return word as Extract<AbuserMessage, { kind: K }>
     child.kill('SIGKILL')
     throw new Error(
-      `${order.abuse}: ${word.kind === 'failed' ? word.why : `"${word.kind}" instead of "${kind}"`}`,
+      `${order.abuse}: ${word.kind === 'failed' ? word.why : `expected "${kind}", got "${word.kind}"`}`,
     )
   }
   const begun = next('begun')

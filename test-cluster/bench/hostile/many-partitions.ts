@@ -64,7 +64,7 @@ export const manyPartitions: Start = async ({ addresses, topic }) => {
       // If the response comes late, the request is repeated and fails, since the topic is gone.
       await deleteTopics(addresses, [topic]).catch(() => null)
       await untilGiven(
-        `topic ${topic} is gone`,
+        `topic ${topic} is deleted`,
         async () => {
           const { topics } = await admin.request(apis.metadata, {
             topics: [{ name: topic }],

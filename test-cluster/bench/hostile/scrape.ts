@@ -5,7 +5,10 @@ import { must } from '@trimaran/common'
 const timeoutMs = 60_000
 
 export const metricsOf = async (node: { readonly httpPort: number }): Promise<string> =>
-  must(await fetchText(node, '/metrics', timeoutMs), `the metrics at port ${node.httpPort}`)
+  must(
+    await fetchText(node, '/metrics', timeoutMs),
+    `cannot scrape metrics on port ${node.httpPort}`,
+  )
 
 /**
  * Returns the sum of a series over all of its lines that have these labels. Null means that there

@@ -28,16 +28,17 @@ const settings = {
   'controller.quorum.fetch.timeout.ms': '60000',
 }
 
-const usage = `Runs each job at a usual size and at ten times that, and compares the nodes' processor time and memory.
+const usage = `Compares the nodes' CPU time and memory for each job at 1× and 10× its base size.
 
   npm run bench -- --ratios [--only JOB,…] [--scale FACTOR] [--port PORT] [--readme]
 
-  --only JOB,…     some of ${jobNames.join(', ')}
-  --scale FACTOR   multiplies the sizes: 0.1 is a quick look
-  --port PORT      the first of ten ports for the nodes
-  --readme         rewrites the table of docs/reference/benchmarks.md; takes all jobs at their full sizes
+  --only JOB,…     Run only these jobs. Valid names:
+                   ${jobNames.join(', ')}.
+  --scale FACTOR   Multiply the job sizes by FACTOR. Use 0.1 for a quick run.
+  --port PORT      First of the ten ports that the nodes use.
+  --readme         Run all jobs at full size and update the table in docs/reference/benchmarks.md.
 
-Ends with 1 if a ratio is above ${ratioMax} or a job has failed, with 2 if it was called wrongly.
+Exits with code 1 if a ratio exceeds ${ratioMax} or a job fails, and 2 on a usage error.
 `
 
 interface Options {
@@ -56,16 +57,16 @@ export function parseRatioOptions(args: readonly string[]): Options {
     const only = values.only?.split(',') ?? jobNames
     const unknown = only.find(name => !jobNames.includes(name))
     if (unknown !== undefined)
-      throw new Error(`There is no job "${unknown}"; there are ${jobNames.join(', ')}.`)
+      throw new Error(`Unknown job "${unknown}". Valid jobs: ${jobNames.join(', ')}.`)
     const scale = Number(values.scale ?? 1)
     if (!(scale > 0 && scale < Infinity))
-      throw new Error(`--scale takes a number above 0, and "${values.scale}" is none.`)
+      throw new Error(`--scale must be a positive number, got "${values.scale}".`)
     const port = values.port === undefined ? undefined : Number(values.port)
     if (port !== undefined && !Number.isInteger(port))
-      throw new Error(`--port takes a whole number, and "${values.port}" is none.`)
+      throw new Error(`--port must be an integer, got "${values.port}".`)
     const { readme = false, help = false } = values
     if (readme && (only !== jobNames || scale !== 1))
-      throw new Error('--readme takes a whole run, so it goes without --only and --scale.')
+      throw new Error('--readme requires a full run and cannot be combined with --only or --scale.')
     return { only, scale, port, writesPage: readme, help }
   } catch (error) {
     throw new UsageError((error as Error).message, { cause: error })
@@ -113,7 +114,7 @@ async function costsOf(
   )
   process.once('exit', remove)
   const label = (): string =>
-    `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}${warmUpFactor > 0 ? ', warm' : ''}`
+    `${series.jobs[costs.length]?.[0]} at size ${sizeOf(factor)}${warmUpFactor > 0 ? ', warm' : ''}`
   try {
     await cluster.launch()
     for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(warmUpFactor), only)) {
@@ -122,7 +123,7 @@ async function costsOf(
       if (costs.push(cost) === count) break
     }
   } catch (error) {
-    say(`— ${label()} has failed: ${(error as Error).message}`)
+    say(`— ${label()} failed: ${(error as Error).message}`)
   } finally {
     cluster.destroy()
     remove()
@@ -140,7 +141,7 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
   // A concurrent request may fail before it is awaited.
-  process.on('unhandledRejection', error => say(`    in the background: ${String(error)}`))
+  process.on('unhandledRejection', error => say(`    background task failed: ${String(error)}`))
   const conditions = readConditions(root)
   const rows: Row[] = []
   for (const series of allSeries) {

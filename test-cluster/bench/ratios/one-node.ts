@@ -113,7 +113,7 @@ const compaction = series(
         const response = await admin.request(apis.listOffsets, request, patienceMs)
         return (response.topics[0]?.partitions[0]?.offset ?? 0) > 0 ? true : null
       }
-      await untilGiven('the first record is gone', isCompacted, pollPauseMs, patienceMs)
+      await untilGiven('compaction removes the first record', isCompacted, pollPauseMs, patienceMs)
     }
   },
 )
@@ -200,7 +200,8 @@ export const connections = series(
     const fetched: Promise<void>[] = []
     const fetch = async (connection: KafkaConnection): Promise<void> => {
       const { responses } = await connection.request(apis.fetch, request, patienceMs)
-      if (!responses[0]?.partitions[0]?.records?.length) throw new Error('a fetch has no record')
+      if (!responses[0]?.partitions[0]?.records?.length)
+        throw new Error('a fetch returned no records')
     }
     await byClients(task, async () => {
       const connection = await connect(cluster.address(1))

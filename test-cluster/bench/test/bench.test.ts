@@ -133,7 +133,7 @@ test('the comparison brokers must be host:port', () => {
 test('all loads are taken unless some are named', () => {
   expect(parseOptions([], []).loads).toEqual(['franz-go', 'apache', 'kcat', 'perf'])
   expect(parseOptions(['--loads', 'kcat,perf'], []).loads).toEqual(['kcat', 'perf'])
-  expect(() => parseOptions(['--loads', 'kcat,java'], [])).toThrow('"java" is none of them')
+  expect(() => parseOptions(['--loads', 'kcat,java'], [])).toThrow('Unknown load "java"')
 })
 
 test('a control command needs brokers to control, and is not empty', () => {

@@ -137,14 +137,14 @@ test('the control command receives every subcommand with its arguments', async (
 test('a control command that starts more than the single node that was asked for is noticed', async () => {
   const { control, verbs } = recorder()
   const beside = new ComparisonCluster(await cluster(), control)
-  await expect(beside.launchSingleNode()).rejects.toThrow('has started 3 brokers')
+  await expect(beside.launchSingleNode()).rejects.toThrow('started 3 brokers')
   expect(verbs()).toEqual(['up --nodes 1'])
 })
 
 test('the error for a failed control command includes its output', async () => {
   const { control } = recorder('echo no java here >&2; exit 3; echo {} >>')
   await expect(new ComparisonCluster([], control).kill(1)).rejects.toThrow(
-    /exit 3; echo kill 1 >> .*ended with 3: no java here/,
+    /exit 3; echo kill 1 >> .*exited with code 3: no java here/,
   )
 })
 
@@ -154,11 +154,11 @@ test('a cluster that has topics or unlisted brokers is never wiped', async () =>
   await createTopics(addresses, ['orders'], 1)
   await untilHealthy(addresses)
   const held = new ComparisonCluster(addresses, control)
-  await expect(held.describe()).rejects.toThrow('holds topics (orders)')
+  await expect(held.describe()).rejects.toThrow('has topics (orders)')
   await held.stop()
   expect(verbs()).toEqual(['up'])
   await expect(new ComparisonCluster(addresses.slice(1), null).describe()).rejects.toThrow(
-    'has 3 brokers: name every one',
+    'has 3 brokers: list all of them',
   )
   // Without a control command nothing is wiped, so the cluster may hold topics.
   expect(await new ComparisonCluster(addresses, null).describe()).toMatchObject({ brokerCount: 3 })
@@ -200,7 +200,7 @@ test('topics by the hundred are created, led as the metadata says, and deleted',
   ).toEqual(names.flatMap(name => [`${name}:0`, `${name}:1`]).toSorted())
   await createTopics(addresses, names, 2)
   await expect(createTopics(addresses, ['not legal'], 2)).rejects.toThrow(
-    'topic not legal was refused: INVALID_TOPIC_EXCEPTION',
+    'request for topic not legal failed: INVALID_TOPIC_EXCEPTION',
   )
   await deleteTopics(addresses, names)
   await expect(deleteTopics(addresses, names)).rejects.toThrow('UNKNOWN_TOPIC_OR_PARTITION')

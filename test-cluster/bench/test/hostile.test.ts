@@ -49,7 +49,7 @@ test('a series is found by its whole name and by the labels that it must have', 
 test('an abuse that does not show in the metrics fails the measurement, and says which series', () => {
   assertShown(abuse, 30, 130)
   expect(() => assertShown(abuse, 30, 129)).toThrow(
-    'lone-records does not show in /metrics: bytes_total went from 30 to 129',
+    'lone-records is not reflected in /metrics: bytes_total went from 30 to 129',
   )
 })
 

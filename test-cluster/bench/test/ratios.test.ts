@@ -21,9 +21,9 @@ test('a ratio above 13 is a defect, of time or of memory, and noise makes none',
 })
 
 test.each([
-  [['--only', 'keys,typo'], 'There is no job "typo"'],
-  [['--scale', '0'], '--scale takes a number above 0'],
-  [['--readme', '--scale', '0.1'], '--readme takes a whole run'],
+  [['--only', 'keys,typo'], 'Unknown job "typo"'],
+  [['--scale', '0'], '--scale must be a positive number'],
+  [['--readme', '--scale', '0.1'], '--readme requires a full run'],
 ])('the ratios refuse %j', (args, message) => {
   expect(() => parseRatioOptions(['--ratios', ...args])).toThrow(message)
 })
