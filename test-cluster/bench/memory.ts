@@ -29,7 +29,7 @@ interface Resident {
 /** Measures all three nodes together, so the shared pages of the executable count three times. */
 export const memory: Measurement = {
   name: 'memory',
-  title: `resident memory of the three nodes: idle with ${idlePartitions} partitions, and under load; their idle processor time`,
+  title: `RSS of three nodes, idle with ${idlePartitions} partitions and under load; idle CPU time`,
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     await fillCompileCache(context, ownClusters(context))
