@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { layers, mayImport, onlyTypes } from './layers.ts'
 
-const nameOf = (specifier: string): string | null => {
+const toPackageName = (specifier: string): string | null => {
   if (specifier === 'trimaran' || specifier.startsWith('trimaran/')) return 'trimaran'
   const match = /^@trimaran\/([a-z-]+)/.exec(specifier)
   return match?.[1] ?? null
@@ -13,7 +13,7 @@ const nameOf = (specifier: string): string | null => {
 export function importedPackages(source: string): string[] {
   const found: string[] = []
   for (const match of source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)) {
-    const name = nameOf(match[1] ?? '')
+    const name = toPackageName(match[1] ?? '')
     if (name !== null) found.push(name)
   }
   return found
@@ -44,7 +44,7 @@ export function layerViolations(root: string): string[] {
       dependencies?: Record<string, string>
     }
     for (const dependency of Object.keys(manifest.dependencies ?? {})) {
-      const imported = nameOf(dependency)
+      const imported = toPackageName(dependency)
       if (imported !== null && !allowed.includes(imported)) {
         violations.push(`packages/${name}/package.json: ${name} may not depend on ${imported}`)
       }

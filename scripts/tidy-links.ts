@@ -1,7 +1,7 @@
 /** Checks that relative Markdown links resolve. A leading `/` stands for the repository root. */
 import { posix } from 'node:path'
 import { unescape } from 'node:querystring'
-import { placeOf, type TidyFile } from './tidy-prose.ts'
+import { formatLocation, type TidyFile } from './tidy-prose.ts'
 
 const fencedCode = /^[ >]*(`{3,}|~{3,})[^`\n]*\n[^]*?^[ >]*\1/gm
 const codeSpanOrComment = /(?<!`)(`+)(?!`)(?:(?!\n\n)[^])+?(?<!`)\1(?!`)|<!--[^]*?-->/g
@@ -17,7 +17,7 @@ const blank = (text: string, pattern: RegExp): string =>
   text.replaceAll(pattern, match => match.replaceAll(/[^\n]/g, ' '))
 
 /** Derives anchors from headings as GitHub does, including the suffixes of repeated headings. */
-function anchorsOf(text: string): Set<string> {
+function collectAnchors(text: string): Set<string> {
   const anchors = new Set<string>()
   for (const [, heading = ''] of text.matchAll(/^#{1,6} +(.*?)(?: +#*)?$/gm)) {
     const slug = heading
@@ -39,12 +39,12 @@ export function checkLinks(files: readonly TidyFile[]): string[] {
     .filter(({ path }) => path.endsWith('.md'))
     .map(({ path, text }) => ({ path, text: Buffer.from(text, 'latin1').toString() }))
     .map(({ path, text }) => ({ path, text: blank(text, fencedCode) }))
-  const anchors = new Map(pages.map(({ path, text }) => [path, anchorsOf(text)]))
+  const anchors = new Map(pages.map(({ path, text }) => [path, collectAnchors(text)]))
   const paths = new Set(['.'])
   for (const file of files)
     for (let path = file.path; !paths.has(path); path = posix.dirname(path)) paths.add(path)
 
-  function problemOf(page: string, link: string): string | null {
+  function findProblem(page: string, link: string): string | null {
     const [location = '', anchor = ''] = link
       .replace(/\?[^#]*/, '')
       .split('#')
@@ -64,8 +64,10 @@ export function checkLinks(files: readonly TidyFile[]): string[] {
       .flatMap(pattern => [...prose.matchAll(pattern)])
       .flatMap(match => {
         const link = match[1] ?? match[2] ?? ''
-        const problem = external.test(link) ? null : problemOf(page.path, link)
-        return problem ? [`${placeOf(page, match.index)}: broken link ${link}: ${problem}`] : []
+        const problem = external.test(link) ? null : findProblem(page.path, link)
+        return problem
+          ? [`${formatLocation(page, match.index)}: broken link ${link}: ${problem}`]
+          : []
       })
   })
 }

@@ -6,7 +6,7 @@ export interface TidyFile {
   readonly text: string
 }
 
-export const placeOf = ({ path, text }: TidyFile, at: number): string =>
+export const formatLocation = ({ path, text }: TidyFile, at: number): string =>
   `${path}:${text.slice(0, at).split('\n').length}`
 
 /** A comment that begins like this has no subject, or treats a machine as a person. */
@@ -15,7 +15,7 @@ const riddle = /(?<=^|\s)(?:\/\/|\/\*)[\s*]*(Who|Whom|Whose|Whoever|Of|For what|
 export const checkComments = (file: TidyFile): string[] =>
   [...file.text.matchAll(riddle)].map(
     ({ index, 1: words }) =>
-      `${placeOf(file, index)}: a comment begins with "${words}"; name its subject`,
+      `${formatLocation(file, index)}: a comment begins with "${words}"; name its subject`,
   )
 
 const columnsMax = 100
@@ -70,6 +70,8 @@ export function checkReferences(files: readonly TidyFile[]): string[] {
     return [...text.matchAll(documentName), ...(namesSources ? text.matchAll(sourceName) : [])]
       .filter(([name]) => !placeholder.test(name))
       .filter(([name]) => !exists(name.startsWith('.') ? join(dirname(path), name) : name))
-      .map(({ index, 0: name }) => `${placeOf(file, index)}: ${name} is not in the repository`)
+      .map(
+        ({ index, 0: name }) => `${formatLocation(file, index)}: ${name} is not in the repository`,
+      )
   })
 }

@@ -17,7 +17,7 @@ const topLevel = new Set(
 )
 
 /** Returns the repository's files, excluding ignored ones. */
-export function ownFiles(root: string, hasGit = true): TidyFile[] {
+export function listRepositoryFiles(root: string, hasGit = true): TidyFile[] {
   const listed = hasGit ? gitLists(root) : null
   return (listed ?? filesBelow(root))
     .filter(path => existsSync(join(root, path)))
@@ -132,7 +132,7 @@ function checkTestdata(files: readonly TidyFile[]): string[] {
 const hasProse = (path: string): boolean => path !== 'pnpm-lock.yaml' && !spellsOutRules(path)
 
 export function tidyProblems(root: string): string[] {
-  const files = ownFiles(root)
+  const files = listRepositoryFiles(root)
   return [
     ...files.flatMap(checkIsSource),
     ...files.flatMap(checkFile),

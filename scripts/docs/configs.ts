@@ -10,7 +10,7 @@ import {
   isDynamicTlsKey,
 } from '../../packages/metadata/src/configs/dynamic-security.ts'
 import { groupConfigs } from '../../packages/metadata/src/configs/group-keys.ts'
-import { ownConfigs } from '../../packages/metadata/src/configs/settings.ts'
+import { trimaranConfigs } from '../../packages/metadata/src/configs/settings.ts'
 import { topicConfigs } from '../../packages/metadata/src/configs/topic-config-table.ts'
 import { code, codeList, escapeText, readSource, type Regions, table } from './markdown.ts'
 
@@ -64,7 +64,7 @@ function noteLinks(page: string): Map<string, string> {
     const anchor = section.slice(0, section.indexOf('\n')).toLowerCase().replaceAll(' ', '-')
     for (const [subject] of section.matchAll(/^- (?:`[\w.]+`,?\s*)+:/gm)) {
       for (const [key] of subject.matchAll(/[\w.]+/g)) {
-        if (!brokerConfigs.has(key) && !ownConfigs.has(key))
+        if (!brokerConfigs.has(key) && !trimaranConfigs.has(key))
           throw new Error(`a note describes the unknown key ${key}`)
         links.set(key, ` ([note](#${anchor}))`)
       }
@@ -101,7 +101,7 @@ export function configRegions(): Regions {
   return {
     broker: configTable(brokerConfigs),
     'dynamic-only': configTable(dynamicOnlyBrokerConfigs),
-    additional: configTable(ownConfigs),
+    additional: configTable(trimaranConfigs),
     topic: configTable(topicConfigs, () => 'per-topic', overrideSupport),
     group: configTable(groupConfigs, () => 'per-group', overrideSupport),
   }

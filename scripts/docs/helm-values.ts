@@ -52,14 +52,16 @@ export function helmRegions(): Regions {
     if (typeof entry === 'object') return rowsBelow(`${prefix}*.`, entry)
     if (items !== undefined) return rowsBelow(`${prefix.slice(0, -1)}[].`, items)
     if (properties !== undefined)
-      return Object.entries(properties).flatMap(([key, child]) => rowsOf(prefix + key, child))
+      return Object.entries(properties).flatMap(([key, child]) =>
+        buildValueRows(prefix + key, child),
+      )
     // The schema does not describe Kubernetes objects, but their defaults belong in the table.
     return [...values.keys()]
       .filter(path => path.startsWith(prefix) && !path.includes('.', prefix.length))
-      .flatMap(path => rowsOf(path, {}))
+      .flatMap(path => buildValueRows(path, {}))
   }
 
-  function rowsOf(path: string, schema: Schema): string[][] {
+  function buildValueRows(path: string, schema: Schema): string[][] {
     const { value = '', comment = schema.description ?? '' } = values.get(path) ?? {}
     const children = rowsBelow(`${path}.`, schema)
     if (children.length > 0 && value === '' && comment === '') return children

@@ -47,7 +47,7 @@ function regionOf({ name }: PrometheusFamily): string {
   return found[0]
 }
 
-function rowOf({ name, kind, help, samples }: PrometheusFamily): string[] {
+function buildMetricRow({ name, kind, help, samples }: PrometheusFamily): string[] {
   const labels = samples
     .flatMap(sample => [...sample.labels.keys()])
     .filter(label => label !== 'le' && label !== 'quantile')
@@ -61,7 +61,7 @@ export async function metricRegions(): Promise<Regions> {
   return Object.fromEntries(
     Array.from(Map.groupBy(families, regionOf), ([region, members]) => [
       region,
-      table(['Metric', 'Type', 'Labels', 'Description'], members.map(rowOf)),
+      table(['Metric', 'Type', 'Labels', 'Description'], members.map(buildMetricRow)),
     ]),
   )
 }

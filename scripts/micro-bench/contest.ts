@@ -53,16 +53,16 @@ async function run(step: () => unknown, steps: number): Promise<number> {
 /** Calibrates the number of steps per round by doubling it, which also warms up the code. */
 async function stepsFor(
   side: 'ours' | 'naive',
-  contest: BenchmarkComparison,
+  comparison: BenchmarkComparison,
   { turnMs, warmUpMs }: Pace,
 ): Promise<number> {
-  const stepsMax = contest.stepsMax ?? Number.POSITIVE_INFINITY
+  const stepsMax = comparison.stepsMax ?? Number.POSITIVE_INFINITY
   let steps = 1
   let usedUs = 0
   let stepUs = 0
   while (usedUs < warmUpMs * 1000) {
-    await contest.reset?.()
-    stepUs = await run(contest[side], steps)
+    await comparison.reset?.()
+    stepUs = await run(comparison[side], steps)
     // Guarantees progress even if the CPU clock does not advance.
     usedUs += Math.max(stepUs * steps, 100)
     if (stepUs * steps < turnMs * 500) steps = Math.min(steps * 2, stepsMax)
@@ -70,10 +70,10 @@ async function stepsFor(
   return Math.max(1, Math.min(Math.round((turnMs * 1000) / Math.max(stepUs, 0.001)), stepsMax))
 }
 
-async function race(contest: BenchmarkComparison, pace: Pace) {
+async function race(comparison: BenchmarkComparison, pace: Pace) {
   const steps = {
-    ours: await stepsFor('ours', contest, pace),
-    naive: await stepsFor('naive', contest, pace),
+    ours: await stepsFor('ours', comparison, pace),
+    naive: await stepsFor('naive', comparison, pace),
   }
   const oursUs: number[] = []
   const naiveUs: number[] = []
@@ -82,9 +82,9 @@ async function race(contest: BenchmarkComparison, pace: Pace) {
     for (const side of round % 2 === 0
       ? (['ours', 'naive'] as const)
       : (['naive', 'ours'] as const)) {
-      await contest.reset?.()
+      await comparison.reset?.()
       const list = side === 'ours' ? oursUs : naiveUs
-      list.push(await run(contest[side], steps[side]))
+      list.push(await run(comparison[side], steps[side]))
     }
   }
   const ratios = oursUs.map((us, round) => (naiveUs[round] as number) / us)
@@ -93,14 +93,14 @@ async function race(contest: BenchmarkComparison, pace: Pace) {
 
 export async function measure(
   { name, naive, must }: Measure,
-  contest: BenchmarkComparison,
+  comparison: BenchmarkComparison,
   pace: Pace,
 ): Promise<Outcome> {
-  let best = await race(contest, pace)
+  let best = await race(comparison, pace)
   for (let attempt = 1; attempt < attemptsMax && best.ratio < must; attempt++) {
-    const again = await race(contest, pace)
+    const again = await race(comparison, pace)
     if (again.ratio > best.ratio) best = again
   }
-  const { stepBytes } = contest
+  const { stepBytes } = comparison
   return { name, naive, ...best, stepBytes, must, holds: best.ratio >= must }
 }

@@ -27,7 +27,7 @@ Exit codes: 0 every ratio meets its minimum, 1 a ratio is too low, 2 usage error
 `
 const root = join(import.meta.dirname, '..', '..')
 
-async function measuresOf(
+async function loadMeasures(
   only: string,
 ): Promise<{ readonly area: string; readonly of: Measure }[]> {
   const found: { readonly area: string; readonly of: Measure }[] = []
@@ -50,15 +50,15 @@ async function measureAll(options: {
   const pace = options.quick ? paces.quick : paces.whole
   const scratch = realpathSync(mkdtempSync(join(options.directory, 'trimaran-micro-bench-')))
   try {
-    for (const { area, of } of await measuresOf(options.only)) {
+    for (const { area, of } of await loadMeasures(options.only)) {
       process.stderr.write(`${area}: ${of.name}…\n`)
       const directory = join(scratch, String(outcomes.length))
       mkdirSync(directory)
       const disks = { disk: new NodeDisk(directory), memory: new MemoryDisk() }
       const lab = { clock: systemClock, ...disks, directory }
-      const contest = await of.prepare(lab)
-      outcomes.push(await measure(of, contest, pace))
-      await contest.close?.()
+      const comparison = await of.prepare(lab)
+      outcomes.push(await measure(of, comparison, pace))
+      await comparison.close?.()
       rmSync(directory, { recursive: true, force: true })
     }
   } finally {

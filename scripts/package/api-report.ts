@@ -108,7 +108,7 @@ export function apiReport(directory: string, entries: ReadonlyMap<string, string
     })),
   )
   // A declaration is printed at its first export. Its other exports refer to that one.
-  const firstExportOf = (target: Target) => exports.find(each => each.target === target)
+  const findFirstExport = (target: Target) => exports.find(each => each.target === target)
   const printer = new Printer(
     new Map(
       exports
@@ -121,7 +121,7 @@ export function apiReport(directory: string, entries: ReadonlyMap<string, string
     const reexport = (original: string, from: string): string =>
       `export { ${original === name ? name : `${original} as ${name}`} } from "${from}";`
     if ('from' in target) return reexport(target.name, target.from)
-    const first = firstExportOf(target) ?? each
+    const first = findFirstExport(target) ?? each
     if (first !== each) return reexport(first.name, first.specifier)
     if (name === 'default') return `${printer.print(target)}\nexport default ${target.name};`
     return printer.print(target).replaceAll(/^(?=\w)/gm, 'export ')

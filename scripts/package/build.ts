@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { bundleCode } from './bundle.ts'
-import { fileOf, generated, publicEntries, root } from './entries.ts'
+import { toEntryFileName, generated, publicEntries, root } from './entries.ts'
 import { copyLevelBinaries, writeLicenses } from './libraries.ts'
 import { buildPage } from './page.ts'
 import { bundleTypes, writeCommonJsTypes } from './types.ts'
@@ -30,7 +30,7 @@ export async function buildPackage(): Promise<void> {
     [...chunks, page].flatMap(({ moduleIds }) => moduleIds),
   )
   for (const subpath of publicEntries().keys()) {
-    const file = fileOf(subpath)
+    const file = toEntryFileName(subpath)
     const entry = chunks.find(chunk => chunk.isEntry && chunk.name === file)
     if (entry === undefined) throw new Error(`${subpath} has no module in the package`)
     writeFileSync(join(generated, `${file}.cjs`), commonJs(file))

@@ -1,7 +1,7 @@
 /** Bundles the code into one chunk per workspace package, and one per CLI command. */
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { isExternal, libraryOf } from './libraries.ts'
-import { fileOf, processEntries, publicEntries, root } from './entries.ts'
+import { toEntryFileName, processEntries, publicEntries, root } from './entries.ts'
 
 /**
  * Packages that are split further, so that a test with a remote cluster loads no broker and a
@@ -41,10 +41,10 @@ const libraryChunks: readonly (readonly [RegExp, string])[] = [
  * Returns a module's chunk name. Entry points get their own chunks, because loading a shared chunk
  * must not start a process or load a test runner.
  */
-function chunkOf(id: string): string | null {
+function selectChunk(id: string): string | null {
   if (entryFiles.has(id)) return null
-  const own = smallChunks.find(([paths]) => paths.test(id))
-  if (own !== undefined) return own[1]
+  const smallChunk = smallChunks.find(([paths]) => paths.test(id))
+  if (smallChunk !== undefined) return smallChunk[1]
   // Only OAUTHBEARER needs these, and they import its library.
   if (/packages\/listener\/src\/(token-verifier|jwks)\.ts$/.test(id)) return 'token-verifier'
   // A node loads these on the first console request. Only the worker loads the rest of the package.
@@ -74,11 +74,13 @@ const withoutNeedlessMaps: Plugin = {
 
 const entryFiles = new Set([...publicEntries().values(), ...processEntries.values()])
 
-export const isOwn = (id: string): boolean => /^[./]|^@trimaran\/|^[A-Z]:\\/.test(id)
+export const isWorkspaceModule = (id: string): boolean => /^[./]|^@trimaran\/|^[A-Z]:\\/.test(id)
 
 /** Writes the chunks and their source maps, and returns the chunks. */
 export async function bundleCode(directory: string): Promise<readonly OutputChunk[]> {
-  const entries = [...publicEntries()].map(([subpath, file]) => [fileOf(subpath), file] as const)
+  const entries = [...publicEntries()].map(
+    ([subpath, file]) => [toEntryFileName(subpath), file] as const,
+  )
   const bundle = await rolldown({
     cwd: root,
     input: Object.fromEntries([...entries, ...processEntries]),
@@ -108,7 +110,7 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
       isEntry && entries.some(([file]) => file === name) ? `import './supported.js'` : '',
     codeSplitting: {
       includeDependenciesRecursively: false,
-      groups: [{ name: chunkOf, debugName: 'packages' }],
+      groups: [{ name: selectChunk, debugName: 'packages' }],
     },
   })
   await bundle.close()

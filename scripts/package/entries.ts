@@ -25,7 +25,7 @@ export const publicEntries = (): ReadonlyMap<string, string> => {
 }
 
 /** Returns the base file name of a subpath: `./vitest/setup` gives `vitest-setup`. */
-export const fileOf = (subpath: string): string =>
+export const toEntryFileName = (subpath: string): string =>
   subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-')
 
 /** Finds the CLI, and the modules that are started by path with `siblingModuleUrl`. */
@@ -46,8 +46,8 @@ function findProcesses(): ReadonlyMap<string, string> {
 export const processEntries = findProcesses()
 
 /** Returns a subpath's conditional export for the root manifest. */
-export const exportOf = (subpath: string): object => {
-  const file = `./generated/${fileOf(subpath)}`
+export const buildConditionalExport = (subpath: string): object => {
+  const file = `./generated/${toEntryFileName(subpath)}`
   return {
     import: { types: `${file}.d.ts`, default: `${file}.js` },
     require: { types: `${file}.d.cts`, default: `${file}.cjs` },

@@ -1,7 +1,7 @@
 /** Builds docs/reference/exports.md: every export, with the first sentence of its doc comment. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileOf, publicEntries } from './entries.ts'
+import { toEntryFileName, publicEntries } from './entries.ts'
 
 interface Declared {
   readonly kind: string
@@ -16,13 +16,14 @@ const firstSentence = (comment: string): string =>
   /^.*?\.(?=\s|$)|^.*$/.exec(comment.replace(/\s*\n\s*\*\s?/g, ' ').trim())?.[0] ?? ''
 
 /** Follows imports to a declaration, because several modules may declare the same name. */
-function declarationOf(directory: string, file: string, local: string): Declared | undefined {
+function findDeclaration(directory: string, file: string, local: string): Declared | undefined {
   const read = (name: string): string => readFileSync(join(directory, `${name}.d.ts`), 'utf8')
   const text = read(file)
-  const own = [...text.matchAll(declaration)]
+  const localDeclarations = [...text.matchAll(declaration)]
     .filter(([, , , name]) => name === local)
     .map(([, comment = '', kind = '']) => ({ kind, summary: firstSentence(comment) }))
-  if (own.length > 0) return own.find(({ summary }) => summary !== '') ?? own[0]
+  if (localDeclarations.length > 0)
+    return localDeclarations.find(({ summary }) => summary !== '') ?? localDeclarations[0]
   for (const [, list = '', from = ''] of text.matchAll(
     /^import \{([^}]*)\} from "\.\/(.*)\.js"/gm,
   )) {
@@ -31,7 +32,7 @@ function declarationOf(directory: string, file: string, local: string): Declared
       .map(each => each.trim().split(' as '))
       .find(names => names.at(-1) === local)
     const source = imported && exportedBy(read(from)).find(({ name }) => name === imported[0])
-    if (source !== undefined) return declarationOf(directory, from, source.local)
+    if (source !== undefined) return findDeclaration(directory, from, source.local)
   }
   return undefined
 }
@@ -74,12 +75,12 @@ export function exportsPage(directory: string): {
 } {
   const missing: string[] = []
   const sections = [...publicEntries().keys()].map(subpath => {
-    const text = readFileSync(join(directory, `${fileOf(subpath)}.d.ts`), 'utf8')
+    const text = readFileSync(join(directory, `${toEntryFileName(subpath)}.d.ts`), 'utf8')
     const rows = exportedBy(text)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
       .map(({ name, local }) => {
         const { kind, summary } =
-          declarationOf(directory, fileOf(subpath), local) ?? reexported(name)
+          findDeclaration(directory, toEntryFileName(subpath), local) ?? reexported(name)
         if (summary === '') missing.push(`${subpath}: ${name}`)
         return `| \`${name}\` | ${kind} | ${summary.replaceAll('|', '\\|')} |`
       })

@@ -8,7 +8,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { fileOf, generated, publicEntries, root } from './entries.ts'
+import { toEntryFileName, generated, publicEntries, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
 import { manifestIn, manifestProblems } from './manifest.ts'
 import { budgetProblems, pageSizes } from './page-budget.ts'
@@ -18,7 +18,7 @@ async function buildApiReport(): Promise<string> {
   // Loaded on demand, because an installation does not need the parser.
   const { apiReport } = await import('./api-report.ts')
   const entries = [...publicEntries().keys()].map(
-    subpath => [`trimaran${subpath.slice(1)}`, `${fileOf(subpath)}.d.ts`] as const,
+    subpath => [`trimaran${subpath.slice(1)}`, `${toEntryFileName(subpath)}.d.ts`] as const,
   )
   return apiReport(generated, new Map(entries))
 }

@@ -5,7 +5,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import { join } from 'node:path'
-import { exportOf, publicEntries, publicPackage, root } from './entries.ts'
+import { buildConditionalExport, publicEntries, publicPackage, root } from './entries.ts'
 import { dependencies } from './libraries.ts'
 
 export interface Manifest {
@@ -43,7 +43,9 @@ export function manifestProblems(manifest: Manifest): string[] {
     dependencies: pinned(dependencies),
     devDependencies: pinned([...bundled, ...buildTools]),
     exports: {
-      ...Object.fromEntries([...publicEntries().keys()].map(path => [path, exportOf(path)])),
+      ...Object.fromEntries(
+        [...publicEntries().keys()].map(path => [path, buildConditionalExport(path)]),
+      ),
       './package.json': './package.json',
     },
   }

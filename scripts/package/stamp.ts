@@ -26,8 +26,8 @@ function fingerprint(): string {
 
 export async function unlessBuilt(build: () => Promise<void>): Promise<void> {
   const wanted = fingerprint()
-  const isThere = existsSync(stamp) && existsSync(join(generated, 'main.js'))
-  if (isThere && readFileSync(stamp, 'utf8') === wanted) return
+  const isBuilt = existsSync(stamp) && existsSync(join(generated, 'main.js'))
+  if (isBuilt && readFileSync(stamp, 'utf8') === wanted) return
   rmSync(stamp, { force: true })
   await build()
   writeFileSync(stamp, wanted)

@@ -5,8 +5,8 @@ import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
-import { isOwn } from './bundle.ts'
-import { fileOf, publicEntries, publicPackage, root } from './entries.ts'
+import { isWorkspaceModule } from './bundle.ts'
+import { toEntryFileName, publicEntries, publicPackage, root } from './entries.ts'
 
 const types = join(root, '.types')
 
@@ -30,14 +30,14 @@ const declared: Plugin = {
 
 export async function bundleTypes(directory: string): Promise<void> {
   const input = [...publicEntries()].map(([subpath, file]) => [
-    fileOf(subpath),
+    toEntryFileName(subpath),
     file.replace(join(publicPackage, 'src'), join(types, 'trimaran')).replace(/\.ts$/, '.d.ts'),
   ])
   const bundle = await rolldown({
     cwd: root,
     input: Object.fromEntries(input),
     platform: 'node',
-    external: id => !isOwn(id),
+    external: id => !isWorkspaceModule(id),
     checks: { bundlerTimings: false, pluginTimings: false },
     plugins: [declared, dts({ dtsOnly: true, generator: 'oxc', oxc: {}, tsconfig: false })],
   })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { filesOf, root } from '../tiers/stages.ts'
+import { listStageFiles, root } from '../tiers/stages.ts'
 
 const tables = [
   ['docs/reference/limits.md', '## Node limits'],
@@ -18,7 +18,7 @@ const documented = tables.flatMap(([path, heading]) => {
 })
 
 const tested = new Set(
-  filesOf({ files: ['packages/*/test/**/*', 'test-cluster/**/*'] }).flatMap(path =>
+  listStageFiles({ files: ['packages/*/test/**/*', 'test-cluster/**/*'] }).flatMap(path =>
     [...textOf(path).matchAll(/\(bound: ([^)]+)\)['`]/g)].map(([, name]) => name),
   ),
 )

@@ -7,7 +7,7 @@ import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, importViolations, layerViolations } from '../check-layers.ts'
 import { layers, mayImport } from '../layers.ts'
 import { manifestIn, manifestProblems } from '../package/manifest.ts'
-import { checkFile, ownFiles, tidyProblems } from '../tidy.ts'
+import { checkFile, listRepositoryFiles, tidyProblems } from '../tidy.ts'
 import { checkReferences } from '../tidy-prose.ts'
 import { checkIsSource } from '../tidy-sources.ts'
 
@@ -55,7 +55,7 @@ test('the repository is tidy', () => {
 
 test('the files are the same where git is not there', () => {
   const pathsOf = (hasGit: boolean): string[] =>
-    ownFiles(root, hasGit)
+    listRepositoryFiles(root, hasGit)
       .map(({ path }) => path)
       .filter(path => !/\.(log|jsonl)$/.test(path))
       .toSorted()
@@ -83,7 +83,7 @@ test.runIf(hasGit)('a built file in an ignored folder is seen once it is tracked
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tracked-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const git = (...args) => spawnSync('git', args, { cwd: directory })
-  const problems = () => ownFiles(directory).flatMap(checkIsSource)
+  const problems = () => listRepositoryFiles(directory).flatMap(checkIsSource)
   mkdirSync(join(directory, 'generated'))
   writeFileSync(join(directory, 'generated/index.js'), '')
   writeFileSync(join(directory, '.gitignore'), readFileSync(join(root, '.gitignore')))

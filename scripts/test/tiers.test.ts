@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { runStage } from '../tiers/run-stage.ts'
-import { filesOf, purePackages, root, stages } from '../tiers/stages.ts'
+import { listStageFiles, purePackages, root, stages } from '../tiers/stages.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
 
 const testStages = stages.filter(stage => 'files' in stage)
@@ -12,16 +12,16 @@ const tiers = (...args) =>
   spawnSync(process.execPath, [join(root, 'scripts/tiers/main.ts'), ...args], { encoding: 'utf8' })
 
 test('every test file is in a stage', () => {
-  const staged = new Set(testStages.flatMap(filesOf))
-  expect(filesOf({ files: ['**/*'] }).filter(file => !staged.has(file))).toEqual([])
+  const staged = new Set(testStages.flatMap(listStageFiles))
+  expect(listStageFiles({ files: ['**/*'] }).filter(file => !staged.has(file))).toEqual([])
 })
 
 test('every stage has files, because vitest runs all tests when given none', () => {
-  expect(testStages.filter(stage => filesOf(stage).length === 0)).toEqual([])
+  expect(testStages.filter(stage => listStageFiles(stage).length === 0)).toEqual([])
 })
 
 test('CI runs no file twice', () => {
-  const files = testStages.filter(({ tier }) => tier !== 'extended').flatMap(filesOf)
+  const files = testStages.filter(({ tier }) => tier !== 'extended').flatMap(listStageFiles)
   expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
 })
 
@@ -47,14 +47,14 @@ describe('retries', () => {
   const retryOption = /\bretry: [1-9]/g
 
   test('every retried test gives its reason', () => {
-    const unexplained = filesOf({ files: ['**/*'] }).filter(
+    const unexplained = listStageFiles({ files: ['**/*'] }).filter(
       file => countIn(file, retryOption) !== countIn(file, /^ *\/\/ Retried because /gm),
     )
     expect(unexplained).toEqual([])
   })
 
   test('deterministic, safety and security tests are never retried', () => {
-    const files = filesOf({
+    const files = listStageFiles({
       files: [
         purePackages,
         'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups}/**/*',
@@ -104,8 +104,8 @@ test.each([
   'test-cluster/recipes/{backup,only-copy,quorum,take-back}',
   'packages/*/test/**/*',
 ])('CI runs the safety and security tests %s', pattern => {
-  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'extended').flatMap(filesOf))
-  const files = filesOf({ files: [pattern] })
+  const inCi = new Set(testStages.filter(({ tier }) => tier !== 'extended').flatMap(listStageFiles))
+  const files = listStageFiles({ files: [pattern] })
   expect(files).not.toEqual([])
   expect(files.filter(file => !inCi.has(file))).toEqual([])
 })

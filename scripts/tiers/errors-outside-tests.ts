@@ -12,15 +12,15 @@ export default class ErrorsOutsideTests implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], uncaught: readonly SerializedError[]): void {
     const path = process.env[errorsFileVariable]
     if (path === undefined) return
-    const messages = uncaught.map(error => `uncaught error\n${textOf(error)}`)
+    const messages = uncaught.map(error => `uncaught error\n${formatError(error)}`)
     for (const module of modules) {
       const errors = [module, ...module.children.allSuites()].flatMap(where => where.errors())
       for (const error of errors) {
-        messages.push(`${module.relativeModuleId}: error outside a test\n${textOf(error)}`)
+        messages.push(`${module.relativeModuleId}: error outside a test\n${formatError(error)}`)
       }
     }
     writeFileSync(path, JSON.stringify(messages))
   }
 }
 
-const textOf = ({ stack, message }: SerializedError): string => stack ?? message
+const formatError = ({ stack, message }: SerializedError): string => stack ?? message

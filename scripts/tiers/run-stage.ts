@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { errorsFileVariable } from './errors-outside-tests.ts'
-import { type CommandStage, filesOf, root, type Stage, type TestStage } from './stages.ts'
+import { type CommandStage, listStageFiles, root, type Stage, type TestStage } from './stages.ts'
 import type { Tally } from './tally.ts'
 
 /** The number of lines that the summary shows for each failure. */
@@ -84,7 +84,7 @@ function runTests(stage: TestStage, tally: Tally): void {
     `--outputFile.json=${report}`,
     ...(stage.sharesModules ? ['--no-isolate'] : []),
     ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
-    ...filesOf(stage),
+    ...listStageFiles(stage),
   ]
   const { status } = spawnSync(join(root, 'node_modules/.bin/vitest'), args, {
     cwd: root,

@@ -42,7 +42,10 @@ export interface TestStage extends Named {
 
 export type Stage = CommandStage | TestStage
 
-export function filesOf({ files, except = [] }: Pick<TestStage, 'files' | 'except'>): string[] {
+export function listStageFiles({
+  files,
+  except = [],
+}: Pick<TestStage, 'files' | 'except'>): string[] {
   const found = (patterns: readonly string[]): string[] =>
     globSync(
       patterns.map(pattern => `${pattern}.test.ts`),

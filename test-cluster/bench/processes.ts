@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { processFields } from '@trimaran/local-cluster/processes/state'
-import { listenerOf, memoryBytes, procText, residentBytes } from '../support/proc.ts'
+import { findListener, memoryBytes, procText, residentBytes } from '../support/proc.ts'
 import type { Address } from './client.ts'
 
 /** Process ids, each once, or why they are not known. */
@@ -29,7 +29,7 @@ export async function processesAt(addresses: readonly Address[]): Promise<Proces
   }
   const pids = new Set<number>()
   for (const { port } of addresses) {
-    const pid = listenerOf(port)
+    const pid = findListener(port)
     if (pid === null)
       return { why: `the process that listens on port ${port} cannot be seen from here` }
     if (forwarders.has(commandOf(pid)))

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Verdict } from 'trimaran/history'
 import { expect } from 'vitest'
-import { cliMain, measured, ownEnvironment, Running } from '../support/run.ts'
+import { cliMain, measured, isolatedEnvironment, Running } from '../support/run.ts'
 
 /**
  * `chaos run` starts a cluster of its own. Its data are in `scratch`, where the test can see and
@@ -14,7 +14,7 @@ export const chaosRunIn =
     return new Running(
       process.execPath,
       [cliMain, 'chaos', 'run', ...fixed, '--history', history, ...args],
-      { env: ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch }) },
+      { env: isolatedEnvironment({ NO_COLOR: '1', TMPDIR: scratch }) },
     )
   }
 

@@ -8,13 +8,13 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apiOf } from '../../packages/console/test/support/console-api.ts'
 import { expectQuickStartConsole } from '../console/support/quick-start.ts'
-import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../support/docker.ts'
 import { allocatePorts } from '../support/ports.ts'
 
 const composePort = await allocatePorts()
 const timeout = 120_000
 
-describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
+describe.skipIf(!hasDocker)('docker-compose up', { timeout }, () => {
   const cluster = new ComposeCluster(composePort, { file: 'docker-compose.yml' })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-compose-'))
   beforeAll(async () => {

@@ -10,7 +10,7 @@ import {
   buildTimeoutMs,
   ComposeCluster,
   docker,
-  dockerIsThere,
+  hasDocker,
   repositoryRoot,
 } from '../support/docker.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
@@ -28,7 +28,7 @@ const partitions = 6
 const hookSeed = '3'
 const timeout = 180_000
 
-describe.skipIf(!dockerIsThere)('containers', () => {
+describe.skipIf(!hasDocker)('containers', () => {
   const cluster = new ComposeCluster(composePort, { environment: { TRIMARAN_TEST_FAULTS: 'true' } })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-containers-'))
   afterAll(() => rmSync(scratch, { recursive: true, force: true }))

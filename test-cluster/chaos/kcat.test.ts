@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { kcatConsume, kcatIsThere, kcatProducer, type Line } from '../support/kcat.ts'
+import { kcatConsume, hasKcat, kcatProducer, type Line } from '../support/kcat.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { measured, type Running, seconds, until } from '../support/run.ts'
 
@@ -35,7 +35,7 @@ async function feed(
 
 const numberOf = ({ text }: Line): number => Number(text.slice('line '.length))
 
-describe.skipIf(!kcatIsThere)('a file through kcat while its leaders die', () => {
+describe.skipIf(!hasKcat)('a file through kcat while its leaders die', () => {
   let cluster: CliCluster
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: await allocatePorts() })

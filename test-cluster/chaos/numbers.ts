@@ -55,8 +55,8 @@ export function verdict(history: History): string {
 /** Returns the longest time that any partition went without an acknowledgement. */
 export function longestSilenceOfOneMs(sends: readonly Send[]): number {
   let longestMs = 0
-  for (const own of Map.groupBy(sends, send => send.partition).values()) {
-    const ends = own
+  for (const partitionSends of Map.groupBy(sends, send => send.partition).values()) {
+    const ends = partitionSends
       .filter(send => send.status === 'acked')
       .map(send => send.endedAt)
       .toSorted((a, b) => a - b)

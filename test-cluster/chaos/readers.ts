@@ -1,7 +1,7 @@
 import { ClusterClient, earliest, listOffsets, PartitionReader } from 'trimaran/client'
 import type { ConsumedRecord, Position } from 'trimaran/client'
 import type { History } from 'trimaran/history'
-import { kcatConsume, kcatIsThere } from '../support/kcat.ts'
+import { kcatConsume, hasKcat } from '../support/kcat.ts'
 
 const drainTimeoutMs = 60_000
 
@@ -12,7 +12,7 @@ interface ReaderOptions {
   readonly history: History
 }
 
-const numberOf = (record: ConsumedRecord): number =>
+const parseRecordNumber = (record: ConsumedRecord): number =>
   Number(Buffer.from(record.value ?? new Uint8Array()).toString())
 
 function note(
@@ -60,7 +60,7 @@ export async function follow(options: ReaderOptions): Promise<{ stop(): Promise<
     while (!stopped) {
       const invokedAt = performance.now()
       const records = await reader.poll()
-      const values = records.map(record => ({ ...record, value: numberOf(record) }))
+      const values = records.map(record => ({ ...record, value: parseRecordNumber(record) }))
       note(options, 'follower', invokedAt, values)
     }
   })()
@@ -86,11 +86,11 @@ export async function drain(options: ReaderOptions): Promise<number> {
     const invokedAt = performance.now()
     const records = await reader.poll()
     count += records.length
-    const values = records.map(record => ({ ...record, value: numberOf(record) }))
+    const values = records.map(record => ({ ...record, value: parseRecordNumber(record) }))
     note(options, 'drain', invokedAt, values)
   }
   await client.close()
-  if (kcatIsThere) {
+  if (hasKcat) {
     const invokedAt = performance.now()
     const lines = await kcatConsume(options.brokers.join(','), options.topic)
     const values = lines.map(({ partition, offset, text }) => ({

@@ -53,15 +53,15 @@ export class ClientResponseChecker {
     }
   }
 
-  acked(told: {
+  acked(reported: {
     readonly topicId: string
     readonly partition: number
     readonly baseOffset: number
     readonly values: readonly number[]
     readonly acks: number
   }): void {
-    const { topicId, partition, baseOffset, values, acks } = told
-    if (acks === 1) this.leases.acknowledged(told)
+    const { topicId, partition, baseOffset, values, acks } = reported
+    if (acks === 1) this.leases.acknowledged(reported)
     const log = this.#logs.log(topicId, partition)
     const holds = (batch: StoredBatch | undefined): boolean =>
       batch?.values?.length === values.length &&
@@ -76,13 +76,13 @@ export class ClientResponseChecker {
     )
   }
 
-  read(told: {
+  read(reported: {
     readonly topicId: string
     readonly partition: number
     readonly offset: number
     readonly value: number
   }): void {
-    const { topicId, partition, offset, value } = told
+    const { topicId, partition, offset, value } = reported
     const log = this.#logs.log(topicId, partition)
     if (log?.values[offset] === value) return
     violated(
@@ -95,14 +95,14 @@ export class ClientResponseChecker {
    * T2: a read_committed consumer receives only stable records, and filters out exactly the aborted
    * ones.
    */
-  readCommitted(told: {
+  readCommitted(reported: {
     readonly topicId: string
     readonly partition: number
     readonly offset: number
     readonly isShown: boolean
   }): void {
-    const { offset, isShown } = told
-    const log = this.#logs.log(told.topicId, told.partition)
+    const { offset, isShown } = reported
+    const log = this.#logs.log(reported.topicId, reported.partition)
     const batch = log?.knownAt(offset)
     if (log === undefined || batch === undefined) return
     const firstOpen = log.spans.firstOpen(log.begin)
@@ -120,16 +120,16 @@ export class ClientResponseChecker {
    * P13: a consumer skips only deleted and compacted records. `to` is the offset that it reads
    * next.
    */
-  skipped(told: {
+  skipped(reported: {
     readonly topicId: string
     readonly partition: number
     readonly from: number
     readonly to: number
   }): void {
-    const log = this.#logs.log(told.topicId, told.partition)
-    for (let offset = told.from; offset < told.to; offset++) {
+    const log = this.#logs.log(reported.topicId, reported.partition)
+    for (let offset = reported.from; offset < reported.to; offset++) {
       if (log === undefined || log.mayLack(offset)) continue
-      violated('P13', `a consumer skipped ${log.name}@${offset} and continued at ${told.to}`)
+      violated('P13', `a consumer skipped ${log.name}@${offset} and continued at ${reported.to}`)
     }
   }
 

@@ -108,7 +108,7 @@ export class CommittedLog {
       baseSequence: header.baseSequence,
       lastSequence: header.lastSequence,
       isTransactional: header.isTransactional,
-      ...this.#contentOf(header, bytes),
+      ...this.#readContent(header, bytes),
     }
     this.#stored.set(key, batch)
     const others = this.#storedAt.get(baseOffset)
@@ -182,7 +182,7 @@ export class CommittedLog {
     return this.#storedAt.get(baseOffset) ?? []
   }
 
-  #contentOf(
+  #readContent(
     { isControl }: BatchHeader,
     bytes: Uint8Array,
   ): Pick<StoredBatch, 'values' | 'keyed' | 'marker' | 'records'> {

@@ -101,11 +101,11 @@ export class Compaction {
     if (seen !== undefined) return seen
     const { records } = decodeBatch(now.bytes, 0)
     const where = `${this.#name}@${batch.baseOffset}`
-    if (!isClosing(header) && !isOf(batch, header))
+    if (!isClosing(header) && !matchesHeader(batch, header))
       violated('C1', `compaction changed the offsets, producer or sequence numbers of ${where}`)
     const originals = new Map(batch.keyed.map(record => [record.offset, record]))
     for (const record of records) {
-      if (originals.get(record.offset)?.print === printOf(record)) continue
+      if (originals.get(record.offset)?.print === fingerprintRecord(record)) continue
       violated('C1', `${where} has a record at ${record.offset} that was never written there`)
     }
     const horizonMs = header.hasDeleteHorizon ? header.baseTimestampMs : null
@@ -129,7 +129,7 @@ export class Compaction {
 export const isClosing = (header: BatchHeader): boolean =>
   header.recordCount === 0 && header.producerId < 0 && header.baseOffset === header.lastOffset
 
-const isOf = (batch: StoredBatch, header: BatchHeader): boolean =>
+const matchesHeader = (batch: StoredBatch, header: BatchHeader): boolean =>
   batch.lastOffset === header.lastOffset &&
   batch.producerId === header.producerId &&
   batch.producerEpoch === header.producerEpoch &&
@@ -148,10 +148,10 @@ export const keyedRecords = (
     offset: record.offset,
     key: record.key === null ? null : Buffer.from(record.key).toString('latin1'),
     isTombstone: record.value === null || isControl,
-    print: printOf(record),
+    print: fingerprintRecord(record),
   }))
 
-function printOf({ key, value, headers, timestampMs }: DecodedRecord): number {
+function fingerprintRecord({ key, value, headers, timestampMs }: DecodedRecord): number {
   let print = timestampMs | 0
   const parts = [key, value, ...headers.map(header => header.value)]
   for (const part of parts) print = Math.imul(print ^ (part === null ? 1 : crc32c(part)), 16777619)

@@ -80,7 +80,7 @@ export class JournalChecker {
   }
 
   /** Called when an event, possibly a duplicate, is added to a node's journal. */
-  told(event: ClusterEvent): void {
+  onEvent(event: ClusterEvent): void {
     const { id, kind, cause } = event
     const text = offsetOf(id) === null ? '' : JSON.stringify(event)
     const known = this.#events.get(id)
@@ -106,12 +106,12 @@ export class JournalChecker {
       if (count < 0) violated('J1', `an extra event reports ${change}`)
     }
     for (const { group, generation } of assignments) {
-      const told = this.#generations.get(group) ?? []
-      const count = told.filter(each => each === generation).length
+      const generations = this.#generations.get(group) ?? []
+      const count = generations.filter(each => each === generation).length
       // A coordinator may crash after storing a generation but before emitting its event. Its
       // successor then emits `group.moved`.
-      const before = told.findLastIndex(each => each !== moved && each < generation)
-      if (count === 1 || (count === 0 && told[before + 1] === moved)) continue
+      const before = generations.findLastIndex(each => each !== moved && each < generation)
+      if (count === 1 || (count === 0 && generations[before + 1] === moved)) continue
       violated('J1', `${count} events report generation ${generation} of group ${group}`)
     }
   }
@@ -119,9 +119,9 @@ export class JournalChecker {
   #noteGeneration(event: ClusterEvent): void {
     if (event.kind !== 'group.rebalanced' && event.kind !== 'group.moved') return
     const { group = '' } = event.about
-    const told = this.#generations.get(group) ?? []
-    this.#generations.set(group, told)
-    told.push(event.kind === 'group.moved' ? moved : event.facts.generation)
+    const generations = this.#generations.get(group) ?? []
+    this.#generations.set(group, generations)
+    generations.push(event.kind === 'group.moved' ? moved : event.facts.generation)
   }
 
   #add(change: string, count: number): void {

@@ -15,7 +15,7 @@ export interface Files {
  */
 export function* intactBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
   for (let at = 0; at < bytes.length;) {
-    const header = plausibleHeader(bytes, at, { nextOffset: 0, roomBytes: bytes.length - at })
+    const header = plausibleHeader(bytes, at, { nextOffset: 0, remainingBytes: bytes.length - at })
     if (typeof header !== 'string' && verifyBatchCrc(bytes, at, header.sizeBytes)) {
       yield [header, at]
       at += header.sizeBytes

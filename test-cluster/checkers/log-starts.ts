@@ -98,9 +98,9 @@ export class Deletion {
   }
 
   /** Checks the response. Null means there was none, and the request may still take effect. */
-  ended(told: { readonly errorCode: number; readonly lowWatermark: Offset } | null): void {
-    if (told === null) return
-    const { errorCode, lowWatermark } = told
+  ended(reported: { readonly errorCode: number; readonly lowWatermark: Offset } | null): void {
+    if (reported === null) return
+    const { errorCode, lowWatermark } = reported
     if (errorCode === errorCodes.NONE) this.#acknowledged(lowWatermark)
     else if (isRejection(errorCode)) this.#log.asked.delete(this.#asked)
     else this.#asked.below = Math.min(this.#asked.below, this.#log.end)

@@ -7,10 +7,15 @@ import { QuorumChecker } from '@trimaran/raft/testing'
  * network delays and leader pauses. As in Kafka, an attempt is retried if its response is lost, so
  * one request can add a voter twice if an operator removes it in between.
  */
-const addOnItsWayMs = 10_000
+const addVoterInFlightMs = 10_000
 
 /** Returns the writes that give an empty store this state. */
-export function writesOf({ vote, snapshot, logStartOffset, entries }: DurableState): QuorumWrite[] {
+export function toQuorumWrites({
+  vote,
+  snapshot,
+  logStartOffset,
+  entries,
+}: DurableState): QuorumWrite[] {
   const rest = { vote, append: { baseOffset: logStartOffset, entries } }
   return snapshot === null ? [rest] : [{ snapshot }, rest]
 }
@@ -47,7 +52,7 @@ export class QuorumProperties {
 
   askedToAdd(nodeId: NodeId): void {
     this.#checker.askedToAdd(nodeId)
-    this.#adds.push({ nodeId, untilMs: this.#nowMs() + addOnItsWayMs })
+    this.#adds.push({ nodeId, untilMs: this.#nowMs() + addVoterInFlightMs })
   }
 
   started(nodeId: NodeId, driver: RaftDriver): void {
@@ -73,7 +78,7 @@ export class QuorumProperties {
   join(nodeId: NodeId, state: DurableState, driver: RaftDriver | null): void {
     if ((this.#outside.get(nodeId) ?? 0) > 0) return
     this.#outside.delete(nodeId)
-    for (const write of writesOf(state)) this.#checker.durable(nodeId, write)
+    for (const write of toQuorumWrites(state)) this.#checker.durable(nodeId, write)
     if (driver !== null) this.#checker.started(nodeId, driver)
   }
 
@@ -108,8 +113,8 @@ export class QuorumProperties {
   }
 
   /** Checks `nodeId` only, because an event changes no other node. */
-  afterEvent(nodeId: NodeId, isStandingStill: (nodeId: NodeId) => boolean): void {
-    this.#checker.afterEvent(this.#nowMs(), isStandingStill, nodeId)
+  afterEvent(nodeId: NodeId, isPaused: (nodeId: NodeId) => boolean): void {
+    this.#checker.afterEvent(this.#nowMs(), isPaused, nodeId)
   }
 
   #endAdds(): void {

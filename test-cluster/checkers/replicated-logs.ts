@@ -227,10 +227,10 @@ export class ReplicatedLogs {
       return log.read(from, { maxBytes: scanBytes, endOffset: logEndOffset, minOneBatch: true })
     } catch (error) {
       // The corrupt batch may be an uncommitted one that only this replica had.
-      const own = mirror.before?.batches.find(({ baseOffset }) => baseOffset === from)
-      const stored = mirror.isRotten ? (own ?? mirror.log.knownAt(from)) : undefined
-      const isTold = error instanceof ClusterError && error.code === 'CORRUPT'
-      if (!isTold || stored === undefined) throw error
+      const previousBatch = mirror.before?.batches.find(({ baseOffset }) => baseOffset === from)
+      const stored = mirror.isRotten ? (previousBatch ?? mirror.log.knownAt(from)) : undefined
+      const isCorruptionReported = error instanceof ClusterError && error.code === 'CORRUPT'
+      if (!isCorruptionReported || stored === undefined) throw error
       mirror.batches.push(stored)
       mirror.end = stored.lastOffset + 1
       return null

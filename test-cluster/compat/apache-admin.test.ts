@@ -1,14 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts'
+import { apache, hasApacheKafka, apacheOutcome, rows } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 
 const timeoutMs = 120_000
 
-describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: timeoutMs }, () => {
+describe.skipIf(!hasApacheKafka)("Apache's administration tools", { timeout: timeoutMs }, () => {
   let cluster: CliCluster
   let server: readonly [string, string]
   beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere } from '../support/apache.ts'
+import { apache, hasApacheKafka } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { measured } from '../support/run.ts'
@@ -17,7 +17,7 @@ function events(stdout: string, name: string): Record<string, unknown>[] {
     .filter(event => event['name'] === name)
 }
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "Apache's own clients, and its view of our files",
   { timeout },
   () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts'
+import { apache, hasApacheKafka, apacheOutcome, rows } from '../support/apache.ts'
 import { ChildCluster, type NodeProcess } from '../support/child-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 
@@ -9,7 +9,7 @@ const timeoutMs = 180_000
 const controllerOnly = 4
 const port = await allocatePorts()
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "Apache's tools with --bootstrap-controller",
   { timeout: timeoutMs },
   () => {

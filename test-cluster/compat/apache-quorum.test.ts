@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
+import { apache, hasApacheKafka, apacheOutcome } from '../support/apache.ts'
 import { CliCluster, votersOf } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
 
 const timeoutMs = 180_000
 
-describe.skipIf(!apacheIsThere)("Apache's kafka-metadata-quorum", { timeout: timeoutMs }, () => {
+describe.skipIf(!hasApacheKafka)("Apache's kafka-metadata-quorum", { timeout: timeoutMs }, () => {
   let cluster: CliCluster
   let server: readonly [string, string]
   let added: number

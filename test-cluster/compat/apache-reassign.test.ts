@@ -1,7 +1,7 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
+import { apache, hasApacheKafka, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { until } from '../support/run.ts'
@@ -10,7 +10,7 @@ const timeoutMs = 120_000
 
 type Replicas = readonly (readonly number[])[]
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "Apache's kafka-reassign-partitions",
   { timeout: timeoutMs },
   () => {

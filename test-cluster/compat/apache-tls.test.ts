@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { mappingRulesOf, principalOfCertificate } from '@trimaran/security/principal-mapping'
-import { settingsOf } from '@trimaran/security/settings'
+import { parseMappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
+import { createSettingsLookup } from '@trimaran/security/settings'
 import { issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { loadTls } from '@trimaran/security/tls-options'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { copyJars, javaArguments, javaIsThere } from '../support/java.ts'
+import { copyJars, javaArguments, hasJava } from '../support/java.ts'
 import { installed, runOk } from '../support/run.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-java-tls-'))
@@ -17,8 +17,8 @@ const read = name => readFileSync(at(name), 'utf8')
 const run = (command, line, ...more) =>
   runOk(command, [...line.split(' '), ...more], { cwd: directory, timeoutMs: 120_000 })
 const keytool = line => run('keytool', `-J-XX:TieredStopAtLevel=1 -noprompt ${line}`)
-const settings = entries => settingsOf(new Map(Object.entries(entries)))
-const areToolsThere = javaIsThere() && installed('openssl', ['version'], 'stores are not tried')
+const settings = entries => createSettingsLookup(new Map(Object.entries(entries)))
+const areToolsThere = hasJava() && installed('openssl', ['version'], 'stores are not tried')
 
 describe.skipIf(!areToolsThere)(
   'key stores created by Java and OpenSSL',
@@ -187,7 +187,7 @@ describe.skipIf(!areToolsThere)(
         ders.map(der =>
           principalOfCertificate(
             der,
-            mappingRulesOf(settings({ 'ssl.principal.mapping.rules': text })),
+            parseMappingRules(settings({ 'ssl.principal.mapping.rules': text })),
           ),
         ),
       )

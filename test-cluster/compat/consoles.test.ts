@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { copyJars, javaArguments, javaIsThere } from '../support/java.ts'
+import { copyJars, javaArguments, hasJava } from '../support/java.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 
 const timeout = 660_000
 
-describe.skipIf(!javaIsThere())('consoles', () => {
+describe.skipIf(!hasJava())('consoles', () => {
   let cluster: CliCluster
   const jars = mkdtempSync(join(tmpdir(), 'trimaran-consoles-'))
   beforeAll(async () => {

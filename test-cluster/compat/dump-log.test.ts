@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere } from '../support/apache.ts'
+import { apache, hasApacheKafka } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { cliMain, ownEnvironment, runOk } from '../support/run.ts'
+import { cliMain, isolatedEnvironment, runOk } from '../support/run.ts'
 
 const dumpModule = join(import.meta.dirname, '../../packages/dump/src/index.ts')
 const timeoutMs = 180_000
@@ -24,7 +24,7 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
 
   const dump = async (...args: readonly string[]): Promise<string> => {
     const { stdout } = await runOk(process.execPath, [cliMain, 'dump-log', data, ...args], {
-      env: ownEnvironment({ NO_COLOR: '1' }),
+      env: isolatedEnvironment({ NO_COLOR: '1' }),
     })
     return stdout
   }
@@ -44,7 +44,7 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
     expect(metadata).toMatch(/epoch \d+ {2}topic \{"topicId":"[^"]{22}","name":"dumped"\}/)
   })
 
-  test.skipIf(!apacheIsThere)("prints the same lines as Apache's tool", async () => {
+  test.skipIf(!hasApacheKafka)("prints the same lines as Apache's tool", async () => {
     const logs = readdirSync(data)
       .filter(name => /^(dumped|__consumer_offsets)-\d+$/.test(name))
       .map(name => join(data, name, `${'0'.repeat(20)}.log`))
@@ -57,7 +57,7 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
       const options = JSON.stringify({ files, [name]: true })
       const source = `import { dumpLogScript } from ${JSON.stringify(dumpModule)}; await dumpLogScript(${options})`
       const ours = await runOk(process.execPath, ['--input-type=module', '--eval', source], {
-        env: ownEnvironment({}),
+        env: isolatedEnvironment({}),
       })
       expect(ours.stdout).toBe(theirs.stdout)
     }

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { javaIsThere } from '../support/java.ts'
+import { hasJava } from '../support/java.ts'
 import { run } from '../support/run.ts'
 
 const script = join(import.meta.dirname, '../../scripts/apache-kafka/main.ts')
@@ -11,7 +11,7 @@ const timeout = 600_000
 const launch = (args, env = {}) =>
   run(process.execPath, [script, ...args], { env: { ...process.env, ...env }, timeoutMs: timeout })
 
-test.runIf(javaIsThere())('runs a tool of Kafka 4.3.1', { timeout }, async () => {
+test.runIf(hasJava())('runs a tool of Kafka 4.3.1', { timeout }, async () => {
   expect(await launch(['tool', 'kafka-topics', '--version'])).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(/^4\.3\.1\b/),

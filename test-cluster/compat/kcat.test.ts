@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { kcatConsume, kcatIsThere, kcatJson, kcatProduce, parseLines } from '../support/kcat.ts'
+import { kcatConsume, hasKcat, kcatJson, kcatProduce, parseLines } from '../support/kcat.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { measured, run, runOk, Running, seconds, until } from '../support/run.ts'
 
 const linesOf = (count: number, prefix = 'line'): string[] =>
   Array.from({ length: count }, (_, at) => `${prefix} ${at}`)
 
-describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
+describe.skipIf(!hasKcat)('kcat (librdkafka)', () => {
   let cluster: CliCluster
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: await allocatePorts() })

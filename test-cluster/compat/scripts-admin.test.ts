@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apacheIsThere, apacheOutcome } from '../support/apache.ts'
+import { hasApacheKafka, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { cliMain, ownEnvironment, run, runOk } from '../support/run.ts'
+import { cliMain, isolatedEnvironment, run, runOk } from '../support/run.ts'
 
 /**
  * Each call prints the same as Kafka's script, except for the order of lines, which comes from
@@ -27,7 +27,7 @@ const calls = [
   'kafka-topics --create --topic orders',
 ] as const
 
-describe.skipIf(!apacheIsThere)("Kafka's scripts", { timeout: 120_000 }, () => {
+describe.skipIf(!hasApacheKafka)("Kafka's scripts", { timeout: 120_000 }, () => {
   let cluster: CliCluster
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: await allocatePorts() })
@@ -53,7 +53,7 @@ describe.skipIf(!apacheIsThere)("Kafka's scripts", { timeout: 120_000 }, () => {
     const all = name === 'kafka-cluster' ? [...args, ...server] : [...server, ...args]
     const kafka = await apacheOutcome(name, all)
     const ours = await run(process.execPath, [cliMain, 'script', `${name}.sh`, ...all], {
-      env: ownEnvironment(),
+      env: isolatedEnvironment(),
     })
     expect(sorted(ours.stdout)).toEqual(sorted(kafka.stdout))
     expect(ours.code).toBe(kafka.code)

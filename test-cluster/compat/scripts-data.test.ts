@@ -1,13 +1,13 @@
 import { startCluster, type Cluster } from '@trimaran/testkit'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
-import { cliMain, ownEnvironment, run, type Outcome } from '../support/run.ts'
+import { apache, hasApacheKafka, apacheOutcome } from '../support/apache.ts'
+import { cliMain, isolatedEnvironment, run, type Outcome } from '../support/run.ts'
 
 const timeoutMs = 180_000
 
 const ours = (name: string, args: readonly string[], input?: string): Promise<Outcome> =>
   run(process.execPath, [cliMain, 'script', name, ...args], {
-    env: ownEnvironment(),
+    env: isolatedEnvironment(),
     ...(input === undefined ? {} : { input }),
   })
 
@@ -34,7 +34,7 @@ const consumers: Readonly<Record<string, readonly string[]>> = {
   ),
 }
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "the console tools compared with Apache's",
   { timeout: timeoutMs },
   () => {

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { KafkaContainer } from '@testcontainers/kafka'
 import { Wait } from 'testcontainers'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
-import { copyJars, javaArguments, javaIsThere } from '../support/java.ts'
+import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../support/docker.ts'
+import { copyJars, javaArguments, hasJava } from '../support/java.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { measured, runOk, seconds } from '../support/run.ts'
 import { read, write } from './images/project.ts'
@@ -15,7 +15,7 @@ const timeout = 120_000
 const image = { withZookeeper: 'trimaran-test:7.9.0', withKraft: 'trimaran-test:8.0.0' }
 const whenServing = Wait.forLogMessage('Kafka Server started')
 
-describe.skipIf(!dockerIsThere)("testcontainers' modules for Kafka with another image", () => {
+describe.skipIf(!hasDocker)("testcontainers' modules for Kafka with another image", () => {
   beforeAll(async () => {
     await new ComposeCluster(0).build()
     for (const name of Object.values(image)) await docker('tag', 'trimaran:latest', name)
@@ -43,7 +43,7 @@ describe.skipIf(!dockerIsThere)("testcontainers' modules for Kafka with another 
     expect(await read(kafka, 'orders')).toBe(name)
   })
 
-  test.skipIf(!dockerIsThere || !javaIsThere()).each([
+  test.skipIf(!hasDocker || !hasJava()).each([
     ['kafka', '1.21.4'],
     ['testcontainers-kafka', '2.0.5'],
   ])(

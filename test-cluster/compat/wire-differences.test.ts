@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { measured, ownEnvironment, run } from '../support/run.ts'
+import { measured, isolatedEnvironment, run } from '../support/run.ts'
 
 /**
  * A directory with `wirediff.ts`, which compares responses field by field with Kafka's
@@ -67,7 +67,7 @@ describe.skipIf(tool === '')('responses compared with Apache Kafka 4.3.1', { tim
         '16',
         ...notServed.flatMap(id => ['--skip', id]),
       ],
-      { env: ownEnvironment(), timeoutMs: timeout },
+      { env: isolatedEnvironment(), timeoutMs: timeout },
     )
     const summary = /^(\d+) comparisons in .*$/m.exec(stdout)
     expect(code, `${stdout}\n${stderr}`).toBe(0)

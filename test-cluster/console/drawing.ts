@@ -12,16 +12,17 @@ export function drawPage(): string {
   const probe = document.body.appendChild(document.createElement('i'))
   const names =
     'page card sunk line rule ink soft sea sea-mid sea-pale bad bad-pale warn warn-mid warn-pale'
-  const paletteOf = (scheme: string): [string, string][] =>
+  const readPalette = (scheme: string): [string, string][] =>
     names.split(' ').map(name => {
       Object.assign(probe.style, { colorScheme: scheme, color: `var(--${name})` })
       return [name, getComputedStyle(probe).color]
     })
-  const [light, dark] = [paletteOf('light'), paletteOf('dark')]
+  const [light, dark] = [readPalette('light'), readPalette('dark')]
   probe.remove()
-  const nameOf = (colour: string): string | undefined => light.find(each => each[1] === colour)?.[0]
+  const findColourName = (colour: string): string | undefined =>
+    light.find(each => each[1] === colour)?.[0]
   const paints = (fill: string, stroke = ''): string =>
-    `class="f-${nameOf(fill) ?? 'none'}${nameOf(stroke) ? ` s-${nameOf(stroke)}` : ''}"`
+    `class="f-${findColourName(fill) ?? 'none'}${findColourName(stroke) ? ` s-${findColourName(stroke)}` : ''}"`
   const round = (value: number): number => Math.round(value * 10) / 10
   const parts: string[] = []
 
@@ -29,7 +30,7 @@ export function drawPage(): string {
     const { x, y, width, height, right, bottom } = element.getBoundingClientRect()
     const hasBorder = (side: string): boolean =>
       style.getPropertyValue(`border-${side}-width`) !== '0px' &&
-      nameOf(style.getPropertyValue(`border-${side}-color`)) !== undefined
+      findColourName(style.getPropertyValue(`border-${side}-color`)) !== undefined
     const line = (colour: string, path: string, more = ''): number =>
       parts.push(`<path ${paints('', colour)} d="${path}"${more}/>`)
     const isFramed = hasBorder('left')
@@ -37,7 +38,7 @@ export function drawPage(): string {
       parts.push(
         `<path ${paints(style.backgroundColor)} d="M${round(x)} ${round(bottom)}h${width}l${-width / 2} ${-height}z"/>`,
       )
-    } else if (isFramed || nameOf(style.backgroundColor)) {
+    } else if (isFramed || findColourName(style.backgroundColor)) {
       const radius = Math.min(height / 2, Number.parseFloat(style.borderTopLeftRadius))
       const dashes = style.borderLeftStyle === 'dashed' ? ' stroke-dasharray="3 3"' : ''
       parts.push(
@@ -98,11 +99,11 @@ export function drawPage(): string {
     )
     for (const shape of figure.querySelectorAll('path, rect')) {
       const { fill, stroke, strokeWidth } = getComputedStyle(shape)
-      const own = [...shape.attributes]
+      const shapeAttributes = [...shape.attributes]
         .filter(({ name }) => name !== 'class')
         .map(({ name, value }) => `${name}="${value}"`)
       const width = strokeWidth === '1px' ? '' : ` stroke-width="${Number.parseFloat(strokeWidth)}"`
-      parts.push(`<${shape.tagName} ${paints(fill, stroke)} ${own.join(' ')}${width}/>`)
+      parts.push(`<${shape.tagName} ${paints(fill, stroke)} ${shapeAttributes.join(' ')}${width}/>`)
     }
     parts.push('</g>')
   }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { divergenceOf } from '../../packages/console/src/topics/divergence.ts'
-import { cellsOf, spansOf } from '../../packages/web/src/topics/log-cells.ts'
+import { findDivergence } from '../../packages/console/src/topics/divergence.ts'
+import { buildCells, buildSpans } from '../../packages/web/src/topics/log-cells.ts'
 import { partitionSummaryText } from '../../packages/web/src/topics/log-labels.ts'
 
 /** A log is given as the start of each epoch, and its end. */
@@ -29,7 +29,7 @@ const pictureOf = (highWatermark: number, ...logs) => ({
     isSilent: false,
     replica,
     logEndOffset: replica.logEndOffset,
-    divergesAt: divergenceOf(replica, logs[0]),
+    divergesAt: findDivergence(replica, logs[0]),
   })),
 })
 
@@ -39,15 +39,15 @@ test.for([
   ['kept writing in an old epoch', log({ 4: 0 }, 104), 100],
   ['has an epoch that the leader never saw', log({ 4: 0, 5: 95 }, 98), 95],
 ])('the divergence of a replica that %s', ([, copy, offset]) => {
-  expect(divergenceOf(copy, log({ 4: 0, 6: 100 }, 120))).toBe(offset)
+  expect(findDivergence(copy, log({ 4: 0, 6: 100 }, 120))).toBe(offset)
 })
 
 test('an isolated previous leader has records that will be truncated', () => {
   const deaf = log({ 4: 0 }, 4111, { role: 'leader', highWatermark: 4107 })
   const picture = pictureOf(4116, log({ 4: 0, 5: 4107 }, 4119), log({ 4: 0, 5: 4107 }, 4116), deaf)
-  const spans = spansOf(picture, 19)
+  const spans = buildSpans(picture, 19)
   const rows = picture.copies.map(copy =>
-    cellsOf(picture, copy, spans)
+    buildCells(picture, copy, spans)
       .map(cell => cell?.paint[0] ?? ' ')
       .join(''),
   )
@@ -65,7 +65,7 @@ test('however far apart the replicas are, the cells are few, contiguous, and ali
     fc.array(offset, { minLength: 2, maxLength: 6 }),
     fc.integer({ min: 8, max: 20 }),
     ([highWatermark, ...ends], countMax) => {
-      const spans = spansOf(
+      const spans = buildSpans(
         pictureOf(highWatermark, ...ends.map(end => log({ 0: 0 }, end))),
         countMax,
       )

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { installed } from '../support/run.ts'
 import { setStage, type Stage } from './stage.ts'
 
-const chromiumIsThere = installed('chromium', ['--version'], 'apt-get install chromium brings it')
+const hasChromium = installed('chromium', ['--version'], 'apt-get install chromium brings it')
 
 let stage: Promise<Stage> | undefined
 
@@ -10,7 +10,7 @@ export const clearStage = async (): Promise<void> => (await stage)?.[Symbol.asyn
 
 /** Defines a browser test on the shared cluster. It also fails if the viewer recorded a problem. */
 export function walk(name: string, steps: (stage: Stage) => Promise<void>): void {
-  test.runIf(chromiumIsThere)(name, { timeout: 120_000 }, async () => {
+  test.runIf(hasChromium)(name, { timeout: 120_000 }, async () => {
     const set = await (stage ??= setStage())
     await steps(set).catch(async (error: Error) => {
       // A failed assertion shows its own diff, but a timeout needs the page text for diagnosis.

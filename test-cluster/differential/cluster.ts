@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '@trimaran/common'
-import { ownEnvironment, runOk, until } from '../support/run.ts'
+import { isolatedEnvironment, runOk, until } from '../support/run.ts'
 import { brokerPort, controllerPort, Host } from './network.ts'
 
 export const clusterId = 'ZGlmZmVyZW50aWFsLXJ1bg'
@@ -79,7 +79,7 @@ export class Node {
     assert(!this.isRunning, `node ${this.id} is already running`)
     const log = openSync(this.#logFile, 'a')
     this.#process = spawn('nsenter', [...this.host.namespaces, ...command], {
-      env: ownEnvironment({ ...this.faultFiles, ...environment }),
+      env: isolatedEnvironment({ ...this.faultFiles, ...environment }),
       stdio: ['ignore', log, log],
     })
     closeSync(log)
@@ -114,7 +114,7 @@ export class Cluster {
     const cluster = new Cluster(product, directory, options)
     const deployed = options.usesDeploymentSettings ? await product.deploymentSettings() : {}
     for (const node of cluster.nodes)
-      writeProperties(node.configFile, { ...deployed, ...cluster.#settingsOf(node) })
+      writeProperties(node.configFile, { ...deployed, ...cluster.#buildNodeSettings(node) })
     await Promise.all(cluster.nodes.map(node => node.host.connect()))
     if (options.hasDiskFaults) {
       const library = join(directory, 'disk-faults.so')
@@ -156,7 +156,7 @@ export class Cluster {
     return `${this.node(id).host.address}:${controllerPort}`
   }
 
-  #settingsOf({ id, host, dataDirectory }: Node): Settings {
+  #buildNodeSettings({ id, host, dataDirectory }: Node): Settings {
     const isVoter = voterIds.includes(id)
     const listener = `PLAINTEXT://${host.address}:${brokerPort}`
     const rack = this.options.racks?.[id - 1]

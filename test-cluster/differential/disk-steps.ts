@@ -11,21 +11,21 @@ import { topic } from './workload.ts'
 
 const folder = `${topic}-0`
 
-function filesOf({ dataDirectory }: Node, pattern: string): string[] {
+function findFiles({ dataDirectory }: Node, pattern: string): string[] {
   const files = fs.globSync(pattern, { cwd: dataDirectory })
   assert(files.length > 0, `nothing matches ${pattern} in ${dataDirectory}`)
   return files.sort().map(file => join(dataDirectory, file))
 }
 
 function segmentOf(node: Node, which: 'oldest' | 'second' | 'active'): string {
-  const segments = filesOf(node, `${folder}/*.log`)
+  const segments = findFiles(node, `${folder}/*.log`)
   assert(segments.length >= 3, `node ${node.id} has too few segments`)
   return must(segments.at({ oldest: 0, second: 1, active: -1 }[which]), 'a segment')
 }
 
 const deleteFiles = (...patterns: string[]) =>
   perNode(node => {
-    for (const file of patterns.flatMap(pattern => filesOf(node, pattern)))
+    for (const file of patterns.flatMap(pattern => findFiles(node, pattern)))
       fs.rmSync(file, { recursive: true })
   })
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { apacheIsThere, startApache } from '../support/apache.ts'
+import { hasApacheKafka, startApache } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { type Client, migrate, type Nodes, quickHeartbeats, throughKills, Trial } from './trial.ts'
@@ -24,7 +24,7 @@ const shareConsumer =
   (servers, name) =>
     start('kafka-verifiable-share-consumer', servers, name, `--acknowledgement-mode ${mode}`)
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "Apache's verifiable consumers, while processes are killed",
   { timeout: 400_000 },
   () => {

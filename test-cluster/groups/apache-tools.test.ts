@@ -1,9 +1,9 @@
 import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, rows, startApache } from '../support/apache.ts'
+import { apache, hasApacheKafka, rows, startApache } from '../support/apache.ts'
 import { until } from '../support/run.ts'
 
-describe.skipIf(!apacheIsThere)(
+describe.skipIf(!hasApacheKafka)(
   "Apache's tools for groups, on one node without settings",
   { timeout: 240_000 },
   () => {

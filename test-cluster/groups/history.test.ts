@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { faultsOf, unread } from './history.ts'
+import { findViolations, unread } from './history.ts'
 
 const at = (timestamp: number, member: string, name: string, more = {}) => ({
   timestamp,
@@ -12,21 +12,23 @@ const at = (timestamp: number, member: string, name: string, more = {}) => ({
 
 test('two owners are a violation, but a transfer within one millisecond is not', () => {
   const both = [at(1, 'a', 'partitions_assigned'), at(2, 'b', 'partitions_assigned')]
-  expect(faultsOf([...both, at(2, 'a', 'partitions_revoked')])).toEqual([])
-  expect(faultsOf([...both, at(3, 'a', 'partitions_revoked')])).toEqual(['a and b owned 0 at once'])
+  expect(findViolations([...both, at(2, 'a', 'partitions_revoked')])).toEqual([])
+  expect(findViolations([...both, at(3, 'a', 'partitions_revoked')])).toEqual([
+    'a and b owned 0 at once',
+  ])
 })
 
 test('a record may be redelivered only if its commit failed', () => {
   const commit = at(1, 'a', 'offsets_committed', { offsets: [{ partition: 0, offset: 2 }] })
   const again = at(2, 'b', 'records_consumed')
-  expect(faultsOf([{ ...commit, success: false }, again])).toEqual([])
-  expect(faultsOf([commit, again])).toEqual(['b got 0@1, which was committed'])
+  expect(findViolations([{ ...commit, success: false }, again])).toEqual([])
+  expect(findViolations([commit, again])).toEqual(['b got 0@1, which was committed'])
 })
 
 test('a record is accepted once', () => {
   const [first, second] = ['a', 'b'].map(member => at(1, member, 'offsets_acknowledged'))
-  expect(faultsOf([{ ...first, success: false }, second])).toEqual([])
-  expect(faultsOf([first, second])).toEqual(['0@1 was accepted again, by b'])
+  expect(findViolations([{ ...first, success: false }, second])).toEqual([])
+  expect(findViolations([first, second])).toEqual(['0@1 was accepted again, by b'])
 })
 
 test('records that nobody has read are named', () => {

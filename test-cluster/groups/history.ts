@@ -51,7 +51,7 @@ export function unread(events: readonly MemberEvent[], ends: readonly number[]):
  * Events of one millisecond have no known order, so only what happened in an earlier one counts
  * against an event.
  */
-export function faultsOf(events: readonly MemberEvent[]): string[] {
+export function findViolations(events: readonly MemberEvent[]): string[] {
   const faults: string[] = []
   const owners = new Map<number, Set<string>>()
   const committed = new Map<number, number>()

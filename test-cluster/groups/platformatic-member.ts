@@ -20,7 +20,7 @@ const consumer = new Consumer({
 })
 
 let owned = new Set<number>()
-function tell(now: Set<number>): void {
+function reportAssignment(now: Set<number>): void {
   const listed = (some: Set<number>) => ({
     partitions: [...some].map(partition => ({ partition })),
   })
@@ -30,7 +30,7 @@ function tell(now: Set<number>): void {
 }
 // The client has no event for a change, but it reports each one in a heartbeat.
 consumer.on('consumer:heartbeat:start', () =>
-  tell(new Set(consumer.assignments?.flatMap(({ partitions }) => partitions))),
+  reportAssignment(new Set(consumer.assignments?.flatMap(({ partitions }) => partitions))),
 )
 
 const stop = new AbortController()
@@ -55,6 +55,6 @@ while (!stop.signal.aborted) {
   }
 }
 consumer.removeAllListeners('consumer:heartbeat:start')
-tell(new Set())
+reportAssignment(new Set())
 await consumer.close(true)
 say('shutdown_complete')

@@ -7,7 +7,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import assert from 'node:assert/strict'
 import { type Running, until } from '../support/run.ts'
 import { TransactionProbe } from '../support/transaction-probe.ts'
-import { faultsOf, type MemberEvent, ownedAfter, unread } from './history.ts'
+import { findViolations, type MemberEvent, ownedAfter, unread } from './history.ts'
 
 export type Protocol = 'classic' | 'consumer' | 'share'
 /** Starts a member. Its topic and its group have one name. */
@@ -33,7 +33,7 @@ export const quickHeartbeats = Object.fromEntries([
 
 const partitionCount = 6
 const partitions = [...Array(partitionCount).keys()]
-const patienceMs = 60_000
+const waitTimeoutMs = 60_000
 const writePauseMs = 100
 const groupResource = 32
 
@@ -171,7 +171,10 @@ export class Trial {
     await this.#until(`the group is done with all up to ${ends.join()}`, isDone)
     await Promise.all([...this.#living].map(member => this.leave(member)))
     const events = this.#all.flatMap(member => member.events)
-    return [...unread(events, ends).map(record => `nobody got ${record}`), ...faultsOf(events)]
+    return [
+      ...unread(events, ends).map(record => `nobody got ${record}`),
+      ...findViolations(events),
+    ]
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -204,7 +207,7 @@ export class Trial {
       for (const { running } of this.#living) running.assertAlive()
       return holds()
     }
-    await until(what, attempt, patienceMs, 100).catch((cause: Error) => {
+    await until(what, attempt, waitTimeoutMs, 100).catch((cause: Error) => {
       const members = [...this.#living].map(
         ({ name, events, running }) =>
           `${name} owns [${[...ownedAfter(events)].join()}], and said last ${JSON.stringify(events.at(-1))}\n${running.stderr.slice(-1000)}`,

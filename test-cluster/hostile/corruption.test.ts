@@ -7,7 +7,7 @@ import { ClusterClient, PartitionReader, Producer } from 'trimaran/client'
 import type { NodeProcess } from '../support/child-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { until, within } from '../support/run.ts'
-import { activeSegment, append, cut, filesOf, flipBit } from './support/damage.ts'
+import { activeSegment, append, cut, listFiles, flipBit } from './support/damage.ts'
 import { RawClient } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -133,7 +133,7 @@ test('a flipped bit in the active segment is detected after a crash, and the rep
 
 const cachesIn = (directory: string): string[] =>
   ['.index', '.timeindex', '.txnindex', '.snapshot', 'leader-epoch-checkpoint'].flatMap(suffix =>
-    filesOf(directory, suffix),
+    listFiles(directory, suffix),
   )
 
 test('indexes, snapshots and epochs that are removed, empty, garbage or too short after a clean stop change nothing (F4, F5, D4)', async () => {
@@ -156,7 +156,8 @@ test('indexes, snapshots and epochs that are removed, empty, garbage or too shor
 test('checkpoints of the directory that are garbage change nothing (F6)', async () => {
   const node = scene.cluster.node(1)
   await node.stop()
-  for (const path of filesOf(node.dataDirectory, '-checkpoint')) writeFileSync(path, '0\n2\nx -7\n')
+  for (const path of listFiles(node.dataDirectory, '-checkpoint'))
+    writeFileSync(path, '0\n2\nx -7\n')
   node.start()
   await scene.cluster.whenHealed()
   expect(await readFilled()).toEqual(filled)
@@ -196,7 +197,7 @@ test('a corrupt meta.properties is named in the startup error, and repairing it 
 test('bit flips on a running leader reach no consumer or follower, and other replicas stay intact (F3)', async () => {
   const leader = await scene.leaderOf('filled')
   // This segment was sealed long ago, so nothing of it is in the leader's memory.
-  const [first] = filesOf(join(leader.dataDirectory, 'filled-0'), '.log')
+  const [first] = listFiles(join(leader.dataDirectory, 'filled-0'), '.log')
   const sealed = readFileSync(first as string)
   flipBit(first as string, 500_000, 2)
   const client = await RawClient.connect(leader.ports.client)

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { cliMain, ownEnvironment, runOk, until } from '../support/run.ts'
+import { cliMain, isolatedEnvironment, runOk, until } from '../support/run.ts'
 
 const hasty = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '300' }
 
@@ -15,7 +15,7 @@ afterAll(() => cluster.destroy())
 /** Runs a command line as the product has printed it, in a shell where `trimaran` is a command. */
 const inShell = (line: string): Promise<unknown> =>
   runOk('sh', ['-c', `trimaran() { '${process.execPath}' '${cliMain}' "$@"; }; ${line}`], {
-    env: ownEnvironment({ NO_COLOR: '1' }),
+    env: isolatedEnvironment({ NO_COLOR: '1' }),
   })
 
 test('after the last intact replica loses its disk, the printed command recovers the records of the other', async () => {

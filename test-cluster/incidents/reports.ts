@@ -37,7 +37,7 @@ export interface Incident extends Account {
   readonly inFiles?: Partial<Account>
 }
 
-const accountOf = ({ sentence, chain }: HealthVerdict) => ({
+const summarizeVerdict = ({ sentence, chain }: HealthVerdict) => ({
   sentence,
   cause: chain[0]?.sentence,
   effect: chain.at(-1)?.event.kind,
@@ -77,7 +77,7 @@ async function expectText(words: readonly string[], { cause }: Account): Promise
 /** Resolves to the report generated from the journal files, without line breaks. */
 export async function expectReported(scene: Scene, incident: Incident): Promise<string> {
   await expect
-    .poll(async () => accountOf(await verdictBy(scene.words)), pollOptions)
+    .poll(async () => summarizeVerdict(await verdictBy(scene.words)), pollOptions)
     .toEqual(matching(incident))
   expect((await expectText(scene.words, incident)).replaceAll(/\n */g, ' ')).toMatch(
     incident.remedy,
@@ -88,8 +88,11 @@ export async function expectReported(scene: Scene, incident: Incident): Promise<
       ? await serveConsole({ bootstrapServers: scene.bootstrapServers })
       : null
   try {
-    const told = async () => accountOf(await verdictAt(scene.consoleUrl ?? apart!.url))
-    await expect.poll(told, pollOptions).toEqual(matching({ ...incident, ...incident.onPage }))
+    const fetchConsoleVerdict = async () =>
+      summarizeVerdict(await verdictAt(scene.consoleUrl ?? apart!.url))
+    await expect
+      .poll(fetchConsoleVerdict, pollOptions)
+      .toEqual(matching({ ...incident, ...incident.onPage }))
   } finally {
     await apart?.close()
   }
@@ -102,7 +105,7 @@ export async function expectReported(scene: Scene, incident: Incident): Promise<
   await scene.stop()
   const [files, stored] = [['--dir', scene.directory], { ...incident, ...incident.inFiles }]
   const text = await expectText(files, stored)
-  expect(accountOf(await verdictBy(files))).toEqual(matching(stored))
+  expect(summarizeVerdict(await verdictBy(files))).toEqual(matching(stored))
   return text.replaceAll(/\n */g, ' ')
 }
 

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { allocatePorts } from '../support/ports.ts'
-import { measured, ownEnvironment, runOk, seconds } from '../support/run.ts'
+import { measured, isolatedEnvironment, runOk, seconds } from '../support/run.ts'
 import { isCiTier } from '../support/tier.ts'
 
 const root = join(import.meta.dirname, '../..')
@@ -51,7 +51,7 @@ const onOldest = `export PATH='${join(scratch, 'oldest/node_modules/node/bin')}'
  * printed.
  */
 const shellIn = (cwd: string) => async (line: string) => {
-  const own = Object.entries(ownEnvironment()).filter(
+  const own = Object.entries(isolatedEnvironment()).filter(
     ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
   )
   const env = { ...Object.fromEntries(own), PATH: path, CI: 'true', NO_COLOR: '1' }

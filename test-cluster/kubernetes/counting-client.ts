@@ -11,23 +11,23 @@ const [bootstrapServers = '', topic = '', run = ''] = process.argv.slice(2)
 const security = await clientSecurityOf(parseProperties(process.env['CLIENT_PROPERTIES'] ?? ''))
 const sendIntervalMs = 20
 /** This outlasts every outage of the test. */
-const patienceMs = 600_000
+const waitTimeoutMs = 600_000
 
 const connect = (): ClusterClient =>
-  new ClusterClient({ bootstrapServers, security, retryTimeoutMs: patienceMs })
+  new ClusterClient({ bootstrapServers, security, retryTimeoutMs: waitTimeoutMs })
 const say = (...words: readonly unknown[]): void =>
   void process.stdout.write(`${words.join(' ')}\n`)
-const textOf = (value: Uint8Array | null): string => Buffer.from(value ?? []).toString()
+const decodeText = (value: Uint8Array | null): string => Buffer.from(value ?? []).toString()
 
 async function produce(client: ClusterClient): Promise<void> {
   const sentMs = new Map<string, number>()
   const producer = new Producer(client, {
     topic,
     acks: -1,
-    deliveryTimeoutMs: patienceMs,
+    deliveryTimeoutMs: waitTimeoutMs,
     requestTimeoutMs: 5000,
     onDelivery({ records, error }) {
-      for (const value of records.map(each => textOf(each.value))) {
+      for (const value of records.map(each => decodeText(each.value))) {
         const waitMs = Math.round(performance.now() - (sentMs.get(value) ?? 0))
         say(...(error === null ? ['acknowledged', value, waitMs] : ['failed', value, error]))
         sentMs.delete(value)
@@ -59,7 +59,7 @@ async function consume(client: ClusterClient): Promise<void> {
   })
   for (;;) {
     for (const record of await subscription.poll()) {
-      say('read', textOf(record.value), `${record.partition}:${record.offset}`)
+      say('read', decodeText(record.value), `${record.partition}:${record.offset}`)
       subscription.done(record)
     }
   }

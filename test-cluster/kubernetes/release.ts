@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ownEnvironment, run, Running, runOk, until, type Outcome } from '../support/run.ts'
+import { isolatedEnvironment, run, Running, runOk, until, type Outcome } from '../support/run.ts'
 import { chart, examples, root } from './manual.ts'
 
 /** The path of a script that has `up --nodes 3`, `load IMAGE`, `exec COMMAND…` and `down`. */
@@ -82,7 +82,7 @@ export class Counter {
     this.#running = new Running(
       tool,
       ['exec', process.execPath, program, bootstrap, topic, this.#run],
-      { env: ownEnvironment({ CLIENT_PROPERTIES: clientProperties }) },
+      { env: isolatedEnvironment({ CLIENT_PROPERTIES: clientProperties }) },
     )
   }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { fetchJars, javaEnvironment } from '../support/apache-programs.ts'
-import { javaIsThere } from '../support/java.ts'
+import { hasJava } from '../support/java.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { cliMain, Running, runOk, until } from '../support/run.ts'
 import { TransactionProbe } from '../support/transaction-probe.ts'
@@ -75,7 +75,7 @@ const numbers = (first: number, last: number): string[] =>
 const asLines = (values: string[]): string => `${values.join('\n')}\n`
 const quickStart = { '#plugin.discovery': 'plugin.discovery' }
 
-describe.skipIf(!javaIsThere())("Apache's own programs", { timeout }, () => {
+describe.skipIf(!hasJava())("Apache's own programs", { timeout }, () => {
   beforeAll(async () => {
     home = mkdtempSync(join(tmpdir(), 'trimaran on top '))
     await runOk(process.execPath, [cliMain, 'scripts', inHome('bin')])

@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { smallJvm } from '../support/apache-programs.ts'
-import { copyJars, javaIsThere } from '../support/java.ts'
+import { copyJars, hasJava } from '../support/java.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { cliMain, installed, run, Running, runOk, until } from '../support/run.ts'
 
@@ -26,7 +26,7 @@ const ports = {
 
 const hint = 'apt-get install mariadb-server-core mariadb-client-core brings it'
 const isThere =
-  javaIsThere() &&
+  hasJava() &&
   installed('jar', ['--version'], 'a JDK has it') &&
   ['mariadbd', 'mariadb'].every(name => installed(name, ['--version'], hint))
 

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import kafkajs, { type Admin, type Kafka } from 'kafkajs'
 import { expect, onTestFinished, test } from 'vitest'
 import { fetchJars, javaEnvironment } from '../support/apache-programs.ts'
-import { apache, apacheIsThere, startApache } from '../support/apache.ts'
-import { javaIsThere } from '../support/java.ts'
+import { apache, hasApacheKafka, startApache } from '../support/apache.ts'
+import { hasJava } from '../support/java.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
-import { kcatIsThere } from '../support/kcat.ts'
+import { hasKcat } from '../support/kcat.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { measured, Running, runOk, until } from '../support/run.ts'
 import { Operator, recipe, seq } from './operator.ts'
@@ -128,7 +128,7 @@ async function offsetsOf(admin: Admin, groupId: string, topic: string): Promise<
   return partitions.map(({ offset }) => Number(offset))
 }
 
-test.skipIf(!apacheIsThere || !kcatIsThere || !javaIsThere())(
+test.skipIf(!hasApacheKafka || !hasKcat || !hasJava())(
   'a move from Apache Kafka keeps topics, settings, committed records and the offsets of groups',
   async () => {
     const operator = new Operator(port)

@@ -7,7 +7,7 @@ import { apis, errorCodes, validateProduceBatch } from '@trimaran/protocol'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { bitFlipCorpus, frameCorpus } from '../../packages/protocol/test/frame-corpus.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { ownEnvironment, run, Running, runOk } from '../support/run.ts'
+import { isolatedEnvironment, run, Running, runOk } from '../support/run.ts'
 import {
   createProject,
   installConfluent,
@@ -34,12 +34,12 @@ afterAll(() => {
 async function runtimeOf(spec: string, script: string[] = [], env = {}) {
   const command = join(await installTool(spec), '.bin', spec.split('@')[0])
   const cli = [...script, 'node_modules/trimaran/generated/bin/trimaran']
-  return { command, script, cli, options: { cwd: project, env: ownEnvironment(env) } }
+  return { command, script, cli, options: { cwd: project, env: isolatedEnvironment(env) } }
 }
 
 async function yarn() {
   const command = join(await installTool('@yarnpkg/cli-dist@4.19.0'), '.bin/yarn')
-  const env = ownEnvironment({
+  const env = isolatedEnvironment({
     YARN_ENABLE_TELEMETRY: '0',
     YARN_ENABLE_IMMUTABLE_INSTALLS: '0',
     YARN_ENABLE_GLOBAL_CACHE: '0',
@@ -165,7 +165,8 @@ test.each(['29', '30'])(
       )
     }
     const report = async (args: string[], env = {}) =>
-      (await run(jest, ['--no-color', ...args], { cwd: project, env: ownEnvironment(env) })).stderr
+      (await run(jest, ['--no-color', ...args], { cwd: project, env: isolatedEnvironment(env) }))
+        .stderr
     // One test of that file times out on purpose.
     expect(await report(['fixtures', '--testTimeout=40000'])).toMatch(
       /● times out.*1 failed, 5 passed/s,
@@ -185,7 +186,7 @@ test.skipIf(librdkafka === undefined)(
   { timeout },
   async () => {
     const modules = [await installConfluent(librdkafka), join(root, 'test-cluster/node_modules')]
-    const env = ownEnvironment({ NODE_PATH: modules.join(delimiter) })
+    const env = isolatedEnvironment({ NODE_PATH: modules.join(delimiter) })
     const { stdout } = await runOk(process.execPath, ['clients.mjs'], {
       cwd: project,
       env,

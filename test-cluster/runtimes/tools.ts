@@ -4,14 +4,14 @@
 import { cpSync, existsSync, globSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ownEnvironment, runOk } from '../support/run.ts'
+import { isolatedEnvironment, runOk } from '../support/run.ts'
 
 export const root = join(import.meta.dirname, '../..')
 export const installTimeoutMs = 600_000
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'trimaran/runtimes')
 
 const npm = (cwd: string, args: string[], env = {}) =>
-  runOk('npm', args, { cwd, env: ownEnvironment(env), timeoutMs: installTimeoutMs })
+  runOk('npm', args, { cwd, env: isolatedEnvironment(env), timeoutMs: installTimeoutMs })
 
 /** Installs an npm package unless it is cached, and returns the node_modules directory. */
 export async function installTool(spec: string, env = {}, cacheKey = spec): Promise<string> {

@@ -1,6 +1,6 @@
 import { assert } from '@trimaran/common'
 import { encodeSnapshot, type Image } from '@trimaran/metadata'
-import { chunksOf, LargeCluster } from './large-cluster.ts'
+import { splitIntoChunks, LargeCluster } from './large-cluster.ts'
 
 export interface Size {
   readonly brokers: number
@@ -59,7 +59,7 @@ export async function runEvents(size: Size, meter: Meter): Promise<void> {
     (_, at) => `topic-${at}`,
   )
   await measure('all topics are created', async () => {
-    for (const some of chunksOf(names, topicsPerRequest))
+    for (const some of splitIntoChunks(names, topicsPerRequest))
       await cluster.createTopics(some, partitionsPerTopic)
   })
   await snapshotsEnd(cluster)

@@ -93,7 +93,7 @@ export class LargeCluster {
     })
     this.#brokers.set(brokerId, { directoryId, epoch: brokerEpoch, state: 'running' })
     if (former === undefined) this.#hosted.set(brokerId, [])
-    await this.#ask('heartbeat', this.#heartbeatOf(brokerId))
+    await this.#ask('heartbeat', this.#buildHeartbeat(brokerId))
     await this.#untilFenced(brokerId, false)
     await this.#joinIsrs(brokerId)
     await this.#takeLeadershipsBack(brokerId)
@@ -131,7 +131,7 @@ export class LargeCluster {
       byLeader.set(leader, items)
     }
     for (const [leader, items] of byLeader) {
-      for (const partitions of chunksOf(items, isrChangesPerRequest)) {
+      for (const partitions of splitIntoChunks(items, isrChangesPerRequest)) {
         const brokerEpoch = this.#standIn(leader).epoch
         await this.#ask('alterPartition', { brokerId: leader, brokerEpoch, partitions })
       }
@@ -146,7 +146,7 @@ export class LargeCluster {
         ? [{ topic: topic.name, partition }]
         : []
     })
-    for (const partitions of chunksOf(preferred, electionsPerRequest))
+    for (const partitions of splitIntoChunks(preferred, electionsPerRequest))
       await this.#ask('electLeaders', { kind: 'preferred', partitions })
   }
 
@@ -161,7 +161,7 @@ export class LargeCluster {
     )
   }
 
-  #heartbeatOf(brokerId: BrokerId): ControllerRequests['heartbeat']['request'] {
+  #buildHeartbeat(brokerId: BrokerId): ControllerRequests['heartbeat']['request'] {
     const { epoch: brokerEpoch, state } = this.#standIn(brokerId)
     const metadataOffset = this.image.endOffset
     return {
@@ -180,11 +180,11 @@ export class LargeCluster {
     voters.clock.after(heartbeatIntervalMs, () => this.#beatForEver())
     const controller = voters.active?.controller
     if (!controller) return
-    voters.turnOf(this.activeId, voters.clock.nowMs, () => {
+    voters.scheduleOnNode(this.activeId, voters.clock.nowMs, () => {
       for (const [brokerId, { state }] of this.#brokers) {
         if (state === 'down' || !controller.isActive) continue
         // A controller that is killed fails the heartbeats that wait.
-        controller.request('heartbeat', this.#heartbeatOf(brokerId)).catch(() => {})
+        controller.request('heartbeat', this.#buildHeartbeat(brokerId)).catch(() => {})
       }
     })
   }
@@ -196,16 +196,16 @@ export class LargeCluster {
     const { voters } = this
     const { promise, resolve } = Promise.withResolvers<ControllerRequests[K]['response']>()
     const controller = must(this.active.controller ?? undefined, 'a voter has a controller')
-    let isAnswered = false
-    voters.turnOf(this.activeId, voters.clock.nowMs, () =>
-      resolve(controller.request(kind, request).finally(() => (isAnswered = true))),
+    let hasResponse = false
+    voters.scheduleOnNode(this.activeId, voters.clock.nowMs, () =>
+      resolve(controller.request(kind, request).finally(() => (hasResponse = true))),
     )
-    await voters.runUntil(`${kind} is answered`, () => isAnswered)
+    await voters.runUntil(`${kind} is answered`, () => hasResponse)
     return await promise
   }
 }
 
-export const chunksOf = <T>(items: readonly T[], size: number): T[][] =>
+export const splitIntoChunks = <T>(items: readonly T[], size: number): T[][] =>
   Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
     items.slice(at * size, (at + 1) * size),
   )

@@ -10,7 +10,7 @@ export const voterIds = [9001, 9002, 9003]
 
 const linkDelayMs = 1
 /** The timeout for each step, in virtual time. */
-const patienceMs = 120_000
+const stepTimeoutMs = 120_000
 
 const addressOf = (nodeId: NodeId) => ({ nodeId, host: `node-${nodeId}`, port: 9093 })
 
@@ -58,7 +58,7 @@ export class Voters {
       clock: {
         monotonicMs: () => clock.monotonicMs(),
         wallMs: () => clock.wallMs(),
-        wakeAt: (atMs, wake) => this.turnOf(nodeId, atMs, wake),
+        wakeAt: (atMs, wake) => this.scheduleOnNode(nodeId, atMs, wake),
       },
       random: this.random.fork(nodeId),
       disk: new MemoryDisk(),
@@ -92,11 +92,11 @@ export class Voters {
     this.nodes.delete(nodeId)
     this.#receivers.delete(nodeId)
     for (const [id, receiver] of this.#receivers)
-      this.turnOf(id, this.clock.nowMs, () => receiver.gone(nodeId, true))
+      this.scheduleOnNode(id, this.clock.nowMs, () => receiver.gone(nodeId, true))
   }
 
   /** Schedules work whose CPU time is charged to the node. Returns a function that cancels it. */
-  turnOf(nodeId: NodeId, atMs: number, work: () => void): () => void {
+  scheduleOnNode(nodeId: NodeId, atMs: number, work: () => void): () => void {
     return this.clock.wakeAt(atMs, () => {
       this.#running = nodeId
       work()
@@ -104,10 +104,10 @@ export class Voters {
   }
 
   async runUntil(what: string, holds: () => boolean): Promise<void> {
-    const deadlineMs = this.clock.nowMs + patienceMs
+    const deadlineMs = this.clock.nowMs + stepTimeoutMs
     while (!holds()) {
       const beganMs = processorMs()
-      assert(this.clock.step(deadlineMs), `${what} within ${patienceMs} ms`)
+      assert(this.clock.step(deadlineMs), `${what} within ${stepTimeoutMs} ms`)
       await settled()
       this.#charge(processorMs() - beganMs)
     }
@@ -125,7 +125,7 @@ export class Voters {
   #send(from: NodeId, to: NodeId, frame: Uint8Array): boolean {
     const receiver = this.#receivers.get(to)
     if (receiver === undefined) return false
-    this.turnOf(to, this.clock.nowMs + linkDelayMs, () => receiver.frame(from, frame))
+    this.scheduleOnNode(to, this.clock.nowMs + linkDelayMs, () => receiver.frame(from, frame))
     return true
   }
 }

@@ -11,11 +11,11 @@ import { Consumer, Producer, stringDeserializers, stringSerializers } from '@pla
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { apache, apacheIsThere } from '../support/apache.ts'
+import { apache, hasApacheKafka } from '../support/apache.ts'
 import { logEntries } from '../support/cli-cluster.ts'
-import { kcatConsume, kcatIsThere, kcatProduce } from '../support/kcat.ts'
+import { kcatConsume, hasKcat, kcatProduce } from '../support/kcat.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { cliMain, installed, ownEnvironment, Running, runOk, until } from '../support/run.ts'
+import { cliMain, installed, isolatedEnvironment, Running, runOk, until } from '../support/run.ts'
 
 const firstPort = await allocatePorts()
 const ports = {
@@ -173,11 +173,11 @@ async function withApache({ protocol, mechanism, broker, topic }: Way): Promise<
 
 const goIsThere = installed('go', ['version'], 'franz-go does not run')
 const clients = [
-  ['kcat', kcatIsThere, withKcat, 'SCRAM-SHA-256', 'SCRAM-SHA-512'],
+  ['kcat', hasKcat, withKcat, 'SCRAM-SHA-256', 'SCRAM-SHA-512'],
   ['kafkajs', true, withKafkajs, 'PLAIN', 'OAUTHBEARER'],
   ['platformatic', true, withPlatformatic, 'SCRAM-SHA-512', 'OAUTHBEARER'],
   ['franz-go', goIsThere, withFranzGo, 'OAUTHBEARER', 'SCRAM-SHA-256'],
-  ['apache', apacheIsThere, withApache, 'SCRAM-SHA-512', 'PLAIN'],
+  ['apache', hasApacheKafka, withApache, 'SCRAM-SHA-512', 'PLAIN'],
 ] as const
 const protocols = ['SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
 const topics = clients.flatMap(([name]) => protocols.map(protocol => `${name}-${protocol}`))
@@ -185,7 +185,7 @@ const topics = clients.flatMap(([name]) => protocols.map(protocol => `${name}-${
 let node: Running
 beforeAll(async () => {
   const jaas = `KafkaServer { ${modules}.plain.PlainLoginModule required user_${user}="${password}"; };`
-  const env = ownEnvironment({
+  const env = isolatedEnvironment({
     KAFKA_LISTENERS: Object.entries(ports)
       .map(([name, port]) => `${name}://localhost:${port}`)
       .join(),

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { apache, apacheIsThere } from '../support/apache.ts'
-import { kcatIsThere } from '../support/kcat.ts'
+import { apache, hasApacheKafka } from '../support/apache.ts'
+import { hasKcat } from '../support/kcat.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { cliMain, type Outcome, run, runOk } from '../support/run.ts'
 
@@ -48,17 +48,17 @@ test('alice writes, bob only reads, and a client without credentials gets nothin
   expect((await outcomeOf(`topics list -b 127.0.0.1:${port}`)).stderr).toContain('TLS')
 })
 
-test.skipIf(!kcatIsThere)('the line for kcat works', async () => {
+test.skipIf(!hasKcat)('the line for kcat works', async () => {
   expect((await runOk('kcat', printedArguments('kcat'), { cwd })).stdout).toContain('"orders"')
 })
 
-test.skipIf(!apacheIsThere)("the line for Apache's tools works", async () => {
+test.skipIf(!hasApacheKafka)("the line for Apache's tools works", async () => {
   const args = printedArguments('kafka-topics.sh').map(each => each.replace(/^\./, `${cwd}/.`))
   expect((await apache('kafka-topics', args)).stdout).toContain('orders')
 })
 
 test
-  .skipIf(!apacheIsThere)
+  .skipIf(!hasApacheKafka)
   .each([
     { protocol: 'SSL' },
     { mechanism: 'OAUTHBEARER' },

@@ -10,7 +10,7 @@ import {
   buildTimeoutMs,
   ComposeCluster,
   docker,
-  dockerIsThere,
+  hasDocker,
   repositoryRoot,
 } from '../support/docker.ts'
 import { allocatePorts } from '../support/ports.ts'
@@ -21,7 +21,7 @@ const timeout = 240_000
 const copies = join(repositoryRoot, 'deploy/secure/secrets')
 const as = (user: string): string => `--command-config ${join(copies, `${user}.properties`)}`
 
-describe.skipIf(!dockerIsThere)('the secured compose file', { timeout }, () => {
+describe.skipIf(!hasDocker)('the secured compose file', { timeout }, () => {
   const cluster = new ComposeCluster(composePort, { file: 'deploy/secure/docker-compose.yml' })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-compose-'))
   const hadCopies = existsSync(copies)

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { httpAccessOf } from '@trimaran/server/http/http-access'
+import { loadHttpAccess } from '@trimaran/server/http/http-access'
 import { loadConfig } from '@trimaran/config/server-config'
 import { serveHttp } from '@trimaran/server/http/http-server'
 import { startCluster } from 'trimaran'
@@ -42,7 +42,7 @@ const statusOf = async (url: string, options = {}) => (await get(url, options)).
 async function serveTls(settings: Record<string, string>) {
   const overrides = { 'http.listener': '127.0.0.1:0', 'http.ssl.enable': 'true', ...settings }
   const config = loadConfig({ overrides })
-  const access = await httpAccessOf(config, () => {})
+  const access = await loadHttpAccess(config, () => {})
   const server = await serveHttp(config.httpListener, () => null, null, access)
   onTestFinished(() => server.close())
   return { config, server, livez: `https://127.0.0.1:${server.port}/livez` }

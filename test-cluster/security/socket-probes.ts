@@ -75,12 +75,12 @@ export async function probeInterNode({
 
 /** The Host header makes the request count as remote. */
 export async function probeHttp(address: HostPort, path: string, ca: string) {
-  const statusOf = async (get: typeof httpsGet): Promise<number> => {
+  const fetchStatusCode = async (get: typeof httpsGet): Promise<number> => {
     const request = get({ ...address, path, ca, agent: false, headers: { host: 'node.internal' } })
     const [response] = await once(request, 'response')
     return response.resume().statusCode
   }
-  const plain = await statusOf(httpGet)
+  const plain = await fetchStatusCode(httpGet)
   if (plain !== 400) return { encryption: 'none', status: plain }
-  return { encryption: 'tls', status: await statusOf(httpsGet) }
+  return { encryption: 'tls', status: await fetchStatusCode(httpsGet) }
 }

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere } from '../support/apache.ts'
-import { cliMain, ownEnvironment, runOk } from '../support/run.ts'
+import { apache, hasApacheKafka } from '../support/apache.ts'
+import { cliMain, isolatedEnvironment, runOk } from '../support/run.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-tools-'))
 const cluster = await startCluster({
@@ -27,7 +27,7 @@ const argsOf = (line: string, config = admin) => [
 const theirs = async (name: string, line: string) => (await apache(name, argsOf(line))).stdout
 async function ours(name: string, line: string, config?: string) {
   const args = [cliMain, 'script', name, ...argsOf(line, config)]
-  return (await runOk(process.execPath, args, { env: ownEnvironment() })).stdout
+  return (await runOk(process.execPath, args, { env: isolatedEnvironment() })).stdout
 }
 
 test.each([
@@ -36,7 +36,7 @@ test.each([
 ])(
   'without credentials, %s explains how to create the first users',
   async line => {
-    const env = { ...ownEnvironment(), TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers }
+    const env = { ...isolatedEnvironment(), TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers }
     await expect(
       runOk(process.execPath, [cliMain, 'script', ...line.split(' ')], { env }),
     ).rejects.toThrow('set initial.scram.credentials')
@@ -58,7 +58,7 @@ async function printedByBoth(name: string, line: string) {
   return text
 }
 
-describe.skipIf(!apacheIsThere)("our scripts and Apache's", { timeout: 300_000 }, () => {
+describe.skipIf(!hasApacheKafka)("our scripts and Apache's", { timeout: 300_000 }, () => {
   test('add and list ACLs alike', async () => {
     const add = '--add --allow-principal User:ann --consumer --topic orders --group billing'
     const added = await theirs('kafka-acls', add)

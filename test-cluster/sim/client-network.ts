@@ -98,9 +98,9 @@ export class ClientPort {
     this.#world.at(this.#toServerUs, owner, () => this.#leave())
   }
 
-  serverDied(isTold: boolean): void {
+  serverDied(notifiesClient: boolean): void {
     this.#context.close()
-    if (isTold) this.#notifyClosed()
+    if (notifiesClient) this.#notifyClosed()
   }
 
   #handle(frame: Uint8Array): void {
@@ -109,7 +109,7 @@ export class ClientPort {
     if (this.#server.isForeign) return this.#refuse()
     const isFetch =
       frame[0] === 0 && (frame[1] === apis.fetch.key || frame[1] === apis.shareFetch.key)
-    if (isFetch) this.#context.recordRoom ??= this.#server.newRecordRoom()
+    if (isFetch) this.#context.recordRoom ??= this.#server.newRecordMemory()
     const slot: Slot = { answer: undefined, closes: false, isFetch }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
@@ -135,7 +135,7 @@ export class ClientPort {
     if (this.#server.isForeign && !this.#context.closed) this.#refuse()
     while (this.#slots[0]?.answer !== undefined && !this.#context.closed) {
       const { answer, closes, isFetch } = this.#slots.shift() as Slot
-      if (answer) this.#answer(answer)
+      if (answer) this.#respond(answer)
       if (isFetch) this.#releaseWhenRead()
       if (closes) this.#refuse()
     }
@@ -149,7 +149,7 @@ export class ClientPort {
     this.#world.at(readUs, this.#server.owner, () => recordRoom.keep(0))
   }
 
-  #answer(parts: readonly Uint8Array[]): void {
+  #respond(parts: readonly Uint8Array[]): void {
     // Copy the bytes, as a real network would, so that the client cannot alias the log's memory.
     const frame = Buffer.concat(parts)
     if (this.#network.isBlocked(this.#server.id, clientPlace)) return

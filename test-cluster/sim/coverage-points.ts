@@ -50,7 +50,7 @@ export class CoveragePoints {
   }
 
   /** Counts a response to a client if it is an error. */
-  told(api: string, errorCode: number): void {
+  countResponse(api: string, errorCode: number): void {
     if (errorCode !== errorCodes.NONE) this.hit(`${api}: ${errorInfo(errorCode).name}`)
   }
 }
@@ -277,12 +277,12 @@ export const requiredCoveragePoints: readonly string[] = [
   'admin: hanging transaction aborted',
   'harm-files: folder copied',
   ...harmKinds.map(kind => `harm-files: ${kind}`),
-  ...['harm-files', 'remove-quorum', 'restore-quorum'].flatMap(deed => [
-    `${deed}: after a clean stop`,
-    `${deed}: after a kill`,
+  ...['harm-files', 'remove-quorum', 'restore-quorum'].flatMap(action => [
+    `${action}: after a clean stop`,
+    `${action}: after a kill`,
   ]),
   ...['harm-files', 'remove-quorum', 'lose-disk'].map(
-    deed => `outage: ${deed}, and first to start`,
+    action => `outage: ${action}, and first to start`,
   ),
   'lose-disk: the founder of a grown quorum',
   'stands aside: otherHistory',

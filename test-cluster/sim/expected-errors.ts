@@ -9,7 +9,7 @@ import { gaveUpAtStop } from './volumes.ts'
 const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
 
 /** After a power loss, a directory removal may be durable while its inventory update is not. */
-const isOwnRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
+const isSelfRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
   phrase === 'directory of a replica is missing' &&
   node.lostWrites &&
   node.disks.renamedFolders.has(String(directory))
@@ -104,7 +104,7 @@ export class ExpectedErrors {
       this.#prefixErased.set(name, Math.max(erasedTo, Number(fields['logStartOffset'])))
     const isExpected =
       ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
-      isOwnRemoval(node, phrase, directory) ||
+      isSelfRemoval(node, phrase, directory) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(name) &&
         ofPrefix.has(phrase)) ||

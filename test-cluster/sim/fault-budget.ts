@@ -62,11 +62,11 @@ export class FaultBudget {
 
   mayLoseLogs(victim: SimNode): boolean {
     if (this.#nodes.some(node => node !== victim && !node.isSound)) return false
-    return this.#isAllHeldBesides(victim)
+    return this.#isAllHeldElsewhere(victim)
   }
 
   /**
-   * True if a stopped node's files may be corrupted, subject to `isHeldBesides` for each partition.
+   * True if a stopped node's files may be corrupted, subject to `isHeldElsewhere` for each partition.
    * Other nodes may also be down.
    */
   mayHarm(victim: SimNode): boolean {
@@ -77,19 +77,19 @@ export class FaultBudget {
   }
 
   mayLoseLogsOfStopped(victim: SimNode): boolean {
-    return this.mayHarm(victim) && this.#isAllHeldBesides(victim)
+    return this.mayHarm(victim) && this.#isAllHeldElsewhere(victim)
   }
 
-  #isAllHeldBesides(victim: SimNode): boolean {
+  #isAllHeldElsewhere(victim: SimNode): boolean {
     return [...this.#image().topicsById.values()].every(({ id, partitions }) =>
       partitions.every(
-        one => !one.replicas.includes(victim.id) || this.isHeldBesides(victim, id, one),
+        one => !one.replicas.includes(victim.id) || this.isHeldElsewhere(victim, id, one),
       ),
     )
   }
 
   /** True if another replica has every committed record and stays electable without the victim. */
-  isHeldBesides(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
+  isHeldElsewhere(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
     const { partition, replicas, addingReplicas, isr, elr = [], lastKnownElr = [] } = image
     // If the reassignment is cancelled, the victim is the only replica again.
     if (replicas.every(id => id === victim.id || addingReplicas.includes(id))) return false

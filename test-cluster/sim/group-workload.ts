@@ -68,7 +68,8 @@ export class GroupWorkload {
       const { checker } = this.scene
       // A new coordinator commits its predecessor's last records before it loads the group and can
       // emit its event.
-      const missing = checker.unsettled(group, lives) ?? checker.rebalances.untold(group)
+      const missing =
+        checker.unsettled(group, lives) ?? checker.rebalances.findUnreportedState(group)
       if (missing !== null) return missing
     }
     return null

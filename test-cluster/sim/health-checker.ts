@@ -1,5 +1,5 @@
 import type { Offset } from '@trimaran/common'
-import { verdictOf } from '@trimaran/diagnostics/verdict'
+import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { healthEvents } from '@trimaran/server/health/health-events'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
@@ -43,7 +43,7 @@ export class HealthChecker {
     this.#nextCheckMs = nowMs + checkIntervalMs
     const [outage] = [...this.#oracle.logs.logs.values()].flatMap(log => {
       const partition = image.topicsById.get(log.topicId)?.partitions[log.partition]
-      return (partition && this.#outageOf(log, partition, nowMs)) ?? []
+      return (partition && this.#describeOutage(log, partition, nowMs)) ?? []
     })
     if (outage === undefined) return
     this.#nextCheckMs = nowMs + verdictIntervalMs
@@ -51,7 +51,7 @@ export class HealthChecker {
     this.#requireNotHealthy('H1', outage)
   }
 
-  #outageOf(log: CommittedLog, { leader }: PartitionImage, nowMs: number): string | null {
+  #describeOutage(log: CommittedLog, { leader }: PartitionImage, nowMs: number): string | null {
     const node = this.#nodes[leader - 1]
     const earlier = this.#stalls.get(log)
     this.#stalls.delete(log)
@@ -104,7 +104,7 @@ export class HealthChecker {
       observed,
       Math.max(0, ...responding.map(node => node.wallMs)),
     )
-    const { status } = verdictOf(
+    const { status } = evaluateRunningCluster(
       snapshot,
       responding.flatMap(({ journal }) => healthEvents(journal)),
     )

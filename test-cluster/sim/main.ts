@@ -3,7 +3,12 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runMutations } from './mutations/run.ts'
-import { type BugName, groupsOf, operatorsOf, transactionsOf } from './mutations/mutations.ts'
+import {
+  type BugName,
+  enablesGroups,
+  enablesOperators,
+  enablesTransactions,
+} from './mutations/mutations.ts'
 import { SeedRunner } from './seed-runner.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
@@ -116,9 +121,9 @@ async function runShrink(options: RunOptions): Promise<number> {
       nodes,
       seconds,
       bug,
-      transactions: transactions ?? transactionsOf(bug),
-      operators: operators ?? operatorsOf(bug),
-      groups: groups ?? groupsOf(bug),
+      transactions: transactions ?? enablesTransactions(bug),
+      operators: operators ?? enablesOperators(bug),
+      groups: groups ?? enablesGroups(bug),
       focus,
     },
     console.log,
@@ -146,13 +151,13 @@ async function runReplay(options: RunOptions): Promise<number> {
   const scenario = parseScenario(readFileSync(options.replay ?? '', 'utf8'))
   const trace = options.trace ? 'print' : 'keep'
   const { failure } = await simulate(scenario.bug, { ...scenario, trace })
-  console.log(failure === null ? 'the scenario passes' : failureOf(failure))
+  console.log(failure === null ? 'the scenario passes' : formatFailure(failure))
   return failure === null ? 0 : exitCodes[failure.kind]
 }
 
-const failureOf = ({ kind, message, stack }: Failure): string => `${kind}: ${message}\n${stack}`
+const formatFailure = ({ kind, message, stack }: Failure): string => `${kind}: ${message}\n${stack}`
 
-function runOf(options: RunOptions): (options: RunOptions) => Promise<number> {
+function selectRunner(options: RunOptions): (options: RunOptions) => Promise<number> {
   if (options.replay !== null) return runReplay
   if (options.bank) return runMutations
   if (options.shrinks) return runShrink
@@ -164,5 +169,5 @@ if (typeof options === 'string') {
   console.error(options)
   process.exitCode = options.startsWith('Simulates') ? 0 : 2
 } else {
-  process.exitCode = await runOf(options)(options)
+  process.exitCode = await selectRunner(options)(options)
 }

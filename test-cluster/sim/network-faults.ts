@@ -18,7 +18,7 @@ interface Strike {
  * These faults lose no data, so they need no budget. Each returns false if it has changed nothing.
  */
 export const networkFaults = {
-  cut: strike => separate(strike, [strike.victim], othersOf(strike)),
+  cut: strike => separate(strike, [strike.victim], nodesExceptVictim(strike)),
 
   split(strike) {
     const side = strike.all.filter(() => strike.random.chance(1, 2))
@@ -28,7 +28,7 @@ export const networkFaults = {
 
   /** Splits the other nodes into two halves that reach the victim and not each other. */
   bridge(strike) {
-    const others = othersOf(strike)
+    const others = nodesExceptVictim(strike)
     const half = Math.ceil(others.length / 2)
     return separate(strike, others.slice(0, half), others.slice(half))
   },
@@ -39,7 +39,9 @@ export const networkFaults = {
     const { network, victim, random, trace } = strike
     const isDeaf = random.chance(1, 2)
     trace(`${isDeaf ? 'deafen' : 'mute'} ${victim}`)
-    const links = othersOf(strike).map((id): Link => (isDeaf ? [id, victim] : [victim, id]))
+    const links = nodesExceptVictim(strike).map((id): Link =>
+      isDeaf ? [id, victim] : [victim, id],
+    )
     healLater(strike, block(network, links))
     return true
   },
@@ -53,7 +55,7 @@ export const networkFaults = {
     for (const [at, victim] of chosen.entries()) {
       const backAt = chosen.length + random.between(0, 2 * chosen.length)
       after(at * stepMs, () => {
-        const unblock = block(network, linksBetween([victim], othersOf({ all, victim })))
+        const unblock = block(network, linksBetween([victim], nodesExceptVictim({ all, victim })))
         after((backAt - at) * stepMs, unblock)
       })
     }
@@ -70,7 +72,7 @@ export const networkFaults = {
     const { network, victim, random, trace } = strike
     const byMs = random.between(20, 800)
     trace(`slow-links ${victim} by ${byMs} ms`)
-    const links = linksBetween([victim], othersOf(strike))
+    const links = linksBetween([victim], nodesExceptVictim(strike))
     for (const [from, to] of links) network.slow(from, to, byMs * 1000)
     healLater(strike, () => {
       for (const [from, to] of links) network.slow(from, to, 0)
@@ -82,7 +84,7 @@ export const networkFaults = {
 type Place = NodeId | typeof clientPlace
 type Link<P = Place> = readonly [from: P, to: P]
 
-const othersOf = ({ all, victim }: Pick<Strike, 'all' | 'victim'>): NodeId[] =>
+const nodesExceptVictim = ({ all, victim }: Pick<Strike, 'all' | 'victim'>): NodeId[] =>
   all.filter(id => id !== victim)
 
 function linksBetween<P>(side: readonly P[], otherSide: readonly P[]): Link<P>[] {

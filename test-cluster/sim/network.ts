@@ -251,14 +251,14 @@ export class SimNetwork {
   #narrow(end: End): NarrowEnd | null {
     const { bytesPerMs } = this.profile
     if (bytesPerMs === undefined) return null
-    const there = end.peer.host.nodeId
+    const remoteId = end.peer.host.nodeId
     return new NarrowEnd(this.world, bytesPerMs, {
       write: (frame, waitUs) => {
         if (end.isOpen) this.push(end.out, { kind: 'message', frame, message: null }, waitUs)
       },
       quorumFrameMoved: direction => {
-        if (direction === 'outgoing') this.watch.partDelivered(end.host.nodeId, there)
-        end.host.links?.moved(there, end, direction)
+        if (direction === 'outgoing') this.watch.partDelivered(end.host.nodeId, remoteId)
+        end.host.links?.moved(remoteId, end, direction)
       },
       slowRecordsArrived: () => this.watch.slowRecordsArrived(),
     })
@@ -279,7 +279,7 @@ export class SimNetwork {
     const from = end.host.nodeId
     const to = end.peer.host.nodeId
     this.counts.frames++
-    const message = quorumMessageOf(frame)
+    const message = decodeQuorumMessage(frame)
     if (message !== null) this.watch.sending(from, to, message)
     if (lossOneIn > 0 && this.#random.chance(1, lossOneIn)) {
       this.counts.lost++
@@ -297,8 +297,8 @@ export class SimNetwork {
 
   push(pipe: Pipe, item: Item, waitUs = 0): void {
     const { from, to } = pipe
-    const there = from.host.nodeId
-    const delayUs = this.delayUs(there, to.host.nodeId)
+    const remoteId = from.host.nodeId
+    const delayUs = this.delayUs(remoteId, to.host.nodeId)
     if (to.incarnation !== to.host.owner.incarnation) {
       // The peer process is gone. Its kernel responds with a reset, unless the machine lost power.
       if (item.kind === 'close' || to.host.state === 'vanished') return
@@ -307,7 +307,7 @@ export class SimNetwork {
     }
     pipe.lastAtUs = Math.max(pipe.lastAtUs + 1, this.world.nowUs + waitUs + delayUs)
     this.world.at(pipe.lastAtUs, to.host.owner, () => {
-      const isBlocked = this.isBlocked(there, to.host.nodeId)
+      const isBlocked = this.isBlocked(remoteId, to.host.nodeId)
       if (pipe.held.length > 0 || isBlocked) {
         pipe.held.push(item)
         this.#stalled.add(pipe)
@@ -324,12 +324,12 @@ export class SimNetwork {
 
   #deliver({ from, to }: Pipe, item: Item): void {
     if (!to.isOpen) return
-    const there = from.host.nodeId
+    const remoteId = from.host.nodeId
     to.heardUs = this.world.nowUs
     if (item.kind === 'close') {
       to.isOpen = false
       this.#ends.delete(to)
-      to.host.links?.closed(there, to)
+      to.host.links?.closed(remoteId, to)
       return
     }
     if (item.kind === 'hello') {
@@ -339,9 +339,9 @@ export class SimNetwork {
     this.world.note(item.frame.length)
     const frame = to.narrow === null ? item.frame : to.narrow.receive(item.frame)
     if (frame === null) return
-    const message = item.kind === 'frame' ? item.message : quorumMessageOf(frame)
-    if (message !== null) this.watch.delivered(there, to.host.nodeId, message)
-    to.host.links?.received(there, to, frame)
+    const message = item.kind === 'frame' ? item.message : decodeQuorumMessage(frame)
+    if (message !== null) this.watch.delivered(remoteId, to.host.nodeId, message)
+    to.host.links?.received(remoteId, to, frame)
   }
 
   /** Delivers the buffered frames in order. New frames queue up behind them. */
@@ -394,7 +394,7 @@ export class SimNetwork {
 }
 
 /** A quorum message is field 2 of the envelope, length-delimited. */
-function quorumMessageOf(frame: Uint8Array): Message | null {
+function decodeQuorumMessage(frame: Uint8Array): Message | null {
   const envelope = frame[0] === 0x12 ? decodeEnvelope(frame) : null
   return envelope?.kind === 'quorum' ? envelope.message : null
 }
@@ -460,11 +460,12 @@ export class SimLinks implements PeerLinks {
 
   picture(): string[] {
     return [...this.#peers.values()].map(({ nodeId, ends, dialing }) => {
-      const told = ends.map(({ isOpen, peer, out }) => {
-        const there = peer.host.links?.has(this.#host.nodeId, peer) === true ? 'used' : 'unused'
-        return `${isOpen ? 'open' : 'closed'}/${peer.isOpen ? 'open' : 'closed'} (${there} there, ${out.held.length} held)`
+      const descriptions = ends.map(({ isOpen, peer, out }) => {
+        const remoteState =
+          peer.host.links?.has(this.#host.nodeId, peer) === true ? 'used' : 'unused'
+        return `${isOpen ? 'open' : 'closed'}/${peer.isOpen ? 'open' : 'closed'} (${remoteState} there, ${out.held.length} held)`
       })
-      return `${nodeId} ${told.join(', ') || 'none'}${dialing === null ? '' : ' dialing'}`
+      return `${nodeId} ${descriptions.join(', ') || 'none'}${dialing === null ? '' : ' dialing'}`
     })
   }
 

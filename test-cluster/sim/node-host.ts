@@ -7,7 +7,7 @@ import { Journal } from '@trimaran/server/journal/journal'
 import { ClusterNode } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, readSurvivor } from '@trimaran/server/recovery/recover-quorum'
-import { writesOf } from '../checkers/quorum.ts'
+import { toQuorumWrites } from '../checkers/quorum.ts'
 import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
@@ -46,7 +46,7 @@ export interface NodeWatch {
     fields: Readonly<Record<string, unknown>>,
   ): void
   /** Called when a consumer fetch has to wait for memory. */
-  waitedForRoom(): void
+  waitedForMemory(): void
   failed(error: unknown): void
   /** Called when the node halts itself, which terminates its process. */
   halted(node: SimNode, error: unknown): void
@@ -253,9 +253,9 @@ export class SimNode {
   }
 
   /** Returns a new connection's memory reservation, in seeds with small memory budgets. */
-  newRecordRoom(): Reservation | undefined {
+  newRecordMemory(): Reservation | undefined {
     if (this.#responses === null) return undefined
-    return new WatchedReservation(this.#responses, () => this.#watch.waitedForRoom())
+    return new WatchedReservation(this.#responses, () => this.#watch.waitedForMemory())
   }
 
   /** Calls `down` once when the process exits for any reason. */
@@ -312,7 +312,7 @@ export class SimNode {
   #replaceStore(state: DurableState | null): void {
     const { quorum } = this.disks
     quorum.wipe()
-    for (const write of state === null ? [] : writesOf(state)) quorum.durable.apply(write)
+    for (const write of state === null ? [] : toQuorumWrites(state)) quorum.durable.apply(write)
     this.wasHarmed = true
     this.isForeign = false
     this.#lastVoterId = null

@@ -38,14 +38,14 @@ export class SimNodeView implements NodeView {
 
   /** Returns the coordinator's state for the transactional ID, or null if it is unknown. */
   transaction(transactionalId: string): StateRecord | null {
-    const told = this.#node.node?.broker?.transactions.coordinator.describe(transactionalId)
-    if (told?.errorCode !== errorCodes.NONE) return null
+    const result = this.#node.node?.broker?.transactions.coordinator.describe(transactionalId)
+    if (result?.errorCode !== errorCodes.NONE) return null
     return {
-      producerId: told.producerId,
-      producerEpoch: told.producerEpoch,
-      state: told.transactionState as StateName,
-      timeoutMs: told.transactionTimeoutMs,
-      partitions: told.topics.flatMap(({ topic, partitions }) =>
+      producerId: result.producerId,
+      producerEpoch: result.producerEpoch,
+      state: result.transactionState as StateName,
+      timeoutMs: result.transactionTimeoutMs,
+      partitions: result.topics.flatMap(({ topic, partitions }) =>
         partitions.map(one => `${topic}-${one}`),
       ),
     }

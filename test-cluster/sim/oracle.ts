@@ -16,7 +16,7 @@ import {
   TransactionChecker,
   type TransactionWatch,
 } from '../checkers/transactions/transaction-checker.ts'
-import { numberOf } from './clients/values.ts'
+import { parseRecordNumber } from './clients/values.ts'
 import { cleanedSuffix } from './disk.ts'
 import { HealthChecker } from './health-checker.ts'
 import type { SimNode } from './node-host.ts'
@@ -64,7 +64,7 @@ export class Oracle {
     const { world, nodes, fetchTimeoutMs, properties, compacts } = options
     this.#properties = properties
     this.#compacts = compacts
-    this.logs = new ReplicatedLogs(numberOf, compacts)
+    this.logs = new ReplicatedLogs(parseRecordNumber, compacts)
     this.clients = new ClientResponseChecker(this.logs, new LeaderLeases(properties), () => ({
       image: this.metadata.latest,
       nodes: this.#views,
@@ -125,12 +125,12 @@ export class Oracle {
    * Checks a journal event. A node that has not joined yet may be in a second quorum, where the
    * same offsets identify different events.
    */
-  told(nodeId: NodeId, event: ClusterEvent): void {
+  onEvent(nodeId: NodeId, event: ClusterEvent): void {
     if (this.#isBeyondBudget) return
-    this.groups?.rebalances.told(event)
-    if (!this.quorum.isOutside(nodeId)) this.journal.told(event)
+    this.groups?.rebalances.onEvent(event)
+    if (!this.quorum.isOutside(nodeId)) this.journal.onEvent(event)
     else if (offsetOf(event.id) === null)
-      this.journal.told(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
+      this.journal.onEvent(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
   }
 
   /** Records that a new leader skips offsets that its files have lost. */
@@ -152,10 +152,10 @@ export class Oracle {
   }
 
   storeReplaced({ id, disks }: SimNode): void {
-    const isOwn = !this.quorum.isOutside(id)
+    const isInQuorum = !this.quorum.isOutside(id)
     this.emptied(id)
     const state = disks.quorum.durable.load()
-    if (isOwn && (state.entries.length > 0 || state.snapshot !== null))
+    if (isInQuorum && (state.entries.length > 0 || state.snapshot !== null))
       this.quorum.join(id, state, null)
   }
 
@@ -189,7 +189,7 @@ export class Oracle {
     if (!this.quorum.isOutside(id)) this.#views.set(id, new SimNodeView(node))
   }
 
-  readonly #isStandingStill = (id: NodeId): boolean =>
+  readonly #isPaused = (id: NodeId): boolean =>
     (this.#nodes[id - 1]?.owner.pausedUntilUs ?? 0) >= this.#world.nowUs
 
   /** Checks the cluster after an event on this node. 0 means an event outside the nodes. */
@@ -198,7 +198,7 @@ export class Oracle {
     if (simNode !== undefined) this.#lookAtHistory(simNode)
     const view = this.#views.get(nodeId)
     if (view === undefined) return
-    this.quorum.afterEvent(nodeId, this.#isStandingStill)
+    this.quorum.afterEvent(nodeId, this.#isPaused)
     this.journal.look(nodeId, view.image.endOffset)
     const isNews = this.metadata.look(view)
     if (isNews && this.#compacts) this.#notePolicies()

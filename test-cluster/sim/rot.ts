@@ -64,14 +64,14 @@ export class Rot {
     for (const [key, bad] of this.#badCopies) {
       const partition = this.#partition(key)
       if (partition === undefined || !partition.replicas.includes(victim)) continue
-      if (bad !== victim && !this.#isHeldBesides(partition, [victim, bad])) return false
+      if (bad !== victim && !this.#isHeldElsewhere(partition, [victim, bad])) return false
     }
     return true
   }
 
   /** False if this replica is corrupt. */
   isGood(topicId: TopicId, partition: number, nodeId: NodeId): boolean {
-    return this.#badCopies.get(keyOf(topicId, partition)) !== nodeId
+    return this.#badCopies.get(toPartitionKey(topicId, partition)) !== nodeId
   }
 
   /** Returns true if a bit has flipped. */
@@ -81,7 +81,7 @@ export class Rot {
     if (paths.length === 0) return false
     const path = random.pick(paths)
     const content = victim.disks.logs.content(path)
-    const bit = bitOf(kind, content, random)
+    const bit = pickBitToFlip(kind, content, random)
     if (bit === null) return false
     if (kind === 'segment') this.#noteRecords(victim, path)
     victim.disks.logs.flip(path, bit)
@@ -95,9 +95,9 @@ export class Rot {
    * Records that an operator corrupts this replica. Returns false if too few would remain intact.
    */
   damages(victim: SimNode, topicId: TopicId, { partition, replicas }: PartitionImage): boolean {
-    if (replicas.length < replicasMin || this.#badCopies.has(keyOf(topicId, partition)))
+    if (replicas.length < replicasMin || this.#badCopies.has(toPartitionKey(topicId, partition)))
       return false
-    this.#badCopies.set(keyOf(topicId, partition), victim.id)
+    this.#badCopies.set(toPartitionKey(topicId, partition), victim.id)
     this.#options.rotten(victim.id, topicId, partition)
     victim.hasRot = true
     return true
@@ -113,7 +113,7 @@ export class Rot {
     )
     if (candidates.length === 0) return null
     const { directory, topicId, image } = random.pick(candidates)
-    this.#badCopies.set(keyOf(topicId, image.partition), victim.id)
+    this.#badCopies.set(toPartitionKey(topicId, image.partition), victim.id)
     return directory
   }
 
@@ -137,12 +137,12 @@ export class Rot {
 
   /** True if another node runs that is known to have all records of the partition. */
   #mayRot(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
-    const bad = this.#badCopies.get(keyOf(topicId, image.partition))
+    const bad = this.#badCopies.get(toPartitionKey(topicId, image.partition))
     if (bad !== undefined) return false
     return image.isr.some(id => id !== victim.id && this.#isSound(id))
   }
 
-  #isHeldBesides({ isr, elr = [] }: PartitionImage, those: readonly NodeId[]): boolean {
+  #isHeldElsewhere({ isr, elr = [] }: PartitionImage, those: readonly NodeId[]): boolean {
     return [...isr, ...elr].some(id => !those.includes(id) && this.#isSound(id))
   }
 
@@ -163,7 +163,7 @@ export class Rot {
   #noteRecords(victim: SimNode, path: string): void {
     for (const { directory, topicId, image } of this.#replicas(victim)) {
       if (!path.startsWith(`${directory}/`)) continue
-      this.#badCopies.set(keyOf(topicId, image.partition), victim.id)
+      this.#badCopies.set(toPartitionKey(topicId, image.partition), victim.id)
       this.#options.rotten(victim.id, topicId, image.partition)
     }
   }
@@ -174,7 +174,7 @@ export class Rot {
   }
 }
 
-const keyOf = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`
+const toPartitionKey = (topicId: TopicId, partition: number): string => `${topicId}/${partition}`
 
 function isOfKind(kind: FileKind, name: string): boolean {
   switch (kind) {
@@ -190,7 +190,7 @@ function isOfKind(kind: FileKind, name: string): boolean {
 }
 
 /** Returns null if there is no bit to flip. */
-function bitOf(kind: FileKind, content: Uint8Array, random: Prng): number | null {
+function pickBitToFlip(kind: FileKind, content: Uint8Array, random: Prng): number | null {
   if (content.length === 0) return null
   if (kind === 'segment') return bitOfBatch(content, random)
   const byte = random.between(0, content.length - 1)

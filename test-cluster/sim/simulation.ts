@@ -14,13 +14,19 @@ import { waitedForMemory } from './small-budgets.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Disaster } from './operators/disasters.ts'
-import { wipeWithdrawnNodes, bootstrapCluster, settingsOf } from './operators/bootstrap.ts'
+import { wipeWithdrawnNodes, bootstrapCluster, buildNodeSpec } from './operators/bootstrap.ts'
 import type { Stage } from './operators/stage.ts'
 import { VoterChanges } from './operators/voter-changes.ts'
 import { Oracle } from './oracle.ts'
 import { type Decision, drawPlan } from './plan.ts'
-import { calmNetwork, type FaultKind, type Streams, streamsOf, type Swarm } from './swarm.ts'
-import { swarmOf } from './swarm-selection.ts'
+import {
+  calmNetwork,
+  type FaultKind,
+  type Streams,
+  createRandomStreams,
+  type Swarm,
+} from './swarm.ts'
+import { selectSwarm } from './swarm-selection.ts'
 import { fieldsText, Trace } from './trace.ts'
 import type { TrimName } from './trims.ts'
 import { Workload } from './workload.ts'
@@ -120,8 +126,8 @@ export class Simulation {
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    const streams = streamsOf(options.seed)
-    this.#swarm = swarmOf(streams, options)
+    const streams = createRandomStreams(options.seed)
+    this.#swarm = selectSwarm(streams, options)
     this.#streams = streams
     this.#plan = options.plan ?? drawPlan(streams, this.#swarm, options.seconds)
     this.#trace = options.trace
@@ -353,7 +359,7 @@ export class Simulation {
     const node = new SimNode({
       spec: {
         nodeId: id,
-        ...settingsOf(this.#swarm, id),
+        ...buildNodeSpec(this.#swarm, id),
         properties,
         budgets: this.#swarm.budgets,
         threads: this.#swarm.threads,
@@ -383,7 +389,7 @@ export class Simulation {
         stopped: stopped => this.#oracle.stopped(stopped),
         storeReplaced: replaced => this.#oracle.storeReplaced(replaced),
         log: (from, level, phrase, fields) => this.#log(from, level, phrase, fields),
-        waitedForRoom: () => this.#marks.hit(waitedForMemory),
+        waitedForMemory: () => this.#marks.hit(waitedForMemory),
         failed: error => this.#fail(error),
         halted: (from, error) => {
           const isExpected = error instanceof ClusterError && diskFailures.has(error.code)
@@ -395,7 +401,7 @@ export class Simulation {
         },
       },
     })
-    node.journal.subscribe(event => this.#check(() => this.#oracle.told(id, event)))
+    node.journal.subscribe(event => this.#check(() => this.#oracle.onEvent(id, event)))
     this.#nodes.push(node)
   }
 

@@ -1,13 +1,21 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
-import { type BugName, groupsOf, operatorsOf, transactionsOf } from './mutations/mutations.ts'
+import {
+  type BugName,
+  enablesGroups,
+  enablesOperators,
+  enablesTransactions,
+} from './mutations/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
 /** A seed takes a second or two, so one that takes this long is in an infinite loop. */
 const hangAfterMs = 180_000
 
 /** Returns the Node arguments and environment for a process that runs with the mutation, if any. */
-export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJS.ProcessEnv } {
+export function buildProcessOptions(bug: BugName | null): {
+  execArgv: string[]
+  env: NodeJS.ProcessEnv
+} {
   // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
   // Most objects of a seed die young, so a large young generation saves collections.
   const execArgv = ['--no-flush-bytecode', '--single-threaded-gc', '--min-semi-space-size=32']
@@ -35,7 +43,7 @@ export class SimulatorProcess {
   run(options: SimulationOptions): Promise<Outcome> {
     const child = (this.#child ??= fork(new URL('worker.ts', import.meta.url), {
       serialization: 'advanced',
-      ...processOf(this.#bug),
+      ...buildProcessOptions(this.#bug),
     }))
     return new Promise(resolve => {
       const timer = setTimeout(() => child.kill('SIGKILL'), hangAfterMs)
@@ -48,9 +56,9 @@ export class SimulatorProcess {
         this.#child = null
         settle(died(options.seed))
       }
-      const transactions = options.transactions ?? transactionsOf(this.#bug)
-      const operators = options.operators ?? operatorsOf(this.#bug)
-      const groups = options.groups ?? groupsOf(this.#bug)
+      const transactions = options.transactions ?? enablesTransactions(this.#bug)
+      const operators = options.operators ?? enablesOperators(this.#bug)
+      const groups = options.groups ?? enablesGroups(this.#bug)
       child
         .on('message', settle)
         .on('exit', onExit)

@@ -41,8 +41,8 @@ export class WatchedReservation extends Reservation {
   }
 
   override reserve(wantedBytes: number, batchBytes: number, granted: () => void): number {
-    const roomBytes = super.reserve(wantedBytes, batchBytes, granted)
-    if (roomBytes === 0) this.#refused()
-    return roomBytes
+    const reservedBytes = super.reserve(wantedBytes, batchBytes, granted)
+    if (reservedBytes === 0) this.#refused()
+    return reservedBytes
   }
 }

@@ -26,7 +26,7 @@ interface SwarmOptions {
  * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
  * focus overrides that.
  */
-export function swarmOf(streams: Streams, options: SwarmOptions): Swarm {
+export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   const { nodes, transactions, operators, trims = [] } = options
   const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
   const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)

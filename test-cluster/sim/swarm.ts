@@ -15,7 +15,7 @@ import type { ThreadProfile } from './threads.ts'
  * Each concern has its own random stream, so that an extra draw does not affect the others. The
  * scenarios in regressions/ depend on these numbers and on the order of forks and draws.
  */
-export function streamsOf(seed: number) {
+export function createRandomStreams(seed: number) {
   const root = new Prng(seed)
   return {
     cluster: root.fork(1),
@@ -50,7 +50,7 @@ export function streamsOf(seed: number) {
   }
 }
 
-export type Streams = ReturnType<typeof streamsOf>
+export type Streams = ReturnType<typeof createRandomStreams>
 
 /**
  * The fault kinds, by the stream that plans them. Names match `trimaran chaos` where it has the

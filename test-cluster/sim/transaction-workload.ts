@@ -47,12 +47,14 @@ export class TransactionWorkload {
       return made
     }
     for (let at = 0; at < profile.writers; at++) {
-      const own = { transactionalId: `writer-${at}`, topics, pauseMaxMs }
-      this.#writers.push(add(own.transactionalId, client => new Writer(client, scene, own)))
+      const writerOptions = { transactionalId: `writer-${at}`, topics, pauseMaxMs }
+      this.#writers.push(
+        add(writerOptions.transactionalId, client => new Writer(client, scene, writerOptions)),
+      )
     }
     if (profile.hasRival) {
-      const own = { transactionalId: 'writer-0', topics, pauseMaxMs: 1_500 }
-      this.#writers.push(add('rival', client => new Writer(client, scene, own)))
+      const writerOptions = { transactionalId: 'writer-0', topics, pauseMaxMs: 1_500 }
+      this.#writers.push(add('rival', client => new Writer(client, scene, writerOptions)))
     }
     const member = {
       group: copierGroup,
@@ -65,8 +67,13 @@ export class TransactionWorkload {
       add(`copier-${at}`, client => {
         const processor = new Copier(client, scene)
         if (groups === null) return new GroupMember(client, member, processor)
-        const seat = { ...member, topics: [member.topic], instanceId: null, hasPatterns: false }
-        const copier = new ConsumerMember(client, groups, { ...seat, processor })
+        const memberSpec = {
+          ...member,
+          topics: [member.topic],
+          instanceId: null,
+          hasPatterns: false,
+        }
+        const copier = new ConsumerMember(client, groups, { ...memberSpec, processor })
         return { run: () => copier.run(() => shared.isDraining) }
       })
     }

@@ -27,7 +27,7 @@ export class UsageError extends Error {}
 
 const unitsMs = { s: 1000, m: 60_000, h: 3_600_000 } as const
 
-export function durationMsOf(text: string): number {
+export function parseDurationMs(text: string): number {
   const parts = /^(?<count>\d{1,6})(?<unit>[smh])$/.exec(text)?.groups
   const ms = Number(parts?.['count']) * (unitsMs[parts?.['unit'] as keyof typeof unitsMs] ?? 0)
   if (ms > 0) return ms
@@ -40,7 +40,7 @@ export function parseOptions(args: readonly string[]): SoakOptions {
   const bug = values.bug ?? null
   if (bug !== null && !isBugName(bug)) throw new UsageError(`there is no bug ${bug}`)
   return {
-    durationMs: values.for === undefined ? Number.POSITIVE_INFINITY : durationMsOf(values.for),
+    durationMs: values.for === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(values.for),
     seed: whole('--seed', values.seed ?? String(Math.floor(Math.random() * 1_000_000))),
     seedsPerTurn: whole('--seeds-per-turn', values['seeds-per-turn']),
     secondsPerTurn: whole('--seconds-per-turn', values['seconds-per-turn']),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { scenarios } from 'trimaran/chaos'
 import { afterAll, expect, test } from 'vitest'
 import { run } from '../support/run.ts'
-import { durationMsOf, parseOptions, UsageError } from './options.ts'
+import { parseDurationMs, parseOptions, UsageError } from './options.ts'
 import { plan, type PlanOptions, type Turn } from './plan.ts'
 import { soak } from './soak.ts'
 
@@ -41,11 +41,11 @@ test.each([
   ['30m', 1_800_000],
   ['2h', 7_200_000],
 ])('--for %s', (text, ms) => {
-  expect(durationMsOf(text)).toBe(ms)
+  expect(parseDurationMs(text)).toBe(ms)
 })
 
 test.each([['0h'], ['2'], ['h'], ['-1m'], ['1d'], ['']])('--for %s is refused', text => {
-  expect(() => durationMsOf(text)).toThrow(UsageError)
+  expect(() => parseDurationMs(text)).toThrow(UsageError)
 })
 
 test('invalid options are a usage error', () => {

@@ -46,7 +46,7 @@ export async function soak({
       rmSync(place, { recursive: true, force: true })
       break
     }
-    const finding = isLate ? lateWords(turn) : findingOf(turn, code, place)
+    const finding = isLate ? lateWords(turn) : describeFinding(turn, code, place)
     if (finding !== null) return `${finding}\n${tail(place)}\nAll of it is in ${place}.`
     rmSync(place, { recursive: true, force: true })
     done++
@@ -60,17 +60,21 @@ export async function soak({
   return null
 }
 
-function findingOf({ name, args, expects }: Turn, code: number, place: string): string | null {
+function describeFinding(
+  { name, args, expects }: Turn,
+  code: number,
+  place: string,
+): string | null {
   const command = `node ${args.join(' ')}`
   if (expects === 'lost') {
-    const found = code === 1 && /lost +[1-9]/.test(readFileSync(outputOf(place), 'utf8'))
+    const found = code === 1 && /lost +[1-9]/.test(readFileSync(outputPath(place), 'utf8'))
     return found
       ? null
       : `${name} must lose records, and no loss was found (exit code ${code}):\n  ${command}`
   }
   if (code === 0) return null
   const isBroken =
-    violations.has(code) || readFileSync(outputOf(place), 'utf8').includes(brokenWords)
+    violations.has(code) || readFileSync(outputPath(place), 'utf8').includes(brokenWords)
   const what = isBroken ? 'A promise was broken in' : 'Nothing can be said of'
   return `${what} ${name} (exit code ${code}):\n  ${command}`
 }
@@ -78,7 +82,7 @@ function findingOf({ name, args, expects }: Turn, code: number, place: string): 
 const lateWords = ({ name, args, limitMs }: Turn): string =>
   `${name} hangs: it did not end within ${limitMs / 1000} s:\n  node ${args.join(' ')}`
 
-const outputOf = (place: string): string => join(place, 'output.txt')
+const outputPath = (place: string): string => join(place, 'output.txt')
 
 /**
  * Executes one run in its own directory, including temporary files, to keep its evidence together.
@@ -86,7 +90,7 @@ const outputOf = (place: string): string => join(place, 'output.txt')
 async function take(turn: Turn, place: string, signal: AbortSignal): Promise<End> {
   rmSync(place, { recursive: true, force: true })
   mkdirSync(place, { recursive: true })
-  const output = openSync(outputOf(place), 'w')
+  const output = openSync(outputPath(place), 'w')
   const history = turn.args.includes('chaos') ? ['--history', join(place, 'history.jsonl')] : []
   try {
     const child = spawn(process.execPath, [...turn.args, ...history], {
@@ -94,7 +98,7 @@ async function take(turn: Turn, place: string, signal: AbortSignal): Promise<End
       stdio: ['ignore', output, output],
       env: { NODE_COMPILE_CACHE: compileCache, ...process.env, NO_COLOR: '1', TMPDIR: place },
     })
-    return await exitOf(child, signal, turn.limitMs)
+    return await waitForExit(child, signal, turn.limitMs)
   } finally {
     closeSync(output)
   }
@@ -105,7 +109,7 @@ interface End {
   readonly isLate: boolean
 }
 
-function exitOf(child: ChildProcess, signal: AbortSignal, limitMs: number): Promise<End> {
+function waitForExit(child: ChildProcess, signal: AbortSignal, limitMs: number): Promise<End> {
   return new Promise((settle, fail) => {
     let isLate = false
     let grace: NodeJS.Timeout | undefined
@@ -132,7 +136,7 @@ function exitOf(child: ChildProcess, signal: AbortSignal, limitMs: number): Prom
 }
 
 function tail(place: string): string {
-  const lines = readFileSync(outputOf(place), 'utf8').trimEnd().split('\n')
+  const lines = readFileSync(outputPath(place), 'utf8').trimEnd().split('\n')
   return lines.slice(-lastLines).join('\n')
 }
 

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { ownEnvironment, run, runOk } from './run.ts'
+import { isolatedEnvironment, run, runOk } from './run.ts'
 
 const downloadTimeoutMs = 600_000
 /** These programs run for seconds and have little to do. */
 export const smallJvm = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
 export const javaEnvironment = (): NodeJS.ProcessEnv =>
-  ownEnvironment({ KAFKA_JVM_PERFORMANCE_OPTS: smallJvm, MAVEN_OPTS: smallJvm, CLASSPATH: '' })
+  isolatedEnvironment({ KAFKA_JVM_PERFORMANCE_OPTS: smallJvm, MAVEN_OPTS: smallJvm, CLASSPATH: '' })
 
 /** Runs the download command that the scripts in `home` print when they have no jars. */
 export async function fetchJars(home: string): Promise<void> {

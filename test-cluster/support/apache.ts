@@ -1,16 +1,16 @@
-import { type Outcome, ownEnvironment, run, Running, runOk } from './run.ts'
+import { type Outcome, isolatedEnvironment, run, Running, runOk } from './run.ts'
 
 /** The path of a script that runs Apache Kafka's own tools: `SCRIPT tool kafka-topics ARGS…`. */
 const script = process.env['TRIMARAN_APACHE_KAFKA'] ?? ''
-export const apacheIsThere = script !== ''
-if (!apacheIsThere) {
+export const hasApacheKafka = script !== ''
+if (!hasApacheKafka) {
   process.stdout.write(
     "skipped: Apache Kafka's own tools; TRIMARAN_APACHE_KAFKA names a script that runs them as SCRIPT tool NAME ARGS\n",
   )
 }
 
 /** A tool runs for about a second, so use only the JVM's C1 compiler. */
-const environment = (): NodeJS.ProcessEnv => ownEnvironment({ KAFKA_TOOL_TIER: '1' })
+const environment = (): NodeJS.ProcessEnv => isolatedEnvironment({ KAFKA_TOOL_TIER: '1' })
 
 /** Fails unless the tool exits with 0. Some tools do so even after an error: see `stderr`. */
 export const apache = (

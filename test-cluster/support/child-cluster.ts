@@ -9,7 +9,7 @@ import { must } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
 import { CliCluster, logEntries, statusTimeoutMs, type Settings } from './cli-cluster.ts'
 import { acceptedSockets, memoryBytes, residentBytes, type TcpSocket } from './proc.ts'
-import { children, cliMain, ownEnvironment, within } from './run.ts'
+import { children, cliMain, isolatedEnvironment, within } from './run.ts'
 
 const readyTimeoutMs = 30_000
 const stopTimeoutMs = 15_000
@@ -68,7 +68,7 @@ export class NodeProcess {
     const log = openSync(this.#logPath, 'a')
     const child = spawn(process.execPath, [this.#main, 'start', '--config', config], {
       stdio: ['ignore', log, log],
-      env: ownEnvironment(),
+      env: isolatedEnvironment(),
     })
     closeSync(log)
     children.add(child)

@@ -7,7 +7,7 @@ import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, requireNode, requireState } from '@trimaran/local-cluster/processes/state'
 import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
-import { cliMain, ownEnvironment, runOk } from './run.ts'
+import { cliMain, isolatedEnvironment, runOk } from './run.ts'
 
 /** The slowest command is the one that wipes the logs of a benchmark. */
 const commandTimeoutMs = 300_000
@@ -54,7 +54,7 @@ export const logEntries = (log: string): Record<string, unknown>[] =>
     .filter(line => line.startsWith('{'))
     .map(line => JSON.parse(line) as Record<string, unknown>)
 
-const flagsOf = (flag: string, settings: Settings = {}): string[] =>
+const toFlagArguments = (flag: string, settings: Settings = {}): string[] =>
   Object.entries(settings).flatMap(([key, value]) => [flag, `${key}=${value}`])
 
 /** A temporary local cluster that is driven by the bundled commands, as a user drives it. */
@@ -81,13 +81,13 @@ export class CliCluster extends ProcessCluster {
   async launch(main = this.#main): Promise<void> {
     const { port, settings } = this.#options
     const shape = ['--nodes', String(this.nodeIds.length), '--port', String(port)]
-    await this.commandOf(
+    await this.commandWithVersion(
       main,
       'up',
       '--detach',
       '--json',
       ...shape,
-      ...flagsOf('--override', settings),
+      ...toFlagArguments('--override', settings),
     )
     this.state = requireState(this.directory)
   }
@@ -111,11 +111,11 @@ export class CliCluster extends ProcessCluster {
 
   /** Runs `trimaran cluster …`. */
   command(...args: readonly string[]): Promise<string> {
-    return this.commandOf(this.#main, ...args)
+    return this.commandWithVersion(this.#main, ...args)
   }
 
   /** Like `command`, with another `trimaran` version, which the nodes that it starts also use. */
-  commandOf(main: string, ...args: readonly string[]): Promise<string> {
+  commandWithVersion(main: string, ...args: readonly string[]): Promise<string> {
     return this.#run(main, ['cluster', ...args, '--dir', this.directory])
   }
 
@@ -124,7 +124,7 @@ export class CliCluster extends ProcessCluster {
   }
 
   async #run(main: string, args: readonly string[]): Promise<string> {
-    const { env = ownEnvironment({ NO_COLOR: '1' }) } = this.#options
+    const { env = isolatedEnvironment({ NO_COLOR: '1' }) } = this.#options
     const options = { env, timeoutMs: commandTimeoutMs }
     return (await runOk(process.execPath, [main, ...args], options)).stdout
   }
@@ -157,7 +157,7 @@ export class CliCluster extends ProcessCluster {
   async createTopic(name: string, partitions: number, configs?: Settings): Promise<void> {
     const replicas = Math.min(3, this.nodeIds.length)
     const shape = ['--partitions', String(partitions), '--replication-factor', String(replicas)]
-    await this.trimaran('topics', 'create', name, ...shape, ...flagsOf('--config', configs))
+    await this.trimaran('topics', 'create', name, ...shape, ...toFlagArguments('--config', configs))
     await this.whenHealed()
   }
 

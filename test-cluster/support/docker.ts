@@ -1,6 +1,14 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { cliMain, ownEnvironment, run, runOk, until, type Outcome, type RunOptions } from './run.ts'
+import {
+  cliMain,
+  isolatedEnvironment,
+  run,
+  runOk,
+  until,
+  type Outcome,
+  type RunOptions,
+} from './run.ts'
 
 // Testcontainers would have to pull its helper container. The tests remove what they start
 // themselves.
@@ -27,13 +35,13 @@ const composeCommand: readonly string[] | null = answers('docker-compose', 'vers
     ? ['docker', 'compose']
     : null
 
-const engineIsThere = answers('docker', 'info')
+const hasDockerEngine = answers('docker', 'info')
 /** In CI a missing engine is a failure, because these tests would then run nowhere. */
-export const dockerIsThere =
-  (engineIsThere && composeCommand !== null) || process.env['CI'] !== undefined
-if (!dockerIsThere) {
+export const hasDocker =
+  (hasDockerEngine && composeCommand !== null) || process.env['CI'] !== undefined
+if (!hasDocker) {
   process.stdout.write(
-    `skipped: containers; ${engineIsThere ? 'neither docker-compose nor docker compose' : 'no container engine'} answers here\n`,
+    `skipped: containers; ${hasDockerEngine ? 'neither docker-compose nor docker compose' : 'no container engine'} answers here\n`,
   )
 }
 
@@ -46,7 +54,7 @@ export function dockerCompose(
 ): Promise<Outcome> {
   const [command = 'docker', ...first] = composeCommand ?? ['docker', 'compose']
   return runOk(command, [...first, ...args], {
-    env: ownEnvironment(environment),
+    env: isolatedEnvironment(environment),
     timeoutMs: composeTimeoutMs,
   })
 }

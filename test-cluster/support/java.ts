@@ -7,7 +7,7 @@ const hint = 'what is written in Java is not tried'
 /** The clients and tools of these releases of Apache Kafka are tried. */
 export const apacheVersions = [...(isCiTier ? [] : ['2.8.2', '3.9.1']), '4.3.1']
 
-export const javaIsThere = (): boolean =>
+export const hasJava = (): boolean =>
   installed('java', ['-version'], hint) && installed('mvn', ['--version'], hint)
 
 export async function copyJars(

@@ -1,7 +1,7 @@
 import { installed, type Outcome, Running, runOk } from './run.ts'
 
 /** kcat is librdkafka's own client. The tests need version 1.7 or later. */
-export const kcatIsThere = installed('kcat', ['-V'], 'apt-get install kcat brings it')
+export const hasKcat = installed('kcat', ['-V'], 'apt-get install kcat brings it')
 
 export interface Line {
   readonly partition: number

@@ -52,8 +52,8 @@ export class OnePartition implements AsyncDisposable {
       const topicData = [{ name: topic, topicId, partitionData }]
       const request = { transactionalId: null, acks: -1, timeoutMs: 5000, topicData }
       const response = await leader.request(apis.produce, request)
-      const told = must(response.responses[0]?.partitionResponses[0], 'an answer')
-      return { errorCode: told.errorCode, value: told.baseOffset }
+      const result = must(response.responses[0]?.partitionResponses[0], 'an answer')
+      return { errorCode: result.errorCode, value: result.baseOffset }
     })
   }
 

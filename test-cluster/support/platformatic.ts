@@ -11,10 +11,10 @@ export type StringConsumer = Consumer<string, string, string, string>
 export type StringProducer = Producer<string, string, string, string>
 
 /** Users allow more than three retries for a cluster whose brokers may die. */
-const patience = { retries: 100, retryDelay: 100, connectTimeout: 1000 } as const
+const retryOptions = { retries: 100, retryDelay: 100, connectTimeout: 1000 } as const
 
 export const platformaticAdmin = (brokers: readonly string[]): Admin =>
-  new Admin({ clientId: 'trimaran-tests', bootstrapBrokers: [...brokers], ...patience })
+  new Admin({ clientId: 'trimaran-tests', bootstrapBrokers: [...brokers], ...retryOptions })
 
 export const platformaticProducer = (
   brokers: readonly string[],
@@ -26,7 +26,7 @@ export const platformaticProducer = (
     serializers: stringSerializers,
     idempotent: true,
     acks: -1,
-    ...patience,
+    ...retryOptions,
     ...options,
   })
 
@@ -38,7 +38,7 @@ export function platformaticConsumer(brokers: readonly string[], groupId: string
     deserializers: stringDeserializers,
     sessionTimeout: 10_000,
     heartbeatInterval: 500,
-    ...patience,
+    ...retryOptions,
   })
   consumer.on('error', (error: Error) => {
     // A consumer that is closed while it rejoins emits an error.

@@ -38,7 +38,7 @@ export function acceptedSockets(pid: number, ports: readonly number[]): TcpSocke
 }
 
 /** Returns the id of the process that listens on the port, or null if none can be seen. */
-export function listenerOf(port: number): number | null {
+export function findListener(port: number): number | null {
   const known = tcpSockets(process.pid)
   const listens = (inode: string): boolean =>
     known.get(inode)?.localPort === port && known.get(inode)?.state === 'LISTEN'
@@ -95,17 +95,17 @@ function tcpSockets(pid: number): Map<string, TcpSocket> {
       const [, local = '', remote = '', state = '', queues = ''] = fields
       const [unsentBytes = 0, unreadBytes = 0] = queues.split(':').map(hex)
       const name = states[hex(state) - 1] ?? state
-      const ports = { localPort: portOf(local), remotePort: portOf(remote) }
+      const ports = { localPort: parsePort(local), remotePort: parsePort(remote) }
       return [
         fields[9] ?? '',
-        { ...ports, localHost: hostOf(local), state: name, unsentBytes, unreadBytes },
+        { ...ports, localHost: parseHost(local), state: name, unsentBytes, unreadBytes },
       ]
     }),
   )
 }
 
 /** The kernel prints an address as 32-bit words in little-endian order. */
-function hostOf(text: string): string {
+function parseHost(text: string): string {
   const bytes = Buffer.from(text.split(':')[0] ?? '', 'hex').swap32()
   if (bytes.length !== 16) return bytes.join('.')
   const address = bytes.toString('hex').replaceAll(/.{4}\B/g, '$&:')
@@ -113,4 +113,4 @@ function hostOf(text: string): string {
 }
 
 const hex = (text: string): number => Number.parseInt(text, 16)
-const portOf = (address: string): number => hex(address.split(':')[1] ?? '')
+const parsePort = (address: string): number => hex(address.split(':')[1] ?? '')

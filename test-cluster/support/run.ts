@@ -44,7 +44,7 @@ export class Running {
 
   constructor(command: string, args: readonly string[], options: RunOptions = {}) {
     this.child = spawn(command, args, {
-      env: options.env ?? ownEnvironment(),
+      env: options.env ?? isolatedEnvironment(),
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     })
     children.add(this.child)
@@ -95,8 +95,8 @@ export class Running {
   async outcome(timeoutMs = runTimeoutMs): Promise<Outcome> {
     const code = await within(this.#exited, timeoutMs, 'did not end').catch((cause: Error) => {
       this.child.kill('SIGKILL')
-      const said = `${this.stdout}\n${this.stderr}`.slice(-2000)
-      throw new Error(`${this.child.spawnfile}: ${cause.message}:\n${said}`, { cause })
+      const outputTail = `${this.stdout}\n${this.stderr}`.slice(-2000)
+      throw new Error(`${this.child.spawnfile}: ${cause.message}:\n${outputTail}`, { cause })
     })
     const elapsedMs = performance.now() - this.#startedMs
     return { code, stdout: this.stdout, stderr: this.stderr, elapsedMs }
@@ -127,24 +127,26 @@ export async function runOk(
 ): Promise<Outcome> {
   const outcome = await run(command, args, options)
   if (outcome.code === 0) return outcome
-  const said = `${outcome.stdout}\n${outcome.stderr}`.slice(-4000)
-  throw new Error(`${command} ${args.join(' ')} ended with ${outcome.code}:\n${said}`)
+  const outputTail = `${outcome.stdout}\n${outcome.stderr}`.slice(-4000)
+  throw new Error(`${command} ${args.join(' ')} ended with ${outcome.code}:\n${outputTail}`)
 }
 
 /** The caller's Kafka settings and those of the test runner must not reach what is under test. */
-export function ownEnvironment(extra: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
-  const mine = Object.entries(process.env).filter(
+export function isolatedEnvironment(
+  extra: Readonly<Record<string, string>> = {},
+): NodeJS.ProcessEnv {
+  const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(KAFKA_|CLUSTER_ID|TRIMARAN_|VITEST|NODE_OPTIONS|NODE_V8_COVERAGE)/.test(name),
   )
-  return { ...Object.fromEntries(mine), ...extra }
+  return { ...Object.fromEntries(inherited), ...extra }
 }
 
 /** Returns true if the program is installed. Otherwise prints that its tests are skipped. */
 export function installed(command: string, args: readonly string[], hint: string): boolean {
   const { status, error } = spawnSync(command, args, { stdio: 'ignore', timeout: 20_000 })
-  const isThere = error === undefined && status === 0
-  if (!isThere) process.stdout.write(`skipped: ${command} is not there; ${hint}\n`)
-  return isThere
+  const isInstalled = error === undefined && status === 0
+  if (!isInstalled) process.stdout.write(`skipped: ${command} is not there; ${hint}\n`)
+  return isInstalled
 }
 
 export const measured = (text: string): void => {

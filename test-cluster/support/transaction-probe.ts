@@ -11,7 +11,7 @@ import {
 import { until } from './run.ts'
 
 /** A failover may take this long on a busy machine. */
-const patienceMs = 60_000
+const failoverTimeoutMs = 60_000
 const keyTypes = { group: 0, transaction: 1 } as const
 /** Transient errors that stop once a leader or coordinator is ready. */
 const passingError =
@@ -26,7 +26,7 @@ export class TransactionProbe {
   readonly client: ClusterClient
 
   constructor(bootstrapServers: string) {
-    this.client = new ClusterClient({ bootstrapServers, retryTimeoutMs: patienceMs })
+    this.client = new ClusterClient({ bootstrapServers, retryTimeoutMs: failoverTimeoutMs })
   }
 
   close(): Promise<void> {
@@ -45,7 +45,7 @@ export class TransactionProbe {
     const configs = Object.entries(settings).map(([key, value]) => ({ name: key, value }))
     await this.client.request(apis.createTopics, {
       topics: [{ name, numPartitions, replicationFactor: -1, assignments: [], configs }],
-      timeoutMs: patienceMs,
+      timeoutMs: failoverTimeoutMs,
       validateOnly: false,
     })
     const request = { topics: [{ name }], allowAutoTopicCreation: false }
@@ -91,7 +91,7 @@ export class TransactionProbe {
       const stable = await this.ends(topic, { readCommitted: true })
       return ends.every((end, partition) => (stable[partition] ?? 0) >= end)
     }
-    await until(`no transaction is open in ${topic}`, isStable, patienceMs)
+    await until(`no transaction is open in ${topic}`, isStable, failoverTimeoutMs)
     const reader = await this.reader(topic, { readCommitted })
     const polled = []
     while (
@@ -129,9 +129,11 @@ export class TransactionProbe {
       error = errorInfo(response.errorCode).name
       return passingError.test(error) ? null : { ...response, error }
     }
-    return until('a request has its final answer', final, patienceMs).catch((cause: Error) => {
-      throw new Error(`${cause.message} The last answer was ${error}.`, { cause })
-    })
+    return until('a request has its final answer', final, failoverTimeoutMs).catch(
+      (cause: Error) => {
+        throw new Error(`${cause.message} The last answer was ${error}.`, { cause })
+      },
+    )
   }
 
   /** Asks once for the coordinator of a transactional id or of a group. */
@@ -169,7 +171,11 @@ export class TransactionProbe {
   }
 
   async untilState(id: string, state: string): Promise<void> {
-    await until(`${id} is ${state}`, async () => (await this.stateOf(id)) === state, patienceMs)
+    await until(
+      `${id} is ${state}`,
+      async () => (await this.stateOf(id)) === state,
+      failoverTimeoutMs,
+    )
   }
 
   /** Returns the transactional ids that are in one of these states. */

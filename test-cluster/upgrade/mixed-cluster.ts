@@ -57,7 +57,7 @@ export class MixedCluster {
     const isMixed = cluster.nodeIds.some(id => this.versionOf(id) === 'old')
     await cluster.one('stop', node)
     if (isMixed) await this.expectOldFormat(node)
-    await cluster.commandOf(this.#mains[version], 'restart', String(node))
+    await cluster.commandWithVersion(this.#mains[version], 'restart', String(node))
     this.#pids.set(node, cluster.pid(node))
     assert.equal(this.versionOf(node), version)
     await cluster.whenHealed()

@@ -7,14 +7,14 @@ const root = join(import.meta.dirname, '../..')
 
 /** A shallow clone or an unpacked archive lacks the commits of earlier releases. */
 export function hasRelease(commit: string): boolean {
-  const isThere =
+  const hasCommit =
     spawnSync('git', ['-C', root, 'cat-file', '-e', `${commit}^{commit}`]).status === 0
-  if (!isThere) {
+  if (!hasCommit) {
     process.stdout.write(
       `skipped: the upgrade from ${commit}; this is no clone that has that commit (git fetch --unshallow)\n`,
     )
   }
-  return isThere
+  return hasCommit
 }
 
 /**

@@ -115,8 +115,9 @@ describe.for(isReduced ? releases.slice(-1) : releases)('release $commit', relea
     if (hasUsers) await oldCli('users set alice --password-file -', 'a password\n')
     const { clusterId } = await cluster.newestStatus()
     if (how === 'SIGKILL')
-      for (const id of cluster.nodeIds) await cluster.commandOf(oldMain, 'kill', String(id))
-    else await cluster.commandOf(oldMain, 'down')
+      for (const id of cluster.nodeIds)
+        await cluster.commandWithVersion(oldMain, 'kill', String(id))
+    else await cluster.commandWithVersion(oldMain, 'down')
 
     await cluster.launch()
     await cluster.whenHealed()

@@ -9,7 +9,7 @@ import { createAuthority, issueCertificate } from '@trimaran/security/throw-away
 import type { NodeStatus } from '@trimaran/server'
 import { type Settings, statusTimeoutMs } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
-import { children, ownEnvironment } from '../support/run.ts'
+import { children, isolatedEnvironment } from '../support/run.ts'
 
 export const host = '127.0.0.1'
 export const clusterId = '4L6g3nShT-eMCtK--X86sw'
@@ -85,7 +85,7 @@ export class SecuredCluster {
   start(nodeId: number, main: string, settings: Settings): void {
     const entries = Object.entries({ ...this.settingsOf(nodeId), ...settings })
     const flags = entries.flatMap(([key, value]) => ['-o', `${key}=${value}`])
-    const child = spawn(process.execPath, [main, 'start', ...flags], { env: ownEnvironment() })
+    const child = spawn(process.execPath, [main, 'start', ...flags], { env: isolatedEnvironment() })
     for (const output of [child.stdout, child.stderr])
       createInterface(output).on('line', line => (this.log += `${line}\n`))
     children.add(child.once('close', () => children.delete(child)))

@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ownEnvironment, runOk, until, type Outcome } from '../support/run.ts'
+import { isolatedEnvironment, runOk, until, type Outcome } from '../support/run.ts'
 import { runInBackground, runLine, runUntilCtrlC } from './terminal.ts'
 
 const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
@@ -77,7 +77,7 @@ export class KafkaFolder {
     for (const [at, id] of brokerIds.entries()) {
       const home = folder.home(at)
       if (at > 0) cpSync(folder.home(0), home, { recursive: true })
-      const own = sample
+      const brokerProperties = sample
         .replace('broker.id=0', `broker.id=${id}`)
         .replace('#listeners=PLAINTEXT://:9092', `listeners=PLAINTEXT://${folder.broker(at)}`)
         // A real ZooKeeper of this machine would be used.
@@ -85,7 +85,7 @@ export class KafkaFolder {
         // People often copy a tab along with the path.
         .replace('/tmp/kafka-logs', `${folder.data(at)}\t`)
       for (const file of ['config/server.properties', 'server.properties'])
-        writeFileSync(join(home, file), own)
+        writeFileSync(join(home, file), brokerProperties)
     }
     return folder
   }
@@ -130,7 +130,7 @@ export class KafkaFolder {
     }
     const terminal = {
       cwd: /^\.\/(?:kafka|zookeeper)-/.test(command) ? bin : home,
-      env: ownEnvironment({ ...environment, ...typed.env }),
+      env: isolatedEnvironment({ ...environment, ...typed.env }),
     }
     const line = this.#mapped(command)
     if (typed.inOwnTerminal === true) return runInBackground(`${line} &`, terminal)
@@ -157,8 +157,8 @@ export class KafkaFolder {
 
   /** Replaces the tutorials' addresses and folders by those of this machine. */
   #mapped(command: string): string {
-    const own = command.replaceAll('/tmp/kafka-logs', this.data(0))
-    return own.replaceAll(
+    const localCommand = command.replaceAll('/tmp/kafka-logs', this.data(0))
+    return localCommand.replaceAll(
       /\b((?:localhost|\d+\.\d+\.\d+\.\d+):)?909(\d)\b/g,
       (_, host: string | undefined, digit: string) => {
         const broker = this.broker((Number(digit) - 2) % this.brokerIds.length)
@@ -197,11 +197,11 @@ export class KafkaFolder {
    * identifies them.
    */
   killNow(): void {
-    const own = `\0TMPDIR=${this.root}\0`
+    const environmentMarker = `\0TMPDIR=${this.root}\0`
     for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name))) {
       try {
         const environment = `\0${readFileSync(`/proc/${pid}/environ`, 'utf8')}`
-        if (environment.includes(own)) process.kill(Number(pid), 'SIGKILL')
+        if (environment.includes(environmentMarker)) process.kill(Number(pid), 'SIGKILL')
       } catch {
         // The process has ended, or belongs to another user.
       }

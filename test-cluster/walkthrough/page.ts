@@ -13,14 +13,14 @@ const words = {
   untried: 'not tried',
 } as const
 
-export function summaryOf(verdicts: Verdicts): string {
+export function summarizeVerdicts(verdicts: Verdicts): string {
   const count = (kind: Verdict['kind']): number =>
     [...verdicts.values()].filter(verdict => verdict.kind === kind).length
   return `${count('works')} work, ${count('differs')} differ, ${count('lacks')} do not, ${count('untried')} cannot be tried here`
 }
 
 /** Returns the verdict in words, with its reason if it has one. */
-export const told = ({ kind, words: why }: Verdict): string =>
+export const formatVerdict = ({ kind, words: why }: Verdict): string =>
   why === '' ? words[kind] : `${words[kind]}: ${why}`
 
 /** Returns a link to the test that covers the row, if it has no command or check of its own. */
@@ -36,7 +36,7 @@ const cell = (text: string): string => text.replaceAll('|', '\\|')
 function line(row: Row, verdict: Verdict): string {
   const { command, what = '', id } = row
   const subject = command === undefined ? what : `\`${command}\``
-  return `| ${id} | ${cell(subject)} | ${cell(told(verdict) + source(row))} |`
+  return `| ${id} | ${cell(subject)} | ${cell(formatVerdict(verdict) + source(row))} |`
 }
 
 function table({ title, rows }: Chapter, verdicts: Verdicts): string {
@@ -59,6 +59,6 @@ export function withVerdicts(
   const to = page.indexOf(end)
   if (from < 0 || to < from) throw new Error('the page has no place for the walkthrough')
   const tables = chapters.map(chapter => table(chapter, verdicts))
-  const text = [`${summaryOf(verdicts)}.`, ...tables].join('\n\n')
+  const text = [`${summarizeVerdicts(verdicts)}.`, ...tables].join('\n\n')
   return `${page.slice(0, from)}${begin}${text}\n${page.slice(to)}`
 }

@@ -73,11 +73,11 @@ async function typeCommand(row: Row, kafka: KafkaFolder): Promise<void> {
   const { command = '', typed, says = '', lacks } = row
   const { code, stdout, stderr } = await kafka.type(command, typed)
   const all = `${stdout}${stderr}`
-  const isSaid = typeof says === 'string' ? all.includes(says) : says.test(all)
+  const matchesOutput = typeof says === 'string' ? all.includes(says) : says.test(all)
   // A program that is stopped with Ctrl-C may end with any code.
   const expected = typed?.ctrlCAfter
   const isDone = expected === undefined ? code === 0 : stdout.includes(expected)
-  if (isSaid && isDone === (lacks === undefined)) return
+  if (matchesOutput && isDone === (lacks === undefined)) return
   const [reason] = /^.* not supported.*$/m.exec(stderr) ?? []
   if (reason !== undefined && !isDone) throw new NotSupported(reason)
   throw new Error(`${command}\nended with ${code}, and not as expected:\n${all}`)

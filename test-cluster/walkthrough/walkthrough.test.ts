@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { allocatePorts } from '../support/ports.ts'
 import { chapters } from './chapters/index.ts'
 import { KafkaFolder } from './kafka-folder.ts'
-import { summaryOf, told, withVerdicts } from './page.ts'
+import { summarizeVerdicts, formatVerdict, withVerdicts } from './page.ts'
 import { judge, type Chapter, type Row, type Verdict } from './row.ts'
 
 /** Chapters run concurrently, so the first rows may be slowed by the others. */
@@ -66,13 +66,13 @@ describe.each(chapters)('$title', { timeout }, chapter => {
     const verdict = await pending.get(row)!.promise
     expect(verdict).toHaveProperty('kind')
     verdicts.set(row, verdict)
-    process.stdout.write(`  ${name}\n      ${told(verdict)}\n`)
+    process.stdout.write(`  ${name}\n      ${formatVerdict(verdict)}\n`)
   })
 })
 
 test('every verdict is recorded in test-cluster/walkthrough/RESULTS.md', async ({ skip }) => {
   skip(verdicts.size < pending.size, 'not every row has a verdict')
-  process.stdout.write(`\n  ${summaryOf(verdicts)}\n`)
+  process.stdout.write(`\n  ${summarizeVerdicts(verdicts)}\n`)
   // `npm run walkthrough -- -u` updates the page.
   const text = withVerdicts(readFileSync(page, 'utf8'), chapters, verdicts)
   await expect(text).toMatchFileSnapshot(page)

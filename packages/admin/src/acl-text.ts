@@ -28,7 +28,7 @@ const codeName = (codes: Readonly<Record<string, number>>, code: number): string
 export const operationWord = (code: number): string => codeName(aclOperations, code)
 
 /** User names may contain colons (OAuth names do), and `User` is the only principal type. */
-export function principalOf(user: string): string {
+export function toUserPrincipal(user: string): string {
   if (user === '') throw new UsageError('The user name is empty.')
   return user.startsWith('User:') ? user : userPrincipal(user)
 }

@@ -7,7 +7,11 @@ import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestEventVersions } from '@trimaran/journal/file-format'
 import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
-import { verdictOf, type RemedyContext, type HealthVerdict } from '@trimaran/diagnostics/verdict'
+import {
+  evaluateRunningCluster,
+  type RemedyContext,
+  type HealthVerdict,
+} from '@trimaran/diagnostics/verdict'
 import {
   knowsQuorumLeader,
   mostCurrentReport,
@@ -108,7 +112,7 @@ export async function diagnose(
     nowMs: view.nowMs,
   })
   const { events, tellers, silent, isCut, searchGaps } = journals
-  const verdict = verdictOf(view, story, options)
+  const verdict = evaluateRunningCluster(view, story, options)
   return { verdict, view, responses, events, story, tellers, silent, isCut, searchGaps }
 }
 
@@ -189,7 +193,7 @@ function nodeSnapshots(
   ])
   return ids.map(id => {
     const description = descriptions.get(id)
-    const own = description?.node
+    const nodeFacts = description?.node
     const securityError = securityErrors.get(id)
     const broker = brokers.find(({ nodeId }) => nodeId === id)
     return {
@@ -198,13 +202,13 @@ function nodeSnapshots(
       rack: broker?.rack ?? null,
       answers: broker === undefined ? null : description !== undefined,
       unchecked: description === undefined ? null : uncheckedReason(description, id, journals),
-      hasController: own == null || knowsQuorumLeader(own.quorum.role),
+      hasController: nodeFacts == null || knowsQuorumLeader(nodeFacts.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
-      hasFullDisk: own != null && own.disk.state !== 'hasRoom',
-      diskWaitMs: own?.disk.waitMs ?? 0,
-      warnings: securityError === undefined ? (own?.warnings ?? []) : [securityError.message],
-      replicaProblems: own?.replicaProblems ?? [],
-      unreachable: own?.unreachable ?? [],
+      hasFullDisk: nodeFacts != null && nodeFacts.disk.state !== 'hasRoom',
+      diskWaitMs: nodeFacts?.disk.waitMs ?? 0,
+      warnings: securityError === undefined ? (nodeFacts?.warnings ?? []) : [securityError.message],
+      replicaProblems: nodeFacts?.replicaProblems ?? [],
+      unreachable: nodeFacts?.unreachable ?? [],
     }
   })
 }

@@ -1,6 +1,6 @@
 /** One model of group members for DescribeGroups, ConsumerGroupDescribe and ShareGroupDescribe. */
 import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import {
   apis,
   consumerProtocolAssignment,
@@ -148,15 +148,15 @@ function consumerOrShareMembership(type: GroupType, group: ConsumerOrShareGroup)
       instanceId: 'instanceId' in member ? member.instanceId : null,
       clientId: member.clientId,
       host: member.clientHost,
-      assignment: partitionsOf(member.assignment),
+      assignment: flattenAssignment(member.assignment),
       epoch: member.memberEpoch,
-      target: 'targetAssignment' in member ? partitionsOf(member.targetAssignment) : null,
+      target: 'targetAssignment' in member ? flattenAssignment(member.targetAssignment) : null,
       isMigrating: 'memberType' in member && member.memberType === classicMemberType,
     })),
   }
 }
 
-const partitionsOf = (assignment: ConsumerOrShareGroup['members'][number]['assignment']) =>
+const flattenAssignment = (assignment: ConsumerOrShareGroup['members'][number]['assignment']) =>
   assignment.topicPartitions
     .flatMap(({ topicName: topic, partitions }) =>
       partitions.map(partition => ({ topic, partition })),
@@ -171,15 +171,20 @@ export function pendingAssignmentChanges({
   assignment,
   target,
 }: DescribedMember): Record<'givesUp' | 'waitsFor', AssignedPartition[]> {
-  const [owned, wanted] = [assignment, target ?? assignment].map(each => new Set(each.map(nameOf)))
+  const [owned, wanted] = [assignment, target ?? assignment].map(
+    each => new Set(each.map(toPartitionName)),
+  )
   return {
-    givesUp: assignment.filter(each => !wanted?.has(nameOf(each))),
-    waitsFor: (target ?? []).filter(each => !owned?.has(nameOf(each))),
+    givesUp: assignment.filter(each => !wanted?.has(toPartitionName(each))),
+    waitsFor: (target ?? []).filter(each => !owned?.has(toPartitionName(each))),
   }
 }
 
 /** Formats partitions as `orders:0,1;payments:3`, as Kafka's tools do. */
 export const assignmentText = (partitions: readonly AssignedPartition[]): string =>
   [...Map.groupBy(partitions, ({ topic }) => topic)]
-    .map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`)
+    .map(
+      ([topic, topicPartitions]) =>
+        `${topic}:${topicPartitions.map(({ partition }) => partition).join(',')}`,
+    )
     .join(';')

@@ -4,11 +4,11 @@
  */
 import type { Metadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
 import { requestGroups, type ListedGroup } from './groups.ts'
-import { chunksOf, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type NodeRound } from './node-round.ts'
 import {
   distinct,
   partitionsWithLeaders,
@@ -93,23 +93,25 @@ export async function describeAllGroups(
   const groupOffsets = withPartitions.flatMap(each => each.places ?? [])
   const ends = await logBounds(round, distinct(groupOffsets), 'end')
   const lagging = distinct(
-    groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(nameOf(each)) ?? 0)),
+    groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(toPartitionName(each)) ?? 0)),
   )
   const [starts, stableOffsets] = await Promise.all([
     logBounds(round, lagging, 'start'),
     logBounds(round, lagging, 'stable'),
   ])
-  const groups = withPartitions.map(({ group: { offsets: _, ...group }, places: own }) => ({
-    ...group,
-    partitions:
-      own?.map(position => {
-        const name = nameOf(position)
-        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
-          bounds => bounds.get(name),
-        )
-        return { ...position, end, start, stable }
-      }) ?? null,
-  }))
+  const groups = withPartitions.map(
+    ({ group: { offsets: _, ...group }, places: groupPositions }) => ({
+      ...group,
+      partitions:
+        groupPositions?.map(position => {
+          const name = toPartitionName(position)
+          const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
+            bounds => bounds.get(name),
+          )
+          return { ...position, end, start, stable }
+        }) ?? null,
+    }),
+  )
   const loading = brokers.filter((_, at) => lists[at] === null).map(({ nodeId }) => nodeId)
   return { groups, topics, loading }
 }
@@ -124,7 +126,9 @@ function groupPartitions(
 ) {
   if (offsets === null) return null
   const owners = new Map(
-    (members ?? []).flatMap(member => member.assignment.map(each => [nameOf(each), member])),
+    (members ?? []).flatMap(member =>
+      member.assignment.map(each => [toPartitionName(each), member]),
+    ),
   )
   return [...new Set([...offsets.keys(), ...owners.keys()])]
     .flatMap(name => {
@@ -150,13 +154,17 @@ async function describeCoordinatorGroups(
     ({ groupId }) => onlyGroupId === undefined || groupId === onlyGroupId,
   )
   const reported: CoordinatorGroup[] = []
-  for (const chunk of chunksOf(wanted, groupsPerRequest)) {
-    const byType = Map.groupBy(chunk, ({ type }) => typeOf(type))
-    const idsOf = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
+  for (const chunk of splitIntoChunks(wanted, groupsPerRequest)) {
+    const byType = Map.groupBy(chunk, ({ type }) => normalizeGroupType(type))
+    const toGroupIds = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
     const [described, fetched, shared] = await Promise.all([
       describe(round, nodeId, byType),
-      fetchOffsets(round, nodeId, idsOf(chunk.filter(each => typeOf(each.type) !== 'share'))),
-      fetchShareOffsets(round, nodeId, idsOf(byType.get('share'))),
+      fetchOffsets(
+        round,
+        nodeId,
+        toGroupIds(chunk.filter(each => normalizeGroupType(each.type) !== 'share')),
+      ),
+      fetchShareOffsets(round, nodeId, toGroupIds(byType.get('share'))),
     ])
     for (const { groupId, protocolType, state, type } of chunk) {
       const [group, committed] = [
@@ -169,7 +177,7 @@ async function describeCoordinatorGroups(
         groupId,
         protocolType,
         state: isDescribed ? group.state : state,
-        type: typeOf(type),
+        type: normalizeGroupType(type),
         coordinatorId: nodeId,
         isDenied,
         assignor: isDescribed ? group.assignor : '',
@@ -182,7 +190,7 @@ async function describeCoordinatorGroups(
 }
 
 /** Brokers before Kafka 3.8 do not report the type. */
-const typeOf = (groupType: string): string => groupType.toLowerCase() || 'classic'
+const normalizeGroupType = (groupType: string): string => groupType.toLowerCase() || 'classic'
 
 async function describe(
   round: NodeRound,
@@ -210,7 +218,7 @@ async function fetchShareOffsets(
   return new Map(
     groups?.map(({ groupId, errorCode, offsets }) => {
       const positions = offsets.map(
-        each => [nameOf(each), { offset: each.offset, shareLag: each.lag }] as const,
+        each => [toPartitionName(each), { offset: each.offset, shareLag: each.lag }] as const,
       )
       return [groupId, { errorCode, offsets: new Map(positions) }]
     }),

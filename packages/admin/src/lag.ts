@@ -5,7 +5,7 @@ import {
   type AssignedPartition,
   type ClusterClient,
 } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, type Lag } from '@trimaran/common'
 import type { DescribedMember } from './group-members.ts'
 import { logOffsetsSkippingOffline } from './log-offsets.ts'
@@ -29,14 +29,14 @@ export async function groupLags(
 ): Promise<PartitionLag[]> {
   if (type.toLowerCase() === 'share') return shareGroupLags(client, groupId)
   const committed = await fetchCommittedOffsets(client, groupId, null)
-  const commits = new Map(committed.map(each => [nameOf(each), each]))
+  const commits = new Map(committed.map(each => [toPartitionName(each), each]))
   const owned = members.flatMap(member => member.assignment.map(each => ({ ...each, member })))
-  const names = new Set(owned.map(nameOf))
-  const unassigned = committed.filter(each => !names.has(nameOf(each)))
+  const names = new Set(owned.map(toPartitionName))
+  const unassigned = committed.filter(each => !names.has(toPartitionName(each)))
   const partitionsWithOwner = [...owned, ...unassigned.map(each => ({ ...each, member: null }))]
   const rangeOf = await logRanges(client, partitionsWithOwner)
   return partitionsWithOwner.toSorted(byPartition).map(({ topic, partition, member }) => {
-    const name = nameOf({ topic, partition })
+    const name = toPartitionName({ topic, partition })
     const { offset = null, leaderEpoch = -1 } = commits.get(name) ?? {}
     const { start, end } = rangeOf(name)
     return {
@@ -59,7 +59,7 @@ async function shareGroupLags(client: ClusterClient, groupId: string): Promise<P
   const offsets = await fetchShareOffsets(client, groupId)
   const rangeOf = await logRanges(client, offsets)
   return offsets.map(each => {
-    const { start, end } = rangeOf(nameOf(each))
+    const { start, end } = rangeOf(toPartitionName(each))
     const lag = consumerLag({ offset: each.offset, start, end, shareLag: each.lag })
     return { ...each, end, ...lag, member: null }
   })

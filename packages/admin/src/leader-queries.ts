@@ -3,9 +3,9 @@
  */
 import { earliest, latest, type AssignedPartition, type Metadata } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
-import { chunksOf, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type NodeRound } from './node-round.ts'
 
 export interface PartitionWithLeader extends AssignedPartition {
   /** The id is −1 if the partition has no leader. */
@@ -40,7 +40,7 @@ export async function queryLeaders<P extends PartitionWithLeader>(
     Array.from(
       Map.groupBy(online, each => each.leaderId),
       async ([leaderId, leaderPartitions]) => {
-        for (const chunk of chunksOf(leaderPartitions, partitionsPerRequest))
+        for (const chunk of splitIntoChunks(leaderPartitions, partitionsPerRequest))
           await query(leaderId, chunk)
       },
     ),
@@ -69,7 +69,7 @@ export async function logBounds(
       requestOffsets(node, leaderPartitions, timestamp, { readCommitted, timeoutMs: 1000 }),
     )
     for (const each of results ?? [])
-      if (each.errorCode === errorCodes.NONE) found.set(nameOf(each), each.offset)
+      if (each.errorCode === errorCodes.NONE) found.set(toPartitionName(each), each.offset)
   })
   return found
 }
@@ -149,5 +149,5 @@ function recordTimestamp(
 }
 
 export const distinct = <P extends AssignedPartition>(partitions: Iterable<P>): P[] => [
-  ...new Map(Array.from(partitions, each => [nameOf(each), each])).values(),
+  ...new Map(Array.from(partitions, each => [toPartitionName(each), each])).values(),
 ]

@@ -4,8 +4,8 @@ import {
   type AssignedPartition,
   type ClusterClient,
 } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
-import { byTopic, leadersOf } from './partitions.ts'
+import { toPartitionName } from '@trimaran/client/partition-name'
+import { byTopic, fetchLeaders } from './partitions.ts'
 
 /** Each topic takes two requests. A broker handles this many topics concurrently without delay. */
 const concurrentTopicsMax = 32
@@ -38,7 +38,7 @@ export async function logOffsetsSkippingOffline(
   wanted: readonly AssignedPartition[],
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
-  const leaders = await leadersOf(client, wanted)
-  const online = wanted.filter(each => (leaders.get(nameOf(each)) ?? -1) >= 0)
+  const leaders = await fetchLeaders(client, wanted)
+  const online = wanted.filter(each => (leaders.get(toPartitionName(each)) ?? -1) >= 0)
   return logOffsets(client, online, timestamp)
 }

@@ -1,6 +1,6 @@
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/handshake'
-import { apis, ownSoftwareName } from '@trimaran/protocol'
+import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import { nodeTimeoutMs } from './every-node.ts'
 import { awaitNode } from './node-request.ts'
 
@@ -57,7 +57,7 @@ export class NodeRound {
       this.#startedMs + nodeTimeoutMs - performance.now(),
     )
     return this.#requestWithTimeout(timeoutMs, nodeId, node =>
-      node.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName)),
+      node.requestUpTo(apis.apiVersions, 3, softwareOf(trimaranSoftwareName)),
     )
   }
 
@@ -81,6 +81,6 @@ export class NodeRound {
 }
 
 /** Splits a list into chunks, so that no single request blocks a node's event loop for long. */
-export function* chunksOf<T>(items: readonly T[], size: number): Generator<T[]> {
+export function* splitIntoChunks<T>(items: readonly T[], size: number): Generator<T[]> {
   for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
 }

@@ -6,12 +6,12 @@ import {
   type AssignedPartition,
   type ClusterClient,
 } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { parseTimestamp } from '@trimaran/common/time'
 import { CliError } from '@trimaran/common/tool'
 import type { GroupType } from './group-members.ts'
 import { logOffsets } from './log-offsets.ts'
-import { byPartition, leadersOf } from './partitions.ts'
+import { byPartition, fetchLeaders } from './partitions.ts'
 import { alterShareOffsets, fetchShareOffsets } from './share-offsets.ts'
 
 /** The target of an offset reset. A timestamp may also be `earliest` or `latest`. */
@@ -54,14 +54,16 @@ export interface NewOffset extends AssignedPartition {
  */
 export async function planReset(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
   const { committed, target } = reset
-  const partitions = [...new Map(reset.partitions.map(each => [nameOf(each), each])).values()]
+  const partitions = [
+    ...new Map(reset.partitions.map(each => [toPartitionName(each), each])).values(),
+  ]
   await checkExistence(client, partitions)
   const starts = await logOffsets(client, partitions, earliest)
   const atTime =
     target.kind === 'time' ? await logOffsets(client, partitions, target.timestampMs) : null
   const ends = await logOffsets(client, partitions, latest)
   return partitions.toSorted(byPartition).flatMap(({ topic, partition }) => {
-    const name = nameOf({ topic, partition })
+    const name = toPartitionName({ topic, partition })
     const current = committed.get(name) ?? null
     const byTime = atTime?.get(name) ?? 0
     const wanted = wantedOffset(target, { name, current, byTime })
@@ -97,8 +99,8 @@ async function checkExistence(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],
 ): Promise<void> {
-  const known = await leadersOf(client, partitions)
-  const absent = partitions.map(nameOf).filter(name => !known.has(name))
+  const known = await fetchLeaders(client, partitions)
+  const absent = partitions.map(toPartitionName).filter(name => !known.has(name))
   if (absent.length > 0) throw new CliError(`The partitions "${absent.join(',')}" do not exist`)
 }
 
@@ -128,6 +130,6 @@ export async function fetchGroupOffsets(
   if (type !== 'share') return fetchCommitted(client, groupId, null)
   const offsets = await fetchShareOffsets(client, groupId)
   return new Map(
-    offsets.flatMap(each => (each.offset === null ? [] : [[nameOf(each), each.offset]])),
+    offsets.flatMap(each => (each.offset === null ? [] : [[toPartitionName(each), each.offset]])),
   )
 }

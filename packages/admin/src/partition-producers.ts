@@ -5,7 +5,7 @@
 import { ConnectionError, RetriableError } from '@trimaran/client'
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import type { ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, type IncomingResponseOf } from '@trimaran/protocol'
 import { retryUnlessSuccess } from './client.ts'
@@ -58,7 +58,8 @@ async function partitionsByBroker(
     throw new CliError(`Broker ${brokerId} has no replica of ${topic}-${partition}.`)
   const groups = Map.groupBy(wanted, ({ leaderId }) => brokerId ?? leaderId)
   const leaderless = groups.get(-1)?.[0]
-  if (leaderless !== undefined) throw new ConnectionError(`${nameOf(leaderless)} has no leader.`)
+  if (leaderless !== undefined)
+    throw new ConnectionError(`${toPartitionName(leaderless)} has no leader.`)
   return groups
 }
 
@@ -133,7 +134,7 @@ export const isHanging = ({ transactionalId }: OpenTransaction): boolean => tran
 
 export const producerPartitionKey = (
   entry: AssignedPartition & { readonly producerId: number },
-): string => `${entry.producerId} ${nameOf(entry)}`
+): string => `${entry.producerId} ${toPartitionName(entry)}`
 
 /** Returns the transactional id of each producer and partition with a pending marker. */
 async function fetchTransactionalIds(
@@ -175,7 +176,7 @@ export function writeAbortMarker(client: ClusterClient, target: MarkerTarget): P
     const { markers } = await leader.request(apis.writeTxnMarkers, { markers: [marker] })
     const outcome = markers[0]?.topics[0]?.partitions[0]
     if (outcome === undefined)
-      throw new CliError(`The leader's response has no result for ${nameOf(target)}.`)
+      throw new CliError(`The leader's response has no result for ${toPartitionName(target)}.`)
     retryUnlessSuccess(outcome)
   })
 }

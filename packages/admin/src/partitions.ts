@@ -40,7 +40,7 @@ export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPa
  * Returns the leader of every partition in the topics of `wanted`, keyed by `topic-partition`. The
  * id is −1 for a partition without a leader.
  */
-export async function leadersOf(
+export async function fetchLeaders(
   client: ClusterClient,
   wanted: readonly AssignedPartition[],
 ): Promise<ReadonlyMap<string, number>> {

@@ -1,5 +1,5 @@
 import type { Metadata, TopicMetadata } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
 /** The target assignment of one partition. The first replica is the preferred leader. */
@@ -50,7 +50,7 @@ export function parsePlan(text: string, file: string): readonly Move[] {
     }
     return { topic, partition, replicas: replicas as number[] }
   })
-  const names = moves.map(nameOf)
+  const names = moves.map(toPartitionName)
   const duplicate = names.find((name, at) => names.indexOf(name) !== at)
   if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return moves
@@ -127,7 +127,7 @@ export function proposeAssignments(
     const factor = replicationFactor ?? move.replicas.length
     if (factor > list.length) {
       throw new UsageError(
-        `${nameOf(move)} needs ${factor} replicas, but --brokers lists only ${list.length}.`,
+        `${toPartitionName(move)} needs ${factor} replicas, but --brokers lists only ${list.length}.`,
       )
     }
     const others = list.length - 1

@@ -1,11 +1,11 @@
 /** Starts and cancels reassignments, and reports their progress. */
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionOutcome } from './partitions.ts'
 import type { Move } from './reassign-plan.ts'
 import { alterReassignments, listReassignments } from './reassignments.ts'
-import { setThrottles, topicsOf } from './replication-throttles.ts'
+import { setThrottles, distinctTopics } from './replication-throttles.ts'
 
 export interface StartOptions {
   /** Bytes per second for each broker. The caller removes the throttle with `releaseThrottle`. */
@@ -68,22 +68,22 @@ export async function reassignmentProgress(
   // List the reassignments before reading the metadata. In the other order, one that completes
   // between the two requests would appear to have kept its old replicas.
   const inProgress = await listReassignments(client, plan)
-  const topics = await Promise.all(topicsOf(plan).map(name => client.topic(name)))
+  const topics = await Promise.all(distinctTopics(plan).map(name => client.topic(name)))
   const known = new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each]),
     ),
   )
   return plan.map(move => {
-    const partition = known.get(nameOf(move))
+    const partition = known.get(toPartitionName(move))
     if (partition === undefined) {
-      const error = `There is no partition ${nameOf(move)}.`
+      const error = `There is no partition ${toPartitionName(move)}.`
       return { ...move, state: 'failed', current: [], missing: [], down: [], error }
     }
     const current = partition.replicaNodes
     const missing = move.replicas.filter(id => !partition.isrNodes.includes(id))
     const down = missing.filter(id => partition.offlineReplicas.includes(id))
-    const state = reassignmentState(move.replicas, current, inProgress.has(nameOf(move)))
+    const state = reassignmentState(move.replicas, current, inProgress.has(toPartitionName(move)))
     const error =
       state === 'elsewhere'
         ? `Its replicas are ${current.join(',')}, and no reassignment is in progress.`

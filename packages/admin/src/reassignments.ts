@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { adminTimeoutMs, responseTimeoutMs, retryUnlessSuccess } from './client.ts'
 import { byTopic, type PartitionOutcome } from './partitions.ts'
 
@@ -46,7 +46,7 @@ export async function listReassignments(
       removing: removingReplicas,
     })),
   )
-  return new Map(reassignments.map(each => [nameOf(each), each]))
+  return new Map(reassignments.map(each => [toPartitionName(each), each]))
 }
 
 /** Starts reassignments, and cancels those of partitions whose `replicas` are null. */

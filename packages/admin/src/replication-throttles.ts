@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import type { ResponseStatus } from './client.ts'
 import {
@@ -58,17 +58,18 @@ export async function setThrottledReplicas(
   client: ClusterClient,
   plan: readonly Move[],
 ): Promise<readonly number[]> {
-  const { brokers, topics } = await client.metadata(topicsOf(plan))
+  const { brokers, topics } = await client.metadata(distinctTopics(plan))
   const throttledMoves = new Map<string, ThrottledMove>()
   for (const [name, move] of await listReassignments(client, null))
     throttledMoves.set(name, { ...move, from: originalReplicas(move), to: move.adding })
   const currentReplicas = new Map(
-    currentAssignments(topics).map(move => [nameOf(move), move.replicas]),
+    currentAssignments(topics).map(move => [toPartitionName(move), move.replicas]),
   )
   for (const move of plan) {
-    const from = throttledMoves.get(nameOf(move))?.from ?? currentReplicas.get(nameOf(move))
+    const from =
+      throttledMoves.get(toPartitionName(move))?.from ?? currentReplicas.get(toPartitionName(move))
     if (from !== undefined)
-      throttledMoves.set(nameOf(move), { ...move, from, to: without(move.replicas, from) })
+      throttledMoves.set(toPartitionName(move), { ...move, from, to: without(move.replicas, from) })
   }
   const byTopic = [...Map.groupBy(throttledMoves.values(), each => each.topic)]
   const lists = byTopic.map(([topic, topicMoves]) => {
@@ -153,7 +154,7 @@ export async function throttledTopics(
     .map(({ resourceName }) => resourceName)
 }
 
-export const topicsOf = (moves: readonly { readonly topic: string }[]): string[] => [
+export const distinctTopics = (moves: readonly { readonly topic: string }[]): string[] => [
   ...new Set(moves.map(({ topic }) => topic)),
 ]
 

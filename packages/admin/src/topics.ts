@@ -15,7 +15,8 @@ interface NewTopic {
   readonly configs?: readonly (readonly [key: string, value: string])[]
 }
 
-const codesOf = (items: readonly ResponseStatus[]): number[] => items.map(each => each.errorCode)
+const toErrorCodes = (items: readonly ResponseStatus[]): number[] =>
+  items.map(each => each.errorCode)
 
 export async function createTopics(
   client: ClusterClient,
@@ -33,7 +34,7 @@ export async function createTopics(
   const response = await client.administer(
     apis.createTopics,
     request,
-    each => codesOf(each.topics),
+    each => toErrorCodes(each.topics),
     responseTimeoutMs,
   )
   return response.topics
@@ -46,7 +47,7 @@ export async function createPartitions(
 ) {
   const request = { topics, timeoutMs: adminTimeoutMs, validateOnly }
   const response = await client.administer(apis.createPartitions, request, each =>
-    codesOf(each.results),
+    toErrorCodes(each.results),
   )
   return response.results
 }

@@ -3,9 +3,9 @@
  * create a topic.
  */
 import type { Metadata } from '@trimaran/client'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { chunksOf, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type NodeRound } from './node-round.ts'
 import {
   producerPartitionKey,
   toPartitionProducer,
@@ -63,7 +63,7 @@ async function coordinatorTransactions(
   )
   const open: DescribedTransaction[] = []
   let describedCount = 0
-  for (const transactionalIds of chunksOf(openIds, idsPerRequest)) {
+  for (const transactionalIds of splitIntoChunks(openIds, idsPerRequest)) {
     const described = await round.request(coordinator, node =>
       node.request(apis.describeTransactions, { transactionalIds }),
     )
@@ -83,11 +83,13 @@ export async function describeLeaderProducers(
 ) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
-  await queryLeaders(partitions, async (leaderId, own) => {
-    const topics = byTopic(own, each => each.partition).map(({ name, partitions: indexes }) => ({
-      name,
-      partitionIndexes: indexes,
-    }))
+  await queryLeaders(partitions, async (leaderId, leaderPartitions) => {
+    const topics = byTopic(leaderPartitions, each => each.partition).map(
+      ({ name, partitions: indexes }) => ({
+        name,
+        partitionIndexes: indexes,
+      }),
+    )
     const response = await round.request(leaderId, async node =>
       node.versionOf(apis.describeProducers) === null
         ? null
@@ -147,7 +149,9 @@ export async function findBlockingTransactions(
   const ends = await logBounds(round, partitions, 'end')
   const stableOffsets = await logBounds(round, partitions, 'stable')
   const blocked = partitions.filter(
-    each => (stableOffsets.get(nameOf(each)) ?? Infinity) < (ends.get(nameOf(each)) ?? 0),
+    each =>
+      (stableOffsets.get(toPartitionName(each)) ?? Infinity) <
+      (ends.get(toPartitionName(each)) ?? 0),
   )
   const before = await describeLeaderProducers(round, blocked)
   const snapshot = await describeAllTransactions(round)
@@ -156,8 +160,11 @@ export async function findBlockingTransactions(
     after.producers.map(each => `${producerPartitionKey(each)} ${each.startOffset}`),
   )
   const ids = new Map(
-    snapshot.open.flatMap(({ producerId, transactionalId, partitions: own }) =>
-      own.map(each => [producerPartitionKey({ ...each, producerId }), transactionalId]),
+    snapshot.open.flatMap(({ producerId, transactionalId, partitions: transactionPartitions }) =>
+      transactionPartitions.map(each => [
+        producerPartitionKey({ ...each, producerId }),
+        transactionalId,
+      ]),
     ),
   )
   const hasUnmatchedProducer = before.producers.some(
@@ -178,7 +185,9 @@ export async function findBlockingTransactions(
   })
   const unknown = blocked
     .filter(({ topic }) => before.deniedTopics.has(topic))
-    .map(each => blockedRange(each.topic, each.partition, stableOffsets.get(nameOf(each)) ?? 0))
+    .map(each =>
+      blockedRange(each.topic, each.partition, stableOffsets.get(toPartitionName(each)) ?? 0),
+    )
     .map(each => ({ ...each, producer: null, transactionalId: null, hangs: false }))
   return { ...snapshot, holds: [...known, ...unknown] }
 }

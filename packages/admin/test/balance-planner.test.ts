@@ -5,7 +5,7 @@ import {
   type PlanInput,
   type PlannedMove,
 } from '../src/balance/planner.ts'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { Prng } from '@trimaran/common'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -28,8 +28,11 @@ function layout(brokers: number, used: number, sizes: number[], { factor = 3, ra
 }
 
 function after(input: PlanInput, moves: readonly PlannedMove[]): PlanInput {
-  const moved = new Map(moves.map(move => [nameOf(move), move]))
-  return { ...input, partitions: input.partitions.map(each => moved.get(nameOf(each)) ?? each) }
+  const moved = new Map(moves.map(move => [toPartitionName(move), move]))
+  return {
+    ...input,
+    partitions: input.partitions.map(each => moved.get(toPartitionName(each)) ?? each),
+  }
 }
 
 function loadsOf({ targets, partitions }: PlanInput, weight = (_size: number, _nth: number) => 1) {

@@ -111,7 +111,11 @@ class Trio {
   }
 }
 
-function partOf(partition: number, recordCount: number, valueBytes: number): AppendPartition {
+function buildAppendPartition(
+  partition: number,
+  recordCount: number,
+  valueBytes: number,
+): AppendPartition {
   const batch = encodeBatch({
     records: Array.from({ length: recordCount }, () => ({
       timestampMs: 1_700_000_000_000,
@@ -127,7 +131,7 @@ async function replicate(
   of: { readonly recordCount: number; readonly valueBytes: number; readonly batches: number },
 ): Promise<BenchmarkComparison> {
   const partitions = Array.from({ length: 6 }, (_, partition) =>
-    partOf(partition, of.recordCount, of.valueBytes),
+    buildAppendPartition(partition, of.recordCount, of.valueBytes),
   )
   const trio = new Trio(lab, 'trio', partitions.length)
   await trio.append(partitions)
@@ -170,7 +174,9 @@ async function replicate(
  * checksums.
  */
 async function replicateUnwritten(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
-  const partitions = Array.from({ length: 6 }, (_, partition) => partOf(partition, 580, 100))
+  const partitions = Array.from({ length: 6 }, (_, partition) =>
+    buildAppendPartition(partition, 580, 100),
+  )
   const trio = new Trio({ ...lab, disk: unwritten(lab.disk) }, 'trio', partitions.length)
   await trio.append(partitions)
   const sizeBytes = partitions[0]?.batch.length ?? 0
@@ -198,7 +204,10 @@ async function idle(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
   const inMemory = { ...lab, disk: lab.memory }
   const alone = new Trio(inMemory, 'alone', 1)
   const among = new Trio(inMemory, 'among', idleCount + 1)
-  const [aloneParts, amongParts] = [[partOf(0, 1, 100)], [partOf(0, 1, 100)]]
+  const [aloneParts, amongParts] = [
+    [buildAppendPartition(0, 1, 100)],
+    [buildAppendPartition(0, 1, 100)],
+  ]
   await alone.append(aloneParts)
   await among.append(amongParts)
   return {

@@ -4,7 +4,7 @@ import {
   type MetricsRegistry,
   quantiles,
   type Series,
-  valueOf,
+  readMetricValue,
 } from '@trimaran/common/metrics'
 import type { Broker } from './broker.ts'
 import type { ItemFamily } from './item-series.ts'
@@ -37,7 +37,7 @@ export function* registryBeans(registry: MetricsRegistry): Generator<Bean> {
       yield {
         domain,
         properties: [['type', type], ['name', name], ...labels],
-        attributes: () => attributesOf(name, series),
+        attributes: () => toBeanAttributes(name, series),
       }
     }
   }
@@ -59,7 +59,7 @@ function kafkaMetricsAttributes(families: readonly Family[]): Record<string, Bea
   for (const { name, series } of families) {
     for (const { labels, metric } of series.values()) {
       if (metric instanceof Histogram) continue
-      const value = valueOf(metric)
+      const value = readMetricValue(metric)
       // A state is a label in Prometheus, but the attribute value in JMX.
       if (!Number.isNaN(value)) attributes[name.name] = Object.values(labels)[0] ?? value
     }
@@ -67,7 +67,10 @@ function kafkaMetricsAttributes(families: readonly Family[]): Record<string, Bea
   return attributes
 }
 
-function attributesOf(name: string, { metric, meter, recent }: Series): Record<string, BeanValue> {
+function toBeanAttributes(
+  name: string,
+  { metric, meter, recent }: Series,
+): Record<string, BeanValue> {
   if (metric instanceof Histogram) {
     const { count, sum } = metric
     const percentiles = quantiles.map(([text, share]): [string, number] => [
@@ -76,7 +79,7 @@ function attributesOf(name: string, { metric, meter, recent }: Series): Record<s
     ])
     return { Count: count, Mean: count === 0 ? 0 : sum / count, ...Object.fromEntries(percentiles) }
   }
-  const value = valueOf(metric)
+  const value = readMetricValue(metric)
   // In Kafka this metric is a meter of idle time.
   if (name === 'RequestHandlerAvgIdlePercent') return { OneMinuteRate: value }
   if (!name.endsWith('PerSec')) return { Value: value }
@@ -135,7 +138,7 @@ function familyBeans<T>(
 ): readonly PartitionBeans[] {
   return families.flatMap(({ beanName: name, value }) => {
     if (name === undefined) return []
-    const beanOf = ({ partition, item }: ReturnType<typeof items>[number]): Bean => ({
+    const toPartitionBean = ({ partition, item }: ReturnType<typeof items>[number]): Bean => ({
       domain,
       properties: [
         ['type', type],
@@ -145,6 +148,6 @@ function familyBeans<T>(
       ],
       attributes: () => ({ Value: value(item) ?? 0 }),
     })
-    return [{ domain, type, name, beans: () => items().map(beanOf) }]
+    return [{ domain, type, name, beans: () => items().map(toPartitionBean) }]
   })
 }

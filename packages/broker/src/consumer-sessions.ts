@@ -65,19 +65,19 @@ export class ConsumerSession {
     return this.#partitions.size
   }
 
-  #keyOf(topic: Pick<TopicRequest, 'topic' | 'topicId'>, partition: number): string {
+  #toPartitionKey(topic: Pick<TopicRequest, 'topic' | 'topicId'>, partition: number): string {
     return `${this.usesTopicIds ? topic.topicId : topic.topic}/${partition}`
   }
 
   update({ topics, forgottenTopicsData }: Pick<Request, 'topics' | 'forgottenTopicsData'>): void {
     for (const topic of forgottenTopicsData) {
       for (const partition of topic.partitions) {
-        this.#partitions.delete(this.#keyOf(topic, partition))
+        this.#partitions.delete(this.#toPartitionKey(topic, partition))
       }
     }
     for (const topic of topics) {
       for (const requested of topic.partitions) {
-        const key = this.#keyOf(topic, requested.partition)
+        const key = this.#toPartitionKey(topic, requested.partition)
         const known = this.#partitions.get(key)
         if (known !== undefined) known.requested = requested
         else {
@@ -118,7 +118,7 @@ export class ConsumerSession {
   }
 
   #updateAndCheckChanged(topic: TopicResponse, response: PartitionResponse): boolean {
-    const key = this.#keyOf(
+    const key = this.#toPartitionKey(
       { topic: topic.topic ?? '', topicId: topic.topicId ?? '' },
       response.partitionIndex,
     )

@@ -88,9 +88,9 @@ export class ReplicatedLog implements OffsetsLog {
         { ...target, batch, header: readBatchHeader(batch, 0), ...(guard && { guard }) },
       ],
     })
-    const outcomeOf = ([result]: readonly AppendResult[]): Appending =>
-      result === undefined ? { kind: 'lost' } : this.#outcomeOf(target, result)
-    return results instanceof Promise ? results.then(outcomeOf) : outcomeOf(results)
+    const toAppendOutcome = ([result]: readonly AppendResult[]): Appending =>
+      result === undefined ? { kind: 'lost' } : this.#classifyAppendResult(target, result)
+    return results instanceof Promise ? results.then(toAppendOutcome) : toAppendOutcome(results)
   }
 
   batchBytesMax(): number {
@@ -114,10 +114,10 @@ export class ReplicatedLog implements OffsetsLog {
     const { errorCode, offset, producer } = result
     if (producer !== undefined) return { kind: 'refused', errorCode, producer }
     const appended = { errorCode, baseOffset: offset, lastOffset: offset }
-    return this.#outcomeOf({ topicId, partition, leaderEpoch }, appended)
+    return this.#classifyAppendResult({ topicId, partition, leaderEpoch }, appended)
   }
 
-  #outcomeOf(
+  #classifyAppendResult(
     target: PartitionName & { readonly leaderEpoch: LeaderEpoch },
     result: Pick<AppendResult, 'errorCode' | 'baseOffset' | 'lastOffset'>,
   ): Appending {

@@ -26,7 +26,7 @@ export async function forward<K extends keyof ControllerRequests>(
     return { kind: 'responded', response: await controller.request(kind, request, boundedMs) }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    return { kind: 'failed', errorCode: errorCodeOf(error), errorMessage: error.message }
+    return { kind: 'failed', errorCode: toKafkaErrorCode(error), errorMessage: error.message }
   }
 }
 
@@ -59,7 +59,7 @@ export function splitByPartitionCount<T>(
   return parts
 }
 
-function errorCodeOf(error: ClusterError): number {
+function toKafkaErrorCode(error: ClusterError): number {
   switch (error.code) {
     case 'RPC_TIMEOUT':
     case 'RPC_UNAVAILABLE':

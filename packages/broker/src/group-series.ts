@@ -60,8 +60,8 @@ const groupLabels = ({ groupId }: { readonly groupId: string }): string =>
   labelText({ consumergroup: groupId })
 const topicLabels = ({ groupId, topic }: Pick<Position, 'groupId' | 'topic'>): string =>
   labelText({ consumergroup: groupId, topic })
-const byGroup = { keyOf: groupLabels, labelsOf: groupLabels }
-const byTopic = { keyOf: topicLabels, labelsOf: topicLabels }
+const byGroup = { getKey: groupLabels, formatLabels: groupLabels }
+const byTopic = { getKey: topicLabels, formatLabels: topicLabels }
 
 /**
  * Returns the series of the groups that this broker coordinates, using kafka_exporter's names.

@@ -3,9 +3,9 @@ import {
   GroupCoordinator,
   invalidatesView,
   type TopicsView,
-  topicsViewOf,
+  buildTopicsView,
 } from '@trimaran/coordinator'
-import { type Delta, groupSettingsOf, type Image } from '@trimaran/metadata'
+import { type Delta, resolveGroupSettings, type Image } from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
 import type { Persister } from './share-state/persister.ts'
 import { consumerOffsetsTopic } from './topics.ts'
@@ -37,8 +37,8 @@ export class Groups {
       config: {
         ...config.groups,
         topicIdOf: name => image().topicsByName.get(name)?.id,
-        topics: () => (this.#topics ??= topicsViewOf(image())),
-        settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId),
+        topics: () => (this.#topics ??= buildTopicsView(image())),
+        settingsOf: groupId => resolveGroupSettings(image(), config.properties, groupId, nodeId),
         submitShareState: operation => persister.submit(operation),
         offsetsPartitionCount: () =>
           this.#log.partitionCount ?? config.consumerOffsetsTopic.partitionCount,

@@ -1,6 +1,6 @@
 export type { ControllerRequests } from '@trimaran/metadata'
 export type { PermissionCeiling } from './access/caller.ts'
-export { authorizerSettingsOf, standardAuthorizer } from './access/settings.ts'
+export { parseAuthorizerSettings, standardAuthorizer } from './access/settings.ts'
 export type { EventPage, EventQuery, ReadEvents } from './api/32000-describe-events.ts'
 export { errorResponses } from './api/table.ts'
 export { partitionBeans, registryBeans, type Bean, type BeanValue } from './beans.ts'

@@ -25,9 +25,9 @@ export const itemSeriesMax = 1_000
 
 /** An aggregation level: items with the same key are summed into one series. */
 export interface AggregationLevel<T> {
-  readonly keyOf: (item: T) => string
+  readonly getKey: (item: T) => string
   /** Items with equal keys must get equal labels. */
-  readonly labelsOf: (item: T) => string
+  readonly formatLabels: (item: T) => string
 }
 
 /** `levels` go from the finest to the coarsest. */
@@ -67,11 +67,11 @@ function aggregateItems<T>(
   items: readonly T[],
   levels: readonly AggregationLevel<T>[],
 ): readonly Group<T>[] {
-  for (const { keyOf, labelsOf } of levels) {
-    const groups = Map.groupBy(items, keyOf)
+  for (const { getKey, formatLabels } of levels) {
+    const groups = Map.groupBy(items, getKey)
     if (groups.size > itemSeriesMax) continue
     return [...groups.values()].map(members => ({
-      labels: withBraces(labelsOf(must(members[0], 'a group of metric items is empty'))),
+      labels: withBraces(formatLabels(must(members[0], 'a group of metric items is empty'))),
       members,
     }))
   }

@@ -121,10 +121,10 @@ export const leaderPartitions = (all: readonly HostedPartition[]): readonly Lead
 export function partitionMetricsText(partitions: Iterable<HostedPartition>): string {
   const all = [...partitions]
   const led = leaderPartitions(all)
-  const byTopic = { keyOf: (each: HostedPartition) => each.topicName, labelsOf: topicLabels }
+  const byTopic = { getKey: (each: HostedPartition) => each.topicName, formatLabels: topicLabels }
   const ledByTopic = {
-    keyOf: ({ partition }: LeaderPartition) => partition.topicName,
-    labelsOf: ({ partition }: LeaderPartition) => topicLabels(partition),
+    getKey: ({ partition }: LeaderPartition) => partition.topicName,
+    formatLabels: ({ partition }: LeaderPartition) => topicLabels(partition),
   }
   return (
     itemsText(logFamilies, all, partitionLabels, [byTopic]) +

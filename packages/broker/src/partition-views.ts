@@ -33,7 +33,7 @@ export class PartitionViews {
   }
 
   of({ partition, leader, leaderEpoch, replicas, isr }: PartitionImage): PartitionView {
-    const state = this.#stateOf(leader)
+    const state = this.#getEndpointState(leader)
     return {
       errorCode: errorByLeaderState[state],
       partitionIndex: partition,
@@ -45,7 +45,7 @@ export class PartitionViews {
     }
   }
 
-  #stateOf(id: BrokerId): 'reachable' | 'listenerMissing' | 'down' {
+  #getEndpointState(id: BrokerId): 'reachable' | 'listenerMissing' | 'down' {
     let state = this.#states.get(id)
     if (state === undefined) {
       const endpoint = brokerEndpoint(this.#image, id, this.#listenerName)
@@ -59,7 +59,7 @@ export class PartitionViews {
   #offlineReplicas(replicas: readonly BrokerId[]): readonly BrokerId[] {
     let offline = this.#offline.get(replicas)
     if (offline === undefined) {
-      offline = replicas.filter(id => this.#stateOf(id) !== 'reachable')
+      offline = replicas.filter(id => this.#getEndpointState(id) !== 'reachable')
       this.#offline.set(replicas, offline)
     }
     return offline

@@ -8,7 +8,7 @@ import type {
   EmitEvent,
 } from '@trimaran/common'
 import type { GroupCoordinator, GroupOffsets } from '@trimaran/coordinator'
-import { rangesOf } from '@trimaran/journal/partition-ranges'
+import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
 import type { ReplicaManager } from './replication/replica-manager.ts'
 import { aboutReplica } from './replication/replica-events.ts'
@@ -150,7 +150,7 @@ export class StallDetector {
       before.delete(key)
       this.#lagging.set(key, { ...known, partitions })
     } else if (partitions.size > 0) {
-      const topics = [{ name, partitions: rangesOf(stalled.partitions) }]
+      const topics = [{ name, partitions: toPartitionRanges(stalled.partitions) }]
       const about = { group: group.groupId, topics }
       const idleMs = Math.round(nowMs - stalled.sinceMs)
       const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }

@@ -1,7 +1,7 @@
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
-import { encodingOf } from '@trimaran/common/text-file'
+import { detectEncoding } from '@trimaran/common/text-file'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
   type Assignment,
@@ -188,7 +188,7 @@ export class HistoryFile {
 async function* readTextChunks(path: string): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined
   for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>) {
-    decoder ??= new TextDecoder(encodingOf(bytes))
+    decoder ??= new TextDecoder(detectEncoding(bytes))
     yield decoder.decode(bytes, { stream: true })
   }
 }

@@ -80,14 +80,15 @@ export async function securityFor(
   cluster: FoundCluster | null,
   options: PropertyOptions = {},
 ): Promise<ClientSecurity> {
-  const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
+  const { readFoundProperties, loadClientSecurity } =
+    await import('@trimaran/terminal/client-properties')
   const { commandLineProperties } = await import('./program/command-line-properties.ts')
   const file =
     cluster instanceof LocalNodes
       ? clientPropertiesIn(cluster.directory)
       : (cluster?.nodes[0]?.clientProperties ?? null)
   const base = readFoundProperties(options.commandConfig === undefined ? file : null)
-  return securityOf(new Map([...base, ...commandLineProperties(options)]))
+  return loadClientSecurity(new Map([...base, ...commandLineProperties(options)]))
 }
 
 export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {

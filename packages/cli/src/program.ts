@@ -103,8 +103,8 @@ export async function run(argv: readonly string[]): Promise<number> {
   } catch (error) {
     if (error instanceof CommanderError)
       return error.exitCode === 0 ? exitCodes.done : exitCodes.usage
-    const { messageOf, printStack, red } = await import('@trimaran/terminal/output')
-    process.stderr.write(`${red('error:')} ${messageOf(error)}\n`)
+    const { formatErrorMessage, printStack, red } = await import('@trimaran/terminal/output')
+    process.stderr.write(`${red('error:')} ${formatErrorMessage(error)}\n`)
     printStack(error)
     return error instanceof CliError ? error.exitCode : exitCodes.failed
   }

@@ -149,7 +149,7 @@ test('the worker starts on the first visit and exits when idle or on failure, an
   const lines = []
   const door = new LazyConsole({
     config: { nodeId: 1, roles: {} },
-    own: { admits: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
+    consoleConfig: { admits: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
     host: { endpoints: [], node: null },
     key: null,
     logEvent: (_level, phrase) => lines.push(phrase),

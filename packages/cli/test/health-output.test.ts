@@ -1,6 +1,6 @@
 import { diagnose } from '@trimaran/admin/diagnosis'
 import { createTopics } from '@trimaran/admin/topics'
-import { verdictOf } from '@trimaran/diagnostics/verdict'
+import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import { expect, test } from 'vitest'
 import { draw } from '../src/commands/cluster-status.ts'
 import { describeRemoteCluster } from '../src/commands/remote-view.ts'
@@ -20,7 +20,7 @@ const snapshotOf = (...nodes) => ({
 test('a degraded cluster with a warning is not described as working', () => {
   const textWith = warnings =>
     verdictLines(
-      verdictOf(snapshotOf({ warnings }, {}, { answers: false, isFenced: true }), []),
+      evaluateRunningCluster(snapshotOf({ warnings }, {}, { answers: false, isFenced: true }), []),
     ).join(' ')
   expect(textWith([])).toMatch(/^The cluster is available/)
   expect(textWith(['Node 1 lacks the oldest records.'])).toMatch(/^Node 3 is down.*oldest records/)
@@ -29,7 +29,7 @@ test('a degraded cluster with a warning is not described as working', () => {
 test('each warning starts a line, and its command is not wrapped', () => {
   const command = `trimaran configs alter topic ${'t'.repeat(40)} --set min.insync.replicas=2`
   const nodes = [1, 2].map(id => ({ warnings: [`Node ${id} differs. Run: ${command}`] }))
-  expect(verdictLines(verdictOf(snapshotOf(...nodes, {}), [])).slice(1)).toEqual(
+  expect(verdictLines(evaluateRunningCluster(snapshotOf(...nodes, {}), [])).slice(1)).toEqual(
     [1, 2].flatMap(id => [`Node ${id} differs. Run:`, `  ${command}`]),
   )
 })
@@ -50,7 +50,7 @@ test('a restored loss is reported for an hour by a collector that lacks the fold
     without,
     { ...without, nowMs: nowMs + 3_600_000 },
   ]
-  expect(snapshots.map(each => verdictOf(each, [loss]).rule)).toEqual([
+  expect(snapshots.map(each => evaluateRunningCluster(each, [loss]).rule)).toEqual([
     'well',
     'recordsLost',
     'well',
@@ -64,7 +64,7 @@ test('a remote status marks unknown end offsets, and suggests a restore', async 
   const status = await look()
   status.topics[0].partitions[0].highWatermark = null
   const replicaProblems = [{ topic: 'wide', partition: 0, kind: 'quarantined', timeMs: 0 }]
-  const health = verdictOf(snapshotOf({ replicaProblems }, {}, {}), [])
+  const health = evaluateRunningCluster(snapshotOf({ replicaProblems }, {}, {}), [])
   const stdout = draw({ ...status, health }, { bootstrapServer: 'kafka:9092' }).join('\n')
   expect(stdout).toMatch(/wide +41 +0 +0 +-$/)
   expect(stdout).toMatch(/quarantined on node 1\.\n.*trimaran strays restore DATA_DIRECTORY -b /)

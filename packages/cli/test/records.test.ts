@@ -5,7 +5,7 @@
 import { TransactionalProducer } from '@trimaran/client'
 import { describe, expect, test } from 'vitest'
 import { formatter } from '../src/records/formats.ts'
-import { startOf } from '../src/records/start.ts'
+import { parseStartPosition } from '../src/records/start.ts'
 import { sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 
@@ -174,7 +174,7 @@ describe('where consume starts', async () => {
 
   test('a time is a duration, a date, or seconds or milliseconds since 1970', () => {
     const times = ['1h30m', '500ms', '1970-01-02', '1800000000', '1800000000001']
-    expect(times.map(since => startOf({ since }, 2 * hourMs))).toEqual(
+    expect(times.map(since => parseStartPosition({ since }, 2 * hourMs))).toEqual(
       [hourMs / 2, 2 * hourMs - 500, 24 * hourMs, 18e11, 18e11 + 1].map(value => ({
         kind: 'time',
         value,

@@ -13,9 +13,9 @@ import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, stampBatch } from '@
 import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
 import { compare } from '../src/strays/comparison.ts'
-import { quarantinedLogsOf } from '../src/strays/quarantined-log.ts'
+import { groupQuarantinedLogs } from '../src/strays/quarantined-log.ts'
 import { findFolders } from '../src/strays/folders.ts'
-import { targetOf, TargetReader } from '../src/strays/target.ts'
+import { fetchTargetTopic, TargetReader } from '../src/strays/target.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
 
@@ -88,7 +88,7 @@ async function topicWith(name: string, texts: string, configs = {}): Promise<str
 }
 
 async function recordsIn(topic: string, partition = 0) {
-  const reader = new TargetReader(client, await targetOf(client, topic))
+  const reader = new TargetReader(client, await fetchTargetTopic(client, topic))
   const range = (await reader.ranges([partition]))(partition)
   return (await Array.fromAsync(reader.read(partition, range))).flat()
 }
@@ -175,7 +175,7 @@ test('an unknown topic is created, and internal topics are skipped', async () =>
   expect(stdout).toContain('lost is created with 2 partitions')
   expect([code, stderr]).toEqual([4, expect.stringContaining('trimaran groups reset')])
   expect(await contentOf('lost', 1)).toBe('a=1 b=2')
-  expect(await targetOf(client, 'lost')).toMatchObject({ retentionMs: -1 })
+  expect(await fetchTargetTopic(client, 'lost')).toMatchObject({ retentionMs: -1 })
 })
 
 test('a corrupt folder without stray.json or a topic id restores intact batches, but not deleted records', async () => {
@@ -245,7 +245,7 @@ test.each([false, true])(
     const texts = Array.from({ length: 200 }, (_, at) => `k${at % 70}=${at % 90}`)
     const data = dataDirectory()
     setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
-    const copies = quarantinedLogsOf((await findFolders([data], {})).folders)
+    const copies = groupQuarantinedLogs((await findFolders([data], {})).folders)
     const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
       const [verdict] = await compare(copies, {
         isCompacted,

@@ -1,4 +1,4 @@
-import { type AssignedPartition as Partition, nameOf } from './partition-name.ts'
+import { type AssignedPartition as Partition, toPartitionName } from './partition-name.ts'
 
 export interface Subscriber {
   readonly memberId: string
@@ -46,10 +46,10 @@ const sticky: Assignor = (members, partitions) => {
     subscribersOf(members, topic)
       .map(assignmentOf)
       .reduce((least, assigned) => (assigned.length < least.length ? assigned : least))
-  const unowned = new Map(partitions.map(each => [nameOf(each), each]))
+  const unowned = new Map(partitions.map(each => [toPartitionName(each), each]))
   for (const member of members) {
     for (const each of member.owned)
-      if (member.topics.includes(each.topic) && unowned.delete(nameOf(each)))
+      if (member.topics.includes(each.topic) && unowned.delete(toPartitionName(each)))
         assignmentOf(member).push(each)
   }
   for (const each of unowned.values()) leastLoaded(each.topic).push(each)
@@ -72,11 +72,11 @@ const sticky: Assignor = (members, partitions) => {
  */
 const cooperativeSticky: Assignor = (members, partitions) => {
   const assignments = sticky(members, partitions)
-  const ownedByAny = new Set(members.flatMap(({ owned }) => owned.map(nameOf)))
+  const ownedByAny = new Set(members.flatMap(({ owned }) => owned.map(toPartitionName)))
   for (const { memberId, owned } of members) {
-    const ownedByMember = new Set(owned.map(nameOf))
+    const ownedByMember = new Set(owned.map(toPartitionName))
     const isAssignable = (each: Partition): boolean =>
-      ownedByMember.has(nameOf(each)) || !ownedByAny.has(nameOf(each))
+      ownedByMember.has(toPartitionName(each)) || !ownedByAny.has(toPartitionName(each))
     assignments.set(memberId, assignments.get(memberId)?.filter(isAssignable) ?? [])
   }
   return assignments

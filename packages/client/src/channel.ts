@@ -3,7 +3,7 @@ import type { HostPort } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, NotServingError, ClosedOnConnectError } from './errors.ts'
 import { Handshake, type Versions } from './handshake.ts'
-import { openSocket, tlsAlertErrorOf } from './open-socket.ts'
+import { openSocket, toTlsAlertError } from './open-socket.ts'
 import type { ClientSecurity } from './security.ts'
 
 /** Opens a custom transport for the Kafka protocol to a broker, replacing TCP and TLS. */
@@ -120,7 +120,7 @@ export class Channel {
       socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
     socket.on('error', error =>
       this.#fail(
-        tlsAlertErrorOf(this.#name, error) ??
+        toTlsAlertError(this.#name, error) ??
           new ConnectionError(`${this.#name}: ${error.message}`),
       ),
     )

@@ -4,7 +4,7 @@ import {
   apis,
   errorCodes,
   errorInfo,
-  ownSoftwareName,
+  trimaranSoftwareName,
   type Api,
   type Decoded,
   type Encodable,
@@ -227,7 +227,7 @@ export class ClusterClient {
   async quickestBroker(): Promise<KafkaConnection> {
     const probe = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
       const broker = await this.#open('questions', host, port)
-      const software = softwareOf(ownSoftwareName)
+      const software = softwareOf(trimaranSoftwareName)
       await broker.requestUpTo(apis.apiVersions, 3, software, this.#queryTimeoutMs)
       return broker
     }

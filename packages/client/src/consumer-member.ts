@@ -10,7 +10,7 @@ import {
   type ResolvedPartition,
   type TopicPartitions,
 } from './heartbeats.ts'
-import { type AssignedPartition, nameOf } from './partition-name.ts'
+import { type AssignedPartition, toPartitionName } from './partition-name.ts'
 
 /** How long the member may take to revoke partitions. Kafka's default `max.poll.interval.ms`. */
 const rebalanceTimeoutMs = 300_000
@@ -82,7 +82,7 @@ export class ConsumerMember {
     onRevoked: (partitions: readonly AssignedPartition[]) => void,
   ): Promise<AssignedPartition[]> {
     const heartbeats = this.#heartbeats
-    const own = (next: readonly ResolvedPartition[]): void => {
+    const setOwnedPartitions = (next: readonly ResolvedPartition[]): void => {
       const kept = new Set(next.map(partitionKey))
       const revoked = this.#owned.filter(each => !kept.has(partitionKey(each)))
       this.#owned = next
@@ -90,14 +90,14 @@ export class ConsumerMember {
     }
     if (heartbeats.isMember) await heartbeats.sendNow()
     if (!heartbeats.isMember) {
-      own([])
+      setOwnedPartitions([])
       // Kafka rejects a new member with an empty subscription.
       if (this.#topics.length === 0) return []
       await heartbeats.join()
     }
     const { assignment, epoch } = heartbeats
     const { resolved, isComplete } = await resolveAssignment(this.#client, this.#topics, assignment)
-    own(resolved)
+    setOwnedPartitions(resolved)
     this.#applied = isComplete ? assignment : null
     this.#appliedEpoch = epoch
     await heartbeats.sendNow()
@@ -135,12 +135,12 @@ export class ConsumerMember {
     offsets: readonly (AssignedPartition & { readonly offset: number })[],
   ): Promise<void> {
     const heartbeats = this.#heartbeats
-    const owned = new Set(this.#owned.map(nameOf))
-    const own = offsets.filter(each => owned.has(nameOf(each)))
-    while (own.length > 0 && heartbeats.isMember) {
+    const owned = new Set(this.#owned.map(toPartitionName))
+    const ownedOffsets = offsets.filter(each => owned.has(toPartitionName(each)))
+    while (ownedOffsets.length > 0 && heartbeats.isMember) {
       const member = { memberId: this.memberId, generationId: heartbeats.epoch }
       try {
-        return await commitOffsets(this.#client, this.#groupId, own, member)
+        return await commitOffsets(this.#client, this.#groupId, ownedOffsets, member)
       } catch (error) {
         if (!(error instanceof RetriableError) || error.retriable) throw error
         // Send a heartbeat to find out whether the epoch was stale or the member was fenced.

@@ -9,7 +9,7 @@ export interface EncodingOptions {
   readonly valueEncoding: Encoding
 }
 
-export const bufferOf = (bytes: Uint8Array): Buffer =>
+export const toBuffer = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 
 /** Quotes and truncates a text for an error message. */

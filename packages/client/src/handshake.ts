@@ -6,7 +6,7 @@ import {
   errorCodes,
   FrameReader,
   FramingError,
-  ownSoftwareName,
+  trimaranSoftwareName,
   responseReader,
   versionRange,
   type Api,
@@ -94,7 +94,7 @@ export class Handshake {
   }
 
   async requestVersions(): Promise<Versions> {
-    const software = softwareOf(ownSoftwareName)
+    const software = softwareOf(trimaranSoftwareName)
     let response = await this.request(apis.apiVersions, 3, software)
     if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
       response = await this.request(apis.apiVersions, 0, software)

@@ -16,7 +16,7 @@ import type { ClientTls } from './security.ts'
 /** Cached, because parsing keys and CA certificates takes milliseconds. */
 const contexts = new WeakMap<ClientTls, SecureContext>()
 
-export function tlsOptionsOf(tls: ClientTls): ConnectionOptions {
+export function buildTlsOptions(tls: ClientTls): ConnectionOptions {
   const secureContext =
     contexts.get(tls) ?? process.getBuiltinModule('node:tls').createSecureContext(tls.context)
   contexts.set(tls, secureContext)
@@ -44,7 +44,7 @@ export function openSocket(
       ? connectTcp(options)
       : process.getBuiltinModule('node:tls').connect({
           ...options,
-          ...tlsOptionsOf(tls),
+          ...buildTlsOptions(tls),
           // Proxies route to the broker by SNI, which must not be an IP address.
           ...(isIP(host) === 0 && { servername: host }),
         })
@@ -77,10 +77,10 @@ function toConnectError(name: string, socket: Socket, error: NodeJS.ErrnoExcepti
   if (error.code === 'ECONNREFUSED') return new ConnectionError(`${name}: connection refused`)
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE')
     return new ClosedOnConnectError(`${name} closed the connection`)
-  if ((socket as Partial<TLSSocket>).authorizationError) return certificateErrorOf(name, error)
+  if ((socket as Partial<TLSSocket>).authorizationError) return toCertificateError(name, error)
   if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? ''))
     return tlsNotEnabledError(name)
-  return tlsAlertErrorOf(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
+  return toTlsAlertError(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
 }
 
 export const tlsNotEnabledError = (name: string): ClientError =>
@@ -88,7 +88,7 @@ export const tlsNotEnabledError = (name: string): ClientError =>
     `${name} does not use TLS. Use the port of a TLS listener, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
   )
 
-function certificateErrorOf(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
+function toCertificateError(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
   const certificate = `The certificate of ${name}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const reason = printable(message.replace(/^[^:]*: /, '').trim())
@@ -113,7 +113,7 @@ export const certificateAdvice =
  * Converts a TLS alert from the broker to an error, or returns null. With TLS 1.3 the alert arrives
  * after the client has finished its handshake.
  */
-export function tlsAlertErrorOf(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
+export function toTlsAlertError(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
   const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
     code ?? '',
   )

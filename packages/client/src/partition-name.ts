@@ -7,5 +7,5 @@ export interface AssignedPartition {
 /** Returns `topic-partition`, as Kafka writes it. */
 export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
 
-export const nameOf = ({ topic, partition }: AssignedPartition): string =>
+export const toPartitionName = ({ topic, partition }: AssignedPartition): string =>
   partitionName(topic, partition)

@@ -1,10 +1,10 @@
 import { ClusterError, securityProtocols, usesSasl, usesTls } from '@trimaran/common'
 import { redactResolved } from '@trimaran/security/config-providers'
-import { systemPropertiesOf } from '@trimaran/security/jaas'
-import { settingsOf } from '@trimaran/security/settings'
+import { parseSystemProperties } from '@trimaran/security/jaas'
+import { createSettingsLookup } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import { resolveClientProperties } from './provider-references.ts'
-import { credentialsOf } from './sasl/sasl-properties.ts'
+import { parseCredentials } from './sasl/sasl-properties.ts'
 import { isSecurityProperty } from './security-keys.ts'
 import type { ClientSecurity } from './security.ts'
 import { loadClientTls, type PropertyReader } from './tls-properties.ts'
@@ -27,14 +27,14 @@ export async function readSecurity(
     throw badOption(redactResolved(`security.protocol: ${problem}`, given, properties))
   }
   const reader: PropertyReader = {
-    settings: settingsOf(properties),
-    systemProperties: systemPropertiesOf(environment),
+    settings: createSettingsLookup(properties),
+    systemProperties: parseSystemProperties(environment),
     warnings: [],
   }
   try {
     return {
       ...(usesTls(protocol) && { tls: await loadClientTls(reader) }),
-      ...(usesSasl(protocol) && { sasl: await credentialsOf(reader) }),
+      ...(usesSasl(protocol) && { sasl: await parseCredentials(reader) }),
       ...(reader.warnings.length > 0 && { warnings: reader.warnings }),
     }
   } catch (error) {

@@ -8,7 +8,7 @@ import {
   type ResolvedPartition,
   type TopicPartitions,
 } from './heartbeats.ts'
-import { nameOf } from './partition-name.ts'
+import { toPartitionName } from './partition-name.ts'
 import {
   type AcknowledgeFailure,
   acknowledgeTypes,
@@ -208,7 +208,7 @@ export class ShareConsumer {
   async #send(session: ShareSession, isLast: boolean): Promise<void> {
     this.#uncommitted.delete(session)
     const sending = session.commit(isLast).then(failures => {
-      for (const failure of failures) this.#failures.set(nameOf(failure), failure)
+      for (const failure of failures) this.#failures.set(toPartitionName(failure), failure)
     })
     this.#sending.add(sending)
     await sending.finally(() => this.#sending.delete(sending))

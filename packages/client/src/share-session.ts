@@ -4,7 +4,7 @@ import { ClientError, ConnectionError } from './errors.ts'
 import { fetchedRecords } from './fetched-records.ts'
 import { byTopicId, partitionKey, type ResolvedPartition } from './heartbeats.ts'
 import { outcomeText } from './outcome.ts'
-import { nameOf } from './partition-name.ts'
+import { toPartitionName } from './partition-name.ts'
 import type { ConsumedRecord } from './reader.ts'
 
 /** A record that is locked for one member of a share group. */
@@ -116,7 +116,9 @@ export class ShareSession {
         const at = requested.get(partitionKey({ topicId, partition: partitionIndex }))
         if (at === undefined) continue
         if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
-          throw new ClientError(`${nameOf(at)}: ${outcomeText(errorCode, errorMessage, at)}`)
+          throw new ClientError(
+            `${toPartitionName(at)}: ${outcomeText(errorCode, errorMessage, at)}`,
+          )
         fetched.isStale ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
         const sent = fetchedRecords(data.records, 0, null).records

@@ -6,7 +6,7 @@ import {
   type AssignedPartition,
   type MemberTerms,
 } from './group-member.ts'
-import { nameOf } from './partition-name.ts'
+import { toPartitionName } from './partition-name.ts'
 import {
   PartitionReader,
   earliest,
@@ -162,7 +162,7 @@ export class Subscription {
       ({ topic, partition }, at) =>
         records[at + 1]?.partition !== partition || records[at + 1]?.topic !== topic,
     )
-    const lastOffsets = new Map(lastRecords.map(record => [nameOf(record), record.offset]))
+    const lastOffsets = new Map(lastRecords.map(record => [toPartitionName(record), record.offset]))
     for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
       if (next === before[at]) continue
       const name = partitionName(topic, partition)
@@ -207,7 +207,7 @@ export class Subscription {
     const partitionCounts = this.#topics.map(
       ({ name, partitions }) => `${name}:${partitions.length}`,
     )
-    const present = partitionsOf(this.#topics).map(nameOf)
+    const present = flattenPartitions(this.#topics).map(toPartitionName)
     this.#initialPartitions = new Set(
       present.filter(name => this.#initialPartitions?.has(name) !== false),
     )
@@ -224,17 +224,20 @@ export class Subscription {
     // Keep the flag set until the reader has its positions, so that a failure causes a retry.
     this.#mustAssign = true
     const owned = await this.#join()
-    const kept = new Map(this.#reader.positions.map(each => [nameOf(each), each]))
-    const added = owned.filter(each => !kept.has(nameOf(each)))
+    const kept = new Map(this.#reader.positions.map(each => [toPartitionName(each), each]))
+    const added = owned.filter(each => !kept.has(toPartitionName(each)))
     const positions = await this.#positionsFor(added)
-    this.#reader.assign([...owned.flatMap(each => kept.get(nameOf(each)) ?? []), ...positions])
+    this.#reader.assign([
+      ...owned.flatMap(each => kept.get(toPartitionName(each)) ?? []),
+      ...positions,
+    ])
     this.#mustAssign = false
     if (added.length > 0 || this.#member instanceof GroupMember) this.#options.onAssigned?.(added)
   }
 
   async #join(): Promise<readonly AssignedPartition[]> {
     const member = this.#member
-    if (member === null) return partitionsOf(this.#topics)
+    if (member === null) return flattenPartitions(this.#topics)
     if (member instanceof GroupMember) {
       this.#revoke(this.#reader.positions)
       return member.join()
@@ -254,8 +257,8 @@ export class Subscription {
 
   #revoke(partitions: readonly AssignedPartition[]): void {
     if (partitions.length === 0) return
-    const names = new Set(partitions.map(nameOf))
-    this.#reader.assign(this.#reader.positions.filter(each => !names.has(nameOf(each))))
+    const names = new Set(partitions.map(toPartitionName))
+    this.#reader.assign(this.#reader.positions.filter(each => !names.has(toPartitionName(each))))
     for (const name of names) this.#unfinished.delete(name)
     this.#options.onRevoked?.(partitions)
   }
@@ -263,9 +266,12 @@ export class Subscription {
   async #positionsFor(added: readonly AssignedPartition[]): Promise<readonly Position[]> {
     if (added.length === 0) return []
     const committed = (await this.#member?.committed(added)) ?? new Map<string, number>()
-    const starts = await this.#resetOffsets(added.filter(each => !committed.has(nameOf(each))))
+    const starts = await this.#resetOffsets(
+      added.filter(each => !committed.has(toPartitionName(each))),
+    )
     return added.map(each => {
-      const nextOffset = committed.get(nameOf(each)) ?? starts.get(nameOf(each)) ?? 0
+      const nextOffset =
+        committed.get(toPartitionName(each)) ?? starts.get(toPartitionName(each)) ?? 0
       return { ...each, nextOffset, highWatermark: -1 }
     })
   }
@@ -275,13 +281,13 @@ export class Subscription {
   ): Promise<ReadonlyMap<string, number>> {
     const { startAt, readCommitted } = this.#options
     if (startAt === 'none' && partitions.length > 0) {
-      const names = partitions.map(nameOf).join(', ')
+      const names = partitions.map(toPartitionName).join(', ')
       throw new ClientError(`Undefined offset with no reset policy for partitions: [${names}]`)
     }
     const start = typeof startAt === 'object' ? Math.max(0, Date.now() - startAt.agoMs) : startAt
     const starts = new Map<string, number>()
     const groups = Map.groupBy(partitions, each => {
-      const isAddedLater = this.#initialPartitions?.has(nameOf(each)) === false
+      const isAddedLater = this.#initialPartitions?.has(toPartitionName(each)) === false
       return `${isAddedLater ? earliest : start} ${each.topic}`
     })
     for (const [key, group] of groups) {
@@ -300,7 +306,7 @@ export class Subscription {
   }
 }
 
-const partitionsOf = (topics: readonly TopicMetadata[]): AssignedPartition[] =>
+const flattenPartitions = (topics: readonly TopicMetadata[]): AssignedPartition[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex }) => ({ topic: name ?? '', partition: partitionIndex })),
   )

@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { jvmTrustStoreOf, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import { readJvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { filled, type Setting, type Settings } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import type { ClientTls } from './security.ts'
@@ -53,7 +53,7 @@ export async function loadClientTls(reader: PropertyReader): Promise<ClientTls> 
   const clientSettings: Settings = key => translated.get(key) ?? trimSetting(settings(key))
   const { loadTls } = await import('@trimaran/security/tls-options')
   const material = await loadTls(
-    withJvmTrustStore(clientSettings, jvmTrustStoreOf(systemProperties)),
+    withJvmTrustStore(clientSettings, readJvmTrustStore(systemProperties)),
     'client',
   )
   reader.warnings.push(...material.warnings)

@@ -1,10 +1,10 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { assign } from '../src/assignors.ts'
-import { nameOf } from '../src/partition-name.ts'
+import { toPartitionName } from '../src/partition-name.ts'
 
 const member = (memberId, topics, owned = []) => ({ memberId, topics, owned })
-const drawn = shares => [...shares.values()].map(share => share.map(nameOf).join(' '))
+const drawn = shares => [...shares.values()].map(share => share.map(toPartitionName).join(' '))
 const counts = new Map(Object.entries({ a: 3, b: 3 }))
 
 test.each([
@@ -25,7 +25,9 @@ test('a cooperative group never assigns a partition twice, and is balanced after
       const shares = assign('cooperative-sticky', members, sizes)
       for (const { memberId, owned } of members) {
         const others = [...shares].flatMap(([id, share]) => (id === memberId ? [] : share))
-        expect(others.filter(each => owned.map(nameOf).includes(nameOf(each)))).toEqual([])
+        expect(
+          others.filter(each => owned.map(toPartitionName).includes(toPartitionName(each))),
+        ).toEqual([])
       }
       members = members.map(each => ({ ...each, owned: shares.get(each.memberId) }))
     }
@@ -35,7 +37,7 @@ test('a cooperative group never assigns a partition twice, and is balanced after
       round()
       round()
       const lengths = members.map(({ owned }) => owned.length)
-      expect(new Set(members.flatMap(({ owned }) => owned.map(nameOf))).size).toBe(all)
+      expect(new Set(members.flatMap(({ owned }) => owned.map(toPartitionName))).size).toBe(all)
       expect(Math.max(...lengths) - Math.min(...lengths)).toBeLessThanOrEqual(1)
     }
   }

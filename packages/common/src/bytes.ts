@@ -29,6 +29,6 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
  * Copies the bytes if they are a small view of a large buffer, so that retaining them does not keep
  * the whole buffer in memory.
  */
-export function ownBytes(bytes: Uint8Array): Uint8Array {
+export function detachBytes(bytes: Uint8Array): Uint8Array {
   return bytes.buffer.byteLength <= bytes.length * 2 ? bytes : new Uint8Array(bytes)
 }

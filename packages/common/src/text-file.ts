@@ -20,7 +20,7 @@ export function encodingFromBom(start: Uint8Array): TextEncoding {
  * Text has no NUL characters, so a zero byte in the first two means UTF-16 without a byte-order
  * mark.
  */
-export function encodingOf(bytes: Uint8Array): TextEncoding {
+export function detectEncoding(bytes: Uint8Array): TextEncoding {
   const [first, second] = bytes
   if (first !== 0 && second === 0) return 'utf-16le'
   return first === 0 && second !== 0 ? 'utf-16be' : encodingFromBom(bytes)
@@ -28,7 +28,7 @@ export function encodingOf(bytes: Uint8Array): TextEncoding {
 
 /** Decodes a text file and strips its byte-order mark. Invalid UTF-8 is read as Windows-1252. */
 export function decodeTextFile(bytes: Uint8Array): string {
-  const encoding = encodingOf(bytes)
+  const encoding = detectEncoding(bytes)
   if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes)

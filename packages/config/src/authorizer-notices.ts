@@ -1,4 +1,4 @@
-import { authorizerSettingsOf, standardAuthorizer } from '@trimaran/broker'
+import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/broker'
 import { anonymous } from '@trimaran/common'
 import type { ConfigNotice } from './notices.ts'
 
@@ -15,7 +15,7 @@ const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice =
  * BAD_CONFIG for invalid ones.
  */
 export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
-  const settings = authorizerSettingsOf(given)
+  const settings = parseAuthorizerSettings(given)
   if (settings === null) {
     const keys = ['super.users', allowEveryoneKey].filter(key => (given.get(key) ?? '') !== '')
     if (keys.length === 0) return []

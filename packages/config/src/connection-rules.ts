@@ -7,7 +7,7 @@ import {
   parseHostCounts,
 } from '@trimaran/metadata'
 import { spanSeconds } from '@trimaran/broker'
-import { addressesOf, plainAddress } from '@trimaran/runtime/addresses'
+import { resolveAddresses, plainAddress } from '@trimaran/runtime/addresses'
 import { controllerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
 
@@ -89,7 +89,7 @@ function buildRules(
   const text = (key: string): string => effectiveBrokerConfig(image, properties, nodeId, key) ?? ''
   const limit = (key: string): number =>
     Number(text(key)) >= intMax ? Infinity : Number(text(key))
-  const limitOf = (prefix: string): ConnectionLimit => ({
+  const readConnectionLimit = (prefix: string): ConnectionLimit => ({
     count: limit(`${prefix}max.connections`),
     perSecond: limit(`${prefix}max.connection.creation.rate`),
   })
@@ -117,9 +117,10 @@ function buildRules(
   const reserved = text('inter.broker.listener.name').trim().toUpperCase()
   return {
     addresses,
-    broker: limitOf(''),
+    broker: readConnectionLimit(''),
     forListener: name => {
-      const known = byListener.get(name) ?? limitOf(`listener.name.${name.toLowerCase()}.`)
+      const known =
+        byListener.get(name) ?? readConnectionLimit(`listener.name.${name.toLowerCase()}.`)
       byListener.set(name, known)
       return known
     },
@@ -135,7 +136,7 @@ function buildRules(
 }
 
 async function resolveHost(host: string, logEvent: LogEvent): Promise<readonly string[] | null> {
-  const found = await addressesOf(host)
+  const found = await resolveAddresses(host)
   if (found[0] !== host) return found
   const hint = 'the connection limit for this host applies to no client; use an IP address instead'
   logEvent('warn', 'cannot resolve host name', { host, hint })

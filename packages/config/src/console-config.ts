@@ -31,7 +31,7 @@ type ConsoleContext = Pick<
   'properties' | 'listeners' | 'securityProtocols' | 'sasl' | 'links' | 'httpListener'
 >
 
-const mechanismsOf = ({ sasl }: ConsoleContext, listenerName: string | null) =>
+const enabledPasswordMechanisms = ({ sasl }: ConsoleContext, listenerName: string | null) =>
   passwordMechanisms.filter(name =>
     sasl.get(listenerName ?? '')?.mechanisms.some(each => each.name === name),
   )
@@ -58,7 +58,9 @@ function chooseListener(
     properties.get(`listener.name.${name.toLowerCase()}.ssl.client.auth`)?.trim().toLowerCase() ===
     'required'
   return (
-    names.find(name => mechanismsOf(context, name).length > 0 && !requiresCertificate(name)) ?? null
+    names.find(
+      name => enabledPasswordMechanisms(context, name).length > 0 && !requiresCertificate(name),
+    ) ?? null
   )
 }
 
@@ -68,7 +70,7 @@ function parseRegistryUrl(text: string): string | null {
 }
 
 /** Returns null if the console is disabled on this node. Throws BAD_CONFIG. */
-export function consoleConfigOf(
+export function parseConsoleConfig(
   context: ConsoleContext,
   notices: ConfigNotice[] = [],
 ): ConsoleConfig | null {
@@ -116,7 +118,7 @@ export function consoleConfigOf(
     warnIfSet(['console.anonymous.write'], 'a node with security settings requires a login')
   return {
     listenerName,
-    mechanisms: mechanismsOf(context, listenerName),
+    mechanisms: enabledPasswordMechanisms(context, listenerName),
     hasKey,
     admits,
     hasAnonymousWrite,

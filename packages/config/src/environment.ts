@@ -1,5 +1,5 @@
 import type { ConfigNotice } from './notices.ts'
-import { bitnamiTlsKeysOf } from './tls-keys.ts'
+import { translateBitnamiTls } from './tls-keys.ts'
 
 /**
  * These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the
@@ -72,19 +72,19 @@ export function readEnvironment(given: Environment): FromEnvironment {
     environment['KAFKA_KRAFT_CLUSTER_ID']
   plain.delete('cluster.id')
   return {
-    properties: new Map([...plain, ...prefixed, ...bitnamiTlsKeysOf(environment)]),
+    properties: new Map([...plain, ...prefixed, ...translateBitnamiTls(environment)]),
     variables: environment,
     createTopics: environment['KAFKA_CREATE_TOPICS']?.trim() ?? '',
     listeners: listenersFromAdvertised(plain),
     createTopicsSeparator: environment['KAFKA_CREATE_TOPICS_SEPARATOR'] ?? '',
-    formatArguments: formatArgumentsOf(environment),
+    formatArguments: buildBitnamiFormatArguments(environment),
     clusterId: clusterId === undefined || clusterId.trim() === '' ? null : clusterId.trim(),
     notices: unquoted.length === 0 ? [] : [unquotedNotice(unquoted)],
   }
 }
 
 /** Bitnami's image passes KAFKA_INITIAL_CONTROLLERS to `kafka-storage format`. */
-function formatArgumentsOf(environment: Environment): string {
+function buildBitnamiFormatArguments(environment: Environment): string {
   const initial = environment['KAFKA_INITIAL_CONTROLLERS']?.replaceAll(/\s/g, '') ?? ''
   const given = environment['STORAGE_FORMAT_ARGS'] ?? ''
   return initial === '' ? given : `${given} --initial-controllers ${initial}`.trim()

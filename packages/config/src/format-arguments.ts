@@ -9,11 +9,11 @@ import { badConfig } from './notices.ts'
 const fileName = 'format-arguments'
 
 /** The configured data directory, or the default. */
-export const dataDirectoryOf = (settings: ReadonlyMap<string, string>): string =>
+export const resolveDataDirectory = (settings: ReadonlyMap<string, string>): string =>
   (settings.get('log.dirs') ?? settings.get('log.dir') ?? 'data').split(',')[0]?.trim() ?? ''
 
-export function formatArgumentsOf(settings: ReadonlyMap<string, string>): string {
-  const path = join(dataDirectoryOf(settings), fileName)
+export function readFormatArguments(settings: ReadonlyMap<string, string>): string {
+  const path = join(resolveDataDirectory(settings), fileName)
   try {
     return existsSync(path) ? readFileSync(path, 'utf8').trim() : ''
   } catch (error) {
@@ -22,7 +22,7 @@ export function formatArgumentsOf(settings: ReadonlyMap<string, string>): string
 }
 
 export const hasJoinedQuorum = (settings: ReadonlyMap<string, string>): boolean =>
-  existsSync(join(dataDirectoryOf(settings), quorumCheckpointFileName))
+  existsSync(join(resolveDataDirectory(settings), quorumCheckpointFileName))
 
 export function saveFormatArguments(directory: string, text: string): void {
   // `rm -r DIRECTORY/*` leaves this hidden file behind. It is invalid with the new directory id.

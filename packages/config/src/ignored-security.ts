@@ -3,9 +3,9 @@
  * start. Otherwise it warns.
  */
 import { type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
-import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
-import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
-import { filled, settingsOf } from '@trimaran/security/settings'
+import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
+import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
+import { filled, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { editDistance, kindOfKey } from './known-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
@@ -70,13 +70,17 @@ export function checkIgnoredSecurity(
   return [...uppercasePrefixNotices(given), ...jaasOptionNotices(given, listeners)]
 }
 
-const prefixOf = (listener: string): string => `listener.name.${listener.toLowerCase()}.`
+const toListenerPrefix = (listener: string): string => `listener.name.${listener.toLowerCase()}.`
 
 /** As in Kafka, a SASL_SSL listener ignores the key without a prefix. */
 const clientAuthPrefixes = (listener: string, protocol: SecurityProtocol): string[] =>
-  usesSasl(protocol) ? [prefixOf(listener)] : [prefixOf(listener), '']
+  usesSasl(protocol) ? [toListenerPrefix(listener)] : [toListenerPrefix(listener), '']
 
-const clientAuthOf = (given: Properties, listener: string, protocol: SecurityProtocol): string =>
+const resolveClientAuth = (
+  given: Properties,
+  listener: string,
+  protocol: SecurityProtocol,
+): string =>
   clientAuthPrefixes(listener, protocol)
     .flatMap(prefix => given.get(`${prefix}ssl.client.auth`) ?? [])[0]
     ?.toLowerCase() || 'none'
@@ -89,10 +93,10 @@ function missingRestrictions(
     .filter(names => !names.some(name => given.get(name)))
     .flatMap(names => names.map(name => ({ name, prefixes: [''] })))
   for (const [listener, protocol] of securityProtocols) {
-    if (usesTls(protocol) && clientAuthOf(given, listener, protocol) !== 'required')
+    if (usesTls(protocol) && resolveClientAuth(given, listener, protocol) !== 'required')
       missing.push({ name: 'ssl.client.auth', prefixes: clientAuthPrefixes(listener, protocol) })
     if (!sasl.get(listener)?.mechanisms.some(({ name }) => name === 'OAUTHBEARER')) continue
-    const prefixes = [prefixOf(`${listener}.oauthbearer`), prefixOf(listener), '']
+    const prefixes = [toListenerPrefix(`${listener}.oauthbearer`), toListenerPrefix(listener), '']
     for (const setting of ['expected.audience', 'expected.issuer', 'jwks.endpoint.url']) {
       const name = `sasl.oauthbearer.${setting}`
       if (!prefixes.some(prefix => given.get(prefix + name))) missing.push({ name, prefixes })
@@ -107,12 +111,12 @@ function missingTrustStores(
   environment: Environment,
   { securityProtocols }: Listeners,
 ): Restriction[] {
-  if (jvmTrustStoreOf(systemPropertiesOf(environment)) !== undefined) return []
+  if (readJvmTrustStore(parseSystemProperties(environment)) !== undefined) return []
   const names = ['ssl.truststore.location', 'ssl.truststore.certificates']
   return [...securityProtocols].flatMap(([listener, protocol]) => {
-    if (!usesTls(protocol) || clientAuthOf(given, listener, protocol) === 'none') return []
-    if (names.some(name => filled(settingsOf(given, listener)(name)))) return []
-    return names.map(name => ({ name, prefixes: [prefixOf(listener), ''] }))
+    if (!usesTls(protocol) || resolveClientAuth(given, listener, protocol) === 'none') return []
+    if (names.some(name => filled(createSettingsLookup(given, listener)(name)))) return []
+    return names.map(name => ({ name, prefixes: [toListenerPrefix(listener), ''] }))
   })
 }
 
@@ -156,14 +160,14 @@ function rejectCertificateChecks(
 ): void {
   const revocation = 'com.sun.net.ssl.checkRevocation'
   for (const [listener, protocol] of securityProtocols) {
-    if (!usesTls(protocol) || clientAuthOf(given, listener, protocol) === 'none') continue
-    if (systemPropertiesOf(environment).get(revocation)?.toLowerCase() === 'true') {
+    if (!usesTls(protocol) || resolveClientAuth(given, listener, protocol) === 'none') continue
+    if (parseSystemProperties(environment).get(revocation)?.toLowerCase() === 'true') {
       throw badConfig(
         `-D${revocation} is not supported, so listener ${listener} would accept revoked ` +
           'certificates; deny their principals with ACLs, and remove the option',
       )
     }
-    const algorithm = filled(settingsOf(given, listener)('ssl.trustmanager.algorithm'))
+    const algorithm = filled(createSettingsLookup(given, listener)('ssl.trustmanager.algorithm'))
     if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
       throw badConfig(
         `${algorithm.key}: custom trust managers are not supported, so listener ${listener} ` +

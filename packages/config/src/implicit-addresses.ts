@@ -9,7 +9,7 @@ interface Listeners {
   readonly interBrokerListenerName: string
 }
 
-const interBrokerListenerOf = ({ listeners, interBrokerListenerName }: Listeners) =>
+const resolveInterBrokerListener = ({ listeners, interBrokerListenerName }: Listeners) =>
   listeners.find(({ name }) => name === interBrokerListenerName) ?? listeners[0]
 
 /**
@@ -20,7 +20,7 @@ export function implicitNodeHosts(
   topology: Listeners & { readonly isStandalone: boolean },
   configured: HostPort | null,
 ): { readonly bind: Omit<BindAddress, 'port'>; readonly advertisedHost: string | null } {
-  const { name, host } = interBrokerListenerOf(topology) ?? { host: '' }
+  const { name, host } = resolveInterBrokerListener(topology) ?? { host: '' }
   if (isWildcardHost(host)) return { bind: { host: '' }, advertisedHost: null }
   // Existing single nodes have this address in their metadata; another would be a relocation.
   if (topology.isStandalone && topology.listeners.every(each => each.host === host))
@@ -34,14 +34,18 @@ export function implicitNodeHosts(
 }
 
 /** Narrows the container's default HTTP address. Health checks and tools still get loopback. */
-export function httpAddressOf(
+export function resolveHttpAddress(
   given: ReadonlyMap<string, string>,
   isExplicit: boolean,
   topology: Listeners & { readonly nodeListener: HostPort },
 ): BindAddress | null {
   const configuredAddress = optionalAddress(given, 'http.listener')
   if (configuredAddress === null || isExplicit) return configuredAddress
-  const hosts = [interBrokerListenerOf(topology) ?? [], topology.listeners, topology.nodeListener]
+  const hosts = [
+    resolveInterBrokerListener(topology) ?? [],
+    topology.listeners,
+    topology.nodeListener,
+  ]
     .flat()
     .map(({ host }) => host)
   const address = { ...configuredAddress, isSpare: true }

@@ -44,12 +44,12 @@ function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
   const unused = acls.filter(acl => !canMatchOperation(acl))
   if (unused[0] === undefined) return []
   const { resourceType, permissionType } = unused[0]
-  const namesOf = (codes: readonly number[] = []): string =>
+  const formatOperationNames = (codes: readonly number[] = []): string =>
     codes.map(code => aclCodeName(aclOperations, code)).join(', ')
   const problem =
     `${aclCodeName(resourceTypes, resourceType)} resources have no operation ` +
-    `${namesOf(unused.map(acl => acl.operation))}; ` +
-    `use ${namesOf(operationsByResourceType[resourceType])} or ALL`
+    `${formatOperationNames(unused.map(acl => acl.operation))}; ` +
+    `use ${formatOperationNames(operationsByResourceType[resourceType])} or ALL`
   const matchesNothing = unused.length === acls.length
   if (matchesNothing && permissionType === aclPermissions.deny)
     throw badConfig(`${key}: '${rule}': ${problem}`)

@@ -1,6 +1,11 @@
 import type { InitialSecurity } from '@trimaran/metadata'
 import { parseInitialAcls } from './initial-acls.ts'
-import { addScramOf, savedCredentials, parseCredential, parseCredentials } from './initial-users.ts'
+import {
+  extractAddScramValues,
+  savedCredentials,
+  parseCredential,
+  parseCredentials,
+} from './initial-users.ts'
 import { badConfig } from './notices.ts'
 
 /**
@@ -12,7 +17,7 @@ const initialItemsMax = 5000
  * Returns the users and ACLs that are created at bootstrap. `addScram` has the values of
  * `start --add-scram`.
  */
-export function initialSecurityOf(
+export function parseInitialSecurity(
   given: ReadonlyMap<string, string>,
   formatArguments: string,
   addScram: readonly string[] = [],
@@ -26,7 +31,7 @@ export function initialSecurityOf(
   }
   const credentials = [
     ...parseCredentials(key, given.get(key) ?? ''),
-    ...addScramOf(formatArguments).map(text =>
+    ...extractAddScramValues(formatArguments).map(text =>
       parseCredential('--add-scram in STORAGE_FORMAT_ARGS', text),
     ),
     ...addScram.map(text => parseCredential('--add-scram', text)),

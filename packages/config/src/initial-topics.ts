@@ -1,4 +1,4 @@
-import { itemsOf } from './listeners.ts'
+import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
 export interface InitialTopic {
@@ -16,7 +16,7 @@ export interface InitialTopic {
  */
 export function parseInitialTopics(text: string, separator = ''): readonly InitialTopic[] {
   const characters = separator === '' ? ',\n' : separator.replaceAll(/[\]\\^-]/g, '\\$&')
-  return itemsOf(text, new RegExp(`[${characters}]`)).map(parseTopic)
+  return splitList(text, new RegExp(`[${characters}]`)).map(parseTopic)
 }
 
 function parseTopic(item: string): InitialTopic {

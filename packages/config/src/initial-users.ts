@@ -13,7 +13,7 @@ import {
 } from '@trimaran/metadata'
 import {
   scramAlgorithms,
-  scramKeysOf,
+  deriveScramKeys,
   type ScramMechanism,
   scramMechanismOf,
   scramMechanisms,
@@ -51,7 +51,7 @@ export function parseCredentials(source: string, text: string): InitialCredentia
 }
 
 /** Returns the values of `--add-scram` and `-S` among the arguments of `kafka-storage format`. */
-export const addScramOf = (formatArguments: string): string[] =>
+export const extractAddScramValues = (formatArguments: string): string[] =>
   [
     ...formatArguments.matchAll(
       /(?:^|\s)(?:--add-scram|-S)[\s=]+(["']?)(.*?(?:\]|$))\1(?=\s+-|\s*$)/gs,
@@ -140,7 +140,7 @@ function deriveKeys(
     password === undefined
       ? decodeKey('saltedpassword')
       : pbkdf2Sync(password, salt, iterations, keyBytes[algorithm], algorithm)
-  return { salt, ...scramKeysOf(hashingWith(systemRandom()), mechanism, salted) }
+  return { salt, ...deriveScramKeys(hashingWith(systemRandom()), mechanism, salted) }
 }
 
 /** Formats a credential, with its derived keys in place of a password. */
@@ -153,7 +153,7 @@ export function credentialText(credential: InitialCredential): string {
 }
 
 /** Formats a credential for a password that may contain any character. */
-export function credentialTextOf(
+export function formatCredentialText(
   mechanism: ScramMechanism,
   name: string,
   password: string,

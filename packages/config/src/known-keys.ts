@@ -1,7 +1,7 @@
 import {
   brokerConfigs,
   groupSettingsWarnings,
-  ownConfigs,
+  trimaranConfigs,
   parseConfigValue,
   settingDef,
   topicConfigs,
@@ -125,10 +125,10 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
 export function nearestKey(key: string): string | null {
   const synonym = topicConfigs.get(key)?.brokerSynonyms.find(name => brokerConfigs.has(name))
   if (synonym !== undefined) return synonym
-  return nearestOf(key, [...brokerConfigs.keys(), ...ownConfigs.keys()])
+  return findClosestMatch(key, [...brokerConfigs.keys(), ...trimaranConfigs.keys()])
 }
 
-export function nearestOf(word: string, known: Iterable<string>): string | null {
+export function findClosestMatch(word: string, known: Iterable<string>): string | null {
   let best: string | null = null
   // Make no suggestion if more than a third of the letters differ.
   let bestDistance = Math.floor(word.length / 3) + 1

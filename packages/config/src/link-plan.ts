@@ -7,9 +7,9 @@ import {
 } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { parseJaasConfig } from '@trimaran/security/jaas'
-import { filled, type Setting, settingsOf } from '@trimaran/security/settings'
+import { filled, type Setting, createSettingsLookup } from '@trimaran/security/settings'
 import { mappedProtocol } from './listener-protocols.ts'
-import { itemsOf } from './listeners.ts'
+import { splitList } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
@@ -68,13 +68,16 @@ interface NodeTopology extends NodeAddresses {
   readonly discovery: DiscoveryConfig | null
 }
 
-export function linkPlanOf(given: ReadonlyMap<string, string>, topology: NodeTopology): LinkPlan {
+export function buildLinkPlan(
+  given: ReadonlyMap<string, string>,
+  topology: NodeTopology,
+): LinkPlan {
   const text = (key: string): string => given.get(key)?.trim() ?? ''
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
   if (mode === undefined)
     throw badConfig(`node.link.security: '${modeText}' is not one of ${modes.join(', ')}`)
-  const listenerOf = (name: string, mechanismKey: string): NodeListener => {
+  const resolveNodeListener = (name: string, mechanismKey: string): NodeListener => {
     const protocol =
       topology.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
@@ -83,11 +86,11 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, topology: NodeTop
       ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
       : listener
   }
-  const interBroker = listenerOf(
+  const interBroker = resolveNodeListener(
     topology.interBrokerListenerName,
     'sasl.mechanism.inter.broker.protocol',
   )
-  const controller = listenerOf(
+  const controller = resolveNodeListener(
     controllerNames(given)[0] ?? '',
     'sasl.mechanism.controller.protocol',
   )
@@ -97,7 +100,7 @@ export function linkPlanOf(given: ReadonlyMap<string, string>, topology: NodeTop
   const isImpliedByConfig = isListenerSecured || hasSecret(given, 'node.link.secret')
   const isEnabled = mode === 'auto' ? isImpliedByConfig : mode !== 'none'
   const authorizer = {
-    superUsers: itemsOf(text('super.users'), ';'),
+    superUsers: splitList(text('super.users'), ';'),
     allowsEveryone: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
   }
   const hasAuthorizer = text('authorizer.class.name') !== ''
@@ -129,30 +132,30 @@ function parseSecretFallback(
 }
 
 /** Returns the SASL mechanism, in upper case, with which Kafka's nodes authenticate there. */
-export function mechanismOf(
+export function resolveLinkMechanism(
   properties: ReadonlyMap<string, string>,
   { name, mechanismKey }: NodeListener,
 ): string {
-  const settings = settingsOf(properties, name)
+  const settings = createSettingsLookup(properties, name)
   const mechanismSetting = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
-  return itemsOf(mechanismSetting?.value.toUpperCase() ?? '')[0] ?? ''
+  return splitList(mechanismSetting?.value.toUpperCase() ?? '')[0] ?? ''
 }
 
 /** Returns the JAAS configuration of that mechanism. */
-export function jaasOf(
+export function findLinkJaasConfig(
   properties: ReadonlyMap<string, string>,
   listener: NodeListener,
 ): Setting | undefined {
-  const mechanism = mechanismOf(properties, listener).toLowerCase()
-  return filled(settingsOf(properties, listener.name)(`${mechanism}.sasl.jaas.config`))
+  const mechanism = resolveLinkMechanism(properties, listener).toLowerCase()
+  return filled(createSettingsLookup(properties, listener.name)(`${mechanism}.sasl.jaas.config`))
 }
 
 /** Whether nodes send unsigned tokens, and the listener also accepts them. */
 function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeListener): boolean {
-  const jaas = jaasOf(given, listener)
-  if (jaas === undefined || mechanismOf(given, listener) !== 'OAUTHBEARER') return false
+  const jaas = findLinkJaasConfig(given, listener)
+  if (jaas === undefined || resolveLinkMechanism(given, listener) !== 'OAUTHBEARER') return false
   const { options } = parseJaasConfig(jaas.key, jaas.value)
-  const settings = settingsOf(given, `${listener.name}.OAUTHBEARER`, listener.name)
+  const settings = createSettingsLookup(given, `${listener.name}.OAUTHBEARER`, listener.name)
   return (
     [...options.keys()].some(name => name.startsWith('unsecuredLogin')) &&
     acceptsUnsignedTokens({ options, setting: key => filled(settings(key)) })
@@ -167,7 +170,7 @@ function classifyPeers({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peer
 
 function parsePrincipals(text: string): readonly Principal[] | null {
   if (text === '') return null
-  const principals = itemsOf(text, ';')
+  const principals = splitList(text, ';')
   const invalid = principals.find(each => !/^(User:|DNS:.)/.test(each) || each === 'User:*')
   if (invalid === undefined) return principals
   throw badConfig(

@@ -1,5 +1,5 @@
 import { type SecurityProtocol, securityProtocols } from '@trimaran/common'
-import { itemsOf, type NamedAddress } from './listeners.ts'
+import { splitList, type NamedAddress } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
 
@@ -25,7 +25,7 @@ const parseProtocol = (name: string): SecurityProtocol | undefined =>
  * Determines the security protocol of each listener. `all` holds every entry of `listeners`, and
  * `clientListeners` those on which a broker serves clients.
  */
-export function protocolsOf(
+export function resolveProtocols(
   given: ReadonlyMap<string, string>,
   all: readonly NamedAddress[],
   clientListeners: readonly NamedAddress[],
@@ -33,17 +33,17 @@ export function protocolsOf(
 ): ListenerProtocols {
   const map = parseMap(given.get(mapKey) ?? '')
   const controllers = controllerNames(given).filter(name => name !== '')
-  const ownNames = all.map(({ name }) => name)
+  const localListenerNames = all.map(({ name }) => name)
   const protocols = new Map<string, SecurityProtocol>()
   const unmapped: string[] = []
-  for (const name of new Set([...ownNames, ...controllers])) {
+  for (const name of new Set([...localListenerNames, ...controllers])) {
     const text = map.get(name) ?? parseProtocol(name)
     const protocol = parseProtocol(text ?? 'PLAINTEXT')
     if (protocol === undefined) {
       throw badConfig(`${mapKey}: ${text} is not one of ${securityProtocols.join(', ')}`)
     }
     protocols.set(name, protocol)
-    const isConfigured = ownNames.includes(name) || given.has('controller.listener.names')
+    const isConfigured = localListenerNames.includes(name) || given.has('controller.listener.names')
     if (text === undefined && isConfigured) unmapped.push(name)
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
@@ -63,12 +63,13 @@ export function protocolsOf(
   if (isSecured) checkInterBrokerListener(given, clientListeners)
   // A secured node accepts clients only on listeners that are explicitly configured.
   const nodePortListenerName =
-    ownNames.find(name => controllers.includes(name)) ?? (isSecured ? null : (controllers[0] ?? ''))
-  const interBrokerListenerName = interBrokerNameOf(given, clientListeners)
+    localListenerNames.find(name => controllers.includes(name)) ??
+    (isSecured ? null : (controllers[0] ?? ''))
+  const interBrokerListenerName = resolveInterBrokerName(given, clientListeners)
   return { securityProtocols: protocols, isSecured, nodePortListenerName, interBrokerListenerName }
 }
 
-function interBrokerNameOf(
+function resolveInterBrokerName(
   given: ReadonlyMap<string, string>,
   clientListeners: readonly NamedAddress[],
 ): string {
@@ -87,7 +88,7 @@ export const mappedProtocol = (
 
 const parseMap = (text: string): ReadonlyMap<string, string> =>
   new Map(
-    itemsOf(text.toUpperCase()).map(item => {
+    splitList(text.toUpperCase()).map(item => {
       const at = item.indexOf(':')
       return [item.slice(0, at).trim(), item.slice(at + 1).trim()]
     }),

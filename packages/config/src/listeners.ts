@@ -15,7 +15,7 @@ export interface NamedAddress extends BindAddress {
 export const isLoopbackHost = (host: string): boolean =>
   isIP(host) === 0 ? host.toLowerCase() === 'localhost' : isLoopback(host)
 
-export const itemsOf = (text: string, separator: string | RegExp = ','): readonly string[] =>
+export const splitList = (text: string, separator: string | RegExp = ','): readonly string[] =>
   text
     .split(separator)
     .map(item => item.trim())
@@ -24,7 +24,7 @@ export const itemsOf = (text: string, separator: string | RegExp = ','): readonl
 /** Parses `NAME://host:port,…` as Kafka writes it; hosts may be empty or `[v6]`. */
 export function parseListeners(key: string, text: string): readonly NamedAddress[] {
   const names = new Set<string>()
-  return itemsOf(text).map(item => {
+  return splitList(text).map(item => {
     const parts =
       /^(?<name>[A-Za-z0-9_.-]+):\/\/(?:\[(?<v6>[^\]]*)\]|(?<host>[^:/]*)):(?<port>\d{1,5})$/.exec(
         item,
@@ -71,7 +71,7 @@ export function parseVoters(
   text: string,
   key = 'controller.quorum.voters',
 ): readonly VoterAddress[] {
-  const voters = itemsOf(text).map(item => {
+  const voters = splitList(text).map(item => {
     const at = item.indexOf('@')
     const id = item.slice(0, at)
     if (!/^\d{1,10}$/.test(id) || Number(id) > nodeIdMax) {

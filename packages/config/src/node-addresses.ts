@@ -9,7 +9,7 @@ import {
   type VoterAddress,
 } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
-import { type ListenerProtocols, protocolsOf } from './listener-protocols.ts'
+import { type ListenerProtocols, resolveProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
 import { checkTlsKeys } from './tls-keys.ts'
@@ -35,7 +35,7 @@ interface NodeTopology {
   readonly isStandalone: boolean
 }
 
-export function addressesOf(
+export function resolveAddresses(
   given: ReadonlyMap<string, string>,
   topology: NodeTopology,
   notices: ConfigNotice[],
@@ -50,18 +50,18 @@ export function addressesOf(
       'listeners: no client listener is configured; add one in addition to the controller listener, such as PLAINTEXT://:9092',
     )
   }
-  const ownHost = hasNoListenerConfig ? 'localhost' : hostname()
-  const advertised = advertisedListenersOf(given, listeners, {
-    ownHost,
+  const defaultHost = hasNoListenerConfig ? 'localhost' : hostname()
+  const advertised = resolveAdvertisedListeners(given, listeners, {
+    defaultHost,
     isClients: isClientListener,
   })
   const voter = topology.voters?.find(({ nodeId }) => nodeId === topology.nodeId)
-  const protocols = protocolsOf(given, all, listeners, notices)
+  const protocols = resolveProtocols(given, all, listeners, notices)
   const explicit = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
   const configured =
     optionalAddress(given, 'node.advertised.listener') ??
     voter ??
-    withHost(controllerListener(given, 'advertised.listeners'), ownHost)
+    withHost(controllerListener(given, 'advertised.listeners'), defaultHost)
   const { bind, advertisedHost } =
     explicit === null
       ? implicitNodeHosts({ ...topology, ...protocols, listeners: all, advertised }, configured)
@@ -70,7 +70,7 @@ export function addressesOf(
   requireDistinctPort(given, nodeListener, listeners)
   if (explicit === null) notices.push(...loopbackNotices(nodeListener, topology))
   const { host, port } = configured ?? {
-    host: advertisedHost ?? advertised[0]?.host ?? ownHost,
+    host: advertisedHost ?? advertised[0]?.host ?? defaultHost,
     port: nodeListener.port,
   }
   notices.push(...checkTlsKeys(given, protocols))
@@ -134,13 +134,13 @@ function freeNodePort(listeners: readonly NamedAddress[]): number {
 const legacyListener = (given: ReadonlyMap<string, string>): string =>
   `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
 
-function advertisedListenersOf(
+function resolveAdvertisedListeners(
   given: ReadonlyMap<string, string>,
   listeners: readonly NamedAddress[],
   {
-    ownHost,
+    defaultHost,
     isClients,
-  }: { readonly ownHost: string; readonly isClients: (address: NamedAddress) => boolean },
+  }: { readonly defaultHost: string; readonly isClients: (address: NamedAddress) => boolean },
 ): readonly NamedAddress[] {
   const text = given.get('advertised.listeners') ?? ''
   if (text === '') {
@@ -148,7 +148,7 @@ function advertisedListenersOf(
     const port = given.get('advertised.port')
     return listeners.map(listener => ({
       name: listener.name,
-      host: host ?? routableHost(listener.host) ?? ownHost,
+      host: host ?? routableHost(listener.host) ?? defaultHost,
       port: port === undefined ? listener.port : legacyPort(port),
     }))
   }
@@ -168,12 +168,12 @@ function advertisedListenersOf(
       `advertised.listeners does not include any client listener; add ${first.name}://host:port`,
     )
   }
-  return advertised.map(address => withHost(address, ownHost))
+  return advertised.map(address => withHost(address, defaultHost))
 }
 
 /** As in Kafka, an empty host means the machine's host name. */
-function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
-  return address === null || address.host !== '' ? address : { ...address, host: ownHost }
+function withHost<T extends HostPort | null>(address: T, defaultHost: string): T {
+  return address === null || address.host !== '' ? address : { ...address, host: defaultHost }
 }
 
 const routableHost = (host: string): string | null => (isWildcardHost(host) ? null : host)

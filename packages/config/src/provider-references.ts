@@ -91,10 +91,10 @@ export class StaticResolver {
           kindOfKey(key) === 'known' && !key.startsWith('advertised.') && hasReference(text)
     const literal = [...resolved].filter(isLiteral).map(([key]) => key)
     return [
-      ...warningOf('unresolved placeholders are used as literal text', [
+      ...warnAboutKeys('unresolved placeholders are used as literal text', [
         ...new Set([...literal, ...this.#literalCredentials]),
       ]),
-      ...warningOf(
+      ...warnAboutKeys(
         'config provider keys ignored: unlisted provider, unsupported class or unknown parameter',
         this.#providers.ignoredKeys(),
       ),
@@ -102,7 +102,7 @@ export class StaticResolver {
   }
 }
 
-const warningOf = (phrase: string, keys: readonly string[]): ConfigNotice[] =>
+const warnAboutKeys = (phrase: string, keys: readonly string[]): ConfigNotice[] =>
   keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
 
 /**

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os'
 import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
-import { formatArgumentsOf, hasJoinedQuorum } from './format-arguments.ts'
+import { readFormatArguments, hasJoinedQuorum } from './format-arguments.ts'
 import {
-  itemsOf,
+  splitList,
   optionalAddress,
   parseHostPort,
   parseListeners,
@@ -30,7 +30,7 @@ export const defaultNodePort = 9093
  * bootstrap server bootstraps a new quorum, as after `kafka-storage format --standalone`. All other
  * nodes join, as after `--no-initial-controllers`.
  */
-export function quorumOf(
+export function resolveQuorum(
   given: ReadonlyMap<string, string>,
   nodeId: NodeId,
   formatArguments = '',
@@ -42,7 +42,9 @@ export function quorumOf(
   if (initial !== null) return { voters: initial, joins: [] }
   const text = given.get(votersKey)
   if (text !== undefined && text !== '') return { voters: parseVoters(text), joins: [] }
-  const servers = itemsOf(given.get(serversKey) ?? '').map(item => parseHostPort(serversKey, item))
+  const servers = splitList(given.get(serversKey) ?? '').map(item =>
+    parseHostPort(serversKey, item),
+  )
   const [first] = servers
   if (first === undefined) return { voters: null, joins: [] }
   const roles = given.get('process.roles') ?? ''
@@ -50,10 +52,10 @@ export function quorumOf(
   // The formatted list is only for bootstrapping: the quorum may since have grown or moved.
   const formatted =
     isController && !hasJoinedQuorum(given)
-      ? initialControllers(formatArgumentsOf(given), 'kafka-storage format --initial-controllers')
+      ? initialControllers(readFormatArguments(given), 'kafka-storage format --initial-controllers')
       : null
   if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joins: [] }
-  const isStandalone = isController && servers.length === 1 && isOwnAddress(first, given)
+  const isStandalone = isController && servers.length === 1 && isSelfAddress(first, given)
   return isStandalone
     ? { voters: [{ nodeId, ...first }], joins: [] }
     : { voters: null, joins: servers }
@@ -81,16 +83,20 @@ function initialControllers(
  * A server with this node's own port is this node, unless the configuration gives this node another
  * host name.
  */
-function isOwnAddress(server: HostPort, given: ReadonlyMap<string, string>): boolean {
-  const own = ownAddress(given)
-  if (server.port !== own.port) return false
-  return own.host === null || own.host === server.host || isThisHost(own.host, server.host)
+function isSelfAddress(server: HostPort, given: ReadonlyMap<string, string>): boolean {
+  const selfAddress = readSelfAddress(given)
+  if (server.port !== selfAddress.port) return false
+  return (
+    selfAddress.host === null ||
+    selfAddress.host === server.host ||
+    isThisHost(selfAddress.host, server.host)
+  )
 }
 
 const isThisHost = (...hosts: readonly string[]): boolean =>
   hosts.every(host => ['localhost', '127.0.0.1', '::1', hostname()].includes(host))
 
-function ownAddress(given: ReadonlyMap<string, string>): {
+function readSelfAddress(given: ReadonlyMap<string, string>): {
   readonly host: string | null
   readonly port: number
 } {

@@ -1,6 +1,6 @@
-import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { badSetting } from '@trimaran/security/settings'
-import { itemsOf } from './listeners.ts'
+import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 import type { MechanismSettings } from './sasl.ts'
 import { UnusableMechanism } from './sasl-unusable.ts'
@@ -63,7 +63,7 @@ export function acceptsUnsignedTokens({
 }
 
 /** Throws UnusableMechanism or BAD_CONFIG. */
-export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
+export function parseBearerConfig(settings: MechanismSettings): BearerConfig {
   if (acceptsUnsignedTokens(settings)) return unsignedTokenConfig(settings)
   const { setting, options, number } = settings
   const url = setting(urlKey)
@@ -82,7 +82,7 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
     kind: 'signed',
     userClaim: setting('sasl.oauthbearer.sub.claim.name')?.value ?? 'sub',
     skewMs: number('sasl.oauthbearer.clock.skew.seconds') * 1000,
-    audiences: itemsOf(setting('sasl.oauthbearer.expected.audience')?.value ?? ''),
+    audiences: splitList(setting('sasl.oauthbearer.expected.audience')?.value ?? ''),
     issuer: setting('sasl.oauthbearer.expected.issuer')?.value ?? null,
     keys: {
       key: url.key,
@@ -91,7 +91,7 @@ export function bearerConfigOf(settings: MechanismSettings): BearerConfig {
       backoffMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
       backoffMaxMs: number('sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms'),
       tls: new Map([...options].filter(([name]) => name.startsWith('ssl.'))),
-      jvmTrustStore: jvmTrustStoreOf(settings.systemProperties),
+      jvmTrustStore: readJvmTrustStore(settings.systemProperties),
     },
   }
 }
@@ -107,7 +107,7 @@ function checkUrl(
   const protocol = URL.parse(url.value)?.protocol
   if (protocol === 'https:' || protocol === 'file:') return
   if (protocol !== 'http:') throw badSetting(url, 'the URL must start with https:// or file:/')
-  if (!itemsOf(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
+  if (!splitList(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
     throw new UnusableMechanism(
       `${url.key}: keys fetched over HTTP can be forged; use https, or on a trusted network allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
     )
@@ -130,6 +130,6 @@ function unsignedTokenConfig({ options, jaasKey, warn }: MechanismSettings): Uns
     userClaim: option('PrincipalClaimName') || 'sub',
     skewMs,
     scopeClaim: option('ScopeClaimName') || 'scope',
-    requiredScopes: itemsOf(option('RequiredScope'), /\s+/),
+    requiredScopes: splitList(option('RequiredScope'), /\s+/),
   }
 }

@@ -10,12 +10,12 @@ import {
   formatJaasConfig,
   type JaasFile,
   parseJaasFile,
-  systemPropertiesOf,
+  parseSystemProperties,
 } from '@trimaran/security/jaas'
-import { settingsOf } from '@trimaran/security/settings'
+import { createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
-import { credentialTextOf } from './initial-users.ts'
-import { itemsOf } from './listeners.ts'
+import { formatCredentialText } from './initial-users.ts'
+import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 import { controllerNames } from './quorum-config.ts'
 
@@ -34,11 +34,11 @@ export const jaasKeyOf = (listener: string, mechanism: string): string =>
 export const mechanismsKey = 'sasl.enabled.mechanisms'
 export const jaasFileProperty = 'java.security.auth.login.config'
 
-export const mechanismsOf = (
+export const readEnabledMechanisms = (
   given: ReadonlyMap<string, string>,
   listener: string,
 ): readonly string[] => [
-  ...new Set(itemsOf(settingsOf(given, listener)(mechanismsKey)?.value ?? '')),
+  ...new Set(splitList(createSettingsLookup(given, listener)(mechanismsKey)?.value ?? '')),
 ]
 
 /**
@@ -52,7 +52,7 @@ export function jaasMechanismsOf(
   const controllerMechanism = controllerNames(given).includes(listener)
     ? given.get('sasl.mechanism.controller.protocol')
     : undefined
-  return [...mechanismsOf(given, listener), ...itemsOf(controllerMechanism ?? '')]
+  return [...readEnabledMechanisms(given, listener), ...splitList(controllerMechanism ?? '')]
 }
 
 /** Adds the missing JAAS keys to `given`, for each mechanism of each SASL listener. */
@@ -66,13 +66,13 @@ export function addJaasKeys(
   const users = bitnamiUsers(environment)
   const isBitnami =
     Object.values(users).flat().length > 0 ||
-    systemPropertiesOf(environment).get(jaasFileProperty)?.includes('/bitnami/kafka/') === true
+    parseSystemProperties(environment).get(jaasFileProperty)?.includes('/bitnami/kafka/') === true
   if (isBitnami && !given.get(mechanismsKey))
     given.set(mechanismsKey, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512')
   addScramUsers(
     given,
     users,
-    listeners.flatMap(([listener]) => mechanismsOf(given, listener)),
+    listeners.flatMap(([listener]) => readEnabledMechanisms(given, listener)),
   )
   let file: JaasFile | undefined
   for (const [listener] of listeners) {
@@ -115,7 +115,9 @@ function addScramUsers(
       ...(given.get('sasl.mechanism.inter.broker.protocol') === mechanism ? users.broker : []),
       ...(given.get('sasl.mechanism.controller.protocol') === mechanism ? users.controller : []),
     ])
-    return [...userPasswords].map(([name, password]) => credentialTextOf(mechanism, name, password))
+    return [...userPasswords].map(([name, password]) =>
+      formatCredentialText(mechanism, name, password),
+    )
   })
   const key = 'initial.scram.credentials'
   if (texts.length > 0) given.set(key, [...texts, given.get(key) ?? ''].join(' '))
@@ -138,7 +140,7 @@ const isInterBroker = (given: ReadonlyMap<string, string>, listener: string): bo
   )?.toUpperCase() === listener
 
 function readJaasFile(environment: Environment): JaasFile {
-  const systemProperties = systemPropertiesOf(environment)
+  const systemProperties = parseSystemProperties(environment)
   // A second `=` tells Java to read no other file, and the value may be a URL.
   const path = systemProperties.get(jaasFileProperty)?.replace(/^=?(?:file:(?:\/\/)?)?/, '')
   if (path === undefined) return new Map()
@@ -166,9 +168,9 @@ function bitnamiUsers(environment: Environment): BitnamiUsers {
     passwordsName: string,
     defaultUser: string,
   ): UserPassword[] => {
-    const valuesOf = (name: string): readonly string[] =>
-      itemsOf(environment[name] ?? '', name.endsWith('S') ? /[,;\s]/ : /\n/)
-    const [usernames, passwords] = [valuesOf(usersName), valuesOf(passwordsName)]
+    const readListVariable = (name: string): readonly string[] =>
+      splitList(environment[name] ?? '', name.endsWith('S') ? /[,;\s]/ : /\n/)
+    const [usernames, passwords] = [readListVariable(usersName), readListVariable(passwordsName)]
     const users = usernames.length === 0 && passwords.length > 0 ? [defaultUser] : usernames
     if (users.length !== passwords.length) {
       throw badConfig(

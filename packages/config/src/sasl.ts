@@ -1,13 +1,13 @@
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'
-import { parseJaasConfig, systemPropertiesOf } from '@trimaran/security/jaas'
-import { filled, type Settings as Lookup, settingsOf } from '@trimaran/security/settings'
+import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
+import { filled, type Settings as Lookup, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { inertKind, saslKey } from './inert-keys.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
-import { type BearerConfig, bearerConfigOf, bearerHandlers } from './sasl-oauth.ts'
+import { type BearerConfig, parseBearerConfig, bearerHandlers } from './sasl-oauth.ts'
 import {
   addJaasKeys,
   jaasFileProperty,
@@ -15,7 +15,7 @@ import {
   jaasMechanismsOf,
   loginModules,
   mechanismsKey,
-  mechanismsOf,
+  readEnabledMechanisms,
   nodeMechanismOf,
 } from './sasl-sources.ts'
 import { UnusableMechanism } from './sasl-unusable.ts'
@@ -64,7 +64,7 @@ const shortSessionMs = 60_000
  * Returns the settings of each SASL listener on this node, and adds the missing JAAS keys to
  * `given`. Throws BAD_CONFIG.
  */
-export function saslListenersOf(
+export function resolveSaslListeners(
   given: Map<string, string>,
   environment: Environment,
   { securityProtocols, listeners, nodePortListenerName }: NodeAddresses,
@@ -110,11 +110,13 @@ function unusedKeyNotices(
     if (name === undefined || given.get(key) === '' || inertKind(key) !== null) return false
     if (name === 'sasl.jaas.config' && mechanism === undefined) return true
     const matchingListeners = [...protocols].filter(
-      ([own, protocol]) => usesSasl(protocol) && (listener?.toUpperCase() ?? own) === own,
+      ([listenerName, protocol]) =>
+        usesSasl(protocol) && (listener?.toUpperCase() ?? listenerName) === listenerName,
     )
     return !matchingListeners.some(
-      ([own]) =>
-        mechanism === undefined || jaasMechanismsOf(given, own).includes(mechanism.toUpperCase()),
+      ([listenerName]) =>
+        mechanism === undefined ||
+        jaasMechanismsOf(given, listenerName).includes(mechanism.toUpperCase()),
     )
   }
   const keys = [...given.keys()].filter(isUnused)
@@ -130,13 +132,13 @@ const numberSetting = (setting: Lookup, key: string): number => {
   return new Settings(new Map(value === undefined ? [] : [[key, value]])).number(key)
 }
 
-function listenerMechanismsOf(
+function resolveListenerMechanisms(
   listener: string,
   given: ReadonlyMap<string, string>,
   environment: Environment,
   warn: MechanismSettings['warn'],
 ): Pick<SaslListenerConfig, 'mechanisms' | 'disabled'> {
-  const enabledKey = settingsOf(given, listener)(mechanismsKey)?.key ?? mechanismsKey
+  const enabledKey = createSettingsLookup(given, listener)(mechanismsKey)?.key ?? mechanismsKey
   const unsupported = (problem: string): string =>
     `${enabledKey}: listener ${listener} ${problem}; use one or more of ${[...loginModules.keys()].join(', ')}`
   const mechanisms: MechanismConfig[] = []
@@ -146,18 +148,18 @@ function listenerMechanismsOf(
     disabled.push({ name, reason })
     warn('SASL mechanism disabled', { mechanism: name, reason })
   }
-  const names = mechanismsOf(given, listener)
+  const names = readEnabledMechanisms(given, listener)
   // GSSAPI is Kafka's default.
   if (names.length === 0) disable('GSSAPI', unsupported('has no mechanism'))
   for (const name of names) {
-    const mechanismLookup = settingsOf(given, `${listener}.${name}`, listener)
+    const mechanismLookup = createSettingsLookup(given, `${listener}.${name}`, listener)
     const jaasKey = jaasKeyOf(listener, name)
     try {
       if (!loginModules.has(name)) throw new UnusableMechanism(unsupported(`cannot offer ${name}`))
       const settings: MechanismSettings = {
         jaasKey,
         options: parseLoginModuleOptions(name, jaasKey, given.get(jaasKey) ?? ''),
-        systemProperties: systemPropertiesOf(environment),
+        systemProperties: parseSystemProperties(environment),
         setting: key => filled(mechanismLookup(key)),
         number: key => numberSetting(mechanismLookup, key),
         warn,
@@ -177,8 +179,8 @@ function saslListenerConfig(
   environment: Environment,
   warn: MechanismSettings['warn'],
 ): SaslListenerConfig {
-  const listenerLookup = settingsOf(given, listener)
-  const { mechanisms, disabled } = listenerMechanismsOf(listener, given, environment, warn)
+  const listenerLookup = createSettingsLookup(given, listener)
+  const { mechanisms, disabled } = resolveListenerMechanisms(listener, given, environment, warn)
   const shortMs = mechanisms
     .map(({ sessionMaxMs }) => sessionMaxMs)
     .find(ms => ms > 0 && ms < shortSessionMs)
@@ -227,7 +229,7 @@ function mechanismConfig(name: string, settings: MechanismSettings): MechanismCo
       `${handler.key}: ${handler.value} is a Java class and cannot be loaded; remove the key`,
     )
   const sessionMaxMs = settings.number('connections.max.reauth.ms')
-  if (name === 'OAUTHBEARER') return { name, sessionMaxMs, bearer: bearerConfigOf(settings) }
+  if (name === 'OAUTHBEARER') return { name, sessionMaxMs, bearer: parseBearerConfig(settings) }
   if (name !== 'PLAIN') return { name: name as ScramMechanism, sessionMaxMs }
   const users = [...settings.options].filter(([option]) => option.startsWith('user_'))
   if (users.length === 0)

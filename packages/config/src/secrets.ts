@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { hasPlaceholder } from '@trimaran/security/config-providers'
-import { itemsOf } from './listeners.ts'
+import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
 /** Attempts to guess these secrets are not rate limited, so they must be long. */
@@ -25,7 +25,7 @@ export async function readSecrets(
   const [value = '', path = ''] = [properties.get(key), properties.get(fileKeys[key])]
   if (value !== '' && path !== '')
     throw badConfig(`${key} and ${key}.file are both set; keep one of them`)
-  const secrets = path === '' ? [value.trim()] : itemsOf(await read(fileKeys[key], path), '\n')
+  const secrets = path === '' ? [value.trim()] : splitList(await read(fileKeys[key], path), '\n')
   if (path !== '' && secrets.some(hasPlaceholder)) {
     throw badConfig(
       `${key}.file: ${path} contains a config provider reference, which is not resolved there; ` +

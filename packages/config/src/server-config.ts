@@ -2,35 +2,35 @@ import { createHash } from 'node:crypto'
 import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
-import { systemPropertiesOf } from '@trimaran/security/jaas'
-import { type JvmTrustStore, jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { parseSystemProperties } from '@trimaran/security/jaas'
+import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
 import { authorizerNotices } from './authorizer-notices.ts'
-import { consoleConfigOf } from './console-config.ts'
+import { parseConsoleConfig } from './console-config.ts'
 import type { ListenerLimits } from './listener-limits.ts'
 import { dropInvalidEmptyValues } from './empty-values.ts'
 import type { Environment } from './environment.ts'
 import { checkIgnoredSecurity } from './ignored-security.ts'
 import { initialAclNotices } from './initial-acls.ts'
-import { httpAddressOf } from './implicit-addresses.ts'
-import { initialSecurityOf } from './initial-security.ts'
+import { resolveHttpAddress } from './implicit-addresses.ts'
+import { parseInitialSecurity } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
-import { type LinkPlan, linkPlanOf } from './link-plan.ts'
-import { itemsOf, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
+import { type LinkPlan, buildLinkPlan } from './link-plan.ts'
+import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
-import { addressesOf, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
+import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
-import { type DiscoveryConfig, discoveryConfigOf, zookeeperNotices } from './zookeeper.ts'
-import { type QuorumConfig, quorumOf } from './quorum-config.ts'
+import { type DiscoveryConfig, parseDiscoveryConfig, zookeeperNotices } from './zookeeper.ts'
+import { type QuorumConfig, resolveQuorum } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
-import { type SaslListenerConfig, saslListenersOf } from './sasl.ts'
+import { type SaslListenerConfig, resolveSaslListeners } from './sasl.ts'
 
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
@@ -114,7 +114,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   try {
     const config = buildConfig(sources, merged)
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
-    consoleConfigOf(config, notices)
+    parseConsoleConfig(config, notices)
     return { ...config, notices }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
@@ -129,13 +129,14 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
     merged,
   )
   const nodeId = givenId ?? 1
-  const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
-  const roles = rolesOf(given, nodeId, { voters, joins }, notices)
+  const { voters, joins } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
+  const roles = parseRoles(given, nodeId, { voters, joins }, notices)
   const isStandalone = voters === null && joins.length === 0
-  const addresses = addressesOf(given, { nodeId, roles, voters, joins, isStandalone }, notices)
-  const sasl = saslListenersOf(given, fromEnvironment.variables, addresses, notices)
-  const ownVoters = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
-  const isSoleVoter = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
+  const addresses = resolveAddresses(given, { nodeId, roles, voters, joins, isStandalone }, notices)
+  const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
+  const effectiveVoters = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
+  const isSoleVoter =
+    roles.broker && effectiveVoters.length === 1 && effectiveVoters[0]?.nodeId === nodeId
   const properties = withSingleNodeDefaults(given, isSoleVoter)
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
@@ -144,16 +145,18 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
   const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
-  const discovery = isStandalone ? discoveryConfigOf(given, nodeContext, multiNodeProperties) : null
+  const discovery = isStandalone
+    ? parseDiscoveryConfig(given, nodeContext, multiNodeProperties)
+    : null
   const zookeeper = zookeeperNotices(given, discovery)
-  const httpListener = httpAddressOf(given, isHttpGiven, addresses)
+  const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
     roles,
-    clusterId: clusterIdOf(givenClusterId, voters),
+    clusterId: parseClusterId(givenClusterId, voters),
     isClusterIdGiven: givenClusterId !== null,
-    voters: ownVoters,
+    voters: effectiveVoters,
     bootstrapServers: joins,
     discovery,
     sharedListenerName: null,
@@ -162,28 +165,28 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
       isDerived && !addresses.isSecured
         ? withLegacyDefaultPort(addresses.listeners)
         : addresses.listeners,
-    links: linkPlanOf(given, {
+    links: buildLinkPlan(given, {
       ...addresses,
       discovery,
       isSoleVoter,
-      controllers: [...ownVoters, ...joins],
+      controllers: [...effectiveVoters, ...joins],
     }),
     httpListener,
     sasl,
-    jvmTrustStore: jvmTrustStoreOf(systemPropertiesOf(fromEnvironment.variables)),
-    ...directoriesOf(given),
-    limits: limitsOf(settings, memory),
+    jvmTrustStore: readJvmTrustStore(parseSystemProperties(fromEnvironment.variables)),
+    ...resolveDirectories(given),
+    limits: readListenerLimits(settings, memory),
     memory,
-    ...testSettingsOf(settings),
-    logLevel: logLevelOf(settings),
+    ...parseTestSettings(settings),
+    logLevel: parseLogLevel(settings),
     tunesV8: settings.boolean('v8.tuning'),
-    logFormat: logFormatOf(settings),
+    logFormat: parseLogFormat(settings),
     properties,
     initialTopics: parseInitialTopics(
       fromEnvironment.createTopics,
       fromEnvironment.createTopicsSeparator,
     ),
-    initialSecurity: initialSecurityOf(given, fromEnvironment.formatArguments, merged.addScram),
+    initialSecurity: parseInitialSecurity(given, fromEnvironment.formatArguments, merged.addScram),
     notices: [
       ...notices,
       ...zookeeper,
@@ -200,7 +203,7 @@ function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const emptyValueNotices = dropInvalidEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
-  const givenId = applyOrdinal(given, nodeIdOf(given))
+  const givenId = applyOrdinal(given, parseNodeId(given))
   const placeholders = dropPlaceholders(given)
   const isHttpGiven = given.has('http.listener')
   setDefaults(given, defaults)
@@ -217,8 +220,8 @@ function setDefaults(given: Map<string, string>, defaults: Readonly<Record<strin
   }
 }
 
-function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
-  const idOf = (key: string): number | null => {
+function parseNodeId(given: ReadonlyMap<string, string>): NodeId | null {
+  const parseIdSetting = (key: string): number | null => {
     const text = given.get(key)
     if (text === undefined || text === '' || text === '-1') return null
     const id = Number(text)
@@ -226,7 +229,7 @@ function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
       throw badConfig(`${key}: '${text}' is not a valid id; use 0 to ${nodeIdMax}`)
     return id
   }
-  const [nodeId, brokerId] = [idOf('node.id'), idOf('broker.id')]
+  const [nodeId, brokerId] = [parseIdSetting('node.id'), parseIdSetting('broker.id')]
   if (nodeId !== null && brokerId !== null && nodeId !== brokerId) {
     throw badConfig(
       `node.id is ${nodeId} and broker.id is ${brokerId}, but they are synonyms; keep one of them`,
@@ -235,7 +238,7 @@ function nodeIdOf(given: ReadonlyMap<string, string>): NodeId | null {
   return nodeId ?? brokerId
 }
 
-function rolesOf(
+function parseRoles(
   given: ReadonlyMap<string, string>,
   nodeId: NodeId,
   { voters, joins }: QuorumConfig,
@@ -245,7 +248,7 @@ function rolesOf(
     voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
   const text = given.get('process.roles') ?? ''
   if (text === '') return { broker: true, controller: isVoter }
-  const roleNames = itemsOf(text)
+  const roleNames = splitList(text)
   const roles = {
     broker: roleNames.includes('broker'),
     controller: roleNames.includes('controller'),
@@ -313,17 +316,17 @@ const withoutSingleNodeDefaults = (
     ),
   )
 
-export function directoriesOf(
+export function resolveDirectories(
   given: ReadonlyMap<string, string>,
 ): Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory'> {
-  const dataDirectory = dataDirectoryOf(given)
+  const dataDirectory = resolveDataDirectory(given)
   const metadataDirectory = given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`
   return { dataDirectory, metadataDirectory }
 }
 
-function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
+function resolveDataDirectory(given: ReadonlyMap<string, string>): string {
   const text = given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory
-  const directories = itemsOf(text)
+  const directories = splitList(text)
   const [first] = directories
   if (first === undefined) throw badConfig('log.dirs is empty; set it to the data directory')
   if (directories.length > 1) {
@@ -338,7 +341,7 @@ function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
  * Without a configured id, derives one from the voters, so that all nodes with the same voters
  * agree.
  */
-function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
+function parseClusterId(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
   if (given !== null) {
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
     if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given
@@ -351,7 +354,7 @@ function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | nul
   return uuidFromBytes(createHash('sha256').update(text).digest().subarray(0, 16))
 }
 
-function limitsOf(settings: Settings, memory: MemoryBudgets): ListenerLimits {
+function readListenerLimits(settings: Settings, memory: MemoryBudgets): ListenerLimits {
   const queued = settings.number('queued.max.request.bytes')
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
@@ -361,7 +364,7 @@ function limitsOf(settings: Settings, memory: MemoryBudgets): ListenerLimits {
   }
 }
 
-function testSettingsOf(
+function parseTestSettings(
   settings: Settings,
 ): Pick<ServerConfig, 'testFaults' | 'testPeerAddresses'> {
   const testFaults = settings.boolean('test.faults')
@@ -375,13 +378,13 @@ function testSettingsOf(
 
 const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
 
-function logFormatOf(settings: Settings): 'json' | 'text' {
+function parseLogFormat(settings: Settings): 'json' | 'text' {
   const text = settings.text('log.format')
   if (text === 'json' || text === 'text') return text
   throw badConfig(`log.format: '${text}' is not one of json, text`)
 }
 
-function logLevelOf(settings: Settings): LogLevel | 'silent' {
+function parseLogLevel(settings: Settings): LogLevel | 'silent' {
   const text = settings.text('log.level')
   const level = levels.find(known => known === text?.toLowerCase())
   if (level === undefined)

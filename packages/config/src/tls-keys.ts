@@ -12,7 +12,7 @@ const listenerKey = /^(?:listener\.name\.(?<listener>[^.]+)\.)?(?<name>.*)$/s
  * Translates the TLS variables of Bitnami's image to config keys. As in that image, they override
  * KAFKA_CFG_SSL_….
  */
-export function bitnamiTlsKeysOf(environment: Environment): ReadonlyMap<string, string> {
+export function translateBitnamiTls(environment: Environment): ReadonlyMap<string, string> {
   const keys = new Map<string, string>()
   for (const [name, value = ''] of Object.entries(environment)) {
     const found = /^KAFKA_TLS_(?:(\w+)_)?CLIENT_AUTH$/.exec(name)

@@ -4,7 +4,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { HostPort, NodeId } from '@trimaran/common'
 import { type DiscoveryRole, storedIdentity, storedRole } from './data-directory.ts'
-import { itemsOf, type NamedAddress } from './listeners.ts'
+import { splitList, type NamedAddress } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
 import { controllerListener } from './quorum-config.ts'
@@ -80,7 +80,7 @@ const defaultZookeeperPort = 2181
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
-export function discoveryConfigOf(
+export function parseDiscoveryConfig(
   given: ReadonlyMap<string, string>,
   context: NodeContext,
   properties: ReadonlyMap<string, string>,
@@ -91,7 +91,7 @@ export function discoveryConfigOf(
   const idHint = nodeId > 1 && nodeId <= reservedBrokerIdMax ? `the id ${nodeId}` : null
   return {
     connect,
-    ensemble: ensembleOf(given),
+    ensemble: readEnsembleAddress(given),
     timeoutMs:
       timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
@@ -105,7 +105,7 @@ export function discoveryConfigOf(
   }
 }
 
-export function ensembleOf(given: ReadonlyMap<string, string>): EnsembleAddress | null {
+export function readEnsembleAddress(given: ReadonlyMap<string, string>): EnsembleAddress | null {
   const ensemble = parseEnsemble(given.get('zookeeper.connect') ?? '')
   // The second key is Bitnami's KAFKA_ZOOKEEPER_PROTOCOL.
   const usesTls =
@@ -117,7 +117,7 @@ export function ensembleOf(given: ReadonlyMap<string, string>): EnsembleAddress 
 /** Parses `host:port,…/chroot`. Returns null if there is no server or any server is invalid. */
 function parseEnsemble(connect: string): EnsembleAddress | null {
   const [hosts = '', ...path] = connect.split('/')
-  const servers = itemsOf(hosts).map(item => {
+  const servers = splitList(hosts).map(item => {
     const [, v6, name, port] = /^(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(item) ?? []
     return { host: v6 ?? name ?? '', port: Number(port ?? defaultZookeeperPort) }
   })
@@ -153,11 +153,11 @@ function interBrokerAddresses(
   const served = advertised.filter(({ name }) => listeners.some(each => each.name === name))
   const interBroker = served.find(({ name }) => name === interBrokerName) ?? served[0]
   const sharedListener = listeners.find(({ name }) => name === interBroker?.name)
-  const hasOwnPort =
+  const hasExplicitNodePort =
     ['node.listener', 'node.advertised.listener'].some(isGiven) ||
     controllerListener(given, 'listeners') !== null
   if (
-    hasOwnPort ||
+    hasExplicitNodePort ||
     interBroker === undefined ||
     sharedListener === undefined ||
     interBroker.port === 0
@@ -220,13 +220,13 @@ function votersLine(given: ReadonlyMap<string, string>, context: NodeContext): s
   const count = Math.max(voterCountMin, ...replicationKeys.map(key => Number(given.get(key) ?? 0)))
   const first = nodeId === 0 ? 0 : 1
   const others = Array.from({ length: count }, (_, at) => first + at).filter(id => id !== nodeId)
-  const own = reachableHostName(context)
-  const isNumbered = new RegExp(`^\\D*${nodeId}\\D*$`).test(own)
+  const reachableHost = reachableHostName(context)
+  const isNumbered = new RegExp(`^\\D*${nodeId}\\D*$`).test(reachableHost)
   const voters = [nodeId, ...others.slice(0, count - 1)]
     .toSorted((a, b) => a - b)
     .map(id => {
-      if (id === nodeId) return `${id}@${own}:${proposedPort}`
-      return `${id}@${isNumbered ? own.replace(/\d+/, String(id)) : 'HOST'}:${proposedPort}`
+      if (id === nodeId) return `${id}@${reachableHost}:${proposedPort}`
+      return `${id}@${isNumbered ? reachableHost.replace(/\d+/, String(id)) : 'HOST'}:${proposedPort}`
     })
   const key = isContainer ? 'KAFKA_CONTROLLER_QUORUM_VOTERS' : 'controller.quorum.voters'
   return `${key}=${voters.join(',')}`

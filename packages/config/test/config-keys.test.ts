@@ -7,23 +7,23 @@ import {
   effectiveTopicConfig,
   emptyImage,
   groupConfigs,
-  groupSettingsOf,
+  resolveGroupSettings,
   groupSettingsWarnings,
-  ownConfigs,
+  trimaranConfigs,
   topicConfigs,
 } from '@trimaran/metadata'
 import { inertKind } from '../src/inert-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const load = overrides => loadConfig({ overrides })
-const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
+const keys = [...brokerConfigs.keys(), ...trimaranConfigs.keys()]
 
 /** Most group keys are built by concatenation, so they do not appear literally in the source. */
 function keysReadByGroups(): Set<string> {
   const read = new Set<string>()
   const properties = { get: (key: string) => void read.add(key) }
   const own = new Map([...groupConfigs].map(([name, { defaultValue }]) => [name, defaultValue]))
-  groupSettingsOf({ configs: new Map([['group:g', own]]) }, properties, 'g')
+  resolveGroupSettings({ configs: new Map([['group:g', own]]) }, properties, 'g')
   groupSettingsWarnings(properties)
   return read
 }

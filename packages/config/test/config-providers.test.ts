@@ -1,7 +1,12 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { brokerConfigs, describeBrokerConfigs, emptyImage, ownConfigs } from '@trimaran/metadata'
+import {
+  brokerConfigs,
+  describeBrokerConfigs,
+  emptyImage,
+  trimaranConfigs,
+} from '@trimaran/metadata'
 import { afterAll, expect, test } from 'vitest'
 import { resolveDynamicStores } from '../src/provider-references.ts'
 import { readSecrets } from '../src/secrets.ts'
@@ -89,7 +94,9 @@ test.each([
 })
 
 test('without config.providers, no secret or access rule accepts a reference', () => {
-  const secrets = [...brokerConfigs.values(), ...ownConfigs.values()].filter(def => def.sensitive)
+  const secrets = [...brokerConfigs.values(), ...trimaranConfigs.values()].filter(
+    def => def.sensitive,
+  )
   for (const key of [...secrets.map(def => def.name), 'super.users', 'initial.acls'])
     expect(() => loadConfig({ overrides: { [key]: 'a${env:MARK}' } })).toThrow(
       /^(?!.*MARK).*does not list/,

@@ -1,4 +1,4 @@
-import { brokerConfigs, ownConfigs } from '@trimaran/metadata'
+import { brokerConfigs, trimaranConfigs } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { inertKind } from '../src/inert-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
@@ -28,7 +28,7 @@ test('the only security keys without effect are those reviewed here', () => {
     /^ssl\.(?:protocol|(?:key|trust)manager\.algorithm|secure\.random\.implementation)$/,
   ]
   const security = /ssl|sasl|secur|auth|principal|token|provider|acl|users|policy|node\.link/
-  const unreviewed = [...brokerConfigs.keys(), ...ownConfigs.keys()]
+  const unreviewed = [...brokerConfigs.keys(), ...trimaranConfigs.keys()]
     .filter(key => security.test(key) && inertKind(key) !== null)
     .filter(key => !reviewed.some(pattern => pattern.test(key)))
   expect(unreviewed).toEqual([])

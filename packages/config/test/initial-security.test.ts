@@ -4,9 +4,9 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseInitialAcls } from '../src/initial-acls.ts'
 import {
-  addScramOf,
+  extractAddScramValues,
   credentialText,
-  credentialTextOf,
+  formatCredentialText,
   parseCredential,
   parseCredentials,
 } from '../src/initial-users.ts'
@@ -72,7 +72,7 @@ test('a salted password gives the keys of its password', () => {
 
 test('any password can be formatted as a credential, which does not contain the password', () => {
   const password = 'MARK",];\n SCRAM-SHA-256=['
-  const text = credentialTextOf('SCRAM-SHA-512', 'a,b="c"', password)
+  const text = formatCredentialText('SCRAM-SHA-512', 'a,b="c"', password)
   const [credential] = parseCredentials('x', text)
   expect([credential.name, isPasswordOf(credential, password)]).toEqual(['a,b="c"', true])
   expect(credentialText(credential)).toBe(text)
@@ -160,7 +160,7 @@ test('any input either parses or throws BAD_CONFIG', () => {
     const text = parts.join('')
     rejectionOf(() => parseCredentials('x', text))
     rejectionOf(() => parseInitialAcls(text))
-    expect(addScramOf(text).filter(value => !text.includes(value))).toEqual([])
+    expect(extractAddScramValues(text).filter(value => !text.includes(value))).toEqual([])
   })
   fc.assert(isReadOrRefused, { ...seeded, numRuns: 2000 })
 })

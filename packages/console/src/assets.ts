@@ -26,7 +26,7 @@ async function pageFiles(): Promise<Files> {
   return new Map(await Promise.all((await readdir(folder)).map(read)))
 }
 
-const assetsOf = (files: Files): Assets =>
+const buildAssets = (files: Files): Assets =>
   new Map(
     [...files].map(([name, body]) => [
       name === 'index.html' ? name : `assets/${name}`,
@@ -38,7 +38,7 @@ let loading: Promise<Assets> | undefined
 
 /** Returns `index.html`, and all other files as `assets/NAME`. A failed load is not cached. */
 export function assets(): Promise<Assets> {
-  loading ??= pageFiles().then(assetsOf, (error: unknown) => {
+  loading ??= pageFiles().then(buildAssets, (error: unknown) => {
     loading = undefined
     throw error
   })

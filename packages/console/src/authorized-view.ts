@@ -11,12 +11,12 @@ import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
 import type { Points } from './time-series.ts'
 import { sum, type TopicSample } from './node-sample.ts'
-import { quorumContactsOf } from './nodes/quorum.ts'
-import { totalOf, type Rates } from './rates.ts'
+import { collectQuorumContacts } from './nodes/quorum.ts'
+import { sumRates, type Rates } from './rates.ts'
 import type { Operation } from './permissions.ts'
 import type { RequestContext } from './route.ts'
 import {
-  samplerOf,
+  createSampler,
   preferHealthyNodes,
   type RateHistory,
   type Sample,
@@ -56,7 +56,7 @@ const cachedViews = new WeakMap<RequestContext, Promise<AuthorizedView>>()
 /**
  * Returns the user's view of the named topics, or of all topics. The latter is cached per request.
  */
-export function authorizedViewOf(
+export function loadAuthorizedView(
   context: RequestContext,
   names: readonly string[] | null = null,
 ): Promise<AuthorizedView> {
@@ -70,7 +70,7 @@ async function loadView(
   context: RequestContext,
   names: readonly string[] | null,
 ): Promise<AuthorizedView> {
-  const sampler = context.shared(samplerOf)
+  const sampler = context.shared(createSampler)
   const sample = await sampler.latest()
   preferHealthyNodes(context.client, sample)
   const userMetadata = await fetchUserMetadata(context.client, names)
@@ -190,7 +190,7 @@ export class AuthorizedView {
     const facts = [...nodes.values()].flatMap(node =>
       node.isUnresponsive ? [] : (node.facts ?? []),
     )
-    const quorumContacts = quorumContactsOf(facts, quorum, timeMs)
+    const quorumContacts = collectQuorumContacts(facts, quorum, timeMs)
     return unresponsive.filter(nodeId => !quorumContacts.has(nodeId))
   }
 
@@ -296,7 +296,7 @@ export class AuthorizedView {
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       records: total('leaderRecords'),
-      rates: totalOf(parts.map(each => each.rates)),
+      rates: sumRates(parts.map(each => each.rates)),
       traffic: parts.flatMap(each => each.traffic ?? []),
     }
   }
@@ -310,11 +310,15 @@ export class AuthorizedView {
   }
 
   topicRateSeries(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {
-    return seriesOf(this.#sampler.topicHistory(topic.topicId, topic.name ?? ''), spanMs, countMax)
+    return toRateSeries(
+      this.#sampler.topicHistory(topic.topicId, topic.name ?? ''),
+      spanMs,
+      countMax,
+    )
   }
 
   nodeRateSeries(nodeId: NodeId, spanMs: number, countMax: number): RateSeries {
-    return seriesOf(
+    return toRateSeries(
       this.seesCluster ? this.#sampler.nodeHistory(nodeId) : undefined,
       spanMs,
       countMax,
@@ -322,7 +326,7 @@ export class AuthorizedView {
   }
 }
 
-const seriesOf = (
+const toRateSeries = (
   curves: RateHistory | undefined,
   spanMs: number,
   countMax: number,

@@ -6,13 +6,13 @@ import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { partitionsWithLeaders, logBounds } from '@trimaran/admin/leader-queries'
 import type { ClusterClient, Metadata } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
 import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
 import { startGroupMonitor, type GroupSnapshot } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
-import { nodeIdsOf, placedPartitionsOf, type PlacedPartition } from './reassignments/status.ts'
+import { nodeIdsOf, listPartitionPlacements, type PlacedPartition } from './reassignments/status.ts'
 import { HttpError } from './http-error.ts'
 import { get } from './route.ts'
 
@@ -26,7 +26,7 @@ const groupFields = { ...clusterFields, group: text(), type: oneOf('KF') }
 
 const percentOf = (part: number, total: number): number =>
   total === 0 ? 0 : Math.floor((100 * part) / total)
-const numbersOf = (partitions: readonly PlacedPartition[]): number[] =>
+const toPartitionNumbers = (partitions: readonly PlacedPartition[]): number[] =>
   partitions.map(each => each.partition)
 const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
   isr.length < replicas.length
@@ -38,30 +38,31 @@ const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
 function partitionsByBroker(partitions: readonly PlacedPartition[], replicationFactor: number) {
   const ids = [...new Set(partitions.flatMap(each => each.isr))].toSorted((a, b) => a - b)
   return ids.map(id => {
-    const own = numbersOf(partitions.filter(each => each.isr.includes(id)))
-    const leaders = numbersOf(partitions.filter(each => each.leader === id))
+    const brokerPartitions = toPartitionNumbers(partitions.filter(each => each.isr.includes(id)))
+    const leaders = toPartitionNumbers(partitions.filter(each => each.leader === id))
     return {
       id,
-      partitions: own,
-      isSkewed: own.length > Math.ceil((partitions.length * replicationFactor) / ids.length),
+      partitions: brokerPartitions,
+      isSkewed:
+        brokerPartitions.length > Math.ceil((partitions.length * replicationFactor) / ids.length),
       leaders,
       isLeaderSkewed: leaders.length > Math.ceil(partitions.length / ids.length),
     }
   })
 }
 
-function identityOf(
+function buildTopicIdentity(
   topic: Metadata['topics'][number],
   numBrokers: number,
   ends: ReadonlyMap<string, number>,
 ) {
-  const partitions = placedPartitionsOf([topic])
+  const partitions = listPartitionPlacements([topic])
   const replicationFactor = partitions[0]?.replicas.length ?? 0
   const brokers = partitionsByBroker(partitions, replicationFactor)
   const partitionsIdentity = partitions.map(each => ({
     partNum: each.partition,
     leader: each.leader,
-    latestOffset: ends.get(nameOf(each)),
+    latestOffset: ends.get(toPartitionName(each)),
     isr: each.isr,
     replicas: each.replicas,
     isPreferredLeader: each.leader === each.replicas[0],
@@ -91,7 +92,7 @@ async function topicIdentities(client: ClusterClient) {
   const ends = await logBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
   return topics
     .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
-    .map(topic => identityOf(topic, brokers.length, ends))
+    .map(topic => buildTopicIdentity(topic, brokers.length, ends))
 }
 
 /** The three lists are indexed by partition. An unknown offset is −1. */
@@ -101,23 +102,25 @@ function topicSummary(
   partitionCount: number,
   ends?: ReadonlyMap<string, number>,
 ) {
-  const own = new Map(
+  const groupPartitions = new Map(
     group.partitions?.filter(each => each.topic === topic).map(each => [each.partition, each]),
   )
-  const all = Array.from({ length: partitionCount }, (_, partition) => own.get(partition))
-  const committed = [...own.values()].filter(each => each.offset !== null)
+  const all = Array.from({ length: partitionCount }, (_, partition) =>
+    groupPartitions.get(partition),
+  )
+  const committed = [...groupPartitions.values()].filter(each => each.offset !== null)
   return {
     totalLag: totalLag(committed.map(consumerLag)).lag,
     percentageCovered: percentOf(all.filter(each => each?.member).length, partitionCount),
     partitionOffsets: all.map(each => each?.offset ?? -1),
     partitionLatestOffsets: all.map(
-      (each, partition) => each?.end ?? ends?.get(nameOf({ topic, partition })) ?? -1,
+      (each, partition) => each?.end ?? ends?.get(toPartitionName({ topic, partition })) ?? -1,
     ),
     owners: all.map(each => (each?.member ? `${each.member.memberId}:${each.member.host}` : '')),
   }
 }
 
-async function summariesOf(
+async function buildSummaries(
   group: SurveyedGroup,
   snapshot: GroupSnapshot,
   names: readonly string[],
@@ -136,7 +139,7 @@ const partitionsWhere = async (
   client: ClusterClient,
   topic: string,
   predicate: (partition: PlacedPartition) => boolean,
-) => numbersOf(placedPartitionsOf([await client.topic(topic)]).filter(predicate))
+) => toPartitionNumbers(listPartitionPlacements([await client.topic(topic)]).filter(predicate))
 
 export const cmakRoutes = {
   '/api/status/clusters': get({
@@ -191,7 +194,7 @@ export const cmakRoutes = {
   '/api/status/:cluster/:group/:topic/:type/topicSummary': get({
     input: { ...groupFields, ...topicFields },
     async handle(context, { group, topic }) {
-      const summary = (await summariesOf(...(await requireGroup(context, group)), [topic])).get(
+      const summary = (await buildSummaries(...(await requireGroup(context, group)), [topic])).get(
         topic,
       )
       if (summary !== undefined) return summary
@@ -205,7 +208,7 @@ export const cmakRoutes = {
     input: groupFields,
     async handle(context, input) {
       const [group, groupSnapshot] = await requireGroup(context, input.group)
-      return Object.fromEntries(await summariesOf(group, groupSnapshot, topicsOf(group)))
+      return Object.fromEntries(await buildSummaries(group, groupSnapshot, topicsOf(group)))
     },
   }),
   '/api/status/:cluster/consumersSummary': get({

@@ -65,11 +65,11 @@ export interface Asset {
 export type Assets = ReadonlyMap<string, Asset>
 
 /** The environment of the console: embedded in a node's worker, or standalone. */
-export interface ConsoleHost {
+export interface ConsoleEnvironment {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
   readonly memory: SessionStore
-  /** Called after each change to the session store, so that the host can persist it. */
+  /** Called after each change to the session store, so that the caller can persist it. */
   remember?(): void
   assets(): Promise<Assets>
   /**

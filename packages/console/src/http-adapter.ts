@@ -59,7 +59,7 @@ export class HttpAdapter {
     if (response.destroyed) return
     const closed = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
-    const rejection = this.#rejectionOf(request, sizeBytes)
+    const rejection = this.#checkRequest(request, sizeBytes)
     const weight = rejection === null ? 1 : 0
     this.#requests += weight
     this.#bodyBytes += weight * sizeBytes
@@ -71,14 +71,14 @@ export class HttpAdapter {
     try {
       const result =
         rejection ??
-        (await this.#handle(await httpRequestOf(request, trustsLoopback), closed.signal))
+        (await this.#handle(await toHttpRequest(request, trustsLoopback), closed.signal))
       await send(response, result, closed.signal)
     } catch {
       response.destroy()
     }
   }
 
-  #rejectionOf({ headers }: IncomingMessage, sizeBytes: number): HttpResponse | null {
+  #checkRequest({ headers }: IncomingMessage, sizeBytes: number): HttpResponse | null {
     const mayWrite = headers.authorization !== undefined || this.#hasAnonymousWrite
     const bytesMax = mayWrite ? bodyBytesMax : guestBodyBytesMax
     if (headers['transfer-encoding'] !== undefined)
@@ -107,7 +107,7 @@ function isPrivate(request: IncomingMessage): boolean {
   return isEncrypted(request) || isHttps || isAddressedToLocalhost(request)
 }
 
-async function httpRequestOf(
+async function toHttpRequest(
   request: IncomingMessage,
   trustsLoopback: boolean,
 ): Promise<HttpRequest> {

@@ -50,7 +50,7 @@ const notFoundCodes: ReadonlySet<number> = new Set([
   errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
 ])
 
-function statusOf(error: Error): number {
+function toHttpStatus(error: Error): number {
   if (error instanceof ResponseError) return notFoundCodes.has(error.status.errorCode) ? 404 : 400
   if (error instanceof ConnectionError) return 503
   if (error instanceof RetriableError) return error.retriable ? 503 : 400
@@ -62,7 +62,7 @@ function statusOf(error: Error): number {
  * Maps an expected error to an `HttpError`, or returns null for a bug in the console. `permissions`
  * are the route's required permissions.
  */
-export function httpErrorOf(
+export function toHttpError(
   error: unknown,
   permissions: readonly Permission[] = [],
 ): HttpError | null {
@@ -72,7 +72,7 @@ export function httpErrorOf(
   if (!isExpected) return null
   const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
   const type = deniedTypes.get(errorCode)
-  if (type === undefined) return new HttpError(statusOf(error), error.message)
+  if (type === undefined) return new HttpError(toHttpStatus(error), error.message)
   const candidates = permissions.filter(permission => permission[1] === type)
   const named = candidates.filter(([, , name]) => type === 'topic' && name && name === topic)
   const missing = (named.length > 0 ? named : candidates)

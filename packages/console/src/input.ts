@@ -112,7 +112,7 @@ export const listOf = <T, S>(
   },
 })
 
-function entriesOf(value: unknown, name: string): [string, unknown][] {
+function parseEntries(value: unknown, name: string): [string, unknown][] {
   const parsed = parsedIfJson(value, '{')
   return typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)
     ? Object.entries(parsed)
@@ -125,7 +125,7 @@ export const mapOf = <T, S>(
 ): Field<ReadonlyMap<string, T>, Readonly<Record<string, S>>> => ({
   read: (value, name) =>
     new Map(
-      entriesOf(value, name).map(([key, item]) => [
+      parseEntries(value, name).map(([key, item]) => [
         text().read(key, `a key of ${name}`),
         field.read(item, `${name}.${key}`),
       ]),
@@ -135,19 +135,19 @@ export const mapOf = <T, S>(
 /** An object with fixed fields. `name` is empty for a route's top-level input. */
 export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => ({
   read(value, name) {
-    const parsed = new Map(entriesOf(value, name || 'The input'))
-    const nameOf = (key: string): string => (name === '' ? key : `${name}.${key}`)
+    const parsed = new Map(parseEntries(value, name || 'The input'))
+    const toFieldPath = (key: string): string => (name === '' ? key : `${name}.${key}`)
     const unknownKey = [...parsed.keys()].find(key => !Object.hasOwn(fields, key))
     if (unknownKey !== undefined) {
       const known = Object.keys(fields).join(', ') || 'none'
       throw new HttpError(
         400,
-        `Unknown field ${nameOf(unknownKey.slice(0, 100))}. Valid fields: ${known}.`,
+        `Unknown field ${toFieldPath(unknownKey.slice(0, 100))}. Valid fields: ${known}.`,
       )
     }
     const read = Object.entries(fields).map(([key, field]) => [
       key,
-      field.read(parsed.get(key), nameOf(key)),
+      field.read(parsed.get(key), toFieldPath(key)),
     ])
     return Object.fromEntries(read) as Input<F>
   },
@@ -155,7 +155,7 @@ export const shape = <F extends Fields>(fields: F): Field<Input<F>, Sent<F>> => 
 
 export const rowsMax = 500
 
-/** Pagination fields. A list route spreads these into its input and responds with `pageOf`. */
+/** Pagination fields. A list route spreads these into its input and responds with `paginate`. */
 export const paging = {
   offset: optional(integer(), 0),
   limit: optional(integer({ min: 1, max: rowsMax }), 100),
@@ -168,7 +168,7 @@ export interface Page<Row> {
   readonly offset: number
 }
 
-export const pageOf = <Row>(
+export const paginate = <Row>(
   all: readonly Row[],
   { offset, limit }: Input<typeof paging>,
 ): Page<Row> => ({ rows: all.slice(offset, offset + limit), total: all.length, offset })

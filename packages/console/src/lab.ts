@@ -75,7 +75,7 @@ export interface LabControls {
   beginLesson(number: number): void
   nextStep(): void
   /** Ends the lesson and clears all faults. */
-  mend(): void
+  revertFaults(): void
 }
 
 export const recordsPerSecondMax = 5000
@@ -106,5 +106,5 @@ export const labRoutes = (lab: LabControls) => ({
   ),
   'actions/lab-lesson': labAction({ number: integer() }, ({ number }) => lab.beginLesson(number)),
   'actions/lab-step': labAction({}, () => lab.nextStep()),
-  'actions/lab-mend': labAction({}, () => lab.mend()),
+  'actions/lab-mend': labAction({}, () => lab.revertFaults()),
 })

@@ -24,7 +24,7 @@ interface LoginAttempt {
 }
 
 /** Hashing bounds the size of keys that the client chooses. */
-const keyOf = (...parts: readonly string[]): string =>
+const hashThrottleKey = (...parts: readonly string[]): string =>
   createHash('sha256').update(JSON.stringify(parts)).digest('base64')
 
 /** Evicts the least recently written entry of a full map. */
@@ -75,8 +75,8 @@ export class LoginThrottle {
    * @throws HttpError with status 429
    */
   startAttempt(user: string, { address, forwardedFor }: LoginSource, nowMs: number): LoginAttempt {
-    const userKey = keyOf(user, address)
-    const clientKey = keyOf(userKey, forwardedFor)
+    const userKey = hashThrottleKey(user, address)
+    const clientKey = hashThrottleKey(userKey, forwardedFor)
     const previous = this.#byClient.get(clientKey)
     const isRecent = previous !== undefined && nowMs - previous.lastMs < failuresExpireMs
     const { count, lastMs } = isRecent ? previous : { count: 0, lastMs: nowMs }

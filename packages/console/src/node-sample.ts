@@ -79,11 +79,11 @@ export async function sampleBroker(
     offsetsAt(connection, ledPartitions, latest),
   ])
   const stored = Map.groupBy(directories?.flatMap(each => each.replicas) ?? [], each => each.topic)
-  const sampleOf = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
+  const buildTopicSample = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
     const name = given ?? ''
     const highWatermarks = ends.get(name) ?? new Map<number, number>()
     const replicas = stored.get(name) ?? []
-    const bytesOf = (subset: typeof replicas): number =>
+    const sumSizeBytes = (subset: typeof replicas): number =>
       directories === null ? -1 : sum(subset.map(each => each.sizeBytes))
     const counts = [...highWatermarks].map(
       ([partition, end]) => end - (starts.get(name)?.get(partition) ?? end),
@@ -94,8 +94,8 @@ export async function sampleBroker(
         topicId,
         minInSyncReplicas: -1,
         underMinIsr: [],
-        sizeBytes: bytesOf(replicas),
-        leaderBytes: bytesOf(replicas.filter(each => highWatermarks.has(each.partition))),
+        sizeBytes: sumSizeBytes(replicas),
+        leaderBytes: sumSizeBytes(replicas.filter(each => highWatermarks.has(each.partition))),
         leaderRecords: sum(counts),
         traffic: null,
         highWatermarks,
@@ -105,16 +105,16 @@ export async function sampleBroker(
   return {
     timeMs: Date.now(),
     facts: null,
-    disk: diskOf(directories ?? []),
+    disk: summarizeDiskUsage(directories ?? []),
     traffic: null,
-    topics: new Map(topics.map(sampleOf)),
+    topics: new Map(topics.map(buildTopicSample)),
     deletions: [],
   }
 }
 
 export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
-function diskOf(directories: readonly LogDir[]): NodeSample['disk'] {
+function summarizeDiskUsage(directories: readonly LogDir[]): NodeSample['disk'] {
   const totalBytes = sum(directories.map(each => each.totalBytes ?? 0))
   return totalBytes === 0
     ? null

@@ -17,7 +17,7 @@ export interface NodeRates {
 export const unknownRates: Rates = { records: null, bytesIn: null, bytesOut: null }
 const zeroRates: Rates = { records: 0, bytesIn: 0, bytesOut: 0 }
 
-export function totalOf(all: readonly Rates[]): Rates {
+export function sumRates(all: readonly Rates[]): Rates {
   const total = (key: keyof Rates): number | null => {
     const known = all.map(each => each[key]).filter(rate => rate !== null)
     return known.length === 0 ? null : sum(known)
@@ -25,7 +25,7 @@ export function totalOf(all: readonly Rates[]): Rates {
   return { records: total('records'), bytesIn: total('bytesIn'), bytesOut: total('bytesOut') }
 }
 
-export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRates {
+export function computeRates(now: NodeSample, before: NodeSample | undefined): NodeRates {
   const elapsedMs = before === undefined ? 0 : now.timeMs - before.timeMs
   const hasRestarted =
     now.facts !== null && now.facts.uptimeMs < Math.max(elapsedMs, before?.facts?.uptimeMs ?? 0)
@@ -43,7 +43,7 @@ export function ratesOf(now: NodeSample, before: NodeSample | undefined): NodeRa
   }
   const all =
     now.traffic === null
-      ? totalOf([...topics.values()])
+      ? sumRates([...topics.values()])
       : ratesFromCounters(now.traffic, before?.traffic, seconds)
   return { all, topics }
 }

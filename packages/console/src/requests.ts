@@ -15,7 +15,7 @@ function decodeSegment(segment: string): string {
   }
 }
 
-function segmentsOf(pattern: string, path: string): Segments | null {
+function matchPathSegments(pattern: string, path: string): Segments | null {
   const [patternSegments, pathSegments] = [pattern.split('/'), path.split('/')]
   const isMatch =
     patternSegments.length === pathSegments.length &&
@@ -28,9 +28,9 @@ function segmentsOf(pattern: string, path: string): Segments | null {
   )
 }
 
-export function routeOf(table: RouteTable, path: string): [route: Route, segments: Segments] {
+export function findRoute(table: RouteTable, path: string): [route: Route, segments: Segments] {
   for (const [key, route] of Object.entries(table)) {
-    const segments = segmentsOf(key.startsWith('/') ? key : apiPrefix + key, path)
+    const segments = matchPathSegments(key.startsWith('/') ? key : apiPrefix + key, path)
     if (segments !== null) return [route, segments]
   }
   throw new HttpError(404, 'The API has no such path.')
@@ -40,7 +40,7 @@ export function routeOf(table: RouteTable, path: string): [route: Route, segment
  * Requiring JSON prevents CSRF: another site can post a form without a CORS preflight, but not
  * JSON.
  */
-export function bodyOf({ method, contentType, body }: HttpRequest): object {
+export function parseBody({ method, contentType, body }: HttpRequest): object {
   if (method !== 'POST') throw new HttpError(405, 'This path accepts only POST.')
   if (!/^application\/json\s*(?:;|$)/i.test(contentType))
     throw new HttpError(415, 'A POST requires the header Content-Type: application/json.')
@@ -55,7 +55,7 @@ export function bodyOf({ method, contentType, body }: HttpRequest): object {
 }
 
 /** Returns the input of a read-only route, merged from the query, the body and the path. */
-export function rawInputOf(request: HttpRequest, segments: Segments): object {
+export function mergeRawInput(request: HttpRequest, segments: Segments): object {
   const { method, url } = request
   if (method !== 'GET' && method !== 'HEAD' && method !== 'POST')
     throw new HttpError(405, 'This path accepts only GET and POST.')
@@ -66,7 +66,7 @@ export function rawInputOf(request: HttpRequest, segments: Segments): object {
   })
   return {
     ...Object.fromEntries(parameters),
-    ...(method === 'POST' && bodyOf(request)),
+    ...(method === 'POST' && parseBody(request)),
     ...segments,
   }
 }

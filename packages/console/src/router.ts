@@ -11,7 +11,7 @@ import {
   type HttpRequest,
   type HttpResponse,
 } from './exchange.ts'
-import type { ConsoleHost } from './host.ts'
+import type { ConsoleEnvironment } from './host.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
 import { staticFileResponse } from './page-files.ts'
 import {
@@ -19,9 +19,9 @@ import {
   type Failure,
   toErrorBody,
   HttpError,
-  httpErrorOf,
+  toHttpError,
 } from './http-error.ts'
-import { apiPrefix, bodyOf, rawInputOf, routeOf } from './requests.ts'
+import { apiPrefix, parseBody, mergeRawInput, findRoute } from './requests.ts'
 import { firstDenied, isBelowCeiling, type Permission, permissionText } from './permissions.ts'
 import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
 import { alwaysOn, routes } from './routes.ts'
@@ -48,22 +48,25 @@ interface Call {
 }
 
 export class Router {
-  readonly #host: ConsoleHost
+  readonly #environment: ConsoleEnvironment
   readonly #routes: RouteTable
   readonly #sessions: Sessions
   readonly #scopes: Scopes
   readonly #running = new Map<ConcurrencyLimit, number>()
 
-  constructor(host: ConsoleHost) {
-    this.#host = host
-    this.#routes = { ...routes, ...host.moreRoutes }
-    this.#sessions = new Sessions(host)
-    this.#scopes = new Scopes(host)
-    if (host.settings.isAlwaysOn)
+  constructor(environment: ConsoleEnvironment) {
+    this.#environment = environment
+    this.#routes = { ...routes, ...environment.moreRoutes }
+    this.#sessions = new Sessions(environment)
+    this.#scopes = new Scopes(environment)
+    if (environment.settings.isAlwaysOn)
       for (const create of alwaysOn) this.#scopes.observer?.shared(create)
   }
 
-  readonly answer = async (request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
+  readonly handleRequest = async (
+    request: HttpRequest,
+    signal: AbortSignal,
+  ): Promise<HttpResponse> => {
     const call: Call = {
       path: request.url.split('?', 1)[0] ?? '',
       request,
@@ -73,7 +76,7 @@ export class Router {
     try {
       return await this.#dispatch(call)
     } catch (error) {
-      const failure = this.#failureOf(call, error)
+      const failure = this.#errorToFailure(call, error)
       return jsonResponse(failure.status, failure)
     }
   }
@@ -82,52 +85,57 @@ export class Router {
     return this.#scopes.close()
   }
 
-  #failureOf({ path, permissions, signal }: Call, error: unknown): Failure {
-    const httpError = httpErrorOf(error, permissions)
+  #errorToFailure({ path, permissions, signal }: Call, error: unknown): Failure {
+    const httpError = toHttpError(error, permissions)
     if (httpError !== null) return toErrorBody(httpError)
-    if (!signal.aborted) this.#host.onInternalError(path, error)
+    if (!signal.aborted) this.#environment.onInternalError(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
 
   async #dispatch(call: Call): Promise<HttpResponse> {
     const { path, request } = call
     if (!path.startsWith('/api/'))
-      return staticFileResponse(await this.#host.assets(), path, request)
-    if (path === `${apiPrefix}session`) return jsonResponse(200, await this.#sessionOf(request))
+      return staticFileResponse(await this.#environment.assets(), path, request)
+    if (path === `${apiPrefix}session`)
+      return jsonResponse(200, await this.#resolveSession(request))
     if (path === `${apiPrefix}login`) return jsonResponse(200, await this.#logIn(request))
     if (path === `${apiPrefix}logout`) {
-      bodyOf(request)
+      parseBody(request)
       this.#sessions.logOut(request)
-      return jsonResponse(200, await this.#sessionOf({ ...request, authorization: '' }))
+      return jsonResponse(200, await this.#resolveSession({ ...request, authorization: '' }))
     }
     const identity = await this.#sessions.authenticate(request)
-    const [route, segments] = routeOf(this.#routes, path)
+    const [route, segments] = findRoute(this.#routes, path)
     if (route.kind === 'action')
       return jsonResponse(200, await this.#runAction(call, identity, route))
-    const input = shape(route.input).read(rawInputOf(request, segments), '')
+    const input = shape(route.input).read(mergeRawInput(request, segments), '')
     call.permissions = route.permissions?.(input) ?? []
     const ceilingError = this.#checkCeiling(identity, call.permissions)
     if (ceilingError !== null) throw ceilingError
     if (route.kind === 'get') {
-      const context = this.#contextOf(identity, this.#scopes.of(identity).client, call.signal)
+      const context = this.#createRequestContext(
+        identity,
+        this.#scopes.of(identity).client,
+        call.signal,
+      )
       return jsonResponse(200, await route.handle(context, input))
     }
     this.#acquireSlots(
       call.signal,
       route.concurrency === undefined ? [streams] : [route.concurrency, streams],
     )
-    const client = createClient(this.#host, identity)
+    const client = createClient(this.#environment, identity)
     call.signal.addEventListener('abort', () => void client.close())
-    const context = this.#contextOf(identity, client, call.signal)
+    const context = this.#createRequestContext(identity, client, call.signal)
     if (route.kind === 'stream') return this.#stream(call, identity, route.lines(context, input))
     const { name, type, chunks } = await route.file(context, input)
     const disposition = `attachment; filename="${name.replaceAll(/[^\w.-]/g, '_')}"`
     const headers = { 'content-type': type, 'content-disposition': disposition }
-    return { status: 200, headers, body: this.#chunksOf(call, chunks) }
+    return { status: 200, headers, body: this.#streamChunks(call, chunks) }
   }
 
-  async #sessionOf(request: HttpRequest): Promise<Session> {
-    const { settings, policy, isLab = false } = this.#host
+  async #resolveSession(request: HttpRequest): Promise<Session> {
+    const { settings, policy, isLab = false } = this.#environment
     const sessions = this.#sessions
     // A user whose session has expired may still have guest access.
     const identity = await sessions
@@ -149,12 +157,15 @@ export class Router {
   }
 
   async #logIn(request: HttpRequest): Promise<Session & { readonly token: string }> {
-    const { code, user = '', password = '' } = loginBody.read(bodyOf(request), '')
+    const { code, user = '', password = '' } = loginBody.read(parseBody(request), '')
     const token =
       code === undefined
         ? await this.#sessions.logInByPassword({ user, password }, request)
         : this.#sessions.logInByCode(code)
-    return { token, ...(await this.#sessionOf({ ...request, authorization: `Bearer ${token}` })) }
+    return {
+      token,
+      ...(await this.#resolveSession({ ...request, authorization: `Bearer ${token}` })),
+    }
   }
 
   /**
@@ -169,7 +180,7 @@ export class Router {
     const permission = permissions.find(each => !isBelowCeiling(identity.ceiling, each))
     if (identity.ceiling === null || (permission === undefined && !isChange)) return null
     const missing = permission && permissionText(permission)
-    if (this.#host.settings.isReadOnly && (isChange || identity.isLoggedIn))
+    if (this.#environment.settings.isReadOnly && (isChange || identity.isLoggedIn))
       return new HttpError(403, 'This console is read-only (console.read.only).', missing)
     const loginText =
       missing === undefined
@@ -178,12 +189,16 @@ export class Router {
     return new HttpError(403, `${loginText} ${this.#sessions.howToLogIn}`, missing)
   }
 
-  #contextOf(identity: RequestUser, client: ClusterClient, signal: AbortSignal): RequestContext {
+  #createRequestContext(
+    identity: RequestUser,
+    client: ClusterClient,
+    signal: AbortSignal,
+  ): RequestContext {
     const scope = () => this.#scopes.observer ?? this.#scopes.of(identity)
     return {
       client,
       signal,
-      settings: this.#host.settings,
+      settings: this.#environment.settings,
       principal: identity.principal,
       ceiling: identity.ceiling,
       isTrimaran: () => scope().isTrimaran(),
@@ -203,15 +218,15 @@ export class Router {
     identity: RequestUser,
     route: Route & { kind: 'action' },
   ): Promise<unknown> {
-    const body = actionBody.read(bodyOf(call.request), '')
+    const body = actionBody.read(parseBody(call.request), '')
     const input = shape(route.input).read(body.input, '')
     call.permissions = route.permissions(input)
     const ceilingError = this.#checkCeiling(identity, call.permissions, true)
     if (ceilingError !== null && !body.preview) throw ceilingError
-    const client = createClient(this.#host, identity, !body.preview)
+    const client = createClient(this.#environment, identity, !body.preview)
     // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
-    const context = this.#contextOf(identity, client, signal)
+    const context = this.#createRequestContext(identity, client, signal)
     try {
       const preview = await route.preview(context, input)
       if (body.preview)
@@ -253,7 +268,7 @@ export class Router {
     // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
     const first = await iterator.next()
-    const failed = (error: unknown): Failure => this.#failureOf(call, error)
+    const failed = (error: unknown): Failure => this.#errorToFailure(call, error)
     async function* body(): AsyncGenerator<string> {
       try {
         for (let line = first; line.done !== true; line = await iterator.next()) {
@@ -270,11 +285,11 @@ export class Router {
   }
 
   /** An error aborts the connection, so that a partial file is not mistaken for a complete one. */
-  async *#chunksOf(call: Call, chunks: AsyncIterable<string> | Iterable<string>) {
+  async *#streamChunks(call: Call, chunks: AsyncIterable<string> | Iterable<string>) {
     try {
       yield* chunks
     } catch (error) {
-      throw new Error(this.#failureOf(call, error).error, { cause: error })
+      throw new Error(this.#errorToFailure(call, error).error, { cause: error })
     }
   }
 }

@@ -10,7 +10,7 @@ import { whyRoutes } from './overview/why.ts'
 import { recordRoutes } from './records/routes.ts'
 import type { labRoutes } from './lab.ts'
 import type { ResponseFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
-import { samplerOf } from './sampler.ts'
+import { createSampler } from './sampler.ts'
 import { settingRoutes } from './settings/routes.ts'
 import { topicRoutes } from './topics/routes.ts'
 
@@ -30,7 +30,7 @@ export const routes = {
 } satisfies RouteTable
 
 /** With `console.always.on`, these start sampling before the first request. */
-export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [startGroupMonitor, samplerOf]
+export const alwaysOn: readonly ((scope: Scope) => unknown)[] = [startGroupMonitor, createSampler]
 
 export type Routes = typeof routes & ReturnType<typeof labRoutes>
 export type GetPath = PathOf<Routes, 'get'>

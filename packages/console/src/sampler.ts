@@ -1,7 +1,7 @@
 /**
  * Samples all nodes on behalf of all users: every second while a page is open, and otherwise every
  * five seconds for the charts. The sample is unfiltered, so routes must read it only through
- * `authorizedViewOf`.
+ * `loadAuthorizedView`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
@@ -11,7 +11,7 @@ import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { TimeSeries, seriesStepMs } from './time-series.ts'
 import { sampleBroker, sampleNode, type NodeSample } from './node-sample.ts'
-import { ratesOf, totalOf, type NodeRates, type Rates } from './rates.ts'
+import { computeRates, sumRates, type NodeRates, type Rates } from './rates.ts'
 import type { Scope } from './route.ts'
 
 const activeIntervalMs = 1000
@@ -51,7 +51,7 @@ export interface Sample {
 
 export type RateHistory = Readonly<Record<keyof Rates, TimeSeries>>
 
-export const samplerOf = (scope: Scope): Sampler => new Sampler(scope)
+export const createSampler = (scope: Scope): Sampler => new Sampler(scope)
 
 export class Sampler {
   /** When sampling started. */
@@ -125,7 +125,11 @@ export class Sampler {
         nodeId,
         (await (metadata ??= client.metadata(null))).topics,
       )
-      return { ...now, isUnresponsive: false, rates: ratesOf(now, this.#baselineFor(nodeId, now)) }
+      return {
+        ...now,
+        isUnresponsive: false,
+        rates: computeRates(now, this.#baselineFor(nodeId, now)),
+      }
     }
     const { answers, silent } = await queryAllNodes(client, sampleOne, { nodes: brokers })
     const nodes = new Map(answers)
@@ -200,7 +204,7 @@ export class Sampler {
       for (const id of byNode.keys())
         if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {
-      const rates = totalOf(parts)
+      const rates = sumRates(parts)
       const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
       if (isBusy && !this.#topicCurves.has(key) && this.#topicCurves.size < topicCurvesMax) {
         const createSeries = (rate: number | null): TimeSeries =>

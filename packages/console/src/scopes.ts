@@ -1,8 +1,8 @@
 /** Long-lived clients, and the state that routes share through them. */
 import { ClusterClient } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/handshake'
-import { apis, ownSoftwareName } from '@trimaran/protocol'
-import type { ConsoleHost, Identity } from './host.ts'
+import { apis, trimaranSoftwareName } from '@trimaran/protocol'
+import type { ConsoleEnvironment, Identity } from './host.ts'
 import type { Scope } from './route.ts'
 
 /** Each scope has up to two connections to every node. */
@@ -13,11 +13,15 @@ export const clientId = 'trimaran-console'
 const readTimeouts = { retryTimeoutMs: 3000, queryTimeoutMs: 1000, requestTimeoutMs: 10_000 }
 
 export const createClient = (
-  host: ConsoleHost,
+  environment: ConsoleEnvironment,
   identity: Identity,
   isForChange = false,
 ): ClusterClient =>
-  new ClusterClient({ clientId, ...(isForChange ? {} : readTimeouts), ...host.optionsOf(identity) })
+  new ClusterClient({
+    clientId,
+    ...(isForChange ? {} : readTimeouts),
+    ...environment.optionsOf(identity),
+  })
 
 export class OpenScope implements Scope {
   readonly client: ClusterClient
@@ -27,10 +31,10 @@ export class OpenScope implements Scope {
   readonly #instances = new Map<unknown, unknown>()
   usedMs = performance.now()
 
-  constructor(host: ConsoleHost, identity: Identity) {
-    this.client = createClient(host, identity)
-    this.settings = host.settings
-    this.moreEvents = host.moreEvents ?? (() => [])
+  constructor(environment: ConsoleEnvironment, identity: Identity) {
+    this.client = createClient(environment, identity)
+    this.settings = environment.settings
+    this.moreEvents = environment.moreEvents ?? (() => [])
   }
 
   get signal(): AbortSignal {
@@ -40,7 +44,7 @@ export class OpenScope implements Scope {
   async isTrimaran(): Promise<boolean> {
     if (this.settings.nodeId !== null) return true
     const broker = await this.client.quickestBroker()
-    const reported = await broker.requestUpTo(apis.apiVersions, 3, softwareOf(ownSoftwareName))
+    const reported = await broker.requestUpTo(apis.apiVersions, 3, softwareOf(trimaranSoftwareName))
     return reported.privateApiKeys.length > 0
   }
 
@@ -56,21 +60,21 @@ export class OpenScope implements Scope {
 }
 
 export class Scopes {
-  readonly #host: ConsoleHost
+  readonly #environment: ConsoleEnvironment
   /** The least recently used comes first. */
   readonly #userScopes = new Map<string, OpenScope>()
   readonly #sweeper = setInterval(() => this.#sweep(), idleMs / 5).unref()
   readonly observer: OpenScope | null
 
-  constructor(host: ConsoleHost) {
-    this.#host = host
-    this.observer = host.observer && new OpenScope(host, host.observer)
+  constructor(environment: ConsoleEnvironment) {
+    this.#environment = environment
+    this.observer = environment.observer && new OpenScope(environment, environment.observer)
   }
 
   of(identity: Identity): OpenScope {
     const { principal, address, ceiling, security } = identity
     const key = JSON.stringify([principal, address, ceiling, security?.sasl])
-    const scope = this.#userScopes.get(key) ?? new OpenScope(this.#host, identity)
+    const scope = this.#userScopes.get(key) ?? new OpenScope(this.#environment, identity)
     scope.usedMs = performance.now()
     this.#userScopes.delete(key)
     this.#userScopes.set(key, scope)

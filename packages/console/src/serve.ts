@@ -7,23 +7,26 @@ import { type ClientSecurity, parseBootstrap } from '@trimaran/client'
 import type { Dial } from '@trimaran/client/channel'
 import { anonymous, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { isCrossSiteRequest, isLoopback, isOwnHost, type Sites } from '@trimaran/security/sites'
+import { isCrossSiteRequest, isLoopback, isAllowedHost, type Sites } from '@trimaran/security/sites'
 import { errorResponse, type HttpResponse } from './exchange.ts'
 import { HttpAdapter, send } from './http-adapter.ts'
 import {
   type Account,
   type Assets,
-  type ConsoleHost,
+  type ConsoleEnvironment,
   type Login,
   newSessionStore,
   type AuthPolicy,
 } from './host.ts'
-import { linkOf, newSecret } from '@trimaran/security/link-codes'
+import { createLoginLink, newSecret } from '@trimaran/security/link-codes'
 import { verifyPassword, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
 
-export interface ConsoleOptions extends Pick<ConsoleHost, 'moreRoutes' | 'moreEvents' | 'isLab'> {
+export interface ConsoleOptions extends Pick<
+  ConsoleEnvironment,
+  'moreRoutes' | 'moreEvents' | 'isLab'
+> {
   readonly bootstrapServers: string
   /** The default is 127.0.0.1. */
   readonly host?: string | undefined
@@ -39,7 +42,7 @@ export interface ConsoleOptions extends Pick<ConsoleHost, 'moreRoutes' | 'moreEv
   readonly dial?: Dial
   /** If omitted, only the API is served. */
   readonly assets?: () => Promise<Assets>
-  readonly onInternalError?: ConsoleHost['onInternalError']
+  readonly onInternalError?: ConsoleEnvironment['onInternalError']
 }
 
 export interface ServedConsole {
@@ -86,7 +89,7 @@ async function logIn(options: ConsoleOptions, account: Account): Promise<Login |
   return security && { principal: userPrincipal(account.user), security, endsMs: Infinity }
 }
 
-function createConsoleHost(options: ConsoleOptions): ConsoleHost {
+function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
   const { bootstrapServers, dial, moreRoutes, moreEvents, isLab } = options
   const policy = createAuthPolicy(options)
   return {
@@ -120,13 +123,13 @@ function createConsoleHost(options: ConsoleOptions): ConsoleHost {
  * Handles health checks and rejects disallowed hosts and origins. Returns null for requests that go
  * to the router.
  */
-function earlyResponseOf(request: IncomingMessage, sites: Sites): HttpResponse | null {
+function handleBeforeRouting(request: IncomingMessage, sites: Sites): HttpResponse | null {
   const path = request.url?.split('?', 1)[0] ?? ''
   if (path === '/api/health' || path === '/healthz' || path === '/livez') {
     const body = path === '/api/health' ? 'healthy' : 'ok\n'
     return { status: 200, headers: { 'content-type': 'text/plain; charset=utf-8' }, body }
   }
-  if (!isOwnHost(request.headers.host, sites))
+  if (!isAllowedHost(request.headers.host, sites))
     return errorResponse(421, 'This host name is not allowed. Add it with --allowed-host.')
   if (isCrossSiteRequest(request, sites, !path.startsWith('/api/')))
     return errorResponse(
@@ -141,7 +144,10 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
   parseBootstrap(options.bootstrapServers)
   const { host: name = '127.0.0.1', port: requestedPort = 0, allowedHosts = [] } = options
   const lower = (each: string): string => each.toLowerCase()
-  const sites = { ownHosts: [hostname(), name].map(lower), allowedHosts: allowedHosts.map(lower) }
+  const sites = {
+    serverHosts: [hostname(), name].map(lower),
+    allowedHosts: allowedHosts.map(lower),
+  }
   const server = createServer({
     requestTimeout: requestTimeoutMs,
     connectionsCheckingInterval: 1000,
@@ -153,11 +159,11 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
     throw new CliError(`The console cannot listen on ${name}:${requestedPort}: ${error.message}`)
   })
   const { address, port } = server.address() as AddressInfo
-  const host = createConsoleHost(options)
-  const router = new Router(host)
-  const adapter = new HttpAdapter(router.answer)
+  const environment = createConsoleEnvironment(options)
+  const router = new Router(environment)
+  const adapter = new HttpAdapter(router.handleRequest)
   server.on('request', (request, response) => {
-    const reply = earlyResponseOf(request, sites)
+    const reply = handleBeforeRouting(request, sites)
     void (reply === null
       ? adapter.serve(request, response, isLoopback(address))
       : send(response, reply))
@@ -168,11 +174,11 @@ export async function serveConsole(options: ConsoleOptions): Promise<ServedConso
       ? address
       : name
   const url = `http://${displayHost.includes(':') ? `[${displayHost}]` : displayHost}:${port}`
-  const { key } = host.policy
+  const { key } = environment.policy
   return {
     url,
     key,
-    link: () => linkOf(url, key),
+    link: () => createLoginLink(url, key),
     async close() {
       server.close()
       server.closeAllConnections()

@@ -2,8 +2,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HttpRequest } from './exchange.ts'
-import type { Account, ConsoleHost, Identity, Login } from './host.ts'
-import { createdMsOf, newSecret } from '@trimaran/security/link-codes'
+import type { Account, ConsoleEnvironment, Identity, Login } from './host.ts'
+import { verifiedCreationMs, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
 import { HttpError } from './http-error.ts'
 import { type PermissionCeiling, ceilings } from './permissions.ts'
@@ -44,11 +44,11 @@ export interface RequestUser extends Identity {
   hasEnded(): boolean
 }
 
-const digestOf = (text: string): string => createHash('sha256').update(text).digest('base64')
+const hashText = (text: string): string => createHash('sha256').update(text).digest('base64')
 const isEqual = (a: string, b: string): boolean =>
-  timingSafeEqual(Buffer.from(digestOf(a)), Buffer.from(digestOf(b)))
+  timingSafeEqual(Buffer.from(hashText(a)), Buffer.from(hashText(b)))
 
-const schemeOf = (authorization: string): [scheme: string, value: string] => {
+const parseAuthorization = (authorization: string): [scheme: string, value: string] => {
   const [, scheme = '', value = ''] = /^(\w+) +(.*)$/.exec(authorization) ?? []
   return [scheme.toLowerCase(), value]
 }
@@ -57,42 +57,43 @@ export const sessionHasEnded = (): HttpError =>
   new HttpError(401, 'Your session has ended. Log in again.')
 
 export class Sessions {
-  readonly #host: ConsoleHost
+  readonly #environment: ConsoleEnvironment
   readonly #now: () => number
   readonly #throttle = new LoginThrottle()
   /** Concurrent requests with the same Basic credentials share one login. */
   readonly #basicLogins = new Map<string, Promise<void>>()
 
-  constructor(host: ConsoleHost, now: () => number = Date.now) {
-    this.#host = host
+  constructor(environment: ConsoleEnvironment, now: () => number = Date.now) {
+    this.#environment = environment
     this.#now = now
   }
 
   get login(): Session['login'] {
-    const { key, account, hasSasl } = this.#host.policy
+    const { key, account, hasSasl } = this.#environment.policy
     return hasSasl || account !== null ? 'password' : key === null ? 'none' : 'link'
   }
 
   get howToLogIn(): string {
-    if (this.#host.policy.hasSasl) return 'Log in with the username and password of a Kafka user.'
+    if (this.#environment.policy.hasSasl)
+      return 'Log in with the username and password of a Kafka user.'
     if (this.login === 'password') return 'Log in with the username and password of this console.'
     if (this.login === 'none')
       return 'This node has no listener that accepts passwords. Run "trimaran console" with --bootstrap-server and --command-config instead.'
-    return this.#host.settings.nodeId === null
+    return this.#environment.settings.nodeId === null
       ? 'Open the link that this console printed at startup.'
       : 'Run "trimaran console" on the host of this node, or in its container, and open the link that it prints.'
   }
 
   get #userCeiling(): PermissionCeiling {
-    return this.#host.settings.isReadOnly ? ceilings.reader : null
+    return this.#environment.settings.isReadOnly ? ceilings.reader : null
   }
 
   /** @throws HttpError with status 401 or 429 */
   async authenticate(request: HttpRequest): Promise<RequestUser> {
-    const { policy, memory } = this.#host
+    const { policy, memory } = this.#environment
     const { authorization, address } = request
-    if (authorization === '') return this.#guestOf(request)
-    const [scheme, value] = schemeOf(authorization)
+    if (authorization === '') return this.#resolveGuestUser(request)
+    const [scheme, value] = parseAuthorization(authorization)
     const user = {
       address,
       ceiling: this.#userCeiling,
@@ -102,8 +103,8 @@ export class Sessions {
       return { ...user, principal: policy.principal, hasEnded: () => false }
     // An authenticating proxy may forward its own Authorization header, which is ignored here.
     if (scheme !== 'bearer' && (scheme !== 'basic' || this.login !== 'password'))
-      return this.#guestOf(request)
-    const id = digestOf(`${scheme} ${value}`)
+      return this.#resolveGuestUser(request)
+    const id = hashText(`${scheme} ${value}`)
     const hasEnded = (): boolean => (memory.sessions.get(id)?.endsMs ?? 0) <= this.#now()
     if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, request)
     const login = memory.sessions.get(id)
@@ -115,8 +116,8 @@ export class Sessions {
     return { ...user, principal, security, hasEnded: () => endsMs <= this.#now() }
   }
 
-  #guestOf({ isLocal, isAddressedToLocalhost, address }: HttpRequest): RequestUser {
-    const { admits, principal, hasAnonymousWrite = false } = this.#host.policy
+  #resolveGuestUser({ isLocal, isAddressedToLocalhost, address }: HttpRequest): RequestUser {
+    const { admits, principal, hasAnonymousWrite = false } = this.#environment.policy
     if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
       throw new HttpError(401, this.howToLogIn)
     const guestCeiling = isLocal ? ceilings.reader : ceilings.guest
@@ -143,9 +144,9 @@ export class Sessions {
 
   /** Returns the token of a new session. */
   logInByCode(code: string): string {
-    const { policy, memory } = this.#host
+    const { policy, memory } = this.#environment
     const nowMs = this.#now()
-    const createdMs = policy.key === null ? null : createdMsOf(code, policy.key)
+    const createdMs = policy.key === null ? null : verifiedCreationMs(code, policy.key)
     if (createdMs === null)
       throw new HttpError(401, `This login link is not valid for this console. ${this.howToLogIn}`)
     for (const [used, endsMs] of memory.usedCodes)
@@ -164,13 +165,17 @@ export class Sessions {
   }
 
   logOut({ authorization }: HttpRequest): void {
-    if (this.#host.memory.sessions.delete(digestOf(schemeOf(authorization).join(' '))))
-      this.#host.remember?.()
+    if (
+      this.#environment.memory.sessions.delete(
+        hashText(parseAuthorization(authorization).join(' ')),
+      )
+    )
+      this.#environment.remember?.()
   }
 
   async #verifyAccount(given: Account, request: HttpRequest): Promise<Login> {
     const { address, isPrivate } = request
-    const { account, hasSasl, principal } = this.#host.policy
+    const { account, hasSasl, principal } = this.#environment.policy
     if (this.login !== 'password')
       throw new HttpError(401, `This console does not accept passwords. ${this.howToLogIn}`)
     if (hasSasl && !isPrivate) {
@@ -181,9 +186,10 @@ export class Sessions {
     }
     const attempt = this.#throttle.startAttempt(given.user, request, this.#now())
     if (attempt.delayMs > 0) await sleep(attempt.delayMs)
-    const isAccount = account !== null && isEqual(textOf(given), textOf(account))
+    const isAccount =
+      account !== null && isEqual(serializeCredentials(given), serializeCredentials(account))
     const login = hasSasl
-      ? await this.#host.logIn(given, address)
+      ? await this.#environment.logIn(given, address)
       : isAccount
         ? { principal, endsMs: Infinity }
         : null
@@ -194,12 +200,12 @@ export class Sessions {
 
   #open(login: Login): string {
     const token = newSecret()
-    this.#add(digestOf(`bearer ${token}`), login, sessionLifetimeMs)
+    this.#add(hashText(`bearer ${token}`), login, sessionLifetimeMs)
     return token
   }
 
   #add(id: string, login: Login, lifetimeMs: number): void {
-    const { sessions } = this.#host.memory
+    const { sessions } = this.#environment.memory
     const nowMs = this.#now()
     for (const [each, { endsMs }] of sessions) if (endsMs <= nowMs) sessions.delete(each)
     sessions.set(id, { ...login, endsMs: Math.min(login.endsMs, nowMs + lifetimeMs) })
@@ -210,8 +216,9 @@ export class Sessions {
       const [largest = []] = byUser.toSorted((a, b) => b.length - a.length)
       sessions.delete(largest[0]?.[0] ?? id)
     }
-    this.#host.remember?.()
+    this.#environment.remember?.()
   }
 }
 
-const textOf = ({ user, password }: Account): string => JSON.stringify([user, password])
+const serializeCredentials = ({ user, password }: Account): string =>
+  JSON.stringify([user, password])

@@ -7,7 +7,10 @@ export const chartSpanMs = 3_600_000
 export const chartPointCount = 180
 
 /** Returns the curves with their time range. */
-export const chartsOf = ({ sampledMs, curvesSinceMs }: AuthorizedView, curves: RateSeries) => ({
+export const buildTrafficCharts = (
+  { sampledMs, curvesSinceMs }: AuthorizedView,
+  curves: RateSeries,
+) => ({
   curves,
   curvesFromMs: Math.max(curvesSinceMs, sampledMs - chartSpanMs + seriesStepMs),
   sampledMs,
@@ -31,7 +34,7 @@ const names = [
   'failedFetchRequests',
 ] as const
 
-export const meterRowsOf = (parts: readonly Traffic[]): MeterRow[] =>
+export const buildMeterRows = (parts: readonly Traffic[]): MeterRow[] =>
   names.map(name => {
     const used = parts.map(part => part[name]).filter(meter => meter.count > 0)
     const rateAt = (at: number): number | null =>

@@ -4,9 +4,9 @@ import { ClusterClient, clientSecurityOf, softwareOf } from '@trimaran/client'
 import { apis, privateApis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { describeNode as handler } from '../../broker/src/api/32001-describe-node.ts'
-import { nodeRows, nodeRowsOf } from '../src/nodes/rows.ts'
-import { samplerOf } from '../src/sampler.ts'
-import { authorizedViewOf } from '../src/authorized-view.ts'
+import { nodeRows, buildNodeRows } from '../src/nodes/rows.ts'
+import { createSampler } from '../src/sampler.ts'
+import { loadAuthorizedView } from '../src/authorized-view.ts'
 import { topicRows } from '../src/topics/rows.ts'
 
 const password = 'a password'
@@ -91,7 +91,7 @@ test('a user gets only what they are authorized to describe', async () => {
 test('the shared sample is filtered for each user', async () => {
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
-  const sampler = samplerOf({ client: await clientOf(), signal: ended.signal })
+  const sampler = createSampler({ client: await clientOf(), signal: ended.signal })
   const visitOf = async (user?: string) => ({ client: await clientOf(user), shared: () => sampler })
   const [admin, shop] = [await visitOf(), await visitOf('shop')]
   expect(await topicRows(admin)).toMatchObject([
@@ -113,11 +113,11 @@ test('a node that is not ready is shown with what it is waiting for', async () =
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
   const client = await clientOf()
-  const sampler = samplerOf({ client, signal: ended.signal })
-  const sight = await authorizedViewOf({ client, shared: () => sampler })
+  const sampler = createSampler({ client, signal: ended.signal })
+  const sight = await loadAuthorizedView({ client, shared: () => sampler })
   const told = sight.node(1)
   sight.node = () => ({ ...told, facts: { ...told.facts, waitsFor: ['its vote in the quorum'] } })
-  expect(nodeRowsOf(sight)).toMatchObject([
+  expect(buildNodeRows(sight)).toMatchObject([
     { state: { text: 'Not ready' }, warnings: ['Waiting for its vote in the quorum.'] },
   ])
 })
@@ -141,7 +141,7 @@ test('the warning for an overridden setting names it only with DESCRIBE_CONFIGS'
 
   const ended = new AbortController()
   onTestFinished(() => ended.abort())
-  const sampler = samplerOf({ client: admin, signal: ended.signal })
+  const sampler = createSampler({ client: admin, signal: ended.signal })
   const shared = () => sampler
   expect(await nodeRows({ client: admin, shared })).toMatchObject([{ warnings: full }])
   expect(await nodeRows({ client: monitor, shared })).toMatchObject([{ warnings: redacted }])

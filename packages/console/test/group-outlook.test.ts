@@ -32,7 +32,7 @@ function outlookAfter(seconds: number, placesAt: (second: number) => object[], m
   for (let second = 0; second <= seconds; second += 3)
     watch.history.record([groupOf(placesAt(second), more)], second * 1000)
   const reading = new GroupLagView({}, watch, { atMs: seconds * 1000, topics: [] })
-  return reading.rowOf(groupOf(placesAt(seconds), more)).outlook
+  return reading.buildRow(groupOf(placesAt(seconds), more)).outlook
 }
 
 test('the outlook follows the lag of the last minute', () => {

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { flag, listOf, long, mapOf, oneOf, optional, shape, text } from '../src/input.ts'
 import { HttpError } from '../src/http-error.ts'
-import { rawInputOf } from '../src/requests.ts'
+import { mergeRawInput } from '../src/requests.ts'
 
 const fields = shape({
   name: text(),
@@ -27,8 +27,8 @@ test('a query and a body give the same input', () => {
       key,
       typeof value === 'object' ? JSON.stringify(value) : String(value),
     ])
-    const ofQuery = rawInputOf({ method: 'GET', url: `/?${new URLSearchParams(pairs)}` }, {})
-    const ofBody = rawInputOf(
+    const ofQuery = mergeRawInput({ method: 'GET', url: `/?${new URLSearchParams(pairs)}` }, {})
+    const ofBody = mergeRawInput(
       { method: 'POST', url: '/', contentType: 'application/json', body: JSON.stringify(input) },
       {},
     )

@@ -6,7 +6,7 @@ import { ConnectionError } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { equivalentCommand } from '../src/equivalent-command.ts'
-import { flag, pageOf, paging, text } from '../src/input.ts'
+import { flag, paginate, paging, text } from '../src/input.ts'
 import { HttpError } from '../src/http-error.ts'
 import { action, download, get, stream } from '../src/route.ts'
 import { apiOf, testConsole } from './support/console-api.ts'
@@ -24,7 +24,7 @@ async function start(options = {}) {
   }
   const fail = (error: Error) => async () => Promise.reject(error)
   const moreRoutes = {
-    numbers: get({ input: paging, handle: async (_, page) => pageOf([1, 2, 2n ** 63n], page) }),
+    numbers: get({ input: paging, handle: async (_, page) => paginate([1, 2, 2n ** 63n], page) }),
     '/api/test/:name/echo': get({ input: { name: text() }, handle: async (_, input) => input }),
     denied: get({
       input: {},

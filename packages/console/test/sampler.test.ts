@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { TimeSeries } from '../src/time-series.ts'
 import { summarizeQuorum } from '../src/nodes/quorum.ts'
-import { ratesOf } from '../src/rates.ts'
+import { computeRates } from '../src/rates.ts'
 import { dataLossWarning } from '../src/settings/warnings.ts'
-import { balanceOf } from '../src/topics/rows.ts'
+import { computeBalance } from '../src/topics/rows.ts'
 
 const hourMs = 3_600_000
 
@@ -29,8 +29,8 @@ test("a restarted node's rates do not use the counters of its previous process",
     const traffic = { messagesIn: meter, bytesIn: meter, bytesOut: meter }
     return { timeMs, facts: { uptimeMs }, traffic, topics: new Map() }
   }
-  expect(ratesOf(sample(2000, 9000, 30), sample(0, 7000, 10)).all.records).toBe(10)
-  expect(ratesOf(sample(2000, 500, 30), sample(0, 7000, 10)).all.records).toBeNull()
+  expect(computeRates(sample(2000, 9000, 30), sample(0, 7000, 10)).all.records).toBe(10)
+  expect(computeRates(sample(2000, 500, 30), sample(0, 7000, 10)).all.records).toBeNull()
 })
 
 test('the leader of an old epoch is not shown as the quorum leader', () => {
@@ -65,7 +65,7 @@ test("a topic's balance is measured as in CMAK", () => {
     replicaNodes,
     isrNodes: replicaNodes.filter(id => id !== 3),
   }))
-  expect(balanceOf(partitions, 4)).toEqual({
+  expect(computeBalance(partitions, 4)).toEqual({
     spread: 0.75,
     skew: 1 / 3,
     leaderSkew: 1 / 3,

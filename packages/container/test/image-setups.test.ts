@@ -5,7 +5,7 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { expect, onTestFinished, test } from 'vitest'
 import { findBitnamiJaasFile } from '../src/image/environment.ts'
 import { dataDirectory } from '../src/image/mounts.ts'
-import { redpandaArgumentsOf, translateRedpanda } from '../src/image/redpanda.ts'
+import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
 
 function rootWith(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
@@ -45,15 +45,18 @@ test.each(['opt/bitnami/kafka/config', 'bitnami/kafka/config', 'opt/bitnami/kafk
 
 const translate = (options: string, environment = {}, files = {}) =>
   translateRedpanda(
-    redpandaArgumentsOf(['redpanda', 'start', options]),
+    extractRedpandaArguments(['redpanda', 'start', options]),
     environment,
     rootWith(files),
   )
 
 test('only the start command of Redpanda is recognized', () => {
-  expect(redpandaArgumentsOf(['/usr/bin/rpk', 'redpanda start', '--smp 1'])).toEqual(['--smp', '1'])
+  expect(extractRedpandaArguments(['/usr/bin/rpk', 'redpanda start', '--smp 1'])).toEqual([
+    '--smp',
+    '1',
+  ])
   for (const command of [[], ['start'], ['rpk', 'topic', 'list'], ['sh', '-c', 'redpanda start']])
-    expect(redpandaArgumentsOf(command)).toBeNull()
+    expect(extractRedpandaArguments(command)).toBeNull()
 })
 
 test('redpanda start sets listeners and broker settings, and warns about other options', () => {

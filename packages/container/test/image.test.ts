@@ -16,7 +16,7 @@ import { findBitnamiStores } from '../src/image/certificates.ts'
 import { preprocessEnvironment } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runInitScripts } from '../src/image/init-scripts.ts'
-import { imageOwner, requireWriteAccess, takeOwnership } from '../src/image/owner.ts'
+import { containerUser, requireWriteAccess, takeOwnership } from '../src/image/owner.ts'
 import { dataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
@@ -157,8 +157,8 @@ test('a program is found in PATH or by its path', () => {
 describe.runIf(isRoot)('when started as root, the container', () => {
   test('chowns root-owned directories to the image user, and keeps other owners', () => {
     const fresh = join(scratch, 'fresh/data')
-    expect(takeOwnership([fresh])).toEqual(imageOwner)
-    expect(statSync(fresh).uid).toBe(imageOwner.uid)
+    expect(takeOwnership([fresh])).toEqual(containerUser)
+    expect(statSync(fresh).uid).toBe(containerUser.uid)
     const owned = join(scratch, 'owned')
     mkdirSync(owned)
     chownSync(owned, 1234, 1235)
@@ -170,7 +170,7 @@ describe.runIf(isRoot)('when started as root, the container', () => {
     const stored = file('stored/t-0/0.log', 'records')
     file('stored/meta.properties', 'version=1')
     takeOwnership([join(scratch, 'stored')])
-    expect(statSync(stored).uid).toBe(imageOwner.uid)
+    expect(statSync(stored).uid).toBe(containerUser.uid)
   })
 })
 

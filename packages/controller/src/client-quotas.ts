@@ -5,7 +5,7 @@ import {
   nameTooLong,
   quotaEntityFields,
   quotaEntityKey,
-  quotaEntityOf,
+  toQuotaEntity,
 } from '@trimaran/metadata'
 import type {
   ControllerRequests,
@@ -112,7 +112,7 @@ function validateEntity(components: readonly QuotaComponent[]): QuotaEntity | st
   const [duplicate] = findDuplicates(components.map(({ entityType }) => entityType))
   if (duplicate !== undefined)
     return `Invalid client quota entity, duplicate entity entry ${duplicate}`
-  const entity = quotaEntityOf(components)
+  const entity = toQuotaEntity(components)
   if (entity === undefined || components.length === 0) return 'Invalid empty client quota entity'
   if (entity.ip === undefined) return entity
   if (components.length > 1) {

@@ -67,14 +67,14 @@ function checkCrossConfigConstraints(
   cluster: Cluster,
   overrides: ReadonlyMap<string, string>,
 ): CallOutcome {
-  const numberOf = (name: string): number => {
+  const readNumericConfig = (name: string): number => {
     const def = topicConfigs.get(name) as ConfigDef
     const [synonym] = def.brokerSynonyms
     const inherited = cluster.config.staticBrokerConfig.get(synonym ?? '')
     return Number(overrides.get(name) ?? inherited ?? def.defaultValue)
   }
-  const min = numberOf('min.compaction.lag.ms')
-  const max = numberOf('max.compaction.lag.ms')
+  const min = readNumericConfig('min.compaction.lag.ms')
+  const max = readNumericConfig('max.compaction.lag.ms')
   if (min > max) {
     const message = `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`
     return failure('INVALID_CONFIG', message)
@@ -291,7 +291,7 @@ function withPartitionChanges(
   const after = new Delta(cluster.image)
   for (const record of configs) after.replay(record)
   const changed: Cluster = { ...cluster, image: after.view }
-  const keyOf = (topicId: string, partition: number): string => `${topicId}/${partition}`
+  const toPartitionKey = (topicId: string, partition: number): string => `${topicId}/${partition}`
   const done = new Set<string>()
   const elrChanges: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of affectedPartitions(
@@ -301,11 +301,11 @@ function withPartitionChanges(
   )) {
     const record = changePartition(topicId, partition, defaultTarget(changed, topicName))
     if (record === null) continue
-    done.add(keyOf(topicId, partition.partition))
+    done.add(toPartitionKey(topicId, partition.partition))
     elrChanges.push(record)
   }
   const leaderless = [...affectedPartitions(cluster, uncleanElectionKey, configs)].filter(
-    ({ topicId, partition }) => !done.has(keyOf(topicId, partition.partition)),
+    ({ topicId, partition }) => !done.has(toPartitionKey(topicId, partition.partition)),
   )
   return [...elrChanges, ...configs, ...electionsFor(changed, leaderless)]
 }
@@ -320,12 +320,12 @@ export function alterConfigs(
 ): Decision<AlterConfigs['response']> {
   const records: MetadataRecord[] = []
   const responses: AlterConfigs['response']['resources'][number][] = []
-  const keyOf = (each: Resource): string => configKey(each.resourceType, each.resourceName)
-  const duplicates = findDuplicates(resources.map(keyOf))
+  const toResourceKey = (each: Resource): string => configKey(each.resourceType, each.resourceName)
+  const duplicates = findDuplicates(resources.map(toResourceKey))
   const budget = new GroupConfigBudget(cluster.image)
   for (const resource of resources) {
     const { resourceType, resourceName } = resource
-    const decided = duplicates.has(keyOf(resource))
+    const decided = duplicates.has(toResourceKey(resource))
       ? null
       : alterResource(cluster, resource, budget)
     const exceedsRecordLimit =

@@ -53,7 +53,7 @@ import { assertReadable, isNewCluster, upgradeFormatVersion } from './format-ver
 import { bootstrapSecurity } from './initial-security.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReplicaReports } from './replica-reports.ts'
-import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
+import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, electAfterUnfence } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
@@ -177,7 +177,7 @@ export class Controller {
     const term = this.#term
     return term === null
       ? metricsWhenInactive
-      : metricsOf(term.view, this.#index, term.waiters.count)
+      : computeControllerMetrics(term.view, this.#index, term.waiters.count)
   }
 
   /**

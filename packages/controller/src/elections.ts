@@ -119,12 +119,12 @@ export function electLeaders(
   }
   const seen = new Set<string>()
   for (const { topic, partition } of partitions) {
-    const image = cluster.image.topicsByName.get(topic)
-    const found = image?.partitions[partition]
+    const topicImage = cluster.image.topicsByName.get(topic)
+    const found = topicImage?.partitions[partition]
     const key = `${topic}/${partition}`
-    if (image === undefined || found === undefined) {
+    if (topicImage === undefined || found === undefined) {
       const message =
-        image === undefined
+        topicImage === undefined
           ? `No such topic as ${topic}`
           : `No such partition as ${topic}-${partition}`
       responses.push({ ...failure('UNKNOWN_TOPIC_OR_PARTITION', message), topic, partition })
@@ -132,7 +132,7 @@ export function electLeaders(
       responses.push({ ...tooManyRecords, topic, partition })
     } else if (!seen.has(key)) {
       seen.add(key)
-      decide({ topicId: image.id, topicName: topic, partition: found })
+      decide({ topicId: topicImage.id, topicName: topic, partition: found })
     }
   }
   return { records, response: { ...success, partitions: responses } }

@@ -1,7 +1,7 @@
 import {
   type ControllerRequests,
   type Feature,
-  featuresOf,
+  collectFeatures,
   groupsFormatVersion,
   type MetadataRecord,
   type CallOutcome,
@@ -52,7 +52,7 @@ export function updateFeatures(
       response: failure('INVALID_REQUEST', `Feature ${duplicate} is listed more than once.`),
     }
   }
-  const features = featuresOf(cluster.image, new Settings(cluster.config.staticBrokerConfig))
+  const features = collectFeatures(cluster.image, new Settings(cluster.config.staticBrokerConfig))
   const records: MetadataRecord[] = []
   for (const update of updates) {
     const { name, level } = update

@@ -14,7 +14,7 @@ import {
   tooManyRecords,
 } from './cluster.ts'
 import { isNewCluster } from './format-version.ts'
-import { credentialRecordOf, missingDecoyKey } from './scram-credentials.ts'
+import { buildCredentialRecord, missingDecoyKey } from './scram-credentials.ts'
 
 /**
  * Existing credentials are kept. An empty request prevents configured users from ever being added;
@@ -29,7 +29,7 @@ export function recordInitialSecurity(
   const initializesUsers = credentials.length > 0 || acls.length === 0
   if (initializesUsers && !initialized.includes('scramCredentials')) {
     records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...missingDecoyKey(cluster))
-    for (const record of credentials.map(credentialRecordOf)) {
+    for (const record of credentials.map(buildCredentialRecord)) {
       if (!('kind' in record)) return { records: [], response: record }
       if (scramCredentials.get(record.user)?.has(record.mechanism) !== true) records.push(record)
     }

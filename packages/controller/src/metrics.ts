@@ -37,7 +37,7 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
  * The cost is proportional to the number of brokers and pending deletions, not to the partition
  * count.
  */
-export function metricsOf(
+export function computeControllerMetrics(
   image: Image,
   index: ClusterIndex,
   pendingResponseCount: number,

@@ -29,7 +29,7 @@ export class MutationQuotas {
   ): Decision<R & { readonly throttleTimeMs: number }> {
     const { client, validateOnly = false } = request
     const nowMs = this.#clock.monotonicMs()
-    const bucket = client && !validateOnly ? this.#bucketOf(cluster, client, nowMs) : null
+    const bucket = client && !validateOnly ? this.#getTokenBucket(cluster, client, nowMs) : null
     let throttleTimeMs = 0
     const chargeQuota: CountMutations = partitionCount => {
       if (bucket === null) return success
@@ -45,7 +45,11 @@ export class MutationQuotas {
     return { ...decision, response: { ...decision.response, throttleTimeMs } }
   }
 
-  #bucketOf({ image, config }: Cluster, client: MutatingClient, nowMs: number): TokenBucket | null {
+  #getTokenBucket(
+    { image, config }: Cluster,
+    client: MutatingClient,
+    nowMs: number,
+  ): TokenBucket | null {
     const quota = quotaInForce(image, 'controller_mutation_rate', client)
     if (quota === null) return null
     const settings = new Settings(config.staticBrokerConfig)

@@ -116,7 +116,7 @@ function decide(
     : startReassignment(cluster, named, item.replicas, mayChangeFactor)
 }
 
-const keyOf = ({ topic, partition }: PartitionRequest): string => `${topic}/${partition}`
+const toPartitionKey = ({ topic, partition }: PartitionRequest): string => `${topic}/${partition}`
 
 /**
  * Handles AlterPartitionReassignments (KIP-455). Partitions succeed or fail independently. A
@@ -130,11 +130,11 @@ export function alterPartitionReassignments(
   { allowReplicationFactorChange, partitions }: Alter['request'],
 ): Decision<Alter['response']> {
   const records: MetadataRecord[] = []
-  const duplicates = findDuplicates(partitions.map(keyOf))
+  const duplicates = findDuplicates(partitions.map(toPartitionKey))
   const responses = partitions.map(item => {
     const { topic, partition } = item
     const respond = (outcome: CallOutcome) => ({ ...outcome, topic, partition })
-    if (duplicates.has(keyOf(item))) {
+    if (duplicates.has(toPartitionKey(item))) {
       return respond(failure('INVALID_REQUEST', `${topic}-${partition} is listed more than once.`))
     }
     if (records.length === recordsPerOperationMax) return respond(tooManyRecords)

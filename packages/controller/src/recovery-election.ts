@@ -220,12 +220,15 @@ export function checkAgainstHighWatermarks(
   replicas: readonly BrokerId[],
   reportedLog: ElectionRules['reportedLog'],
 ): 'confirmed' | 'unreported' | 'behind' {
-  const own = reportedLog(id)
+  const replicaLog = reportedLog(id)
   for (const other of replicas) {
     const reference = other === id ? null : reportedLog(other)
     if (reference === null || reference.highWatermark === 0) continue
-    if (own === null) return 'unreported'
-    if (own.logEndOffset < reference.highWatermark && own.latestEpoch <= reference.latestEpoch)
+    if (replicaLog === null) return 'unreported'
+    if (
+      replicaLog.logEndOffset < reference.highWatermark &&
+      replicaLog.latestEpoch <= reference.latestEpoch
+    )
       return 'behind'
   }
   return 'confirmed'

@@ -43,7 +43,7 @@ export function alterScramCredentials(
     else if ('kind' in before) byUser.set(user, duplicateUser)
   }
   for (const deletion of deletions) addChange(deletion.name, removalRecord(image, deletion))
-  for (const upsertion of upsertions) addChange(upsertion.name, credentialRecordOf(upsertion))
+  for (const upsertion of upsertions) addChange(upsertion.name, buildCredentialRecord(upsertion))
   const records = [...byUser.values()].filter(change => 'kind' in change)
   const added = records.filter(
     record => record.kind === 'scramCredential' && !image.scramCredentials.has(record.user),
@@ -77,7 +77,7 @@ function removalRecord(
   return { kind: 'removeScramCredential', user, mechanism }
 }
 
-export function credentialRecordOf(
+export function buildCredentialRecord(
   upsertion: Upsertion,
 ): Extract<SecurityRecord, { kind: 'scramCredential' }> | CallOutcome {
   const { name: user, mechanism: code, ...credential } = upsertion

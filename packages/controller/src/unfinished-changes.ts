@@ -23,13 +23,13 @@ export class UnfinishedChanges {
         ...change,
         remainingSteps: [...earlier, ...change.remainingSteps],
       })
-    } else this.#queue.set(keyOf(change.kind, change.brokerId, change.brokerEpoch), change)
+    } else this.#queue.set(toChangeKey(change.kind, change.brokerId, change.brokerEpoch), change)
     this.#scheduleStep()
   }
 
   isLeaving(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
     if (this.#queue.size === 0 || epoch === undefined) return false
-    return ['fence', 'shutdown'].some(kind => this.#queue.has(keyOf(kind, brokerId, epoch)))
+    return ['fence', 'shutdown'].some(kind => this.#queue.has(toChangeKey(kind, brokerId, epoch)))
   }
 
   clear(): void {
@@ -54,5 +54,5 @@ export class UnfinishedChanges {
   }
 }
 
-const keyOf = (kind: string, brokerId: BrokerId, epoch: BrokerEpoch): string =>
+const toChangeKey = (kind: string, brokerId: BrokerId, epoch: BrokerEpoch): string =>
   `${kind}/${brokerId}/${epoch}`

@@ -27,7 +27,7 @@ import type {
   Decision,
   DeletedTopic,
   ModernGroup,
-  ModernHost,
+  ModernGroupContext,
 } from './modern/group-type.ts'
 import { typeNamed } from './modern/group-types.ts'
 import type {
@@ -142,12 +142,12 @@ export class GroupCoordinator {
   decide<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
-    decide: (host: ModernHost) => Decision<R>,
+    decide: (context: ModernGroupContext) => Decision<R>,
   ): Promise<R> {
     if (isTooLong(groupId)) return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
-    const host = this.#shards.of(groupId)?.decisions
-    if (host === undefined) return Promise.resolve(errorResponse(errorCodes.NOT_COORDINATOR))
-    return host.run(groupId, errorResponse, () => decide(host))
+    const context = this.#shards.of(groupId)?.decisions
+    if (context === undefined) return Promise.resolve(errorResponse(errorCodes.NOT_COORDINATOR))
+    return context.run(groupId, errorResponse, () => decide(context))
   }
 
   /**
@@ -160,7 +160,7 @@ export class GroupCoordinator {
     inClassic: Operate<R>,
     inModern: (
       members: ClassicMembers<ModernGroup>,
-      host: ModernHost,
+      context: ModernGroupContext,
       group: ModernGroup,
     ) => Decision<R>,
   ): Promise<R> {
@@ -187,7 +187,7 @@ export class GroupCoordinator {
         if (code !== errorCodes.NONE) reply(joinError(code, memberId))
         else join(shard, group, request, reply)
       },
-      (members, host, group) => members.join(host, group, request),
+      (members, context, group) => members.join(context, group, request),
     )
   }
 
@@ -198,7 +198,7 @@ export class GroupCoordinator {
       request.groupId,
       syncError,
       (shard, group, reply) => sync(shard, group, request, reply),
-      (members, host, group) => members.sync(host, group, request),
+      (members, context, group) => members.sync(context, group, request),
     )
   }
 
@@ -213,7 +213,7 @@ export class GroupCoordinator {
       request.groupId,
       errorResponse,
       (shard, group, reply) => reply({ errorCode: heartbeat(shard, group, request) }),
-      (members, host, group) => members.heartbeat(host, group, request),
+      (members, context, group) => members.heartbeat(context, group, request),
     )
   }
 
@@ -225,7 +225,7 @@ export class GroupCoordinator {
       request.groupId,
       errorResponse,
       (shard, group, reply) => leave(shard, group, request, reply),
-      (members, host, group) => members.leave(host, group, request),
+      (members, context, group) => members.leave(context, group, request),
     )
   }
 

@@ -18,16 +18,16 @@ export interface MemberAssignment {
 }
 
 export function assignmentsOf(shard: GroupShard, groupId: string): MemberAssignment[] {
-  const host = shard.decisions
-  const summary = host.summaryOf(groupId)
+  const context = shard.decisions
+  const summary = context.summaryOf(groupId)
   if (summary?.type === 'consumer')
-    return describe(host, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({
+    return describe(context, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({
       memberId,
       assigned: assignment.topicPartitions,
       target: targetAssignment.topicPartitions,
     }))
   if (summary?.type === 'share')
-    return describeShareGroup(host, groupId).members.map(({ memberId, assignment }) =>
+    return describeShareGroup(context, groupId).members.map(({ memberId, assignment }) =>
       reconciledAssignment(memberId, assignment.topicPartitions),
     )
   return describeGroup(shard.peek(groupId)).members.map(({ memberId, memberAssignment }) =>

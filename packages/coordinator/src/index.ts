@@ -6,7 +6,7 @@ export * from './requests.ts'
 export { legalPreviousStates } from './group/states.ts'
 
 export type { MemberAssignment } from './holdings.ts'
-export { invalidatesView, type TopicsView, topicsViewOf } from './modern/topics.ts'
+export { invalidatesView, type TopicsView, buildTopicsView } from './modern/topics.ts'
 export type { TransactionConfig } from './transaction/config.ts'
 export * from './transaction/ports.ts'
 export * from './transaction/requests.ts'

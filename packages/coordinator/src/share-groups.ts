@@ -1,7 +1,7 @@
 import { type Clock, within } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from './group-coordinator.ts'
-import type { ModernHost } from './modern/group-type.ts'
+import type { ModernGroupContext } from './modern/group-type.ts'
 import { describeGroupError, describeShareGroup } from './share/describe.ts'
 import {
   heartbeat,
@@ -53,24 +53,24 @@ export class ShareGroups {
     const { groupId } = request
     const problem = validateRequest(request)
     if (problem !== null) return heartbeatError(errorCodes.INVALID_REQUEST, problem)
-    const response = await this.#coordinator.decide(groupId, heartbeatError, host =>
-      heartbeat(host, request),
+    const response = await this.#coordinator.decide(groupId, heartbeatError, context =>
+      heartbeat(context, request),
     )
     if (!('deferredOn' in response)) return response
-    const host = response.deferredOn
+    const context = response.deferredOn
     // An initialization that was already in progress may not include this member's topics.
-    const initialized = initialize(host, groupId).then(() =>
-      isStateMissing(host, groupId) ? initialize(host, groupId) : undefined,
+    const initialized = initialize(context, groupId).then(() =>
+      isStateMissing(context, groupId) ? initialize(context, groupId) : undefined,
     )
     await within(this.#clock, initializationWaitMsMax, initialized)
-    return host.run(groupId, heartbeatError, () => resumeHeartbeat(host, request))
+    return context.run(groupId, heartbeatError, () => resumeHeartbeat(context, request))
   }
 
   describe(groupId: string): Promise<DescribedShareGroup> {
     const errorResponse = (errorCode: number) => describeGroupError(groupId, errorCode)
     if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
-    return this.#coordinator.decide(groupId, errorResponse, host => ({
-      response: describeShareGroup(host, groupId),
+    return this.#coordinator.decide(groupId, errorResponse, context => ({
+      response: describeShareGroup(context, groupId),
     }))
   }
 
@@ -89,14 +89,14 @@ export class ShareGroups {
   async #withHost<Request extends { readonly groupId: string }, Response>(
     request: Request,
     errorResponse: (errorCode: number) => NoInfer<Response>,
-    serve: (host: ModernHost, request: Request) => Promise<Response>,
+    serve: (context: ModernGroupContext, request: Request) => Promise<Response>,
   ): Promise<Response> {
     if (request.groupId === '') return errorResponse(errorCodes.INVALID_GROUP_ID)
-    const host = await this.#coordinator.decide<ModernHost | number>(
+    const context = await this.#coordinator.decide<ModernGroupContext | number>(
       request.groupId,
       code => code,
       response => ({ response }),
     )
-    return typeof host === 'number' ? errorResponse(host) : serve(host, request)
+    return typeof context === 'number' ? errorResponse(context) : serve(context, request)
   }
 }

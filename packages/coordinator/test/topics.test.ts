@@ -1,6 +1,6 @@
 import { Delta, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { metadataHash, invalidatesView, topicsViewOf } from '../src/modern/topics.ts'
+import { metadataHash, invalidatesView, buildTopicsView } from '../src/modern/topics.ts'
 import { SimTopics } from './world.ts'
 
 const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
@@ -41,7 +41,7 @@ const unfenced = (brokerId: number) => [
 test('a view of the topics is outdated by their creation, growth and deletion, and not by a new leader', () => {
   let image = emptyImage
   const outdates = (...records) => {
-    const view = topicsViewOf(image)
+    const view = buildTopicsView(image)
     const delta = new Delta(image)
     for (const record of records) delta.replay(record)
     image = delta.apply(image.endOffset + 1)

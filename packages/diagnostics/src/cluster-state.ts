@@ -8,7 +8,7 @@ import type {
   TopicSnapshot,
 } from './health-snapshot.ts'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
-import { rangesOf } from '@trimaran/journal/partition-ranges'
+import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { EventHistory } from './event-history.ts'
 import { sortedUnique, isInternal } from './words.ts'
 
@@ -41,7 +41,9 @@ export const partitionsWhere = (
 ): TopicPartitions[] =>
   topics.flatMap(topic => {
     const numbers = topic.partitions.filter(each => test(each, topic)).map(each => each.partition)
-    return numbers.length === 0 ? [] : [{ name: topic.name, partitions: rangesOf(numbers) }]
+    return numbers.length === 0
+      ? []
+      : [{ name: topic.name, partitions: toPartitionRanges(numbers) }]
   })
 
 /** Nodes of all releases put this prefix before the reason when they reject a link. */
@@ -51,7 +53,7 @@ const rejectionPattern = /(?:^|; )refused: (.+)/s
  * Returns the error with which a running node failed to link to one that is considered down. Only a
  * live process rejects a link, so this overrides whatever the journal says about its last exit.
  */
-export function linkRejectionOf({ snapshot, downNodes }: ClusterState, node: NodeId) {
+export function findLinkRejection({ snapshot, downNodes }: ClusterState, node: NodeId) {
   for (const { id, unreachable = [] } of snapshot?.nodes ?? []) {
     if (downNodes.includes(id)) continue
     const error = unreachable.find(({ nodeId }) => nodeId === node)?.reason ?? ''

@@ -1,7 +1,7 @@
 /** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
-import { rangesOf } from '@trimaran/journal/partition-ranges'
+import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 
 export type ConditionKind =
   | 'away'
@@ -84,7 +84,10 @@ export class Conditions {
         }
       }
     }
-    return Array.from(found, ([name, numbers]) => ({ name, partitions: rangesOf(numbers) }))
+    return Array.from(found, ([name, numbers]) => ({
+      name,
+      partitions: toPartitionRanges(numbers),
+    }))
   }
 
   #applyNodeEvent(event: HistoryEvent): void {

@@ -41,7 +41,10 @@ export const ruleNames = Object.keys(rules) as Rule[]
 
 export type HealthStatus = 'healthy' | 'unhealthy' | 'unknown'
 
-export function statusOf(findings: readonly Finding[], isAllChecked: boolean): HealthStatus {
+export function deriveHealthStatus(
+  findings: readonly Finding[],
+  isAllChecked: boolean,
+): HealthStatus {
   // A node that only the caller cannot reach may be serving its clients.
   if (findings.some(({ rule }) => rule !== 'unanswered')) return 'unhealthy'
   return findings.length === 0 && isAllChecked ? 'healthy' : 'unknown'
@@ -51,7 +54,7 @@ export function statusOf(findings: readonly Finding[], isAllChecked: boolean): H
 const freshLossMs = 300_000
 
 /** Returns all findings, most severe first. */
-export function findingsOf(cluster: ClusterState, remedies: Remedies): Finding[] {
+export function collectFindings(cluster: ClusterState, remedies: Remedies): Finding[] {
   const found = Object.values(rules).flatMap(find => find(cluster, remedies) ?? [])
   // A slow disk matters less than a node that is down.
   if (cluster.downNodes.length > 0)

@@ -1,20 +1,20 @@
 /** The part of the verdict that `cluster status` and `explain()` report. */
 import type { HealthSnapshot } from './health-snapshot.ts'
 import type { EventHistory } from './event-history.ts'
-import { verdictOf, type HealthVerdict } from './verdict.ts'
+import { evaluateRunningCluster, type HealthVerdict } from './verdict.ts'
 
 export type Health = Pick<
   HealthVerdict,
   'status' | 'rule' | 'sentence' | 'why' | 'risk' | 'conditions' | 'unchecked'
 >
 
-export function healthOf(
+export function computeHealth(
   snapshot: HealthSnapshot,
   history: EventHistory,
   includesTopic: (topic: string) => boolean = () => true,
 ): Health {
   const topics = snapshot.topics.filter(({ name }) => includesTopic(name))
-  const verdict = verdictOf({ ...snapshot, topics }, history)
+  const verdict = evaluateRunningCluster({ ...snapshot, topics }, history)
   const { status, rule, sentence, why, risk, conditions, unchecked } = verdict
   return { status, rule, sentence, why, risk, conditions, unchecked }
 }

@@ -1,6 +1,6 @@
 /** An incident is a root cause together with the tree of its effects. */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
-import { isAboutPartition, rangesOf } from '@trimaran/journal/partition-ranges'
+import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
 import { sortedUnique } from './words.ts'
@@ -64,23 +64,23 @@ const sameKindMax = 4
 const stepsMax = 200
 
 /** Returns the incidents, sorted by start time. */
-export function incidentsOf(
+export function buildIncidents(
   events: EventHistory | Iterable<ClusterEvent>,
   { about, sinceMs = -Infinity, event: wanted }: Selection = {},
 ): Incident[] {
   const history = toEventHistory(events)
   const selected = about === undefined ? history.events : withCauses(history, about)
-  const rootOf = new Map<EventId, EventId>()
-  for (const { id, cause } of selected) rootOf.set(id, rootOf.get(cause ?? '') ?? id)
+  const rootByEvent = new Map<EventId, EventId>()
+  for (const { id, cause } of selected) rootByEvent.set(id, rootByEvent.get(cause ?? '') ?? id)
   const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
   const kept = new Set(history.chainOf(wanted ?? '').map(({ id }) => id))
-  return [...Map.groupBy(selected, ({ id }) => rootOf.get(id) ?? id)]
+  return [...Map.groupBy(selected, ({ id }) => rootByEvent.get(id) ?? id)]
     .filter(([id, members]) =>
       wanted === undefined
         ? members.some(each => (each.lastTime ?? each.time) >= sinceMs || ongoing.has(each.id))
         : kept.has(id),
     )
-    .map(([, members]) => incidentOf(members, ongoing, kept))
+    .map(([, members]) => buildIncident(members, ongoing, kept))
     .sort((a, b) => a.startMs - b.startMs)
 }
 
@@ -106,7 +106,7 @@ function narrowToSubject(event: HistoryEvent, subject: Subject): HistoryEvent {
   return { ...event, about: { ...event.about, topics } }
 }
 
-function incidentOf(
+function buildIncident(
   members: readonly HistoryEvent[],
   ongoing: ReadonlySet<EventId>,
   kept: ReadonlySet<EventId>,
@@ -119,7 +119,7 @@ function incidentOf(
     const { events, depth, omitted } = next
     if (steps.length >= stepsMax && !events.some(({ id }) => kept.has(id))) continue
     const isOngoing = events.some(({ id }) => ongoing.has(id))
-    steps.push({ ...stepOf(mergeEvents(events), depth, isOngoing), omitted })
+    steps.push({ ...buildStep(mergeEvents(events), depth, isOngoing), omitted })
     const rows = groupIntoRows(
       events.flatMap(({ id }) => effects.get(id) ?? []),
       kept,
@@ -144,7 +144,7 @@ function incidentOf(
   }
 }
 
-export const stepOf = (event: HistoryEvent, depth: number, isOngoing: boolean): Step => ({
+export const buildStep = (event: HistoryEvent, depth: number, isOngoing: boolean): Step => ({
   ...describeEvent(event),
   event,
   depth,
@@ -156,7 +156,7 @@ export const stepOf = (event: HistoryEvent, depth: number, isOngoing: boolean): 
 /**
  * Returns the key that groups effects into one row. Each leader or node reports these separately.
  */
-function rowKeyOf(event: HistoryEvent): string {
+function toRowKey(event: HistoryEvent): string {
   switch (event.kind) {
     case 'writes.refused':
       return JSON.stringify([event.kind, event.facts])
@@ -183,7 +183,7 @@ function groupIntoRows(effects: readonly HistoryEvent[], kept: ReadonlySet<Event
   const byKey = new Map<string, HistoryEvent[]>()
   const byKind = new Map<string, typeof rows>()
   for (const event of effects) {
-    const key = rowKeyOf(event)
+    const key = toRowKey(event)
     const same = byKey.get(key)
     if (same !== undefined && event.time - (same[0]?.time ?? 0) < rowSpanMs) {
       if (kept.has(event.id)) same.unshift(event)
@@ -222,7 +222,7 @@ const unionOf = (topics: readonly TopicPartitions[]): TopicPartitions[] =>
     Map.groupBy(topics, ({ name }) => name),
     ([name, parts]) => ({
       name,
-      partitions: rangesOf(
+      partitions: toPartitionRanges(
         parts
           .flatMap(({ partitions = [] }) => partitions)
           .flatMap(([first, last]) =>

@@ -60,7 +60,7 @@ const outageLabels = {
 
 type LaneItem<Item> = readonly [lane: string, item: Item]
 
-export function lanesOf(
+export function buildLanes(
   events: EventHistory | Iterable<ClusterEvent>,
   options: LaneOptions = {},
 ): Lane[] {
@@ -72,17 +72,17 @@ export function lanesOf(
     isAbout(event, about) ||
     (event.about.topics === undefined && event.about.group === undefined)
   const conditions = history.conditions.all.filter(({ event }) => isShown(event))
-  const spans = [...leaderEpochSpans(history), ...conditions.map(spanOf)].filter(
+  const spans = [...leaderEpochSpans(history), ...conditions.map(toLaneSpan)].filter(
     ([, { time, endMs }]) => time <= untilMs && (endMs ?? Infinity) >= sinceMs,
   )
   const marks = history.events
     .filter(event => event.time >= sinceMs && event.time <= untilMs && isShown(event))
-    .flatMap(markOf)
+    .flatMap(toLaneMarks)
   const ids = sortedUnique([
     ...(options.nodes ?? []),
     ...history.events.filter(({ kind }) => /^(node|broker)\./.test(kind)).map(affectedNodeOf),
   ])
-  const own = <Item>(placed: readonly LaneItem<Item>[], key: string): Item[] =>
+  const itemsInLane = <Item>(placed: readonly LaneItem<Item>[], key: string): Item[] =>
     placed.flatMap(([lane, item]) => (lane === key ? [item] : [])).slice(-itemsPerLaneMax)
   return [
     ...ids.map(id => [`node-${id}`, `Node ${id}`] as const),
@@ -90,10 +90,10 @@ export function lanesOf(
   ].map(([key, name]) => ({
     key,
     name,
-    spans: own(spans, key).sort(
+    spans: itemsInLane(spans, key).sort(
       (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
     ),
-    marks: own(marks, key),
+    marks: itemsInLane(marks, key),
   }))
 }
 
@@ -112,15 +112,15 @@ function leaderEpochSpans({ events }: EventHistory): LaneItem<Span>[] {
   ])
 }
 
-function spanOf({ kind, node, event, endMs }: Condition): LaneItem<Span> {
+function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
   const count = formatNumber(partitionCount(event.about.topics))
-  const own = `node-${node}`
+  const nodeLane = `node-${node}`
   const [lane, label] = {
-    away: [own, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
-    diskLow: [own, 'low disk space'],
-    diskFull: [own, 'disk full'],
-    diskSlow: [own, 'disk slow'],
-    diskHung: [own, 'disk hung'],
+    away: [nodeLane, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
+    diskLow: [nodeLane, 'low disk space'],
+    diskFull: [nodeLane, 'disk full'],
+    diskSlow: [nodeLane, 'disk slow'],
+    diskHung: [nodeLane, 'disk hung'],
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],
@@ -141,11 +141,11 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
   [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
 ]
 
-function markOf(event: HistoryEvent): LaneItem<Mark>[] {
+function toLaneMarks(event: HistoryEvent): LaneItem<Mark>[] {
   const found = markLanes.find(([kinds]) => kinds.test(event.kind))
   if (found === undefined) return []
   const { sentence, severity } = describeEvent(event)
-  const label = shortLabelOf(event) ?? toClause(sentence)
+  const label = formatShortLabel(event) ?? toClause(sentence)
   return [
     [
       found[1] ?? `node-${affectedNodeOf(event)}`,
@@ -154,7 +154,7 @@ function markOf(event: HistoryEvent): LaneItem<Mark>[] {
   ]
 }
 
-function shortLabelOf(event: HistoryEvent): string | null {
+function formatShortLabel(event: HistoryEvent): string | null {
   switch (event.kind) {
     case 'node.started':
       return 'started'

@@ -79,7 +79,7 @@ export function explainLeaderless(
 ): LeaderlessReport {
   const { topic, partition: number } = partition
   const { state, why, loss } = diagnose(partition)
-  const means = loss === null ? null : electionEffectOf(partition, loss)
+  const means = loss === null ? null : describeElectionEffect(partition, loss)
   return {
     topic,
     partition: number,
@@ -315,7 +315,7 @@ function describeLosses(partition: LeaderlessPartition, incomplete: readonly Bro
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
-  replicaOf(partition, id)?.missingCount ?? 0
+  findReplica(partition, id)?.missingCount ?? 0
 
 const offsets = (count: number): string =>
   `at least ${formatNumber(count)} ${count === 1 ? 'offset' : 'offsets'}`
@@ -388,7 +388,7 @@ function uncleanElectionDiagnosis(
 }
 
 /** Describes the effect of an unclean election. Null if there is no replica to elect. */
-function electionEffectOf(partition: LeaderlessPartition, loss: string): string | null {
+function describeElectionEffect(partition: LeaderlessPartition, loss: string): string | null {
   const { replicas, up } = partition
   const electable = replicas.filter(id => up.includes(id))
   if (electable.length === 0) return null
@@ -404,12 +404,12 @@ function electionEffectOf(partition: LeaderlessPartition, loss: string): string 
   return `To elect ${electedText} and lose ${loss}`
 }
 
-const replicaOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica | undefined =>
+const findReplica = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica | undefined =>
   copies.find(({ nodeId }) => nodeId === id)
 
 /** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
-  const replica = replicaOf(partition, id)
+  const replica = findReplica(partition, id)
   return replica === undefined ? null : (replica.logEndOffset ?? replica.sizeBytes) > 0
 }
 
@@ -418,7 +418,7 @@ function otherReplicasText(partition: LeaderlessPartition, except: readonly Brok
   const descriptions = partition.replicas
     .filter(id => partition.up.includes(id) && !except.includes(id))
     .flatMap(id => {
-      const replica = replicaOf(partition, id)
+      const replica = findReplica(partition, id)
       return replica === undefined ? [] : [`${nodes([id])} has ${replicaContentText(replica)}`]
     })
   return descriptions.length === 0 ? '' : ` ${capital(listed(descriptions))}.`
@@ -441,7 +441,7 @@ function knownLoss(partition: LeaderlessPartition): string {
   const { copies, up } = partition
   const committed = Math.max(0, ...copies.map(({ highWatermark = 0 }) => highWatermark))
   const [elected, ...others] = partition.replicas.filter(id => up.includes(id))
-  const end = elected === undefined ? undefined : replicaOf(partition, elected)?.logEndOffset
+  const end = elected === undefined ? undefined : findReplica(partition, elected)?.logEndOffset
   if (others.length > 0 || end === undefined || end >= committed) return ''
   return ` (at least offsets ${end} to ${committed - 1})`
 }

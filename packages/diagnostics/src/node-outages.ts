@@ -147,7 +147,7 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
       else if (isUnnoticedRestart(event)) {
         // The node restarted before any peer noticed that it was down.
         const [id, { time }] = [affectedNodeOf(event), event]
-        const ownOutage = {
+        const selfReportedOutage = {
           node: id,
           startMs: time,
           endMs: time,
@@ -155,8 +155,8 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
           ownObservations: [],
           recoveries: [event],
         }
-        latest.set(id, ownOutage)
-        drafts.push(ownOutage)
+        latest.set(id, selfReportedOutage)
+        drafts.push(selfReportedOutage)
       }
       continue
     }
@@ -203,9 +203,9 @@ function belongsTo(
   if (endMs === null || startMs < endMs) return true
   if (observation.kind === 'broker.fenced' && observation.facts.reason === 'restarted') return true
   // Peers may react to a pause just after it has ended.
-  const isOwn =
+  const isSelfReported =
     observation.node === affectedNodeOf(observation) || observation.kind === 'broker.stopping'
-  return !isOwn && startMs < endMs + slackMs && evidence.at(-1)?.kind === 'node.paused'
+  return !isSelfReported && startMs < endMs + slackMs && evidence.at(-1)?.kind === 'node.paused'
 }
 
 const isUnnoticedRestart = (event: ClusterEvent): boolean =>
@@ -280,16 +280,18 @@ function withoutFalseOutages(
   const weights = new Map(drafts.map(draft => [draft, evidenceWeightOf(draft)]))
   const misattributed = drafts.flatMap(draft =>
     draft.evidence.filter(isPeerEvent).flatMap(observation => {
-      const ownOutage = reporterOutageAt(observation)
+      const reporterOutage = reporterOutageAt(observation)
       const isFalseOutage =
-        ownOutage !== undefined && (weights.get(ownOutage) ?? 0) > (weights.get(draft) ?? 0)
-      return isFalseOutage ? [{ draft, sign: observation, own: ownOutage }] : []
+        reporterOutage !== undefined &&
+        (weights.get(reporterOutage) ?? 0) > (weights.get(draft) ?? 0)
+      return isFalseOutage ? [{ draft, observation, reporterOutage }] : []
     }),
   )
-  for (const { draft, sign, own } of misattributed) {
-    draft.evidence = draft.evidence.filter(each => each !== sign)
-    own.ownObservations.push(sign)
-    if (draft.evidence.length === 0) own.recoveries.push(...draft.recoveries.filter(isPeerEvent))
+  for (const { draft, observation, reporterOutage } of misattributed) {
+    draft.evidence = draft.evidence.filter(each => each !== observation)
+    reporterOutage.ownObservations.push(observation)
+    if (draft.evidence.length === 0)
+      reporterOutage.recoveries.push(...draft.recoveries.filter(isPeerEvent))
   }
   for (const event of events)
     if (isQuorumLossEvent(event)) reporterOutageAt(event)?.ownObservations.push(event)

@@ -2,7 +2,7 @@
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
 import type { HistoryEvent } from './event-history.ts'
-import { linkRejectionOf, activeConditions, type ClusterState } from './cluster-state.ts'
+import { findLinkRejection, activeConditions, type ClusterState } from './cluster-state.ts'
 
 export interface Remedy {
   readonly text: string
@@ -22,7 +22,7 @@ export interface RemedyContext {
   readonly clientWords?: readonly string[] | undefined
 }
 
-const commandOf = (words: readonly (string | number)[]): string =>
+const formatCommand = (words: readonly (string | number)[]): string =>
   words.map(word => printableWord(String(word))).join(' ')
 
 export class Remedies {
@@ -43,7 +43,7 @@ export class Remedies {
     const words = [...options, ...(this.#context.clientWords ?? [])]
     const rest =
       name === null ? words : name.startsWith('-') ? [...words, '--', name] : [name, ...words]
-    return commandOf(['trimaran', ...subcommand.split(' '), ...rest])
+    return formatCommand(['trimaran', ...subcommand.split(' '), ...rest])
   }
 
   /**
@@ -52,7 +52,7 @@ export class Remedies {
   localCommand(...words: readonly (string | number)[]): string | null {
     const { startedBy, directory } = this.#context
     if (startedBy !== 'cluster up') return null
-    return commandOf([
+    return formatCommand([
       'trimaran',
       ...words,
       ...(directory === undefined ? [] : ['--dir', directory]),
@@ -72,7 +72,12 @@ export class Remedies {
     // In a compose file, a node's host name is its service name.
     const host = this.#cluster.snapshot?.nodes.find(({ id }) => id === node)?.host ?? ''
     if (!/^[a-z][\w-]*$/i.test(host) || host === 'localhost') return null
-    return commandOf(['docker', 'compose', subcommand === 'resume' ? 'unpause' : subcommand, host])
+    return formatCommand([
+      'docker',
+      'compose',
+      subcommand === 'resume' ? 'unpause' : subcommand,
+      host,
+    ])
   }
 
   /**
@@ -80,7 +85,7 @@ export class Remedies {
    * only the preparatory steps.
    */
   forDownNode(node: NodeId): Remedy[] {
-    if (linkRejectionOf(this.#cluster, node) !== null) {
+    if (findLinkRejection(this.#cluster, node) !== null) {
       const text =
         `Compare the configuration of node ${node} with that of the other nodes: cluster id, ` +
         'node.link.secret, certificates and credentials. Correct it, then restart the node.'

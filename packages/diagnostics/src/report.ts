@@ -3,8 +3,8 @@
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'
-import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
-import { lanesOf, type Lane, type Mark } from './lanes.ts'
+import { buildIncidents, type Incident, type Selection, type Step } from './incidents.ts'
+import { buildLanes, type Lane, type Mark } from './lanes.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './sentences.ts'
 import { toEventHistory, type EventHistory } from './event-history.ts'
@@ -44,16 +44,16 @@ class Markup {
 
 type Part = Markup | string | number | null | false | readonly Part[]
 
-function markupOf(part: Part): string {
+function renderMarkup(part: Part): string {
   if (part instanceof Markup) return part.text
   if (part === null || part === false) return ''
-  if (typeof part === 'object') return part.map(markupOf).join('')
+  if (typeof part === 'object') return part.map(renderMarkup).join('')
   return printableLines(String(part)).replaceAll(/[&<>"']/g, each => `&#${each.charCodeAt(0)};`)
 }
 
 /** A template tag that escapes every interpolated value, except nested `Markup`. */
 const markup = (pieces: TemplateStringsArray, ...parts: readonly Part[]): Markup =>
-  new Markup(pieces.map((piece, at) => piece + markupOf(parts[at] ?? null)).join(''))
+  new Markup(pieces.map((piece, at) => piece + renderMarkup(parts[at] ?? null)).join(''))
 
 // The Swedish locale formats dates as ISO 8601.
 const utc = new Intl.DateTimeFormat('sv', {
@@ -83,7 +83,7 @@ export function renderReport(report: Report): string {
     untilMs,
   } = report
   const history = toEventHistory(report.events)
-  const all = incidentsOf(history, { sinceMs, about: report.about }).filter(
+  const all = buildIncidents(history, { sinceMs, about: report.about }).filter(
     ({ startMs }) => startMs <= untilMs,
   )
   const incidents = all.slice(-incidentsMax)
@@ -104,7 +104,7 @@ export function renderReport(report: Report): string {
 ${paragraphs.map(text => markup`<p class="lead">${text}</p>`)}
 </header>
 ${figures.length > 0 && markup`<dl class="card figures">${figures.map(([label, value, isBad]) => markup`<div><dt>${label}</dt><dd class="${isBad === true && 'bad'}">${value}</dd></div>`)}</dl>`}
-${renderTimeline(lanesOf(history, report), report, shown)}
+${renderTimeline(buildLanes(history, report), report, shown)}
 ${tables.map(renderTable)}
 <section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${formatNumber(omittedCount)} are omitted`}</small></h2>
 ${incidents.map(renderIncident)}

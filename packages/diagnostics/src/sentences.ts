@@ -24,7 +24,7 @@ export const isEmittedKind = (kind: unknown): boolean =>
   typeof kind === 'string' && Object.hasOwn(describers, kind) && !/^fault\.|^node\.away$/.test(kind)
 
 export function describeEvent(event: HistoryEvent): EventDescription {
-  const { sentence, detail, severity = 'plain', rule, loss, cost, next } = draftOf(event)
+  const { sentence, detail, severity = 'plain', rule, loss, cost, next } = draftDescription(event)
   const times = (event.count ?? 1) > 1 && !isSummed(event) ? [`${event.count} times`] : []
   return {
     sentence,
@@ -44,7 +44,7 @@ const isSummed = ({ kind }: HistoryEvent): boolean =>
  * Newer releases add kinds and reasons, and a file may have been edited. Such an event is described
  * by its kind alone.
  */
-function draftOf(event: HistoryEvent): DescriptionDraft {
+function draftDescription(event: HistoryEvent): DescriptionDraft {
   const fallback = { sentence: `Node ${event.node} reported ${displayName(event.kind)}` }
   if (!Object.hasOwn(describers, event.kind)) return fallback
   try {

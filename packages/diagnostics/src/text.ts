@@ -1,6 +1,6 @@
 /** Formats incidents as text, for a terminal or the message of a failed test. */
 import type { ClusterEvent } from '@trimaran/common'
-import { incidentsOf, type Incident, type Selection, type Step } from './incidents.ts'
+import { buildIncidents, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'
 import type { EventHistory } from './event-history.ts'
 import { toClause, counted, duration, formatNumber } from './words.ts'
@@ -89,11 +89,11 @@ export function incidentLines(incidents: readonly Incident[], style: TextStyle =
 }
 
 /** Renders the latest incidents with their causes, in 80 columns. Empty if there are no events. */
-export function textOf(
+export function renderIncidents(
   events: EventHistory | Iterable<ClusterEvent>,
   options: TextStyle & Selection & { readonly incidentsMax?: number } = {},
 ): string {
-  const incidents = incidentsOf(events, options)
+  const incidents = buildIncidents(events, options)
   const shown = incidents.slice(-(options.incidentsMax ?? incidents.length))
   const omittedCount = incidents.length - shown.length
   const note = omittedCount === 0 ? [] : [`(${counted(omittedCount, 'earlier incident')} omitted)`]

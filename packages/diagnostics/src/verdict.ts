@@ -4,11 +4,11 @@
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
-import { findingsOf, statusOf, type HealthStatus } from './findings.ts'
+import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
 import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
 import { listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
-import { stepOf, mergeEvents, type Step } from './incidents.ts'
+import { buildStep, mergeEvents, type Step } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
 import { describeEvent, type Severity } from './sentences.ts'
 import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
@@ -17,7 +17,7 @@ import {
   stateFromEvents,
   stateFromSnapshot,
   type ClusterState,
-  linkRejectionOf,
+  findLinkRejection,
 } from './cluster-state.ts'
 import { toClause, counted, partitionCount, displayName } from './words.ts'
 
@@ -56,7 +56,7 @@ export interface HealthVerdict {
 }
 
 /** Evaluates a running cluster. Without a journal, the verdict has no causal chain. */
-export const verdictOf = (
+export const evaluateRunningCluster = (
   snapshot: HealthSnapshot,
   events: EventHistory | Iterable<ClusterEvent>,
   context: RemedyContext = {},
@@ -68,7 +68,7 @@ const stopSpanMs = 2000
 /**
  * Evaluates a stopped cluster from its events alone, as it was just before the last nodes stopped.
  */
-export function lastVerdictOf(
+export function evaluateStoppedCluster(
   events: readonly ClusterEvent[],
   context: RemedyContext = {},
   paused: readonly NodeId[] = [],
@@ -127,9 +127,9 @@ const outageRules: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline
 
 function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict {
   const { history, nowMs } = cluster
-  const findings = findingsOf(cluster, new Remedies(cluster, context))
+  const findings = collectFindings(cluster, new Remedies(cluster, context))
   const unchecked = listUnchecked(cluster)
-  const status = statusOf(findings, unchecked.length === 0)
+  const status = deriveHealthStatus(findings, unchecked.length === 0)
   const [finding, ...others] = findings
   if (finding === undefined) return withoutFindings(cluster, status, unchecked)
   const symptoms = finding.symptoms.flatMap(({ id }) => history.find(id) ?? [])
@@ -154,7 +154,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     severity: finding.severity,
     label: finding.label,
     sentence: finding.sentence,
-    why: explanationOf(finding, symptoms, cluster),
+    why: explainFinding(finding, symptoms, cluster),
     safe: isKnown ? dataSafetyText(cluster, finding, chain) : null,
     risk:
       [
@@ -251,7 +251,7 @@ function causalChainTo(symptoms: readonly HistoryEvent[], history: EventHistory)
   return history
     .chainOf(first.id)
     .map((event, depth) =>
-      stepOf(
+      buildStep(
         event.id === first.id && sameCause.length > 1 ? mergeEvents(sameCause) : event,
         depth,
         ongoing.has(event.id),
@@ -269,14 +269,14 @@ const causedByNodeOutage: ReadonlySet<Rule> = new Set([
 ])
 
 /** A rejected link is why a node stays out of the cluster, so it replaces the reason it left. */
-function explanationOf(
+function explainFinding(
   finding: Finding,
   symptoms: readonly HistoryEvent[],
   cluster: ClusterState,
 ): string | null {
   const { history, downNodes } = cluster
   const rejections = (causedByNodeOutage.has(finding.rule) ? downNodes : []).flatMap(node => {
-    const rejection = linkRejectionOf(cluster, node)
+    const rejection = findLinkRejection(cluster, node)
     return rejection === null ? [] : [{ node, ...rejection }]
   })
   if (rejections.length === 0) return rootCauseText(finding, symptoms, history)

@@ -3,7 +3,7 @@ import type { NodeId, PartitionRange, TopicPartitions } from '@trimaran/common'
 import { capitalize, formatBytes, formatList, formatNodes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { formatNumber } from '@trimaran/common/tool'
-import { countOf } from '@trimaran/journal/partition-ranges'
+import { countInRanges } from '@trimaran/journal/partition-ranges'
 
 export { formatNumber }
 
@@ -77,7 +77,7 @@ export const userTopicsFirst = <Topic extends { readonly name: string }>(
 ): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
 
 export const partitionCount = (topics: readonly TopicPartitions[] = []): number =>
-  topics.reduce((sum, { partitions = [] }) => sum + countOf(partitions), 0)
+  topics.reduce((sum, { partitions = [] }) => sum + countInRanges(partitions), 0)
 
 export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
   topics.length === 0
@@ -90,7 +90,7 @@ export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): st
 /** Up to this many partitions of a topic are listed by number. */
 const numbersMax = 3
 
-const numbersOf = (ranges: readonly PartitionRange[]): number[] =>
+const expandRanges = (ranges: readonly PartitionRange[]): number[] =>
   ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, at) => first + at))
 
 /** Returns `orders-3`, `orders 0 and 1`, `8 partitions of orders` or `35 partitions`. */
@@ -101,7 +101,7 @@ export function partitions(topics: readonly TopicPartitions[] = []): string {
   if (only === undefined || topics.length > 1) return counted(count, 'partition')
   const name = displayName(only.name)
   if (count > numbersMax) return `${counted(count, 'partition')} of ${name}`
-  return `${name}${count === 1 ? '-' : ' '}${listed(numbersOf(only.partitions ?? []))}`
+  return `${name}${count === 1 ? '-' : ' '}${listed(expandRanges(only.partitions ?? []))}`
 }
 
 /** Like `partitions`, followed by the singular or plural verb. */
@@ -117,9 +117,9 @@ export function partitionsWithVerb(
 /** Returns `clicks (8) · orders 1, 4 · 20 more topics`. */
 export function partitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
   const items = userTopicsFirst(topics).map(({ name, partitions: ranges = [] }) => {
-    const count = countOf(ranges)
+    const count = countInRanges(ranges)
     if (count === 0) return displayName(name)
-    return `${displayName(name)} ${count > 4 ? `(${formatNumber(count)})` : numbersOf(ranges).join(', ')}`
+    return `${displayName(name)} ${count > 4 ? `(${formatNumber(count)})` : expandRanges(ranges).join(', ')}`
   })
   const rest = items.length > max ? [counted(items.length - max, 'more topic')] : []
   return [...items.slice(0, max), ...rest].join(' · ')

@@ -2,13 +2,13 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { lossEvidenceAt } from '../src/findings/unchecked.ts'
 import { mergeEvents } from '../../journal/src/merging.ts'
-import { incidentsOf } from '../src/incidents.ts'
-import { lanesOf } from '../src/lanes.ts'
+import { buildIncidents } from '../src/incidents.ts'
+import { buildLanes } from '../src/lanes.ts'
 import { mergeJournals } from '../src/merge.ts'
 import { describeEvent } from '../src/sentences.ts'
 import { EventHistory } from '../src/event-history.ts'
-import { textOf } from '../src/text.ts'
-import { lastVerdictOf, verdictOf } from '../src/verdict.ts'
+import { renderIncidents } from '../src/text.ts'
+import { evaluateStoppedCluster, evaluateRunningCluster } from '../src/verdict.ts'
 
 const second = 1000
 const hour = 3600 * second
@@ -96,7 +96,7 @@ function viewOf({
   }
 }
 
-const titles = events => incidentsOf(events).map(({ title }) => title)
+const titles = events => buildIncidents(events).map(({ title }) => title)
 
 describe('the event history', () => {
   test('offsets and causes take precedence over clocks, and the newest version of an event wins', () => {
@@ -118,7 +118,7 @@ describe('the event history', () => {
       tell(3, 566 * second, 'peer.gone', 2, { isRefused: true }),
       ...fencing(tell, 2, 566 * second, { about: of('clicks', 0, 9999) }),
     ]
-    expect(textOf(events)).toMatchInlineSnapshot(`
+    expect(renderIncidents(events)).toMatchInlineSnapshot(`
       "00:00:00  the disk of node 2 is full                                  31 MB free
       00:09:26  └ probably: node 2 crashed or was killed               seen by 1 and 3
         +50 ms    └ node 2 is fenced, because its link broke
@@ -126,7 +126,7 @@ describe('the event history', () => {
                       to node 1
         +50 ms      └ node 2 left the ISR of 10,000 partitions of clicks     2 in sync"
     `)
-    expect(verdictOf(viewOf({ down: [2] }), events).why).toBe(
+    expect(evaluateRunningCluster(viewOf({ down: [2] }), events).why).toBe(
       'Node 2 crashed or was killed, probably because the disk of node 2 is full.',
     )
   })
@@ -146,7 +146,7 @@ describe('the event history', () => {
     const lost = tell('m', 0, 'node.lost', 2, { reason: 'silent' })
     const facts = { leader: 1, epoch: 2, former: 2, reason: 'silent', votes: [1, 3] }
     const events = [lost, tell('m', 2 * second, 'quorum.leader', 1, facts, { cause: lost.id })]
-    const isOngoingAt = nowMs => incidentsOf(new EventHistory(events, { nowMs }))[0].isOngoing
+    const isOngoingAt = nowMs => buildIncidents(new EventHistory(events, { nowMs }))[0].isOngoing
     expect([isOngoingAt(5 * second), isOngoingAt(hour)]).toEqual([true, false])
     expect(titles([...events, ...fencing(tell, 2, hour)])).toEqual([
       'Node 2 stopped responding',
@@ -187,11 +187,11 @@ describe('the event history', () => {
     const joined = (partition, time) =>
       tell('m', time, 'isr.expanded', of('orders', partition), { added: [2] }, { cause: back.id })
     events.push(back, joined(0, 61 * second))
-    expect(incidentsOf(events).map(each => each.isOngoing)).toEqual([true])
+    expect(buildIncidents(events).map(each => each.isOngoing)).toEqual([true])
     events.push(joined(1, 62 * second), ...fencing(tell, 2, hour))
-    expect(incidentsOf(events).map(each => each.isOngoing)).toEqual([false, true])
-    expect(incidentsOf(events, { sinceMs: 2 * hour })).toHaveLength(1)
-    expect(lanesOf(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
+    expect(buildIncidents(events).map(each => each.isOngoing)).toEqual([false, true])
+    expect(buildIncidents(events, { sinceMs: 2 * hour })).toHaveLength(1)
+    expect(buildLanes(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
       { label: 'down', time: 0, endMs: 60 * second },
       { label: 'down', time: hour, endMs: null },
     ])
@@ -204,8 +204,8 @@ describe('the event history', () => {
     for (let n = 0; n < 10_000; n++)
       events.push(tell(1, 60, 'group.moved', { group: `g${n}` }, facts, { cause: events[2].id }))
     const story = new EventHistory(events)
-    expect(textOf(story)).toContain('and 9,996 more like it')
-    expect(textOf(story, { event: events.at(-1).id })).toContain('group g9999 has')
+    expect(renderIncidents(story)).toContain('and 9,996 more like it')
+    expect(renderIncidents(story, { event: events.at(-1).id })).toContain('group g9999 has')
   })
 
   test('a short retention is reported only if it was lowered after creation', () => {
@@ -224,7 +224,8 @@ describe('the event history', () => {
       { records: 5, bytes: 9 },
       { cause: set.id },
     )
-    const ruleOf = (...events) => verdictOf(viewOf(), [created, ...events, deleted]).rule
+    const ruleOf = (...events) =>
+      evaluateRunningCluster(viewOf(), [created, ...events, deleted]).rule
     const back = tell('m', hour + 1, 'config.changed', of('orders'), set.facts)
     expect([ruleOf(set), ruleOf({ ...set, cause: created.id }), ruleOf(set, back)]).toEqual([
       'retention',
@@ -272,9 +273,9 @@ describe('the event history', () => {
         for (const [at, { cause }] of story.events.entries())
           expect(places.get(cause) ?? -1).toBeLessThan(at)
         expect(new EventHistory(events.toReversed()).events).toEqual(story.events)
-        const text = textOf(story)
+        const text = renderIncidents(story)
         expect(text.split('\n').filter(line => line.length > 80)).toEqual([])
-        expect(text + JSON.stringify(lastVerdictOf(events))).not.toMatch(/undefined|NaN/)
+        expect(text + JSON.stringify(evaluateStoppedCluster(events))).not.toMatch(/undefined|NaN/)
       }),
       { seed: 38, numRuns: 60 },
     )
@@ -283,14 +284,15 @@ describe('the event history', () => {
 
 describe('the verdict', () => {
   test('it says that nothing is lost only if the journal shows how the leaders were chosen', () => {
-    const safeWith = events => verdictOf(viewOf({ down: [2] }), events).safe
+    const safeWith = events => evaluateRunningCluster(viewOf({ down: [2] }), events).safe
     expect(safeWith(fencing(journal(), 2, 0))).toBe('No committed record is lost.')
     expect(safeWith(fencing(journal(), 2, 0, { rule: 'compared' }))).toBe(null)
     expect(safeWith([])).toBe(null)
   })
 
   test('its command fits the way the cluster was started', () => {
-    const commandWith = setting => verdictOf(viewOf({ down: [2] }), [], setting).remedies[0].command
+    const commandWith = setting =>
+      evaluateRunningCluster(viewOf({ down: [2] }), [], setting).remedies[0].command
     expect(commandWith({ startedBy: 'cluster up', directory: 'my dir' })).toBe(
       "trimaran cluster restart 2 --dir 'my dir'",
     )
@@ -307,9 +309,10 @@ describe('the verdict', () => {
       { group: '--x;\u001b', ...of('orders') },
       facts,
     )
-    expect(verdictOf(viewOf(), [stalled], { clientWords: ['-b', 'a:1'] }).remedies[0].command).toBe(
-      String.raw`trimaran groups describe -b a:1 -- $'--x;\x1b'`,
-    )
+    expect(
+      evaluateRunningCluster(viewOf(), [stalled], { clientWords: ['-b', 'a:1'] }).remedies[0]
+        .command,
+    ).toBe(String.raw`trimaran groups describe -b a:1 -- $'--x;\x1b'`)
   })
 
   test.each([
@@ -330,7 +333,7 @@ describe('the verdict', () => {
       'The quorum has no leader, although a majority of its voters is running.',
     ],
   ])('without a journal, %j is: %s', (state, sentence) => {
-    expect(verdictOf(viewOf(state), []).sentence).toBe(sentence)
+    expect(evaluateRunningCluster(viewOf(state), []).sentence).toBe(sentence)
   })
 
   const withNode2 = (change, view = viewOf()) => ({
@@ -345,11 +348,13 @@ describe('the verdict', () => {
     [{ unchecked: 'unauthorized' }, 'needs DESCRIBE'],
     [{ unchecked: 'journalUnavailable' }, 'events on node 2'],
   ])('a node with %j makes it unknown, and hides no outage', (change, text) => {
-    expect(verdictOf(withNode2(change), [])).toMatchObject({
+    expect(evaluateRunningCluster(withNode2(change), [])).toMatchObject({
       status: 'unknown',
       unchecked: [expect.stringContaining(text)],
     })
-    expect(verdictOf(withNode2(change, viewOf({ leader: -1 })), []).status).toBe('unhealthy')
+    expect(evaluateRunningCluster(withNode2(change, viewOf({ leader: -1 })), []).status).toBe(
+      'unhealthy',
+    )
   })
 
   test.each([
@@ -372,7 +377,7 @@ describe('the verdict', () => {
     const all = [offline, election, truncation]
     // Beyond its limit, a collector keeps only the events that its search matches.
     for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
-      expect(verdictOf(viewOf({ nowMs: second }), events).status).toBe(status)
+      expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 
   test('it is unknown for an hour after a recovery election', () => {
@@ -381,7 +386,7 @@ describe('the verdict', () => {
       to: [1],
       rule: 'compared',
     })
-    const statusAt = nowMs => verdictOf(viewOf({ nowMs }), [election]).status
+    const statusAt = nowMs => evaluateRunningCluster(viewOf({ nowMs }), [election]).status
     expect([statusAt(second), statusAt(hour)]).toEqual(['unknown', 'healthy'])
   })
 
@@ -401,7 +406,7 @@ describe('the verdict', () => {
       emit('m', 3, 'partition.leader', of('orders'), { from: [], to: [1], rule: 'compared' }),
     ]
     for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
-      expect(verdictOf(viewOf({ nowMs: second }), events).status).toBe(status)
+      expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 
   test('a restore ends only the loss that it undoes, and quarantined records never expire', () => {
@@ -415,7 +420,7 @@ describe('the verdict', () => {
         kind,
         timeMs,
       }))
-      return verdictOf(withNode2({ replicaProblems }, viewOf({ nowMs })), [loss]).rule
+      return evaluateRunningCluster(withNode2({ replicaProblems }, viewOf({ nowMs })), [loss]).rule
     }
     expect(ruleWith(['restored', 'restored'])).toBe('well')
     expect(ruleWith(['restored'])).toBe('recordsLost')
@@ -428,14 +433,14 @@ describe('the verdict', () => {
     const cut = facts =>
       tell(1, hour, 'log.truncated', of('orders'), { reason: 'diverged', records: 9, ...facts })
     const folded = mergeEvents(cut({ acknowledgedRecords: 7 }), cut({}), true)
-    expect(verdictOf(viewOf(), [folded]).sentence).toContain('up to 7 records')
+    expect(evaluateRunningCluster(viewOf(), [folded]).sentence).toContain('up to 7 records')
   })
 
   test('it names partitions whose replicas share a rack', () => {
     const riskWith = replicas => {
       const view = viewOf({ replicas, isr: replicas })
       const nodes = view.nodes.map(node => ({ ...node, rack: node.id === 3 ? 'b' : 'a' }))
-      return verdictOf({ ...view, nodes }, []).risk
+      return evaluateRunningCluster({ ...view, nodes }, []).risk
     }
     expect(riskWith([1, 2])).toContain('orders-0 has all replicas in one rack.')
     expect(riskWith([1, 3])).not.toContain('rack')
@@ -444,7 +449,7 @@ describe('the verdict', () => {
   test("the controller's reason for an outage wins over a node that happens to be down", () => {
     const blockers = [{ reason: 'diverged', nodes: [1, 2] }]
     expect(
-      verdictOf(viewOf({ down: [3], leader: -1, blockers }), fencing(journal(), 3, 0)),
+      evaluateRunningCluster(viewOf({ down: [3], leader: -1, blockers }), fencing(journal(), 3, 0)),
     ).toMatchObject({
       sentence: 'orders-0 has no leader.',
       why: expect.stringMatching(/^The logs of nodes 1 and 2 diverge/),
@@ -454,12 +459,16 @@ describe('the verdict', () => {
   test('the new replicas of a reassignment are not reported as out of sync', () => {
     const move = journal()('m', 0, 'reassign.started', of('orders'), { adding: [3], removing: [] })
     const view = viewOf({ isr: [1, 2] })
-    expect([verdictOf(view, []).rule, verdictOf(view, [move]).rule]).toEqual(['fragile', 'well'])
+    expect([
+      evaluateRunningCluster(view, []).rule,
+      evaluateRunningCluster(view, [move]).rule,
+    ]).toEqual(['fragile', 'well'])
   })
 
   test('a loss is the verdict for an hour, and hides an outage only while it is fresh', () => {
     const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
-    const ruleAt = (nowMs, hasLeader) => verdictOf(viewOf({ nowMs, hasLeader }), [loss]).rule
+    const ruleAt = (nowMs, hasLeader) =>
+      evaluateRunningCluster(viewOf({ nowMs, hasLeader }), [loss]).rule
     expect([
       ruleAt(second, false),
       ruleAt(hour / 2, false),
@@ -471,8 +480,8 @@ describe('the verdict', () => {
   test('a fresh loss does not hide the remedy for an outage', () => {
     const loss = journal()('m', 0, 'records.lost', of('orders'), { reason: 'uncleanElection' })
     const view = viewOf({ nowMs: second, leader: -1 })
-    const [remedy] = verdictOf(view, []).remedies
-    const { rule, remedies } = verdictOf(view, [loss])
+    const [remedy] = evaluateRunningCluster(view, []).remedies
+    const { rule, remedies } = evaluateRunningCluster(view, [loss])
     expect(remedy).toBeDefined()
     expect([rule, remedies[0]]).toEqual(['recordsLost', remedy])
   })
@@ -483,17 +492,17 @@ describe('the verdict', () => {
       tell('m', 0, 'disk.reported', 3, { state: 'slow', waitMs: 2000 }),
       tell(2, hour, 'disk.low', 2, { usableBytes: 1e9, fullInMs: 600 * second }),
     ]
-    expect(verdictOf(viewOf({ nowMs: hour + 60 * second }), events)).toMatchObject({
+    expect(evaluateRunningCluster(viewOf({ nowMs: hour + 60 * second }), events)).toMatchObject({
       sentence: 'At this rate, the disk of node 2 will be full in about 9 min.',
       others: [],
     })
-    expect(verdictOf(viewOf({ nowMs: 2 * hour }), events).rule).toBe('well')
+    expect(evaluateRunningCluster(viewOf({ nowMs: 2 * hour }), events).rule).toBe('well')
   })
 
   test('a slow disk does not hide a node that is down', () => {
     const slow = journal()(1, hour, 'disk.slow', 1, { waitMs: 1100 })
-    expect(verdictOf(viewOf(), [slow]).rule).toBe('slowDisk')
-    expect(verdictOf(viewOf({ down: [2] }), [slow])).toMatchObject({
+    expect(evaluateRunningCluster(viewOf(), [slow]).rule).toBe('slowDisk')
+    expect(evaluateRunningCluster(viewOf({ down: [2] }), [slow])).toMatchObject({
       rule: 'fragile',
       others: [{ rule: 'slowDisk' }],
     })
@@ -503,21 +512,23 @@ describe('the verdict', () => {
     const tell = journal()
     const stopping = tell(1, 0, 'node.stopping', 1)
     const died = tell(1, 10, 'node.died', 1, { code: 'DISK', error: 'fsync failed' })
-    expect(lastVerdictOf([died])).toMatchObject({
+    expect(evaluateStoppedCluster([died])).toMatchObject({
       why: 'Node 1 exited with an error: fsync failed.',
       safe: null,
     })
-    expect(lastVerdictOf([stopping, died]).rule).toBe('well')
+    expect(evaluateStoppedCluster([stopping, died]).rule).toBe('well')
   })
 
   test('a shutdown of the whole cluster is not reported as the problem', () => {
     const tell = journal()
     const stops = (...nodes) => nodes.map(node => tell(node, hour + node, 'node.stopping', node))
-    expect(lastVerdictOf([...fencing(tell, 2, 0), ...stops(1, 3)])).toMatchObject({
+    expect(evaluateStoppedCluster([...fencing(tell, 2, 0), ...stops(1, 3)])).toMatchObject({
       why: 'Node 2 crashed or was killed.',
       atMs: hour + 1,
     })
-    expect(lastVerdictOf(stops(1, 2, 3)).rule).toBe('well')
-    expect(lastVerdictOf([tell(1, hour, 'peer.gone', 2, { isRefused: true })]).rule).toBe('well')
+    expect(evaluateStoppedCluster(stops(1, 2, 3)).rule).toBe('well')
+    expect(evaluateStoppedCluster([tell(1, hour, 'peer.gone', 2, { isRefused: true })]).rule).toBe(
+      'well',
+    )
   })
 })

@@ -44,8 +44,8 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
  * invalidate all later batches.
  */
 function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
-  const roomBytes = file.sizeBytes - position
-  return plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, roomBytes })
+  const remainingBytes = file.sizeBytes - position
+  return plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, remainingBytes })
 }
 
 const outOfOrder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({

@@ -8,7 +8,7 @@ import { walkBatches } from './batch-walk.ts'
 import { DumpRun, type DumpLogOptions } from './dump-run.ts'
 import { dumpIndex } from './index-dump.ts'
 import { attempt, ReadOnlyFile } from './read-only-file.ts'
-import { baseOffsetOf } from './script-log.ts'
+import { parseBaseOffset } from './script-log.ts'
 import { dumpSegment } from './segment-dump.ts'
 import { dumpSmallFile } from './small-files.ts'
 import { OutputClosedError, TextOutput } from './text-output.ts'
@@ -78,9 +78,9 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
   for (const [number, segment] of segments.entries()) {
     const next = segments[number + 1]
     if (run.isDone) return
-    if (next !== undefined && baseOffsetOf(next) <= fromOffset) continue
+    if (next !== undefined && parseBaseOffset(next) <= fromOffset) continue
     await continueOnError(segment, run, () =>
-      (run.checksIndexes ? dumpIndexesOf : dumpSegment)(segment, run),
+      (run.checksIndexes ? dumpSegmentIndexes : dumpSegment)(segment, run),
     )
   }
 }
@@ -114,7 +114,7 @@ function isDeleted(path: string): boolean {
 /**
  * Dumps the index files that exist. A running node keeps the active segment's indexes in memory.
  */
-async function dumpIndexesOf(segment: string, run: DumpRun): Promise<void> {
+async function dumpSegmentIndexes(segment: string, run: DumpRun): Promise<void> {
   for (const suffix of ['.index', '.timeindex']) {
     const path = segment.replace(/\.log$/, suffix)
     if (existsSync(path)) await dumpIndex(path, run)
@@ -124,7 +124,7 @@ async function dumpIndexesOf(segment: string, run: DumpRun): Promise<void> {
 async function dumpFile(path: string, run: DumpRun): Promise<void> {
   if (indexSuffix.test(path)) return dumpIndex(path, run)
   if (/\.(log|checkpoint)(\.\w+)?$/.test(path)) {
-    return run.checksIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
+    return run.checksIndexes ? dumpSegmentIndexes(path, run) : dumpSegment(path, run)
   }
   if (!dumpSmallFile(path, run)) {
     throw new UsageError(`${path} is not a log file: its name matches no known file type.`)
@@ -164,7 +164,7 @@ function addSegment(path: string, sum: SegmentSum, run: DumpRun): void {
   const file = new ReadOnlyFile(path)
   try {
     sum.sizeBytes += file.sizeBytes
-    for (const step of walkBatches(file, baseOffsetOf(path))) {
+    for (const step of walkBatches(file, parseBaseOffset(path))) {
       if (step.kind === 'corrupt') run.problem(path, step.position, step.problem)
       else {
         sum.batchCount++

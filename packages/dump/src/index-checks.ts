@@ -2,8 +2,8 @@ import { dirname, join, resolve } from 'node:path'
 import { ProtocolError, readBatchHeader, recordCursor } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import { ReadOnlyFile } from './read-only-file.ts'
-import { batchAt, lastOffsetOf, type StoredBatch } from './script-batches.ts'
-import { baseOffsetOf, decompressedBytesMax } from './script-log.ts'
+import { batchAt, readLastOffset, type StoredBatch } from './script-batches.ts'
+import { parseBaseOffset, decompressedBytesMax } from './script-log.ts'
 
 const offsetEntryBytes = 8
 const timeEntryBytes = 12
@@ -58,7 +58,7 @@ export function* checkedOffsetEntries(
   path: string,
   batchBytesMax: number,
 ): Generator<CheckedOffsetEntry> {
-  const baseOffset = baseOffsetOf(path)
+  const baseOffset = parseBaseOffset(path)
   const log = new ReadOnlyFile(siblingPath(path, '.log'))
   const index = new ReadOnlyFile(path)
   try {
@@ -68,7 +68,7 @@ export function* checkedOffsetEntries(
       if (offset === baseOffset && number > 0) return
       const end = Math.min(log.sizeBytes, position + batchBytesMax)
       const batch = position < 0 ? null : batchAt(log, position, end)
-      yield { offset, position, lastOffset: batch === null ? null : Number(lastOffsetOf(batch)) }
+      yield { offset, position, lastOffset: batch === null ? null : Number(readLastOffset(batch)) }
     }
   } finally {
     log.close()
@@ -77,7 +77,7 @@ export function* checkedOffsetEntries(
 }
 
 export function* checkedTimeEntries(path: string): Generator<CheckedTimeEntry> {
-  const baseOffset = baseOffsetOf(path)
+  const baseOffset = parseBaseOffset(path)
   const log = new ReadOnlyFile(siblingPath(path, '.log'))
   const index = new ReadOnlyFile(siblingPath(path, '.index'))
   const times = new ReadOnlyFile(path)
@@ -87,7 +87,7 @@ export function* checkedTimeEntries(path: string): Generator<CheckedTimeEntry> {
       const { timestampMs, offset } = timeEntryAt(times, baseOffset, at)
       if (offset === baseOffset && at > 0) return
       const batch = search.firstEndingAtOrAfter(offset)
-      const lastOffset = batch === null ? null : Number(lastOffsetOf(batch))
+      const lastOffset = batch === null ? null : Number(readLastOffset(batch))
       const isFound = batch !== null && lastOffset === offset
       const batchTimestampMs = isFound ? maxTimestamp(batch, log.path) : null
       yield { timestampMs, offset, lastOffset, batchTimestampMs }
@@ -135,7 +135,7 @@ class BatchSearch {
     if (entry !== null) this.#position = Math.max(this.#position, entry.position)
     for (;;) {
       const batch = batchAt(this.#log, this.#position, this.#log.sizeBytes)
-      if (batch === null || Number(lastOffsetOf(batch)) >= offset) return batch
+      if (batch === null || Number(readLastOffset(batch)) >= offset) return batch
       this.#position += batch.sizeBytes
     }
   }
@@ -184,7 +184,7 @@ interface TimeEntry {
 export function checkSanity(path: string): number {
   const isTimeIndex = path.endsWith('.timeindex')
   const entryBytes = isTimeIndex ? timeEntryBytes : offsetEntryBytes
-  const baseOffset = baseOffsetOf(path)
+  const baseOffset = parseBaseOffset(path)
   const file = new ReadOnlyFile(path)
   try {
     const { sizeBytes } = file

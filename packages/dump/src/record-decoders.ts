@@ -25,8 +25,8 @@ const decodersByClass: ReadonlyMap<string, BytesDecoder> = new Map([
 
 /** @throws CliError for an unknown class, since Java classes cannot be loaded */
 export function classDecoder(keyClass?: string, valueClass?: string): RecordDecoder {
-  const decodeKey = decoderOf(keyClass)
-  const decodeValue = decoderOf(valueClass)
+  const decodeKey = resolveDecoder(keyClass)
+  const decodeValue = resolveDecoder(valueClass)
   return cursor => {
     const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor
     return {
@@ -39,7 +39,7 @@ export function classDecoder(keyClass?: string, valueClass?: string): RecordDeco
 export const part = (bytes: Uint8Array, at: number, length: number): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset + at, length)
 
-function decoderOf(name: string | undefined): BytesDecoder {
+function resolveDecoder(name: string | undefined): BytesDecoder {
   if (name === undefined) return asText
   const decoder = decodersByClass.get(name)
   if (decoder !== undefined) return decoder

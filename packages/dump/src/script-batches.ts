@@ -39,7 +39,7 @@ export function batchAt(file: ReadOnlyFile, position: number, end: number): Stor
   return { position, sizeBytes, bytes }
 }
 
-export const lastOffsetOf = ({ bytes }: StoredBatch): bigint =>
+export const readLastOffset = ({ bytes }: StoredBatch): bigint =>
   bytes.readBigInt64BE(0) + BigInt(bytes.readInt32BE(23))
 
 export const isValid = ({ bytes, sizeBytes }: StoredBatch): boolean =>

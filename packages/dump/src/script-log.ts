@@ -18,7 +18,7 @@ import { controlText } from './control-records.ts'
 import { OffsetPairs } from './offset-pairs.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { part, type RecordDecoder } from './record-decoders.ts'
-import { batchAt, isValid, lastOffsetOf, type StoredBatch } from './script-batches.ts'
+import { batchAt, isValid, readLastOffset, type StoredBatch } from './script-batches.ts'
 import type { TextOutput } from './text-output.ts'
 
 /** The limit on a batch's decompressed size, since a corrupt batch may claim any size. */
@@ -42,7 +42,7 @@ export async function dumpLogAsKafka(
   const gaps = new OffsetPairs()
   const file = new ReadOnlyFile(path)
   try {
-    output.line(titleOf(path))
+    output.line(formatTitle(path))
     const end = Math.min(file.sizeBytes, options.maxBytes)
     let position = 0
     let previousOffset = -1
@@ -71,16 +71,16 @@ export async function dumpLogAsKafka(
 }
 
 /** Parses the base offset from the name of a segment file. */
-export function baseOffsetOf(path: string): number {
+export function parseBaseOffset(path: string): number {
   const text = basename(path).split('.')[0]!
   if (/^\d+$/.test(text)) return Number(text)
   throw new CliError(`${path} is not named after its base offset.`)
 }
 
-function titleOf(path: string): string {
+function formatTitle(path: string): string {
   const name = basename(path)
   if (name === 'bootstrap.checkpoint') return 'KRaft bootstrap snapshot'
-  if (name.endsWith('.log')) return `Log starting offset: ${baseOffsetOf(path)}`
+  if (name.endsWith('.log')) return `Log starting offset: ${parseBaseOffset(path)}`
   const snapshot = /^(\d{20})-(\d{10})\.checkpoint$/.exec(name)
   if (snapshot !== null) {
     return `Snapshot end offset: ${Number(snapshot[1])}, epoch: ${Number(snapshot[2])}`
@@ -107,7 +107,7 @@ function batchLine(batch: StoredBatch): string {
   const lastSequence = baseSequence === -1 ? -1 : sequenceAfter(baseSequence, lastOffsetDelta)
   const deleteHorizonMs = attributes & deleteHorizonBit ? bytes.readBigInt64BE(27) : null
   return (
-    `baseOffset: ${bytes.readBigInt64BE(0)} lastOffset: ${lastOffsetOf(batch)} count: ${bytes.readInt32BE(57)}` +
+    `baseOffset: ${bytes.readBigInt64BE(0)} lastOffset: ${readLastOffset(batch)} count: ${bytes.readInt32BE(57)}` +
     ` baseSequence: ${baseSequence} lastSequence: ${lastSequence} producerId: ${bytes.readBigInt64BE(43)}` +
     ` producerEpoch: ${bytes.readInt16BE(51)} partitionLeaderEpoch: ${bytes.readInt32BE(12)}` +
     ` isTransactional: ${(attributes & transactionalBit) !== 0} isControl: ${(attributes & controlBit) !== 0}` +

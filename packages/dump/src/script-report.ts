@@ -11,22 +11,22 @@ export class ScriptReport {
   readonly #gaps: [string, OffsetPairs][] = []
 
   indexMismatch(path: string, indexOffset: number, logOffset: number): void {
-    entryOf(this.#indexMismatches, path, () => new Map()).set(indexOffset, logOffset)
+    getOrCreate(this.#indexMismatches, path, () => new Map()).set(indexOffset, logOffset)
   }
 
   timeMismatch(path: string, indexMs: bigint, logMs: bigint): void {
     const text = `  Index timestamp: ${indexMs}, log timestamp: ${logMs}`
-    entryOf(this.#timeMismatches, path, () => []).push(text)
+    getOrCreate(this.#timeMismatches, path, () => []).push(text)
   }
 
   timeOutOfOrder(path: string, indexMs: bigint, previousMs: bigint): void {
     const text = `  Index timestamp: ${indexMs}, Previously indexed timestamp: ${previousMs}`
-    entryOf(this.#timesOutOfOrder, path, () => []).push(text)
+    getOrCreate(this.#timesOutOfOrder, path, () => []).push(text)
   }
 
   notFound(path: string, indexOffset: number, logOffset: number): void {
     const text = `Indexed offset: ${indexOffset}, found log offset: ${logOffset}`
-    entryOf(this.#notFound, path, () => []).push(text)
+    getOrCreate(this.#notFound, path, () => []).push(text)
   }
 
   gaps(path: string, gaps: OffsetPairs): void {
@@ -64,7 +64,7 @@ export class ScriptReport {
   }
 }
 
-function entryOf<T>(entries: Map<string, T>, path: string, create: () => T): T {
+function getOrCreate<T>(entries: Map<string, T>, path: string, create: () => T): T {
   const found = entries.get(path) ?? create()
   entries.set(path, found)
   return found

@@ -124,7 +124,7 @@ const indexOptions = (options: DumpLogScriptOptions): IndexScriptOptions => ({
 
 async function logOptions(options: DumpLogScriptOptions): Promise<LogScriptOptions> {
   const { keyDecoderClass, valueDecoderClass, maxBytes = noLimit } = options
-  const topicDecoder = await topicDecoderOf(options)
+  const topicDecoder = await loadTopicDecoder(options)
   const printsContents =
     options.printDataLog === true ||
     topicDecoder !== null ||
@@ -140,7 +140,7 @@ async function logOptions(options: DumpLogScriptOptions): Promise<LogScriptOptio
 }
 
 /** The precedence of the decoders matches Kafka's tool. Their schemas are loaded lazily. */
-async function topicDecoderOf(options: DumpLogScriptOptions): Promise<RecordDecoder | null> {
+async function loadTopicDecoder(options: DumpLogScriptOptions): Promise<RecordDecoder | null> {
   const { offsetsDecoder, transactionLogDecoder, clusterMetadataDecoder, shareGroupStateDecoder } =
     options
   const isWanted =

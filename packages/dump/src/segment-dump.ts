@@ -97,11 +97,11 @@ function recordItem(
     return { kind: 'record', ...metadata, control: controlText(cursor).trimStart() }
   }
   const contents =
-    options.printData === true ? { ...decoder(cursor, offset), headers: headersOf(cursor) } : {}
+    options.printData === true ? { ...decoder(cursor, offset), headers: readHeaders(cursor) } : {}
   return { kind: 'record', ...metadata, ...contents }
 }
 
-function headersOf(cursor: RecordCursor): { key: string; value: string | null }[] {
+function readHeaders(cursor: RecordCursor): { key: string; value: string | null }[] {
   const headers: { key: string; value: string | null }[] = []
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
     const value = valueLength < 0 ? null : part(cursor.bytes, valueAt, valueLength).toString('utf8')

@@ -12,7 +12,7 @@ import type {
   ReplicatedFacts,
 } from '@trimaran/common'
 import { type ChangeOrigin, type Motive, replicatedEventId, type Stamp } from '@trimaran/metadata'
-import { rangesOf } from './partition-ranges.ts'
+import { toPartitionRanges } from './partition-ranges.ts'
 
 type Kind = keyof ReplicatedFacts
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
@@ -67,7 +67,7 @@ export class EventDraft<K extends Kind = Kind> {
 
   get about(): About {
     const topics = [...this.topics].map(([name, partitions]) =>
-      partitions.length === 0 ? { name } : { name, partitions: rangesOf(partitions) },
+      partitions.length === 0 ? { name } : { name, partitions: toPartitionRanges(partitions) },
     )
     return {
       ...(this.nodes.length > 0 && { nodes: this.nodes }),

@@ -128,7 +128,7 @@ type LoggableEvent = Pick<ClusterEvent, 'kind' | 'about' | 'facts'> &
   Partial<Pick<ClusterEvent, 'id' | 'cause' | 'by' | 'cost'>>
 
 /** Returns null for an event that is not logged. Fields are flat, and `details` override facts. */
-export function logLineOf(event: LoggableEvent, details: Fields = {}): LogLine | null {
+export function buildLogLine(event: LoggableEvent, details: Fields = {}): LogLine | null {
   const entry = logTemplates[event.kind]
   const template = typeof entry === 'function' ? entry(event.facts as never, details) : entry
   if (template === undefined || template === null) return null

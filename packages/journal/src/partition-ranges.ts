@@ -1,7 +1,7 @@
 /** Events list partitions as ranges, so that 10,000 partitions of a topic take a few bytes. */
 import type { About, PartitionRange } from '@trimaran/common'
 
-export function rangesOf(partitions: Iterable<number>): PartitionRange[] {
+export function toPartitionRanges(partitions: Iterable<number>): PartitionRange[] {
   const ranges: [number, number][] = []
   for (const partition of [...partitions].sort((a, b) => a - b)) {
     const last = ranges.at(-1)
@@ -11,7 +11,7 @@ export function rangesOf(partitions: Iterable<number>): PartitionRange[] {
   return ranges
 }
 
-export const countOf = (ranges: readonly PartitionRange[]): number =>
+export const countInRanges = (ranges: readonly PartitionRange[]): number =>
   ranges.reduce((count, [first, last]) => count + last - first + 1, 0)
 
 /** Returns true if an event concerns the topic, or the given partition of it. */

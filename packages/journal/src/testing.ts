@@ -1,5 +1,5 @@
 import type { LogEvent, NewEvent, EmitEvent } from '@trimaran/common'
-import { logLineOf } from './log-lines.ts'
+import { buildLogLine } from './log-lines.ts'
 
 /**
  * An event port for testing a component without a node. It logs each event and appends it to the
@@ -10,7 +10,7 @@ export const emitToLog =
   event => {
     const id = `0.0.${emitted.push(event)}`
     if (event.continues !== undefined) return event.continues
-    const line = logLineOf(event, event.details)
+    const line = buildLogLine(event, event.details)
     if (line !== null) logEvent(line.level, line.phrase, line.fields)
     return id
   }

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { isAboutPartition, countOf, rangesOf } from '../src/partition-ranges.ts'
+import { isAboutPartition, countInRanges, toPartitionRanges } from '../src/partition-ranges.ts'
 
 test('adjacent partitions merge into one range, in any order and with duplicates', () => {
-  expect(rangesOf([7, 1, 2, 0, 2, 10])).toEqual([
+  expect(toPartitionRanges([7, 1, 2, 0, 2, 10])).toEqual([
     [0, 2],
     [7, 7],
     [10, 10],
@@ -13,8 +13,8 @@ test('adjacent partitions merge into one range, in any order and with duplicates
 test('ranges hold exactly the partitions that they were made of', () => {
   const numbers = fc.integer({ min: 0, max: 30 })
   const property = fc.property(fc.array(numbers), numbers, (partitions, asked) => {
-    const about = { topics: [{ name: 'orders', partitions: rangesOf(partitions) }] }
-    expect(countOf(about.topics[0].partitions)).toBe(new Set(partitions).size)
+    const about = { topics: [{ name: 'orders', partitions: toPartitionRanges(partitions) }] }
+    expect(countInRanges(about.topics[0].partitions)).toBe(new Set(partitions).size)
     expect(isAboutPartition(about, 'orders', asked)).toBe(partitions.includes(asked))
     expect(isAboutPartition(about, 'clicks', asked)).toBe(false)
   })

@@ -20,7 +20,7 @@ export interface Action {
 export type ActionTable = Readonly<Record<string, Action>>
 
 /** Returns the one action of the table whose option is given. */
-export function actionOf<T extends ActionTable>(
+export function selectAction<T extends ActionTable>(
   options: ScriptOptions,
   actions: T,
 ): keyof T & string {
@@ -31,7 +31,7 @@ export function actionOf<T extends ActionTable>(
 }
 
 /** Returns the subcommand named by the single positional argument. */
-export function commandOf<T extends ActionTable>(
+export function selectSubcommand<T extends ActionTable>(
   options: ScriptOptions,
   commands: T,
 ): keyof T & string {
@@ -60,10 +60,10 @@ export function checkedOptions(script: Script, given: ScriptOptions): ScriptOpti
   const { actions, commands } = script
   let options = given
   if (actions !== undefined) {
-    const name = actionOf(given, actions)
+    const name = selectAction(given, actions)
     options = optionsOfAction(given, actions, name, `--${name}`)
   } else if (commands !== undefined) {
-    const name = commandOf(given, commands)
+    const name = selectSubcommand(given, commands)
     options = optionsOfAction(given, commands, name, name)
   }
   for (const name of options.names) {

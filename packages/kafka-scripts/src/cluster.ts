@@ -7,14 +7,14 @@ import { CliError } from '@trimaran/common/tool'
 import {
   readClientProperties,
   readFoundProperties,
-  securityOf,
+  loadClientSecurity,
   type ClientProperties,
 } from '@trimaran/terminal/client-properties'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 import {
   clientPropertiesIn,
   kafkaDefault,
-  runningBootstrapOf,
+  findRunningBootstrapServers,
 } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { atMostOneOf } from './actions.ts'
 import { hosts, single, type OptionTable, type ScriptOptions } from './options.ts'
@@ -74,7 +74,7 @@ export async function clusterFor(
     runningNodes()
       .map(({ bootstrapServer }) => bootstrapServer)
       .join(',')
-  const local = found === '' ? runningBootstrapOf(directory) : null
+  const local = found === '' ? findRunningBootstrapServers(directory) : null
   const bootstrapServers = local ?? (found || kafkaDefault)
   if (options.has('zookeeper')) {
     process.stderr.write(
@@ -86,8 +86,8 @@ export async function clusterFor(
     options.has('zookeeper') && context.args.some(arg => /SCRAM-SHA-\d+=/.test(arg))
   if (createsUser && found === '' && local === null)
     process.stderr.write(`notice: ${zookeeperAdvice}\n`)
-  const isOwn = local === null || settings.has('security.protocol')
-  const inherited = readFoundProperties(isOwn ? null : clientPropertiesIn(directory))
+  const usesExplicitSecurity = local === null || settings.has('security.protocol')
+  const inherited = readFoundProperties(usesExplicitSecurity ? null : clientPropertiesIn(directory))
   return clusterAt(bootstrapServers, new Map([...inherited, ...settings]))
 }
 
@@ -96,7 +96,7 @@ export const clusterAt = async (
   settings: ClientProperties,
 ): Promise<ScriptCluster> => ({
   bootstrapServers: normalizeHosts(servers),
-  security: await securityOf(settings),
+  security: await loadClientSecurity(settings),
 })
 
 function namedBrokers(options: ScriptOptions): string | undefined {
@@ -182,7 +182,7 @@ export async function waitForBroker(
       await client.anyBroker()
       return
     } catch (error) {
-      const message = messageOf(error)
+      const message = formatErrorMessage(error)
       const mayBeStarting = error instanceof BrokersDownError && !client.isClosed
       if (!mayBeStarting || performance.now() >= deadlineMs) throw error
       if (!hasWarned) process.stderr.write(`WARN ${message} Retrying.\n`)

@@ -1,6 +1,6 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 import { errorMessageOf, ResponseError, type ItemStatus } from '@trimaran/admin/client'
 
 /** Java exception names that cannot be derived from the name of the error code. */
@@ -48,15 +48,15 @@ export class KafkaApiError extends Error {
   }
 }
 
-export const apiErrorOf = (status: ItemStatus): KafkaApiError =>
+export const toApiError = (status: ItemStatus): KafkaApiError =>
   new KafkaApiError(status.errorCode, errorMessageOf(status))
 
 export function throwIfError(outcome: ItemStatus): void {
-  if (outcome.errorCode !== errorCodes.NONE) throw apiErrorOf(outcome)
+  if (outcome.errorCode !== errorCodes.NONE) throw toApiError(outcome)
 }
 
 /** Returns an error as Kafka's tools print it. */
 export function exceptionText(error: unknown): string {
-  if (error instanceof ResponseError) return apiErrorOf(error.status).asException
-  return error instanceof KafkaApiError ? error.asException : messageOf(error)
+  if (error instanceof ResponseError) return toApiError(error.status).asException
+  return error instanceof KafkaApiError ? error.asException : formatErrorMessage(error)
 }

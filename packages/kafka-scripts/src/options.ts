@@ -148,7 +148,7 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
       continue
     }
     const [, word = '', attached] = match
-    const name = nameOf(table, word)
+    const name = resolveOptionName(table, word)
     const { arity, isHosts } = table[name] ?? flag('')
     if (arity === 'flag') {
       if (isSwitchedOn(name, attached)) values.set(name, [])
@@ -198,7 +198,7 @@ function candidates(table: OptionTable, word: string): string[] {
   return others.length > 0 ? others : names.filter(name => name.startsWith(word))
 }
 
-function nameOf(table: OptionTable, word: string): string {
+function resolveOptionName(table: OptionTable, word: string): string {
   const [name, ...others] = candidates(table, word)
   if (name === undefined) throw new UsageError(`${word} is not a recognized option`)
   if (others.length === 0) return name

@@ -3,7 +3,7 @@ import { actionsHelp, checkedOptions } from './actions.ts'
 import { isUnderNohup } from './nohup.ts'
 import { flag, optionsHelp, parseOptions } from './options.ts'
 import { scripts } from './table.ts'
-import { messageOf, printStack } from '@trimaran/terminal/output'
+import { formatErrorMessage, printStack } from '@trimaran/terminal/output'
 
 /** Kafka's tools exit with 1 on every kind of failure. */
 const failed = 1
@@ -40,7 +40,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
     const context = { name, environment: process.env, args, runScript }
     return (await script.run(checkedOptions(script, options), context)) ?? 0
   } catch (error) {
-    process.stderr.write(`${messageOf(error)}\n`)
+    process.stderr.write(`${formatErrorMessage(error)}\n`)
     if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)
     printStack(error)
     return failed

@@ -45,19 +45,19 @@ interface ProcessIdentity {
 interface Entry extends RunningNode, ProcessIdentity {}
 
 const directory = (): string => join(tmpdir(), 'trimaran-nodes')
-const fileOf = (pid: number): string => join(directory(), `${pid}.json`)
+const nodeFilePath = (pid: number): string => join(directory(), `${pid}.json`)
 
 /** Registers this process's node until it exits, so that scripts on this machine can find it. */
 export function announceNode(node: RunningNode): void {
   try {
     createDirectory()
     const entry: Entry = { ...node, startedAt: processStartTime(node.pid) }
-    renameSync(writeTemporary(entry), fileOf(node.pid))
+    renameSync(writeTemporary(entry), nodeFilePath(node.pid))
   } catch {
     // On a read-only file system the node still runs, but scripts need --bootstrap-server.
     return
   }
-  process.once('exit', () => rmSync(fileOf(node.pid), { force: true }))
+  process.once('exit', () => rmSync(nodeFilePath(node.pid), { force: true }))
 }
 
 /** Writes a temporary file, so that the caller can publish it atomically. */
@@ -80,10 +80,13 @@ function createDirectory(): void {
 export function tryBootstrapLock(cluster: string): boolean {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
   const file = join(directory(), `${name}.first`)
-  const own: ProcessIdentity = { pid: process.pid, startedAt: processStartTime(process.pid) }
+  const currentProcess: ProcessIdentity = {
+    pid: process.pid,
+    startedAt: processStartTime(process.pid),
+  }
   try {
     createDirectory()
-    const written = writeTemporary(own)
+    const written = writeTemporary(currentProcess)
     try {
       linkSync(written, file)
     } finally {
@@ -138,9 +141,9 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
 function isTrusted(file: string, pid: number): boolean {
   try {
     const { uid } = statSync(file)
-    const own = process.getuid?.() ?? uid
-    const ownerOfProcess = statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid ?? own
-    return uid === ownerOfProcess && (uid === own || uid === 0 || own === 0)
+    const processUid = process.getuid?.() ?? uid
+    const ownerOfProcess = statSync(`/proc/${pid}`, { throwIfNoEntry: false })?.uid ?? processUid
+    return uid === ownerOfProcess && (uid === processUid || uid === 0 || processUid === 0)
   } catch {
     return false
   }

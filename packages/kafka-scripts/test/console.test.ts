@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { describe, expect, test, vi } from 'vitest'
 import { GroupMember, Producer, withClient } from '@trimaran/client'
 import { javaDecimal } from '@trimaran/dump/java-decimal'
-import { deserializerOf } from '../src/data/deserializers.ts'
+import { resolveDeserializer } from '../src/data/deserializers.ts'
 import { lineReader } from '../src/data/line-reader.ts'
 import { startTrimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
 import { sharedCluster } from '../../cli/test/support/fixtures.ts'
@@ -206,7 +206,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
 
 describe('bytes of records', () => {
   const printed = (className: string, hex: string): string =>
-    Buffer.from(deserializerOf(className)?.(Buffer.from(hex, 'hex')) ?? []).toString()
+    Buffer.from(resolveDeserializer(className)?.(Buffer.from(hex, 'hex')) ?? []).toString()
   const serialization = 'org.apache.kafka.common.serialization'
 
   test('numbers are printed as Java prints them', () => {

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis, FrameReader, FramingError } from '@trimaran/protocol'
 import type { RequestInFlight } from './admission.ts'
-import type { ConnectionHost } from './kafka-connection.ts'
+import type { ListenerContext } from './kafka-connection.ts'
 import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 
 /** Approximate per-chunk memory overhead. It matters if an attacker sends one byte at a time. */
@@ -31,7 +31,7 @@ export interface AuthenticationCallbacks {
 export class ConnectionAuthenticator {
   readonly #socket: Socket
   readonly #context: ConnectionContext
-  readonly #host: ConnectionHost
+  readonly #listener: ListenerContext
   readonly #rules: AuthenticationLimits
   readonly #callbacks: AuthenticationCallbacks
   readonly #frames: FrameReader
@@ -42,23 +42,23 @@ export class ConnectionAuthenticator {
   constructor(
     socket: Socket,
     context: ConnectionContext,
-    host: ConnectionHost,
+    listener: ListenerContext,
     rules: AuthenticationLimits,
     callbacks: AuthenticationCallbacks,
   ) {
     this.#socket = socket
     this.#context = context
-    this.#host = host
+    this.#listener = listener
     this.#rules = rules
     this.#callbacks = callbacks
     this.#frames = new FrameReader(rules.frameBytesMax, 'sasl.server.max.receive.size')
-    this.#sinceMs = host.nowMs()
+    this.#sinceMs = listener.nowMs()
     context.onClose(() => this.#end())
   }
 
   hasTimedOut(): boolean {
     const { timeoutMs, logClose } = this.#rules
-    if (this.#host.nowMs() - this.#sinceMs <= timeoutMs) return false
+    if (this.#listener.nowMs() - this.#sinceMs <= timeoutMs) return false
     // Don't log health probes and connection pools, which connect without sending anything.
     if (this.#state !== 'over' && this.#socket.bytesRead > 0)
       logClose(`authentication did not complete within ${timeoutMs} ms`)
@@ -100,11 +100,11 @@ export class ConnectionAuthenticator {
 
   #handle(frame: Uint8Array): void {
     this.#state = 'handling'
-    this.#host.handle(this.#context, frame).then(
+    this.#listener.handle(this.#context, frame).then(
       response => this.#respond(response ?? []),
       (error: unknown) => {
         if (error instanceof CloseConnection) return this.#fail(error.message)
-        this.#host.failed(error)
+        this.#listener.failed(error)
         return this.#fail('internal error')
       },
     )

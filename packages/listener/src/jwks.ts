@@ -4,7 +4,7 @@ import { get as getHttps, type RequestOptions } from 'node:https'
 import type { Readable } from 'node:stream'
 import { backoffMs, type Clock, type LogEvent } from '@trimaran/common'
 import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { badSetting, settingsOf } from '@trimaran/security/settings'
+import { badSetting, createSettingsLookup } from '@trimaran/security/settings'
 import { createLocalJWKSet, type JSONWebKeySet } from 'jose'
 import type { KeySource } from '@trimaran/config/sasl-oauth'
 
@@ -44,7 +44,7 @@ export class Jwks {
    */
   static async open(source: KeySource, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
     // Errors in the login module's own TLS options stop startup, as in Kafka.
-    await requestOptionsOf({ tls: source.tls })
+    await buildRequestOptions({ tls: source.tls })
     const jwks = new Jwks(source, clock, logEvent)
     if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
@@ -139,7 +139,7 @@ export class Jwks {
   async #load(): Promise<KeySet> {
     const url = new URL(this.#source.url)
     // The stores are loaded for each request, so a corrected trust store needs no restart.
-    const request = url.protocol === 'https:' ? await requestOptionsOf(this.#source) : {}
+    const request = url.protocol === 'https:' ? await buildRequestOptions(this.#source) : {}
     const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(readTimeoutMs)])
     const chunks: Buffer[] = []
     let sizeBytes = 0
@@ -162,13 +162,13 @@ const verifyOnly = (name: string, value: unknown): unknown =>
 const describeError = (error: unknown): string =>
   error instanceof SyntaxError ? 'the key set is not JSON' : (error as Error).message
 
-async function requestOptionsOf({
+async function buildRequestOptions({
   tls,
   jvmTrustStore,
 }: Pick<KeySource, 'tls' | 'jvmTrustStore'>): Promise<RequestOptions> {
   if (tls.size === 0 && jvmTrustStore === undefined) return {}
   const { loadTls } = await import('@trimaran/security/tls-options')
-  const settings = withJvmTrustStore(settingsOf(tls), jvmTrustStore)
+  const settings = withJvmTrustStore(createSettingsLookup(tls), jvmTrustStore)
   const { options, verifiesHostNames } = await loadTls(settings, 'client')
   return verifiesHostNames ? options : { ...options, checkServerIdentity: () => undefined }
 }

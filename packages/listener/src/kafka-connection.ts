@@ -45,7 +45,7 @@ const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
 const lingerMs = 1_000
 
-export interface ConnectionHost {
+export interface ListenerContext {
   readonly limits: ConnectionLimits
   readonly shared: SharedLimits
   readonly logEvent: LogEvent
@@ -75,7 +75,7 @@ interface ResponseSlot extends RequestInFlight {
 export class KafkaConnection {
   readonly context: ClosableContext
   readonly #socket: Socket
-  readonly #host: ConnectionHost
+  readonly #listener: ListenerContext
   readonly #frames: FrameReader
   readonly #admission: Admission
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
@@ -103,20 +103,22 @@ export class KafkaConnection {
   constructor(
     socket: Socket,
     context: ClosableContext,
-    host: ConnectionHost,
+    listener: ListenerContext,
     authentication?: AuthenticationLimits,
   ) {
     this.#socket = socket
     this.context = context
-    this.#host = host
-    this.#frames = new FrameReader(host.limits.requestMaxBytes)
-    this.#openedMs = host.nowMs()
+    this.#listener = listener
+    this.#frames = new FrameReader(listener.limits.requestMaxBytes)
+    this.#openedMs = listener.nowMs()
     this.#lastActiveMs = this.#openedMs
-    this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#processFrames())
+    this.#admission = new Admission(socket, listener.shared, listener.nowMs, () =>
+      this.#processFrames(),
+    )
     this.#mute = new Mute(context, () => this.#afterMute())
     context.recordRoom = this.#admission.recordReservation
     if (authentication !== undefined) {
-      this.#authenticator = new ConnectionAuthenticator(socket, context, host, authentication, {
+      this.#authenticator = new ConnectionAuthenticator(socket, context, listener, authentication, {
         succeeded: rest => this.#onAuthenticated(rest),
         failed: () => this.finish(),
       })
@@ -129,7 +131,7 @@ export class KafkaConnection {
     })
     socket.on('end', () => this.#onHalfClose())
     socket.on('error', err =>
-      this.#host.logEvent('debug', 'connection failed', { ...this.#logFields(), err }),
+      this.#listener.logEvent('debug', 'connection failed', { ...this.#logFields(), err }),
     )
     socket.on('close', () => this.#onClosed())
   }
@@ -137,8 +139,8 @@ export class KafkaConnection {
   /** Returns whether the connection has exceeded one of its timeouts and should be closed. */
   isStalled(): boolean {
     if (this.#authenticator?.hasTimedOut() === true) return true
-    const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
-    const nowMs = this.#host.nowMs()
+    const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#listener.limits
+    const nowMs = this.#listener.nowMs()
     const isBusy = this.#slots.length > 0
     this.#admission.updateUnreadBytes()
     if (this.#inputEndedMs !== null) {
@@ -170,7 +172,7 @@ export class KafkaConnection {
 
   #onData(chunk: Buffer): void {
     if (this.#closing) return
-    this.#lastActiveMs = this.#host.nowMs()
+    this.#lastActiveMs = this.#listener.nowMs()
     if (this.#authenticator !== null) {
       this.#authenticator.received(chunk)
       return
@@ -206,7 +208,7 @@ export class KafkaConnection {
         this.#admission.onCaughtUp()
         break
       }
-      const apiKey = apiKeyOf(frame)
+      const apiKey = readApiKey(frame)
       isBlocked =
         waitsForSasl(this.context, apiKey, this.#slots) ||
         mustWaitForProduce(this.context, apiKey) ||
@@ -226,7 +228,7 @@ export class KafkaConnection {
    * have requests queued.
    */
   #afterMute(): void {
-    this.#lastActiveMs = this.#host.nowMs()
+    this.#lastActiveMs = this.#listener.nowMs()
     if (this.#inputEndedMs !== null) this.#inputEndedMs = this.#lastActiveMs
     this.#processFrames()
   }
@@ -260,7 +262,7 @@ export class KafkaConnection {
 
   #handle(frame: Uint8Array): void {
     const slot: ResponseSlot = {
-      apiKey: apiKeyOf(frame),
+      apiKey: readApiKey(frame),
       heldBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
       response: undefined,
@@ -272,7 +274,7 @@ export class KafkaConnection {
     this.#waitsSinceMs = null
     this.#admission.begin(slot, this.#slots.length, this.#lastActiveMs)
     this.#slots.push(slot)
-    this.#host.handle(this.context, frame).then(
+    this.#listener.handle(this.context, frame).then(
       response => {
         slot.response = response
         if (this.context.sasl?.hasFailed === true) slot.closeReason = 're-authentication failed'
@@ -282,7 +284,7 @@ export class KafkaConnection {
         slot.response = null
         const isIntentional = error instanceof CloseConnection
         slot.closeReason = isIntentional ? error.message : 'internal error'
-        if (!isIntentional) this.#host.failed(error)
+        if (!isIntentional) this.#listener.failed(error)
         this.#onRequestComplete(slot)
       },
     )
@@ -292,7 +294,7 @@ export class KafkaConnection {
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#admission.end(slot, slot.responseBytes)
     if (this.context.closed) return
-    this.#lastActiveMs = this.#host.nowMs()
+    this.#lastActiveMs = this.#listener.nowMs()
     this.#flush()
     this.#processFrames()
   }
@@ -366,7 +368,7 @@ export class KafkaConnection {
 
   /** The client has sent FIN. As in Kafka, its earlier requests still get responses. */
   #onHalfClose(): void {
-    this.#inputEndedMs = this.#host.nowMs()
+    this.#inputEndedMs = this.#listener.nowMs()
     this.#authenticator?.inputEnded()
     this.#processFrames()
   }
@@ -376,8 +378,8 @@ export class KafkaConnection {
     if (reason === tlsOnPlaintext) {
       const hint =
         "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
-      this.#host.rateLimitedLogger.warn(message, this.context.listenerName, { ...fields, hint })
-    } else this.#host.logEvent('info', message, fields)
+      this.#listener.rateLimitedLogger.warn(message, this.context.listenerName, { ...fields, hint })
+    } else this.#listener.logEvent('info', message, fields)
   }
 
   #close(reason: string): void {
@@ -409,7 +411,7 @@ export class KafkaConnection {
     this.#slots.length = 0
     for (const part of this.#unsent.splice(0)) free(part)
     this.context.close()
-    this.#host.closed(this)
+    this.#listener.closed(this)
   }
 
   #logFields(): Record<string, unknown> {
@@ -419,7 +421,7 @@ export class KafkaConnection {
 }
 
 /** Returns the API key at the start of the header, or -1 if the frame is too short. */
-const apiKeyOf = (frame: Uint8Array): number =>
+const readApiKey = (frame: Uint8Array): number =>
   frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
 
 /**

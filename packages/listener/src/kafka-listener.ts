@@ -17,7 +17,7 @@ import type { ConnectionRules } from '@trimaran/config/connection-rules'
 import { FirstFetches } from './first-fetches.ts'
 import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
-import type { ConnectionHost } from './kafka-connection.ts'
+import type { ListenerContext } from './kafka-connection.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopBusyShare } from '@trimaran/runtime/event-loop'
 import { NodePort } from './node-port.ts'
@@ -55,7 +55,7 @@ const isRequired = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
 export class KafkaListener {
   readonly #options: KafkaListenerOptions
-  readonly #host: ConnectionHost
+  readonly #listener: ListenerContext
   readonly #ports: TcpPorts
   readonly #nodePort: NodePort | null
   readonly #connections = new Set<KafkaConnection>()
@@ -84,7 +84,7 @@ export class KafkaListener {
     const nowMs = (): number => clock.monotonicMs()
     this.#rateLimitedLogger = new RateLimitedLogger(logEvent, nowMs)
     this.#limiter = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
-    this.#host = {
+    this.#listener = {
       ...options,
       rateLimitedLogger: this.#rateLimitedLogger,
       shared: {
@@ -100,15 +100,15 @@ export class KafkaListener {
   }
 
   nowMs(): number {
-    return this.#host.nowMs()
+    return this.#listener.nowMs()
   }
 
   /**
    * Returns the handler and a memory reservation for in-process requests, which have no socket.
    * They use the same handler and response budget as other requests.
    */
-  forInnerRequest(): Pick<ConnectionHost, 'handle' | 'failed'> & { readonly room: Reservation } {
-    const { handle, failed, shared } = this.#host
+  forInnerRequest(): Pick<ListenerContext, 'handle' | 'failed'> & { readonly room: Reservation } {
+    const { handle, failed, shared } = this.#listener
     return { handle, failed, room: new Reservation(shared.responses) }
   }
 
@@ -141,15 +141,15 @@ export class KafkaListener {
   }
 
   get requestBytes(): number {
-    return this.#host.shared.requests.heldBytes
+    return this.#listener.shared.requests.heldBytes
   }
 
   get unreadBytes(): number {
-    return this.#host.shared.responses.heldBytes
+    return this.#listener.shared.responses.heldBytes
   }
 
   get backlogWaitMs(): number {
-    return this.#host.shared.backlogThrottle.currentWaitMs
+    return this.#listener.shared.backlogThrottle.currentWaitMs
   }
 
   /**
@@ -228,7 +228,7 @@ export class KafkaListener {
       socket.destroy()
       return
     }
-    this.#host.shared.firstFetches.onConnectionAccepted()
+    this.#listener.shared.firstFetches.onConnectionAccepted()
     if (this.#isClosed) socket.on('error', () => {}).destroy()
     else this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName))
   }
@@ -245,7 +245,7 @@ export class KafkaListener {
     const authentication = usesSasl(context.securityProtocol)
       ? this.#options.sasl?.startSession(context)
       : undefined
-    this.#connections.add(new KafkaConnection(socket, context, this.#host, authentication))
+    this.#connections.add(new KafkaConnection(socket, context, this.#listener, authentication))
   }
 
   #startTlsHandshake(socket: Socket, context: ClosableContext): void {
@@ -267,6 +267,6 @@ export class KafkaListener {
 
   #closeStalled(): void {
     for (const connection of this.#connections) if (connection.isStalled()) connection.destroy()
-    this.#host.shared.requests.unblock()
+    this.#listener.shared.requests.unblock()
   }
 }

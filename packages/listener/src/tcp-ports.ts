@@ -1,7 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
 import type { BindAddress } from '@trimaran/runtime/addresses'
-import { bindHostsOf } from '@trimaran/runtime/addresses'
+import { resolveBindHosts } from '@trimaran/runtime/addresses'
 
 /** Connections that the kernel queues while the event loop is busy. */
 const acceptBacklog = 1024
@@ -25,7 +25,7 @@ export class TcpPorts {
     description: string,
     accept: (socket: Socket) => void,
   ): Promise<number> {
-    const [first = '', ...others] = await bindHostsOf(address)
+    const [first = '', ...others] = await resolveBindHosts(address)
     const port = await this.#listenAt({ host: first, port: address.port }, description, accept)
     for (const other of others) {
       await this.#listenAt({ host: other, port }, description, accept).catch(

@@ -2,10 +2,10 @@ import type { Socket } from 'node:net'
 import type { Server, TLSSocket } from 'node:tls'
 import { anonymous, type Principal } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
-import { subjectOf } from '@trimaran/security/distinguished-name'
+import { readSubjectName } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
 import type { TlsMaterial } from '@trimaran/security/tls-options'
-import { addressPairOf, tlsServerOf } from './tls-server.ts'
+import { addressPairOf, createTlsServer } from './tls-server.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
 
 /**
@@ -52,7 +52,7 @@ export class TlsHandshakes {
   constructor(options: TlsHandshakesOptions) {
     this.#options = options
     const { clientAuth } = options.material
-    this.#server = tlsServerOf({
+    this.#server = createTlsServer({
       ...options.material.options,
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: clientAuth === 'required',
@@ -131,7 +131,7 @@ export class TlsHandshakes {
         })
       }
       if (principal === null) {
-        const subject = subjectOf(certificate.raw).slice(0, subjectCharsMax)
+        const subject = readSubjectName(certificate.raw).slice(0, subjectCharsMax)
         const hint = 'add a rule, or DEFAULT, to ssl.principal.mapping.rules'
         return handshake.reject('no principal mapping rule matches the client certificate', {
           subject,

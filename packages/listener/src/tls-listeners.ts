@@ -9,15 +9,15 @@ import {
 } from '@trimaran/common'
 import { isDynamicTlsKey, listenerOfStoreKey } from '@trimaran/metadata'
 import {
-  expiryWarningOf,
+  formatExpiryWarning,
   requireSameNames,
-  validityProblemOf,
+  findValidityProblem,
 } from '@trimaran/security/certificate-checks'
-import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { subjectOf } from '@trimaran/security/distinguished-name'
+import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { readSubjectName } from '@trimaran/security/distinguished-name'
 import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { mappingRulesOf } from '@trimaran/security/principal-mapping'
-import { type Settings, settingsOf } from '@trimaran/security/settings'
+import { parseMappingRules } from '@trimaran/security/principal-mapping'
+import { type Settings, createSettingsLookup } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
 import { systemClock } from '@trimaran/runtime/clock'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
@@ -127,7 +127,7 @@ export class TlsListeners {
   warnings(): string[] {
     return [...this.#states].flatMap(([name, { handshakes }]) => {
       const { certificate } = handshakes.material
-      const problem = certificate && validityProblemOf(certificate, Date.now())
+      const problem = certificate && findValidityProblem(certificate, Date.now())
       return problem === null ? [] : `Clients cannot verify listener ${name}: ${problem}.`
     })
   }
@@ -183,7 +183,7 @@ export class TlsListeners {
     }
   }
 
-  #settingsOf(listenerName: string, dynamic: Properties): Settings {
+  #resolveTlsSettings(listenerName: string, dynamic: Properties): Settings {
     const changed = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
     const { properties, protocols } = this.#options
     const protocol = protocols.get(listenerName) ?? 'SSL'
@@ -199,9 +199,9 @@ export class TlsListeners {
     dynamic: Properties,
     previous: TlsMaterial | null = null,
   ): Promise<TlsMaterial> {
-    const settings = this.#settingsOf(listenerName, dynamic)
+    const settings = this.#resolveTlsSettings(listenerName, dynamic)
     // The JVM option is usually meant for outgoing connections, so it is read only if needed.
-    const trust = clientAuthOf(settings) === 'none' ? undefined : this.#options.jvmTrustStore
+    const trust = parseClientAuth(settings) === 'none' ? undefined : this.#options.jvmTrustStore
     const current = this.#states.get(listenerName)?.handshakes.material.certificate
     const material = await loadTls(withJvmTrustStore(settings, trust), 'server', {
       // An expired certificate blocks neither startup nor a trust store update, but it never
@@ -223,7 +223,7 @@ export class TlsListeners {
       logEvent('warn', 'TLS configuration warning', { listener: listenerName, warning })
     const rules = this.#isSasl(listenerName)
       ? null
-      : mappingRulesOf(settingsOf(properties, listenerName))
+      : parseMappingRules(createSettingsLookup(properties, listenerName))
     const handshakes = new TlsHandshakes({
       listenerName,
       material,
@@ -237,7 +237,7 @@ export class TlsListeners {
   #warnOfExpiry(): void {
     for (const [listener, { handshakes }] of this.#states) {
       const { certificate } = handshakes.material
-      const warning = certificate && expiryWarningOf(certificate, Date.now())
+      const warning = certificate && formatExpiryWarning(certificate, Date.now())
       if (warning !== null)
         this.#options.logEvent('warn', 'TLS configuration warning', { listener, warning })
     }
@@ -257,4 +257,7 @@ const errorMessageOf = (error: unknown): string =>
 const certificateLogFields = (certificate: X509Certificate | null): Record<string, string> =>
   certificate === null
     ? {}
-    : { subject: subjectOf(certificate.raw), validTo: new Date(certificate.validTo).toISOString() }
+    : {
+        subject: readSubjectName(certificate.raw),
+        validTo: new Date(certificate.validTo).toISOString(),
+      }

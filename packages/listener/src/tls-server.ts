@@ -10,7 +10,7 @@ export const addressPairOf = (socket: Socket): string =>
  * Returns a server that does not listen; pass it sockets with `emit('connection', socket)`. Unlike
  * a bare TLSSocket, it reports the result of client certificate verification.
  */
-export function tlsServerOf(options: TlsOptions): Server {
+export function createTlsServer(options: TlsOptions): Server {
   // The fallback is stricter: it trusts only chains that end in a root certificate of the trust
   // store.
   if (!canUsePrivateApi('tls-context')) return createServer(options)

@@ -6,7 +6,7 @@ import { connect } from 'node:tls'
 import { Prng } from '@trimaran/common'
 import { configKey } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -120,7 +120,7 @@ test('a certificate that expires while the listener runs is reported', async () 
 test('the JVM trust store applies to client certificates unless the listener has its own', async () => {
   const company = createAuthority()
   const jvm = path => ({
-    jvmTrustStore: jvmTrustStoreOf(new Map([['javax.net.ssl.trustStore', path]])),
+    jvmTrustStore: readJvmTrustStore(new Map([['javax.net.ssl.trustStore', path]])),
   })
   const options = jvm(place('jvm', company.certificate))
   const [required, unset] = [

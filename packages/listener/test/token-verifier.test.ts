@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { jvmTrustStoreOf } from '@trimaran/security/jvm-trust-store'
+import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { openTokenVerifier } from '../src/token-verifier.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -125,7 +125,7 @@ test.each([
 
 test('the JVM trust store verifies the provider, and is reported while it is missing', async () => {
   const path = join(directory, 'jvm-trust')
-  const store = jvmTrustStoreOf(new Map([['javax.net.ssl.trustStore', path]]))
+  const store = readJvmTrustStore(new Map([['javax.net.ssl.trustStore', path]]))
   const { verify, problem, clock } = await open((await startProvider()).url, {}, new Map(), store)
   await expect(verify(signed())).rejects.toThrow('cannot be read')
   expect(problem()).toMatch(/javax.net.ssl.trustStore: .* does not exist/)

@@ -8,7 +8,7 @@ import {
   withEdits,
   writeNodeConfig,
 } from '../src/processes/node-config.ts'
-import { settingsOf } from '../src/processes/settings.ts'
+import { mergeNodeSettings } from '../src/processes/settings.ts'
 import { newCluster } from '../src/processes/startup.ts'
 
 test.each([
@@ -27,7 +27,7 @@ async function regenerate(edit: (text: string, directory: string) => string, set
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-edits-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const write = state =>
-    writeNodeConfig(directory, state, state.nodes[0], settingsOf(state, state.nodes[0]))
+    writeNodeConfig(directory, state, state.nodes[0], mergeNodeSettings(state, state.nodes[0]))
   const cluster = { ...newCluster(1, 9092), settings: { 'num.partitions': '2', ...settings } }
   write(cluster)
   const file = join(directory, 'node-1/server.properties')

@@ -24,7 +24,7 @@ const topicName = 'orders'
 const mib = 1024 * 1024
 const baseSequenceAt = 53
 
-const batchOf = (valueBytes: number, recordCount: number, producerId = -1): Uint8Array =>
+const buildBatch = (valueBytes: number, recordCount: number, producerId = -1): Uint8Array =>
   encodeBatch({
     records: Array.from({ length: recordCount }, () => ({
       timestampMs: 1_700_000_000_000,
@@ -197,7 +197,7 @@ const segmentCount = 200
 
 /** Opens a log after a clean shutdown. The baseline opens each segment file and reads its size. */
 async function open(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
-  const batch = batchOf(1024, 1)
+  const batch = buildBatch(1024, 1)
   const config = { segmentBytes: batch.length * 4 }
   let directory = openDirectory(lab, config)
   const log = newLog(directory, config)
@@ -230,27 +230,27 @@ async function open(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
 }
 
 const write = 'a loop of fs.writeSync'
-const large = batchOf(1024, 62)
-const small = batchOf(100, 14)
+const large = buildBatch(1024, 62)
+const small = buildBatch(100, 14)
 
 export const measures: readonly Measure[] = [
   {
     name: 'append 64 KiB',
     naive: write,
     must: 0.3,
-    prepare: lab => append(lab, batchOf(1024, 62, 7)),
+    prepare: lab => append(lab, buildBatch(1024, 62, 7)),
   },
   {
     name: 'append 1.6 KiB',
     naive: write,
     must: 0.2,
-    prepare: lab => append(lab, batchOf(100, 14, 7)),
+    prepare: lab => append(lab, buildBatch(100, 14, 7)),
   },
   {
     name: 'append 64 KiB of 100 B records, without the write',
     naive: 'a copy into blocks of 256 KiB',
     must: 0.45,
-    prepare: lab => appendUnwritten(lab, batchOf(100, 580, 7)),
+    prepare: lab => appendUnwritten(lab, buildBatch(100, 580, 7)),
   },
   {
     name: 'read 128 KiB from the tail',

@@ -54,7 +54,7 @@ function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHe
   const { nextOffset, latestEpoch } = expected
   const header = plausibleHeader(records, at, {
     nextOffset: at === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,
-    roomBytes: records.length - at,
+    remainingBytes: records.length - at,
   })
   if (typeof header === 'string') return header
   if (header.lastOffset < nextOffset) return 'batch is below the log end offset'

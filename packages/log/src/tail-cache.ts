@@ -140,7 +140,7 @@ export class TailCache {
       if ((batches[middle] as TailBatch).endOffset > offset) high = middle
       else low = middle + 1
     }
-    const end = this.#endOf(low, limits)
+    const end = this.#findEndIndex(low, limits)
     if (end === low) return emptyBytes
     const { block, at } = batches[low] as TailBatch
     const last = batches[end - 1] as TailBatch
@@ -149,7 +149,7 @@ export class TailCache {
   }
 
   /** Returns the index after the last batch that the limits allow, from the batch at `first` on. */
-  #endOf(first: number, limits: ReadLimits): number {
+  #findEndIndex(first: number, limits: ReadLimits): number {
     let sizeBytes = 0
     let end = first
     for (; end < this.#batches.length; end++) {

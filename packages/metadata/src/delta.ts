@@ -1,7 +1,7 @@
 import { assert, must } from '@trimaran/common'
 import type { BrokerId, Offset, TopicId } from '@trimaran/common'
-import { localChangesOf } from './local-changes.ts'
-import { configKey, editorOf, noConfigs } from './image.ts'
+import { computeLocalChanges } from './local-changes.ts'
+import { configKey, createEditor, noConfigs } from './image.ts'
 import type {
   BrokerImage,
   Changes,
@@ -38,13 +38,13 @@ class LiveView extends LiveSecurity implements Image {
     super(base)
     this.endOffset = base.endOffset
     this.formatVersion = base.formatVersion
-    this.featureLevels = editorOf(base.featureLevels)
-    this.brokers = editorOf(base.brokers)
-    this.topicsById = editorOf(base.topicsById)
-    this.topicsByName = editorOf(base.topicsByName)
-    this.configs = editorOf(base.configs)
+    this.featureLevels = createEditor(base.featureLevels)
+    this.brokers = createEditor(base.brokers)
+    this.topicsById = createEditor(base.topicsById)
+    this.topicsByName = createEditor(base.topicsByName)
+    this.configs = createEditor(base.configs)
     this.nextProducerId = base.nextProducerId
-    this.deletions = editorOf(base.deletions)
+    this.deletions = createEditor(base.deletions)
   }
 
   freeze(endOffset: Offset): Image {
@@ -184,7 +184,7 @@ export class Delta {
   }
 
   localChanges(brokerId: BrokerId): LocalChanges {
-    return localChangesOf(brokerId, this.base, this.view, this.#changes)
+    return computeLocalChanges(brokerId, this.base, this.view, this.#changes)
   }
 
   /** Creates an already applied delta from the comparison of two images. */

@@ -40,7 +40,7 @@ export const transactionVersionOf = (settings: Settings): number =>
  *   true from the first entry, so unlike in Kafka there is no level 0.
  * - transaction.version 2 gives every transaction its own producer epoch (KIP-890).
  */
-export const featuresOf = (image: Image, settings: Settings): readonly Feature[] => [
+export const collectFeatures = (image: Image, settings: Settings): readonly Feature[] => [
   { name: 'metadata.version', minVersion: 7, maxVersion: 30, finalizedVersion: 30 },
   { name: 'kraft.version', minVersion: 1, maxVersion: 1, finalizedVersion: 1 },
   {

@@ -39,7 +39,7 @@ export const configKey = (resourceType: ConfigResourceType, resourceName: string
   `${resourceType}:${resourceName}`
 
 /** The inverse of `configKey`. */
-export function configResourceOf(key: string): {
+export function parseConfigResource(key: string): {
   readonly resourceType: ConfigResourceType
   readonly resourceName: string
 } {
@@ -69,7 +69,7 @@ export const partitionOf = (
 const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
   map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)
 
-export const editorOf = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>
+export const createEditor = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>
   persistent(map).edit()
 
 /**

@@ -8,7 +8,7 @@ export * from './image-types.ts'
 export {
   compareMaps,
   configKey,
-  configResourceOf,
+  parseConfigResource,
   emptyImage,
   groupsWithSettings,
   noConfigs,

@@ -2,7 +2,7 @@ import type { BrokerId } from '@trimaran/common'
 import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
 /** Scans only the changes, so the cost does not grow with the image. */
-export function localChangesOf(
+export function computeLocalChanges(
   brokerId: BrokerId,
   base: Image,
   view: Image,

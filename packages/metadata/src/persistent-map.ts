@@ -42,7 +42,7 @@ const levelMask = 31
  * The hash (FNV-1a, then MurmurHash3's finalizer) uses only 32-bit integers, so it is equal on
  * every machine.
  */
-function hashOf(key: MapKey): number {
+function hashKey(key: MapKey): number {
   let hash = 0x811c9dc5
   if (typeof key === 'number') {
     hash = Math.imul(hash ^ (key | 0), 0x01000193) ^ Math.trunc(key / 0x100000000)
@@ -124,7 +124,7 @@ abstract class TrieMap<K extends MapKey, V> implements ImageMap<K, V> {
   }
 
   #leaf(key: K): Leaf<K, V> | undefined {
-    const hash = hashOf(key)
+    const hash = hashKey(key)
     let slot: Slot<K, V> | undefined = this.root
     for (let shift = 0; slot !== undefined && slot.kind === 'branch'; shift += bitsPerLevel) {
       const bit = bitAt(hash, shift)
@@ -198,13 +198,13 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
   }
 
   set(key: K, value: V): void {
-    const leaf: Leaf<K, V> = { kind: 'leaf', hash: hashOf(key), key, value }
+    const leaf: Leaf<K, V> = { kind: 'leaf', hash: hashKey(key), key, value }
     this.root = this.#setIn(this.root, 0, leaf)
   }
 
   delete(key: K): boolean {
     const before = this.count
-    const remaining = this.#deleteIn(this.root, 0, hashOf(key), key)
+    const remaining = this.#deleteIn(this.root, 0, hashKey(key), key)
     // The root is always a branch, so that equal contents have equal roots, too.
     if (remaining === undefined) this.root = emptyBranch as Branch<K, V>
     else if (remaining.kind === 'branch') this.root = remaining

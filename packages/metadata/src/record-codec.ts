@@ -16,7 +16,7 @@ import type {
   MetadataRecord,
   ReplicaDeletionRecord,
 } from './records.ts'
-import { initialSubjects, quotaComponentsOf, quotaEntityOf } from './security-records.ts'
+import { initialSubjects, toQuotaComponents, toQuotaEntity } from './security-records.ts'
 import { decodeStamp, encodeStamp } from './stamp.ts'
 
 /**
@@ -38,7 +38,7 @@ const deletionStates: readonly ReplicaDeletionRecord['state'][] = [
   'nonExistent',
 ]
 const resourceTypes = { topic: 2, broker: 4, group: 32 } as const
-const resourceTypeOf = new Map<number, ConfigResourceType>([
+const resourceTypeByCode = new Map<number, ConfigResourceType>([
   [resourceTypes.topic, 'topic'],
   [resourceTypes.broker, 'broker'],
   [resourceTypes.group, 'group'],
@@ -179,7 +179,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     value => ({
       kind: 'config',
       ...value,
-      resourceType: resourceTypeOf.get(value.resourceType) ?? throwUnknown('resource type'),
+      resourceType: resourceTypeByCode.get(value.resourceType) ?? throwUnknown('resource type'),
     }),
   ),
   producerIds: codec<'producerIds', (typeof schemas.producerIds)['request']>(
@@ -245,14 +245,14 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   clientQuota: codec<'clientQuota', (typeof schemas.clientQuota)['request']>(
     schemas.clientQuota,
     ({ entity, key, value }) => ({
-      entity: quotaComponentsOf(entity),
+      entity: toQuotaComponents(entity),
       key,
       value: value ?? 0,
       remove: value === null,
     }),
     ({ entity, key, value, remove }) => ({
       kind: 'clientQuota',
-      entity: quotaEntityOf(entity) ?? throwUnknown('entity type'),
+      entity: toQuotaEntity(entity) ?? throwUnknown('entity type'),
       key,
       value: remove ? null : value,
     }),

@@ -1,6 +1,6 @@
 /** Replays security records into an image, and generates them from an image for snapshots. */
 import { assert, unreachable, type Uuid } from '@trimaran/common'
-import { editorOf } from './image.ts'
+import { createEditor } from './image.ts'
 import type { SecurityImage } from './image-types.ts'
 import type { MapEditor } from './persistent-map.ts'
 import { quotaEntityKey } from './security-records.ts'
@@ -39,10 +39,10 @@ export class LiveSecurity implements SecurityImage {
   initialized: readonly InitialSubject[]
 
   constructor(base: SecurityImage) {
-    this.acls = editorOf(base.acls)
-    this.scramCredentials = editorOf(base.scramCredentials)
-    this.clientQuotas = editorOf(base.clientQuotas)
-    this.delegationTokens = editorOf(base.delegationTokens)
+    this.acls = createEditor(base.acls)
+    this.scramCredentials = createEditor(base.scramCredentials)
+    this.clientQuotas = createEditor(base.clientQuotas)
+    this.delegationTokens = createEditor(base.delegationTokens)
     this.scramDecoyKey = base.scramDecoyKey
     this.initialized = base.initialized
   }

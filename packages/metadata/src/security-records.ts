@@ -90,14 +90,14 @@ export const quotaEntityFields: ReadonlyMap<string, keyof QuotaEntity> = new Map
   ['ip', 'ip'],
 ] as const)
 
-export const quotaComponentsOf = (entity: QuotaEntity): QuotaComponent[] =>
+export const toQuotaComponents = (entity: QuotaEntity): QuotaComponent[] =>
   [...quotaEntityFields].flatMap(([entityType, field]) => {
     const entityName = entity[field]
     return entityName === undefined ? [] : [{ entityType, entityName }]
   })
 
 /** Returns undefined if a component is of an unknown type. */
-export function quotaEntityOf(components: readonly QuotaComponent[]): QuotaEntity | undefined {
+export function toQuotaEntity(components: readonly QuotaComponent[]): QuotaEntity | undefined {
   const entity: { -readonly [K in keyof QuotaEntity]: QuotaEntity[K] } = {}
   for (const { entityType, entityName } of components) {
     const field = quotaEntityFields.get(entityType)

@@ -1,7 +1,7 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import { Writer } from '@trimaran/protocol'
 import { Delta } from './delta.ts'
-import { configResourceOf, emptyImage } from './image.ts'
+import { parseConfigResource, emptyImage } from './image.ts'
 import type { BrokerImage, Image, ReplicaDeletionImage, TopicImage } from './image-types.ts'
 import { PersistentMap } from './persistent-map.ts'
 import { beginFrame, encodeRecord, recordsIn } from './record-codec.ts'
@@ -29,7 +29,7 @@ function* configRecords(
   key: string,
   overrides: ReadonlyMap<string, string>,
 ): Iterable<MetadataRecord> {
-  const { resourceType, resourceName } = configResourceOf(key)
+  const { resourceType, resourceName } = parseConfigResource(key)
   for (const [name, value] of [...overrides].toSorted(([a], [b]) => byText(a, b))) {
     yield { kind: 'config', resourceType, resourceName, key: name, value }
   }

@@ -10,7 +10,7 @@ import {
   emptyImage,
   type Image,
   type MetadataRecord,
-  ownConfigs,
+  trimaranConfigs,
   parseConfigValue,
   topicConfigs,
 } from '@trimaran/metadata'
@@ -50,7 +50,7 @@ test('a topic without overrides is described like a real Kafka 4.3.1 does it', (
 })
 
 test('every default is a valid value, and every key has a doc', () => {
-  const tables = [brokerConfigs, topicConfigs, ownConfigs]
+  const tables = [brokerConfigs, topicConfigs, trimaranConfigs]
   const defs = tables.flatMap(table => [...table.values()])
   const wrong = defs.filter(
     def => def.defaultValue !== null && !parseConfigValue(def, def.defaultValue).ok,

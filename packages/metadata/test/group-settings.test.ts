@@ -9,7 +9,7 @@ import {
   encodeSnapshot,
   featureLevelOf,
   formatVersionOf,
-  groupSettingsOf,
+  resolveGroupSettings,
   groupSettingsWarnings,
   groupsWithSettings,
   type Image,
@@ -30,7 +30,7 @@ function after(records: readonly MetadataRecord[], base: Image = emptyImage): Im
 
 test('without any setting a group has the defaults of Kafka', () => {
   const times = { sessionTimeoutMs: 45_000, heartbeatIntervalMs: 5000, assignmentIntervalMs: 1000 }
-  expect(groupSettingsOf(emptyImage, none, 'g')).toEqual({
+  expect(resolveGroupSettings(emptyImage, none, 'g')).toEqual({
     consumer: {
       ...times,
       maxSize: 2 ** 31 - 1,
@@ -59,7 +59,7 @@ test("a group's own value comes before that of the broker, of all brokers and of
     set('g', 'consumer.assignment.interval.ms', '4'),
   ])
   const intervalOf = (from: Image, groupId: string, brokerId: number): number =>
-    groupSettingsOf(from, properties, groupId, brokerId).consumer.assignmentIntervalMs
+    resolveGroupSettings(from, properties, groupId, brokerId).consumer.assignmentIntervalMs
   expect([
     intervalOf(emptyImage, 'g', 7),
     intervalOf(image, 'h', 8),
@@ -77,7 +77,7 @@ test("a stored value outside of this broker's bounds is clamped, and the broker'
     set('g', 'share.delivery.count.limit', '25'),
   ])
   expect(
-    groupSettingsOf(image, file({ 'group.share.session.timeout.ms': '6000' }), 'g'),
+    resolveGroupSettings(image, file({ 'group.share.session.timeout.ms': '6000' }), 'g'),
   ).toMatchObject({
     consumer: { sessionTimeoutMs: 45_000 },
     share: { sessionTimeoutMs: 10_000, deliveryCountLimit: 10 },
@@ -86,11 +86,11 @@ test("a stored value outside of this broker's bounds is clamped, and the broker'
 
 test('the settings are the same object until a relevant config changes', () => {
   const image = after([set('g', 'share.isolation.level', 'read_committed')])
-  const settings = groupSettingsOf(image, none, 'g')
+  const settings = resolveGroupSettings(image, none, 'g')
   const other = after([set('h', 'share.auto.offset.reset', 'earliest')], image)
-  expect(groupSettingsOf(other, none, 'g')).toBe(settings)
+  expect(resolveGroupSettings(other, none, 'g')).toBe(settings)
   const own = after([set('g', 'share.renew.acknowledge.enable', 'FALSE')], other)
-  expect(groupSettingsOf(own, none, 'g').share).toMatchObject({
+  expect(resolveGroupSettings(own, none, 'g').share).toMatchObject({
     isolationLevel: 'read_committed',
     renewAcknowledgeEnable: false,
   })
@@ -102,7 +102,7 @@ test('properties with which Kafka would not start are adjusted, with a warning',
     'group.consumer.assignors':
       'com.example.Mine,org.apache.kafka.coordinator.group.assignor.RangeAssignor',
   })
-  expect(groupSettingsOf(emptyImage, properties, 'g').consumer).toMatchObject({
+  expect(resolveGroupSettings(emptyImage, properties, 'g').consumer).toMatchObject({
     heartbeatIntervalMs: 1000,
     assignors: ['range'],
   })

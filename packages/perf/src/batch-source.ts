@@ -76,7 +76,7 @@ export interface ScheduleOptions {
   readonly records: number
   readonly values: readonly Buffer[]
   /** Generates each record's value, instead of cycling through `values`. */
-  readonly recordOf?: ((dueMs: number) => Buffer) | undefined
+  readonly createRecord?: ((dueMs: number) => Buffer) | undefined
   readonly identity: ProducerIdentity
   readonly compression: Compression
   readonly batchBytes: number
@@ -140,14 +140,14 @@ export class ScheduledSource implements BatchSource {
    * expiry.
    */
   advance(nowMs: number): number {
-    const { intervalMs, values, recordOf } = this.#options
+    const { intervalMs, values, createRecord } = this.#options
     let dueMs = this.#startMs + this.#scheduled * intervalMs
     while (
       dueMs <= nowMs &&
       this.#scheduled < this.#records &&
       this.#waitingBytes < waitingBytesMax
     ) {
-      const value = recordOf?.(dueMs) ?? (values[this.#scheduled % values.length] as Buffer)
+      const value = createRecord?.(dueMs) ?? (values[this.#scheduled % values.length] as Buffer)
       const queue = this.#queues[this.#choose(value.length)] as Queue
       queue.dueMs.push(dueMs)
       queue.values.push(value)

@@ -9,10 +9,16 @@ import {
 } from './fetch-format.ts'
 import { GroupReader } from './group-reader.ts'
 import { LoadCluster } from './load-cluster.ts'
-import { LoadConsumer, type ConsumerHost } from './load-consumer.ts'
+import { LoadConsumer, type ConsumerContext } from './load-consumer.ts'
 import type { CheckedConsume } from './options.ts'
 import { Tally, type ProgressSample } from './tally.ts'
-import { sharesOf, type Membership, type WorkShare, type Work, type WorkOutcome } from './work.ts'
+import {
+  assignedIndexes,
+  type Membership,
+  type WorkShare,
+  type Work,
+  type WorkOutcome,
+} from './work.ts'
 
 /** One consumer with a direct assignment, or this thread's share of the group members. */
 export class ConsumeWork implements Work {
@@ -59,7 +65,7 @@ export class ConsumeWork implements Work {
     if (untilEnd) this.#ends = await this.#fetchOffsets(latest)
     if (group !== undefined) {
       const starts = await this.#fetchOffsets(fromBeginning ? earliest : latest)
-      for (const member of sharesOf(this.#options.members, this.#share))
+      for (const member of assignedIndexes(this.#options.members, this.#share))
         this.#members.push(this.#member(group, member, starts))
       return
     }
@@ -69,7 +75,11 @@ export class ConsumeWork implements Work {
         .partitions(topic)
         .map(partition => this.#position(topic, partition, starts.get(key(topic, partition)) ?? 0)),
     )
-    this.#consumer = new LoadConsumer(this.#settings, this.#host(this.#settings), positions)
+    this.#consumer = new LoadConsumer(
+      this.#settings,
+      this.#createContext(this.#settings),
+      positions,
+    )
     await this.#consumer.open()
   }
 
@@ -97,7 +107,7 @@ export class ConsumeWork implements Work {
     return offsets.get(partition) ?? 0
   }
 
-  #host(settings: FetchSettings): ConsumerHost {
+  #createContext(settings: FetchSettings): ConsumerContext {
     return {
       layout: topic => this.#cluster.layout(topic),
       refresh: () => this.#cluster.refresh(),
@@ -127,9 +137,10 @@ export class ConsumeWork implements Work {
           atMs: performance.timeOrigin + performance.now(),
         }),
       onFatal: error => this.#completion.reject(error),
-      positionOf: (topic, partition, committed) =>
+      resolvePosition: (topic, partition, committed) =>
         this.#position(topic, partition, committed ?? starts.get(key(topic, partition)) ?? 0),
-      consumerOf: positions => new LoadConsumer(settings, this.#host(settings), positions),
+      createConsumer: positions =>
+        new LoadConsumer(settings, this.#createContext(settings), positions),
     })
   }
 

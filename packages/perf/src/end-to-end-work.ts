@@ -31,7 +31,7 @@ export class EndToEndWork implements Work {
   constructor(options: CheckedEndToEnd, share: WorkShare) {
     this.#options = options
     this.#produce = new ProduceWork(options, share, {
-      recordOf: dueMs => this.#value(dueMs),
+      createRecord: dueMs => this.#value(dueMs),
       isIdle: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
     })
     this.#completion = Promise.withResolvers<void>()

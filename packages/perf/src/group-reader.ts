@@ -9,12 +9,12 @@ export interface GroupReaderOptions extends ClientSettings {
   readonly topics: readonly string[]
   readonly onJoined: (generationId: number, partitions: number) => void
   readonly onFatal: (error: Error) => void
-  readonly positionOf: (
+  readonly resolvePosition: (
     topic: string,
     partition: number,
     committed: number | undefined,
   ) => FetchPosition
-  readonly consumerOf: (positions: readonly FetchPosition[]) => LoadConsumer
+  readonly createConsumer: (positions: readonly FetchPosition[]) => LoadConsumer
 }
 
 /** How often a member checks whether it must rejoin. */
@@ -81,12 +81,16 @@ export class GroupReader {
       const assigned = await this.#member.join()
       const committed = await this.#member.committed(assigned)
       this.#owned = assigned.map(({ topic, partition }) =>
-        this.#options.positionOf(topic, partition, committed.get(partitionName(topic, partition))),
+        this.#options.resolvePosition(
+          topic,
+          partition,
+          committed.get(partitionName(topic, partition)),
+        ),
       )
       this.#options.onJoined(this.#member.generationId, assigned.length)
     }
     if (!this.#isFormed || this.#consumer !== null || this.#isClosed) return
-    const consumer = this.#options.consumerOf(this.#owned)
+    const consumer = this.#options.createConsumer(this.#owned)
     this.#consumer = consumer
     await consumer.open()
     consumer.start()

@@ -13,7 +13,7 @@ import { MetadataRefresher } from './metadata-refresher.ts'
 import type { Layout } from './load-producer.ts'
 import { openChannel } from './raw-socket.ts'
 
-export interface ConsumerHost {
+export interface ConsumerContext {
   readonly layout: (topic: string) => Layout
   readonly refresh: () => Promise<void>
   /**
@@ -53,7 +53,7 @@ const responseTimeoutMs = 30_000
  */
 export class LoadConsumer {
   readonly #settings: FetchSettings
-  readonly #host: ConsumerHost
+  readonly #context: ConsumerContext
   readonly #positions: readonly FetchPosition[]
   readonly #byKey: ReadonlyMap<string, FetchPosition>
   readonly #connections = new Map<number, BrokerConnection>()
@@ -61,20 +61,24 @@ export class LoadConsumer {
   #nextCorrelationId = 1
   readonly #refresher: MetadataRefresher
 
-  constructor(settings: FetchSettings, host: ConsumerHost, positions: readonly FetchPosition[]) {
+  constructor(
+    settings: FetchSettings,
+    context: ConsumerContext,
+    positions: readonly FetchPosition[],
+  ) {
     this.#settings = settings
-    this.#host = host
+    this.#context = context
     this.#positions = positions
     this.#refresher = new MetadataRefresher({
       backoffMs: retryBackoffMs,
-      refresh: host.refresh,
+      refresh: context.refresh,
       onRefreshed: async () => {
         await this.#resetOffsets()
         this.#assignToLeaders()
         await this.#connectAll()
         this.start()
       },
-      onFatal: host.onFatal,
+      onFatal: context.onFatal,
     })
     this.#byKey = new Map(
       positions.map(position => [
@@ -121,7 +125,7 @@ export class LoadConsumer {
   #assignToLeaders(): void {
     for (const connection of this.#connections.values()) connection.positions = []
     for (const position of this.#positions) {
-      const { leaders } = this.#host.layout(position.topic.topic)
+      const { leaders } = this.#context.layout(position.topic.topic)
       const nodeId = leaders.get(position.partition) ?? -1
       if (nodeId < 0) {
         this.#refresher.request()
@@ -152,10 +156,10 @@ export class LoadConsumer {
     connection.isOpening = true
     try {
       const [first] = connection.positions as [FetchPosition]
-      const address = this.#host.layout(first.topic.topic).addresses.get(connection.nodeId)
+      const address = this.#context.layout(first.topic.topic).addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
-      const reader = this.#host.reader(this.#events(connection))
+      const reader = this.#context.reader(this.#events(connection))
       const socket = await openChannel(address, this.#settings, {
         onBytes: (bytes, end) => reader.push(bytes, end),
         onWritable: () => this.#fetch(connection),
@@ -165,7 +169,7 @@ export class LoadConsumer {
       else connection.socket = socket
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
-      this.#host.onError('disconnected')
+      this.#context.onError('disconnected')
       this.#refresher.request()
     } finally {
       connection.isOpening = false
@@ -217,7 +221,7 @@ export class LoadConsumer {
       },
       onEnd: (_correlationId, errorCode, throttleMs) => {
         connection.sentMs = null
-        if (throttleMs > 0) this.#host.onThrottled(throttleMs)
+        if (throttleMs > 0) this.#context.onThrottled(throttleMs)
         connection.socket?.throttle(throttleMs)
         if (errorCode !== errorCodes.NONE) this.#onError(undefined, errorCode)
         this.#reportRead(connection)
@@ -234,21 +238,21 @@ export class LoadConsumer {
     const { records, bytes } = connection
     connection.records = 0
     connection.bytes = 0
-    if (bytes > 0) this.#host.onRead(records, bytes)
+    if (bytes > 0) this.#context.onRead(records, bytes)
   }
 
   async #resetOffsets(): Promise<void> {
     const positions = [...this.#outOfRange]
     this.#outOfRange.clear()
     for (const position of positions)
-      position.nextOffset = (await this.#host.resetOffset?.(position)) ?? position.nextOffset
+      position.nextOffset = (await this.#context.resetOffset?.(position)) ?? position.nextOffset
   }
 
   #onError(position: FetchPosition | undefined, errorCode: number): void {
     const info = errorInfo(errorCode)
-    this.#host.onError(info.name)
+    this.#context.onError(info.name)
     const isOutOfRange = errorCode === errorCodes.OFFSET_OUT_OF_RANGE && position !== undefined
-    if (isOutOfRange && this.#host.resetOffset !== undefined) {
+    if (isOutOfRange && this.#context.resetOffset !== undefined) {
       this.#outOfRange.add(position)
       this.#refresher.request()
       return
@@ -261,7 +265,7 @@ export class LoadConsumer {
       position === undefined
         ? ''
         : `${position.topic.topic}-${position.partition}, offset ${position.nextOffset}: `
-    this.#host.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`))
+    this.#context.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`))
   }
 
   #onDisconnect(connection: BrokerConnection): void {
@@ -269,7 +273,7 @@ export class LoadConsumer {
     connection.socket = null
     connection.sentMs = null
     this.#reportRead(connection)
-    this.#host.onError('disconnected')
+    this.#context.onError('disconnected')
     this.#refresher.request()
   }
 }

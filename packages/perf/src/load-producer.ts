@@ -26,7 +26,7 @@ export interface LoadProducerOptions extends ClientSettings {
   readonly batchBytes: number
 }
 
-export interface ProducerHost {
+export interface ProducerContext {
   readonly tally: Tally
   readonly layout: () => Layout
   readonly refresh: () => Promise<void>
@@ -88,7 +88,7 @@ const requestBytesMax = 1024 * 1024
  */
 export class LoadProducer {
   readonly #options: LoadProducerOptions
-  readonly #host: ProducerHost
+  readonly #context: ProducerContext
   readonly #source: BatchSource
   readonly #partitions: readonly PartitionState[]
   readonly #connections = new Map<number, BrokerConnection>()
@@ -98,22 +98,22 @@ export class LoadProducer {
 
   constructor(
     options: LoadProducerOptions,
-    host: ProducerHost,
+    context: ProducerContext,
     source: BatchSource,
     partitions: readonly number[],
   ) {
     this.#options = options
-    this.#host = host
+    this.#context = context
     this.#source = source
     this.#refresher = new MetadataRefresher({
       backoffMs: options.retryBackoffMs,
-      refresh: host.refresh,
+      refresh: context.refresh,
       onRefreshed: async () => {
         this.#assignToLeaders()
         await this.#connectAll()
         if (!this.#refresher.isClosed) this.sendAvailable()
       },
-      onFatal: host.onFatal,
+      onFatal: context.onFatal,
     })
     this.#partitions = partitions.map((partition, at) => ({
       partition,
@@ -148,7 +148,7 @@ export class LoadProducer {
 
   /** Assigns each partition to the connection of its leader. */
   #assignToLeaders(): void {
-    const { leaders } = this.#host.layout()
+    const { leaders } = this.#context.layout()
     for (const connection of this.#connections.values()) connection.partitions = []
     for (const state of this.#partitions) {
       const leader = leaders.get(state.partition) ?? -1
@@ -182,7 +182,7 @@ export class LoadProducer {
       return
     connection.isOpening = true
     try {
-      const address = this.#host.layout().addresses.get(connection.nodeId)
+      const address = this.#context.layout().addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
       const frames = new FrameAssembler((bytes, at, end) =>
@@ -205,7 +205,7 @@ export class LoadProducer {
       connection.freeSlots = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
-      this.#host.tally.error('disconnected')
+      this.#context.tally.error('disconnected')
       this.#refresher.request()
     } finally {
       connection.isOpening = false
@@ -296,7 +296,7 @@ export class LoadProducer {
     }
     at = format.end(head, at, bodyBytes)
     parts.push(head.subarray(from, at))
-    this.#host.tally.requests++
+    this.#context.tally.requests++
     connection.inFlightSlots.push(slot)
     if (acks === 0) socket.write(parts, error => void (error ?? this.#onWritten(connection, slot)))
     else socket.write(parts)
@@ -338,9 +338,9 @@ export class LoadProducer {
       },
     )
     if (resultCount !== batches.length) {
-      this.#host.onFatal(new ClientError('A Produce response is missing a requested partition.'))
+      this.#context.onFatal(new ClientError('A Produce response is missing a requested partition.'))
     }
-    this.#host.tally.throttledMs += throttleMs
+    this.#context.tally.throttledMs += throttleMs
     connection.socket?.throttle(throttleMs)
     this.#release(connection, slot)
   }
@@ -349,7 +349,7 @@ export class LoadProducer {
     const { state, batch } = pending
     state.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
-      const { tally } = this.#host
+      const { tally } = this.#context
       if (batch.dueMs === null) {
         tally.count(batch.recordCount, batch.payloadBytes, nowMs)
         tally.recordLatency(nowMs - pending.firstSentMs, batch.recordCount, nowMs)
@@ -363,14 +363,14 @@ export class LoadProducer {
       }
       return
     }
-    this.#host.tally.error(errorInfo(code).name)
+    this.#context.tally.error(errorInfo(code).name)
     // This error is expected if an earlier batch is waiting to be retried.
     const followsRetriedBatch =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
       state.retryQueue.some(other => isBefore(other.sequence, pending.sequence))
     if (!errorInfo(code).retriable && !followsRetriedBatch) {
       const text = outcomeText(code, message, { topic: this.#options.topic })
-      this.#host.onFatal(new ClientError(`Partition ${state.partition}: ${text}`))
+      this.#context.onFatal(new ClientError(`Partition ${state.partition}: ${text}`))
       return
     }
     this.#retry(pending, outcomeText(code, message), nowMs)
@@ -379,14 +379,14 @@ export class LoadProducer {
   #retry(pending: PendingBatch, reason: string, nowMs: number): void {
     const { retryQueue } = pending.state
     if (nowMs - pending.firstSentMs > this.#options.deliveryTimeoutMs) {
-      this.#host.onFatal(
+      this.#context.onFatal(
         new ClientError(
           `Partition ${pending.state.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${reason}`,
         ),
       )
       return
     }
-    this.#host.tally.retries++
+    this.#context.tally.retries++
     let at = retryQueue.length
     while (at > 0 && isBefore(pending.sequence, (retryQueue[at - 1] as PendingBatch).sequence)) at--
     retryQueue.splice(at, 0, pending)
@@ -396,7 +396,7 @@ export class LoadProducer {
   #onDisconnect(connection: BrokerConnection, error: Error): void {
     connection.socket?.close()
     connection.socket = null
-    this.#host.tally.error('disconnected')
+    this.#context.tally.error('disconnected')
     const nowMs = performance.now()
     for (const slot of connection.inFlightSlots.splice(0)) {
       for (const pending of slot.batches) {
@@ -428,7 +428,7 @@ export class LoadProducer {
   #finishIfDone(): void {
     if (this.#isDone || !this.#source.isDone || this.hasInFlight) return
     this.#isDone = true
-    this.#host.onDone()
+    this.#context.onDone()
   }
 }
 

@@ -27,7 +27,7 @@ export interface PayloadOptions {
 
 export function payloads(options: PayloadOptions): readonly Buffer[] {
   const { recordSizeBytes, payloadFile, payloadDelimiter = '\n' } = options
-  if (payloadFile !== undefined) return valuesOf(payloadFile, Buffer.from(payloadDelimiter))
+  if (payloadFile !== undefined) return splitPayloads(payloadFile, Buffer.from(payloadDelimiter))
   const size = recordSizeBytes ?? 0
   const count = Math.max(1, Math.floor(randomValuesBytes / size))
   const letters = Buffer.allocUnsafeSlow(size * count)
@@ -40,7 +40,7 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
  * Converts a file with a byte-order mark to UTF-8, and normalizes line endings. Other bytes are
  * unchanged, since values may be binary.
  */
-function contentOf(file: string, isLineDelimited: boolean): Buffer {
+function normalizeContent(file: string, isLineDelimited: boolean): Buffer {
   const stored = readFileSync(file)
   const hasByteOrderMark = encodingFromBom(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
   const bytes = hasByteOrderMark ? Buffer.from(decodeTextFile(stored)) : stored
@@ -51,8 +51,8 @@ function contentOf(file: string, isLineDelimited: boolean): Buffer {
   )
 }
 
-function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
-  const content = contentOf(file, delimiter.toString() === '\n')
+function splitPayloads(file: string, delimiter: Buffer): readonly Buffer[] {
+  const content = normalizeContent(file, delimiter.toString() === '\n')
   const values: Buffer[] = []
   for (let at = 0; at < Math.min(content.length, payloadBytesMax);) {
     const end = content.indexOf(delimiter, at)

@@ -69,7 +69,7 @@ export class PreparedBatch {
     const records = values.map(value => ({ value, timestampMs }))
     const bytes = encodeBatch({ records, compression })
     const body = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).subarray(BATCH_OVERHEAD)
-    return new PreparedBatch(bytes, body, flipsOf(bytes), notIdempotent, {
+    return new PreparedBatch(bytes, body, computeChecksumFlips(bytes), notIdempotent, {
       recordCount: values.length,
       payloadBytes: values.reduce((sum, value) => sum + value.length, 0),
     })
@@ -102,7 +102,7 @@ export class PreparedBatch {
 }
 
 /** Returns the checksum bits that each sequence bit flips, for a batch of this length. */
-function flipsOf(bytes: Uint8Array): Int32Array {
+function computeChecksumFlips(bytes: Uint8Array): Int32Array {
   const flips = new Int32Array(sequenceBits)
   setInt32(bytes, sequenceAt, 0)
   const crc = batchCrc(bytes, 0, bytes.length)

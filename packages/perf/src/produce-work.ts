@@ -7,13 +7,13 @@ import { payloads, prepareBatches, prepareFinalBatch } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
 import { ProduceFormat, produceVersionMin } from './produce-format.ts'
 import { Tally, type ProgressSample } from './tally.ts'
-import { sharesOf, type WorkShare, type Work, type WorkOutcome } from './work.ts'
+import { assignedIndexes, type WorkShare, type Work, type WorkOutcome } from './work.ts'
 
 /** The Produce request's `timeout_ms`: how long the broker waits for replication. */
 const replicationTimeoutMs = 30_000
 
 export interface ProduceExtras {
-  readonly recordOf?: (dueMs: number) => Buffer
+  readonly createRecord?: (dueMs: number) => Buffer
   /** Returns true if this thread expects no other I/O, so that it may block. */
   readonly isIdle?: () => boolean
 }
@@ -65,7 +65,7 @@ export class ProduceWork implements Work {
     const batches = isThrottled
       ? []
       : prepareBatches(values, this.#options.batchBytes, this.#options.compression)
-    for (const producer of sharesOf(this.#options.producers, this.#share)) {
+    for (const producer of assignedIndexes(this.#options.producers, this.#share)) {
       const identity = await this.cluster.identity(this.#options.idempotence, topic)
       const source = isThrottled
         ? this.#schedule(producer, identity, values, partitions.length)
@@ -76,7 +76,7 @@ export class ProduceWork implements Work {
     await Promise.all(this.#producers.map(producer => producer.open()))
   }
 
-  #recordsOf(producer: number): number {
+  #recordCountFor(producer: number): number {
     const { numRecords, producers } = this.#options
     if (numRecords === undefined) return Infinity
     return Math.floor(numRecords / producers) + (producer < numRecords % producers ? 1 : 0)
@@ -90,7 +90,7 @@ export class ProduceWork implements Work {
   ): BatchSource {
     return new PreparedSource(
       batches.map(batch => batch.withIdentity(identity)),
-      this.#recordsOf(producer),
+      this.#recordCountFor(producer),
       count => prepareFinalBatch(values, count, this.#options.compression).withIdentity(identity),
     )
   }
@@ -112,8 +112,8 @@ export class ProduceWork implements Work {
       partitions,
       phaseMs: (producer * 1000) / throughput,
       intervalMs: (producers * 1000) / throughput,
-      records: this.#recordsOf(producer),
-      recordOf: this.#extras.recordOf,
+      records: this.#recordCountFor(producer),
+      createRecord: this.#extras.createRecord,
     })
     this.#scheduled.push(source)
     return source

@@ -71,7 +71,7 @@ export interface EndToEndReport extends LoadReport {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
-export function throughputOf(records: number, bytes: number, elapsedMs: number): Moved {
+export function computeThroughput(records: number, bytes: number, elapsedMs: number): Moved {
   const seconds = elapsedMs / 1000
   return {
     records,
@@ -82,7 +82,7 @@ export function throughputOf(records: number, bytes: number, elapsedMs: number):
   }
 }
 
-export function latencyOf(tallies: readonly TallyData[]): LatencySummary {
+export function summarizeLatency(tallies: readonly TallyData[]): LatencySummary {
   const all = new LatencyHistogram()
   for (const { latency } of tallies) all.merge(latency)
   return all.summary()
@@ -106,7 +106,7 @@ export function loadReport(
   }
   const total = (pick: (tally: TallyData) => number): number => sum(tallies.map(pick))
   return {
-    ...throughputOf(
+    ...computeThroughput(
       total(tally => tally.records),
       total(tally => tally.bytes),
       tallies.length === 0 ? 0 : (fixedMs ?? Math.max(0, lastMs - fromMs)),

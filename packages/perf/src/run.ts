@@ -8,7 +8,7 @@ import {
   type ProduceOptions,
 } from './options.ts'
 import {
-  latencyOf,
+  summarizeLatency,
   loadReport,
   type ConsumeReport,
   type EndToEndReport,
@@ -19,7 +19,7 @@ import type { WorkShare } from './work.ts'
 const shares = (count: number, readTotal: BigInt64Array | null = null): WorkShare[] =>
   Array.from({ length: count }, (_, index) => ({ index, count, readTotal }))
 
-const retriesOf = (tallies: readonly { readonly retries: number }[]): number =>
+const sumRetries = (tallies: readonly { readonly retries: number }[]): number =>
   tallies.reduce((total, { retries }) => total + retries, 0)
 
 /**
@@ -43,8 +43,8 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
       { cpuMs: result.cpuMs, aborted: result.aborted },
       isFixed ? checked.durationMs : undefined,
     ),
-    retries: retriesOf(tallies),
-    latency: latencyOf(tallies),
+    retries: sumRetries(tallies),
+    latency: summarizeLatency(tallies),
   }
 }
 
@@ -92,8 +92,8 @@ export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndRep
   const extra = { cpuMs: result.cpuMs, aborted: result.aborted }
   return {
     ...loadReport(produced, extra),
-    retries: retriesOf(produced),
-    acknowledged: latencyOf(produced),
-    endToEnd: latencyOf(consumed),
+    retries: sumRetries(produced),
+    acknowledged: summarizeLatency(produced),
+    endToEnd: summarizeLatency(consumed),
   }
 }

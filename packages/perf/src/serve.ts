@@ -16,7 +16,7 @@ export type Assignment = { readonly share: WorkShare } & (
 
 const tickMs = 1000
 
-function workOf(assignment: Assignment, post: (message: WorkMessage) => void): Work {
+function createWork(assignment: Assignment, post: (message: WorkMessage) => void): Work {
   const { share } = assignment
   switch (assignment.kind) {
     case 'produce':
@@ -43,7 +43,7 @@ const cpuMs = (): number => {
 
 export async function serve(port: MessagePort, assignment: Assignment): Promise<void> {
   const post = (message: WorkMessage): void => port.postMessage(message)
-  const work = workOf(assignment, post)
+  const work = createWork(assignment, post)
   const aborted = Promise.withResolvers<void>()
   const started = Promise.withResolvers<void>()
   port.on('message', (command: WorkCommand) => {

@@ -54,5 +54,5 @@ export interface WorkShare {
   readonly readTotal: BigInt64Array | null
 }
 
-export const sharesOf = (total: number, { index, count }: WorkShare): number[] =>
+export const assignedIndexes = (total: number, { index, count }: WorkShare): number[] =>
   Array.from({ length: total }, (_, at) => at).filter(at => at % count === index)

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl } from '@trimaran/common'
 import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
-import { throughputOf } from './report.ts'
+import { computeThroughput } from './report.ts'
 import type { ProgressSample } from './tally.ts'
 import type { Assignment } from './serve.ts'
 import type { Membership, WorkCommand, WorkMessage, WorkOutcome } from './work.ts'
@@ -174,7 +174,11 @@ export class WorkerPool {
       }
       const latencyCount = now.latencyCount - last.latencyCount
       onProgress({
-        ...throughputOf(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
+        ...computeThroughput(
+          now.records - last.records,
+          now.bytes - last.bytes,
+          now.atMs - last.atMs,
+        ),
         elapsedMs: now.atMs - startMs,
         averageMs: latencyCount === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / latencyCount,
         maxMs: now.maxLatencyMs,

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { earliest, listOffsets } from '@trimaran/client'
 import { FetchParser, type FetchPosition } from '../src/fetch-format.ts'
 import { LoadCluster } from '../src/load-cluster.ts'
-import { LoadConsumer, type ConsumerHost } from '../src/load-consumer.ts'
+import { LoadConsumer, type ConsumerContext } from '../src/load-consumer.ts'
 import { runProduce } from '../src/index.ts'
 
 const version = 12
@@ -32,7 +32,7 @@ afterAll(async () => {
 })
 
 /** Reads from offset 0, which has been deleted, until the last record or until it fails. */
-async function readFromZero(host: Partial<ConsumerHost>) {
+async function readFromZero(host: Partial<ConsumerContext>) {
   const position: FetchPosition = {
     topic: load.topic(topic),
     partition: 0,

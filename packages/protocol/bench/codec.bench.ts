@@ -25,7 +25,7 @@ const rules = {
 } as const
 
 /** Values that do not repeat, so that neither a cache nor the branch predictor learns them. */
-function batchOf(recordCount: number, valueBytes: number): Uint8Array {
+function buildBatch(recordCount: number, valueBytes: number): Uint8Array {
   let seed = 1
   const value = (): Uint8Array =>
     Uint8Array.from({ length: valueBytes }, () => (seed = (seed * 48_271) % 2_147_483_647) & 0xff)
@@ -43,7 +43,7 @@ const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(bytes)
 function readProduce(): BenchmarkComparison {
   const partitionData = Array.from({ length: 6 }, (_, index) => ({
     index,
-    records: batchOf(150, 100),
+    records: buildBatch(150, 100),
   }))
   const body = {
     transactionalId: null,
@@ -66,7 +66,7 @@ function readProduce(): BenchmarkComparison {
 }
 
 function validate(recordCount: number, valueBytes: number): BenchmarkComparison {
-  const batch = batchOf(recordCount, valueBytes)
+  const batch = buildBatch(recordCount, valueBytes)
   const checked = validateProduceBatch(batch, rules)
   if (!checked.ok) throw new Error(checked.errorMessage)
   return {
@@ -77,7 +77,7 @@ function validate(recordCount: number, valueBytes: number): BenchmarkComparison 
 }
 
 function encodeFetch(): BenchmarkComparison {
-  const records = batchOf(150, 100)
+  const records = buildBatch(150, 100)
   const partitions = Array.from({ length: 6 }, (_, partitionIndex) => ({
     partitionIndex,
     errorCode: 0,
@@ -162,7 +162,7 @@ function metadataByHand(
  * batch.
  */
 function sum(): BenchmarkComparison {
-  const bytes = copyOf(batchOf(64, 1024))
+  const bytes = copyOf(buildBatch(64, 1024))
   return { stepBytes: bytes.length, ours: () => crc32c(bytes), naive: () => copyOf(bytes) }
 }
 

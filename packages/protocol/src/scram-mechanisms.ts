@@ -13,14 +13,17 @@ const encoder = new TextEncoder()
 export const scramAlgorithms = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
 
 /** Derives the two keys that a server stores for a salted password (RFC 5802, section 3). */
-export function scramKeysOf(
+export function deriveScramKeys(
   hashing: Hashing,
   mechanism: ScramMechanism,
   saltedPassword: Uint8Array,
 ): { readonly storedKey: Uint8Array; readonly serverKey: Uint8Array } {
   const algorithm = scramAlgorithms[mechanism]
-  const keyOf = (name: string) => hashing.hmac(algorithm, saltedPassword, encoder.encode(name))
-  return { storedKey: hashing.hash(algorithm, keyOf('Client Key')), serverKey: keyOf('Server Key') }
+  const deriveKey = (name: string) => hashing.hmac(algorithm, saltedPassword, encoder.encode(name))
+  return {
+    storedKey: hashing.hash(algorithm, deriveKey('Client Key')),
+    serverKey: deriveKey('Server Key'),
+  }
 }
 
 /** A delegation token authenticates with SCRAM, using this HMAC in base64 as its password. */

@@ -36,7 +36,7 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
   if (granted && !request.preVote) {
     q.voteFor(from)
     becomeUnattached(q)
-  } else if (granted) deferOwnElection(q)
+  } else if (granted) deferLocalElection(q)
   else if (!upToDate) startElectionSoon(q)
   // A candidate follows any leader named in the response, so do not name one that this node has
   // lost contact with.
@@ -211,7 +211,7 @@ function hasLiveLeader(q: Quorum, from: NodeId | null): boolean {
 }
 
 /** Postpones this node's own election, because concurrent elections would split the vote. */
-function deferOwnElection(q: Quorum): void {
+function deferLocalElection(q: Quorum): void {
   const untilMs = q.nowMs + q.random.between(preVoteDeferralMs.min, preVoteDeferralMs.max)
   const { role } = q
   if (role.kind === 'unattached') role.electionAtMs = Math.max(role.electionAtMs, untilMs)

@@ -62,15 +62,16 @@ export function acceptMessage(q: Quorum, from: NodeId, message: Message): boolea
 }
 
 function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, message: Message): void {
-  const ownHistory = q.history
-  if (q.withdrawal !== null || peerHistory === ownHistory) return
-  if (ownHistory === null) join(q, peerHistory)
-  else if (descendsFrom(peerHistory, ownHistory)) followRecovery(q, from, ownHistory, peerHistory)
-  else if (!descendsFrom(ownHistory, peerHistory)) {
+  const localHistory = q.history
+  if (q.withdrawal !== null || peerHistory === localHistory) return
+  if (localHistory === null) join(q, peerHistory)
+  else if (descendsFrom(peerHistory, localHistory))
+    followRecovery(q, from, localHistory, peerHistory)
+  else if (!descendsFrom(localHistory, peerHistory)) {
     q.foreignPeers.set(from, peerHistory)
     const hasLeader =
       message.kind === 'beginQuorumEpoch' || ('leaderId' in message && message.leaderId !== null)
-    if (hasLeader && mustYield(q, from, ownHistory, peerHistory, message)) {
+    if (hasLeader && mustYield(q, from, localHistory, peerHistory, message)) {
       withdraw(q, { cause: 'otherHistory', peer: from, history: peerHistory })
     }
   }
@@ -84,13 +85,13 @@ function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, messag
 function mustYield(
   q: Quorum,
   from: NodeId,
-  ownHistory: HistoryName,
+  localHistory: HistoryName,
   peerHistory: HistoryName,
   { knowsReceiver }: Message,
 ): boolean {
   const isConclusive =
-    !shareBootstrap(ownHistory, peerHistory) && knowsReceiver !== q.hasKnownVoter(from)
-  return isConclusive ? knowsReceiver : takesPrecedence(peerHistory, ownHistory)
+    !shareBootstrap(localHistory, peerHistory) && knowsReceiver !== q.hasKnownVoter(from)
+  return isConclusive ? knowsReceiver : takesPrecedence(peerHistory, localHistory)
 }
 
 /**
@@ -98,9 +99,9 @@ function mustYield(
  * own.
  */
 function join(q: Quorum, history: HistoryName): void {
-  const isOwn = q.log.proposedHistory === history
+  const isProposedLocally = q.log.proposedHistory === history
   q.setHistory(history)
-  if (isOwn) return
+  if (isProposedLocally) return
   // A leader must step down before it truncates, and a node without a log is not a voter.
   forgetLeader(q)
   if (q.log.endOffset > 0) q.truncate(0)
@@ -111,10 +112,10 @@ function join(q: Quorum, history: HistoryName): void {
 function followRecovery(
   q: Quorum,
   from: NodeId,
-  ownHistory: HistoryName,
+  localHistory: HistoryName,
   peerHistory: HistoryName,
 ): void {
-  if (hasEntriesDroppedByRecovery(peerHistory, ownHistory, q.log)) {
+  if (hasEntriesDroppedByRecovery(peerHistory, localHistory, q.log)) {
     withdraw(q, { cause: 'aheadOfRecovery', peer: from, history: peerHistory })
     return
   }

@@ -1,4 +1,11 @@
-import { assert, must, type Offset, ownBytes, type QuorumEpoch, type Uuid } from '@trimaran/common'
+import {
+  assert,
+  must,
+  type Offset,
+  detachBytes,
+  type QuorumEpoch,
+  type Uuid,
+} from '@trimaran/common'
 import { type HistoryName, unnamedHistory } from './history-name.ts'
 import type { Entry, SnapshotId } from './messages.ts'
 import { entryOverheadBytes } from './limits.ts'
@@ -74,7 +81,7 @@ export class LogView {
     }
     // Copy the payload: the entry lives until the next snapshot, and must not retain the entire
     // message buffer.
-    const payload = ownBytes(entry.payload)
+    const payload = detachBytes(entry.payload)
     this.#entries.push(payload === entry.payload ? entry : { ...entry, payload })
   }
 
@@ -150,10 +157,10 @@ export class LogView {
    * On a follower, returns the truncation offset for the diverging epoch that the leader reported.
    */
   truncationOffset(divergence: SnapshotId): Offset {
-    const own = this.endOffsetForEpoch(divergence.epoch)
+    const localEpochEnd = this.endOffsetForEpoch(divergence.epoch)
     // The epoch is older than all known epochs, so only the snapshot is certain to match.
-    if (own === null) return this.#startOffset
-    return Math.min(own.endOffset, divergence.endOffset)
+    if (localEpochEnd === null) return this.#startOffset
+    return Math.min(localEpochEnd.endOffset, divergence.endOffset)
   }
 
   slice(from: Offset, to: Offset): readonly Entry[] {

@@ -200,8 +200,13 @@ function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): 
  */
 function divergenceInSameEpoch(q: Quorum, request: FetchRequest): SnapshotId | null {
   const { lastFetchedEpoch, lastFetchedIncarnationId: followerIncarnationId } = request
-  const own = q.log.incarnationOf(lastFetchedEpoch)
-  if (own === null || followerIncarnationId === null || own === followerIncarnationId) return null
+  const localIncarnation = q.log.incarnationOf(lastFetchedEpoch)
+  if (
+    localIncarnation === null ||
+    followerIncarnationId === null ||
+    localIncarnation === followerIncarnationId
+  )
+    return null
   const epoch = lastFetchedEpoch - 1
   return q.log.endOffsetForEpoch(epoch) ?? { epoch, endOffset: q.log.startOffset }
 }

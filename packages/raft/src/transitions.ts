@@ -124,8 +124,8 @@ export function becomeLeader(q: Quorum): void {
 export function becomeResigned(q: Quorum): void {
   const { role } = q
   assert(role.kind === 'leader', 'cannot resign: this node is not the leader')
-  const endOf = (nodeId: NodeId): Offset => role.replicas.get(nodeId)?.endOffset ?? 0
-  const preferredSuccessors = [...q.peers].sort((a, b) => endOf(b) - endOf(a))
+  const endOffsetOf = (nodeId: NodeId): Offset => role.replicas.get(nodeId)?.endOffset ?? 0
+  const preferredSuccessors = [...q.peers].sort((a, b) => endOffsetOf(b) - endOffsetOf(a))
   for (const peer of q.peers) {
     q.send(peer, { kind: 'endQuorumEpoch', epoch: q.epoch, preferredSuccessors })
   }

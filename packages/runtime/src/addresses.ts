@@ -21,7 +21,7 @@ export interface BindAddress extends HostPort {
  * second. An empty host (all interfaces) is returned unchanged. So is an unresolvable name, so that
  * `listen()` reports the error.
  */
-export async function addressesOf(host: string): Promise<readonly string[]> {
+export async function resolveAddresses(host: string): Promise<readonly string[]> {
   if (host === '' || isIP(host) !== 0) return [host]
   const found = await lookup(host, { all: true }).catch(() => [])
   // IPv4 first: every machine supports it, and binding the first address determines the port.
@@ -30,12 +30,14 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
 }
 
 /** Returns the hosts for `listen()`. The first is required; the machine may lack the others. */
-export async function bindHostsOf(address: BindAddress): Promise<readonly string[]> {
+export async function resolveBindHosts(address: BindAddress): Promise<readonly string[]> {
   const { host, extraHost, isIpv4Only = false } = address
   // Java binds both families for 0.0.0.0. Node does so without a host, and falls back to IPv4.
   if (host === '0.0.0.0' && !isIpv4Only) return ['']
-  const extra = extraHost === undefined ? [] : await addressesOf(extraHost)
-  return [...new Set([...(await addressesOf(host)), ...extra.filter(each => isIP(each) !== 0)])]
+  const extra = extraHost === undefined ? [] : await resolveAddresses(extraHost)
+  return [
+    ...new Set([...(await resolveAddresses(host)), ...extra.filter(each => isIP(each) !== 0)]),
+  ]
 }
 
 export { isLoopback } from '@trimaran/security/sites'

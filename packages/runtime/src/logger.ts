@@ -66,7 +66,7 @@ const levels: Readonly<Record<LogLevel, number>> = {
   fatal: 60,
 }
 /** pino writes these keys itself, and would write them twice. */
-const ownKeys = ['level', 'time', 'msg']
+const reservedKeys = ['level', 'time', 'msg']
 
 /**
  * Creates a pino logger that writes one JSON line per event: a constant message and flat fields.
@@ -77,14 +77,19 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
   if (level === 'silent') return silentLogger
   const formatLine = (json: string): string =>
     format === 'text' ? logText(json, Object.keys(base)) : json
-  const reserved = new Set([...ownKeys, ...Object.keys(base)])
+  const reserved = new Set([...reservedKeys, ...Object.keys(base)])
   /** Formats a line without pino. Of an error it keeps only the name and message. */
   const plainLine = ({ level: eventLevel, phrase, fields, time }: Event): string => {
     const err = fields?.['err']
     const errorFields =
       err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
-    const own = { level: levels[eventLevel], time, ...base }
-    const line = { ...own, ...omitReserved(reserved, fields), ...errorFields, msg: phrase }
+    const standardFields = { level: levels[eventLevel], time, ...base }
+    const line = {
+      ...standardFields,
+      ...omitReserved(reserved, fields),
+      ...errorFields,
+      msg: phrase,
+    }
     return formatLine(`${JSON.stringify(line)}\n`)
   }
   const sink = new LogSink({

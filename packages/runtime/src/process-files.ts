@@ -9,11 +9,11 @@ export function diskBytes(
 ): { readonly read: number; readonly written: number } | null {
   try {
     const text = readFileSync(ioFile, 'utf8')
-    const valueOf = (name: string): number => {
+    const readCounter = (name: string): number => {
       const value = new RegExp(`^${name}: (\\d+)$`, 'm').exec(text)?.[1]
       return value === undefined ? Number.NaN : Number(value)
     }
-    const [read, written] = [valueOf('read_bytes'), valueOf('write_bytes')]
+    const [read, written] = [readCounter('read_bytes'), readCounter('write_bytes')]
     return Number.isNaN(read + written) ? null : { read, written }
   } catch {
     return null

@@ -1,5 +1,5 @@
 import type { KeyObject, X509Certificate } from 'node:crypto'
-import { subjectOf } from './distinguished-name.ts'
+import { readSubjectName } from './distinguished-name.ts'
 import type { Store, StoreReader } from './key-stores.ts'
 import { badSetting, type Settings } from './settings.ts'
 
@@ -13,14 +13,15 @@ export interface Identity {
   readonly chain: readonly X509Certificate[]
 }
 
-const quotedSubject = (certificate: X509Certificate): string => `'${subjectOf(certificate.raw)}'`
+const quotedSubject = (certificate: X509Certificate): string =>
+  `'${readSubjectName(certificate.raw)}'`
 const toIsoDate = (text: string): string => new Date(text).toISOString()
 
 /**
  * Returns the key and certificate chain to present to peers. Throws BAD_CONFIG if no peer could
  * accept them.
  */
-export function identityOf({ source, name, keys, certificates }: Store): Identity {
+export function selectIdentity({ source, name, keys, certificates }: Store): Identity {
   const [key] = keys
   if (key === undefined) {
     throw badSetting(
@@ -53,12 +54,12 @@ export function identityOf({ source, name, keys, certificates }: Store): Identit
       `the private key in ${name} matches none of the certificates; use the certificate that was issued for this key`,
     )
   }
-  return { key, certificate, chain: chainOf(certificate, latestFirst(certificates)) }
+  return { key, certificate, chain: buildCertificateChain(certificate, latestFirst(certificates)) }
 }
 
 /** Returns why peers reject the certificate at this time, or null. Allows a day of clock skew. */
-export function validityProblemOf(certificate: X509Certificate, nowMs: number): string | null {
-  if (Date.parse(certificate.validTo) < nowMs) return expiryWarningOf(certificate, nowMs)
+export function findValidityProblem(certificate: X509Certificate, nowMs: number): string | null {
+  if (Date.parse(certificate.validTo) < nowMs) return formatExpiryWarning(certificate, nowMs)
   if (Date.parse(certificate.validFrom) <= nowMs + dayMs) return null
   const start = toIsoDate(certificate.validFrom)
   return `the certificate ${quotedSubject(certificate)} is not valid before ${start}; check the clock`
@@ -71,7 +72,7 @@ const latestFirst = (certificates: readonly X509Certificate[]): readonly X509Cer
 const isIssuer = (issuer: X509Certificate, certificate: X509Certificate): boolean =>
   issuer.subject === certificate.issuer && certificate.verify(issuer.publicKey)
 
-function chainOf(
+function buildCertificateChain(
   leaf: X509Certificate,
   all: readonly X509Certificate[],
 ): readonly X509Certificate[] {
@@ -85,7 +86,7 @@ function chainOf(
 }
 
 /** Returns a warning if the certificate has expired or expires within 30 days. */
-export function expiryWarningOf(certificate: X509Certificate, nowMs: number): string | null {
+export function formatExpiryWarning(certificate: X509Certificate, nowMs: number): string | null {
   const leftMs = Date.parse(certificate.validTo) - nowMs
   if (leftMs > expiryNoticeMs) return null
   const verb = leftMs < 0 ? 'expired' : 'expires'

@@ -1,11 +1,11 @@
 /** Separate from tls-options.ts, so that reading these settings does not load node:tls. */
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
-import { badSetting, filled, type Settings, settingsOf } from './settings.ts'
+import { badSetting, filled, type Settings, createSettingsLookup } from './settings.ts'
 
 const clientAuthModes = ['none', 'requested', 'required'] as const
 export type ClientAuth = (typeof clientAuthModes)[number]
 
-export function clientAuthOf(settings: Settings): ClientAuth {
+export function parseClientAuth(settings: Settings): ClientAuth {
   const setting = filled(settings('ssl.client.auth'))
   if (setting === undefined) return 'none'
   const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
@@ -22,7 +22,7 @@ export function listenerTlsSettings(
   listenerName: string,
   protocol: SecurityProtocol,
 ): Settings {
-  const all = settingsOf(properties, listenerName)
+  const all = createSettingsLookup(properties, listenerName)
   if (!usesSasl(protocol)) return all
   return key => (all(key)?.key === 'ssl.client.auth' ? undefined : all(key))
 }

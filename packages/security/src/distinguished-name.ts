@@ -23,7 +23,7 @@ const bmpTag = 30
 const latin1Tags: ReadonlySet<number> = new Set([19, 20, 22, 27])
 
 /** Takes a DER certificate. Throws a RangeError if it is malformed. */
-export function subjectOf(certificate: Uint8Array): string {
+export function readSubjectName(certificate: Uint8Array): string {
   return readElements(readSubject(certificate).content)
     .map(({ content }) => readElements(content).map(attributeText).join('+'))
     .toReversed()

@@ -57,7 +57,7 @@ export function parseJaasFile(
  * Returns the `-Dname=value` system properties from the variables that Kafka's scripts and images
  * pass to Java.
  */
-export function systemPropertiesOf(
+export function parseSystemProperties(
   environment: Readonly<Record<string, string | undefined>>,
 ): ReadonlyMap<string, string> {
   const words = ['JAVA_TOOL_OPTIONS', 'EXTRA_ARGS', 'KAFKA_OPTS'].flatMap(name =>

@@ -4,7 +4,7 @@ import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl } from '@trimaran/common'
 import type { Store, StorePasswords } from './key-stores.ts'
 import { badSetting } from './settings.ts'
-import { digestOf } from './store-files.ts'
+import { computeDigest } from './store-files.ts'
 
 export interface JavaStoreRequest {
   readonly format: 'JKS' | 'PKCS12'
@@ -70,7 +70,9 @@ function detectFormat(
 }
 
 async function openInWorker(request: JavaStoreRequest): Promise<JavaStoreResult> {
-  const id = digestOf(Buffer.from(JSON.stringify({ ...request, bytes: digestOf(request.bytes) })))
+  const id = computeDigest(
+    Buffer.from(JSON.stringify({ ...request, bytes: computeDigest(request.bytes) })),
+  )
   const known = cache.get(id)
   if (known !== undefined) return known
   const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'key-store-thread')), {

@@ -6,22 +6,25 @@ const property = 'javax.net.ssl.trustStore'
 export type JvmTrustStore = ReadonlyMap<string, Setting>
 
 /** Returns undefined unless `-Djavax.net.ssl.trustStore` is set. */
-export function jvmTrustStoreOf(
+export function readJvmTrustStore(
   systemProperties: ReadonlyMap<string, string>,
 ): JvmTrustStore | undefined {
   if (!systemProperties.get(property)) return undefined
-  const settingOf = (key: string): Setting => ({ key, value: systemProperties.get(key) ?? '' })
+  const readSystemProperty = (key: string): Setting => ({
+    key,
+    value: systemProperties.get(key) ?? '',
+  })
   return new Map([
-    ['ssl.truststore.location', settingOf(property)],
-    ['ssl.truststore.password', settingOf(`${property}Password`)],
-    ['ssl.truststore.type', settingOf(`${property}Type`)],
+    ['ssl.truststore.location', readSystemProperty(property)],
+    ['ssl.truststore.password', readSystemProperty(`${property}Password`)],
+    ['ssl.truststore.type', readSystemProperty(`${property}Type`)],
   ])
 }
 
 /** As in Java, the JVM's trust store applies only if the settings have none of their own. */
 export function withJvmTrustStore(settings: Settings, store: JvmTrustStore | undefined): Settings {
-  const own =
+  const configuredTrustStore =
     filled(settings('ssl.truststore.location')) ?? filled(settings('ssl.truststore.certificates'))
-  if (store === undefined || own !== undefined) return settings
+  if (store === undefined || configuredTrustStore !== undefined) return settings
   return key => store.get(key) ?? settings(key)
 }

@@ -24,16 +24,16 @@ function decryptJksKey(encryptedKeyInfo: Buffer, password: string): Buffer | nul
   if (forge.asn1.derToOid(algorithm.value[0].value) !== jksKeyProtector)
     throw new Error('unsupported key protection')
   const secret = Buffer.from(password, 'utf16le').swap16()
-  const digestOf = (input: Buffer): Buffer =>
+  const computeDigest = (input: Buffer): Buffer =>
     createHash('sha1').update(secret).update(input).digest()
   const bytes = Buffer.from(data.value, 'latin1')
   const key = bytes.subarray(sha1Bytes, -sha1Bytes)
   let block: Buffer = bytes.subarray(0, sha1Bytes)
   for (const [index, byte] of key.entries()) {
-    if (index % sha1Bytes === 0) block = digestOf(block)
+    if (index % sha1Bytes === 0) block = computeDigest(block)
     key[index] = byte ^ block.readUInt8(index % sha1Bytes)
   }
-  return digestOf(key).equals(bytes.subarray(-sha1Bytes)) ? key : null
+  return computeDigest(key).equals(bytes.subarray(-sha1Bytes)) ? key : null
 }
 
 function openJks({ bytes, storePassword, keyPassword }: JavaStoreRequest): JavaStoreResult {

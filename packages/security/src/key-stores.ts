@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'
-import { pemBlocksOf } from './pem.ts'
+import { parsePemBlocks } from './pem.ts'
 import { badSetting, filled, type Setting, type Settings } from './settings.ts'
 
 export interface Store {
@@ -34,7 +34,7 @@ export interface StoreReader {
 export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
   const { settings } = reader
   checkType(settings('ssl.keystore.type'))
-  const passwords = passwordsOf(
+  const passwords = readStorePasswords(
     settings,
     'ssl.keystore.password',
     filled(settings('ssl.key.password')),
@@ -59,7 +59,7 @@ export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
 export async function loadTrustStore(reader: StoreReader): Promise<Store | null> {
   const { settings } = reader
   checkType(settings('ssl.truststore.type'))
-  const passwords = passwordsOf(settings, 'ssl.truststore.password', null)
+  const passwords = readStorePasswords(settings, 'ssl.truststore.password', null)
   const location = filled(settings('ssl.truststore.location'))
   const text = filled(settings('ssl.truststore.certificates'))
   if (location !== undefined && isFileChosen(location, text))
@@ -76,7 +76,7 @@ function checkType(setting: Setting | undefined): void {
   )
 }
 
-function passwordsOf(
+function readStorePasswords(
   settings: Settings,
   storeKey: string,
   key: StorePasswords['key'],
@@ -129,7 +129,7 @@ function parsePem(
   const { source, name } = origin
   const corrupt = (item: string): Error =>
     badSetting(source, `${name} has ${item} that is truncated or corrupt; copy it again`)
-  const blocks = pemBlocksOf(text)
+  const blocks = parsePemBlocks(text)
   if (blocks === null) throw corrupt('a PEM block')
   const password = passwords.key ?? passwords.store
   const keys: KeyObject[] = []

@@ -7,22 +7,25 @@ import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 
 export const newSecret = (): string => randomBytes(32).toString('base64url')
 
-const signatureOf = (key: string, signed: string): string =>
+const computeSignature = (key: string, signed: string): string =>
   createHmac('sha256', key).update(signed).digest('base64url').slice(0, 22)
 
 export function newCode(key: string, nowMs = Date.now()): string {
   const signed = `${nowMs.toString(36)}.${randomBytes(6).toString('base64url')}`
-  return `${signed}.${signatureOf(key, signed)}`
+  return `${signed}.${computeSignature(key, signed)}`
 }
 
 /** Browsers do not send the URL fragment, so the code never appears in proxy logs. */
-export const linkOf = (url: string, key: string | null): string =>
+export const createLoginLink = (url: string, key: string | null): string =>
   key === null ? `${url}/` : `${url}/#code=${newCode(key)}`
 
 /** Returns the code's creation time; null if it was not signed with this key. */
-export function createdMsOf(code: string, key: string): number | null {
+export function verifiedCreationMs(code: string, key: string): number | null {
   const [, signed = '', time = '', signature] = /^((\w+)\.[\w-]+)\.([\w-]{22})$/.exec(code) ?? []
   if (signature === undefined) return null
-  const isSigned = timingSafeEqual(Buffer.from(signature), Buffer.from(signatureOf(key, signed)))
+  const isSigned = timingSafeEqual(
+    Buffer.from(signature),
+    Buffer.from(computeSignature(key, signed)),
+  )
   return isSigned ? Number.parseInt(time, 36) : null
 }

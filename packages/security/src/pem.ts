@@ -10,7 +10,7 @@ export interface PemBlock {
  * line, with spaces instead of line breaks, and the images' scripts convert `\n` and a trailing
  * backslash to such spaces.
  */
-export function pemBlocksOf(text: string): readonly PemBlock[] | null {
+export function parsePemBlocks(text: string): readonly PemBlock[] | null {
   const blocks: PemBlock[] = []
   const [, ...pieces] = text.replaceAll(/\\[nr]?/g, ' ').split('-----BEGIN ')
   for (const piece of pieces) {

@@ -36,7 +36,7 @@ Object.assign(forge.pkcs5, {
       number,
       { algorithm: string },
     ]
-  ) => pbkdf2Sync(password, bufferOf(salt), count, length, digest.algorithm).toString('latin1'),
+  ) => pbkdf2Sync(password, toBuffer(salt), count, length, digest.algorithm).toString('latin1'),
 })
 
 /** Forge's type declarations lack these signatures. */
@@ -46,14 +46,14 @@ const { asn1, pbe } = forge as unknown as {
 }
 
 /** Forge represents bytes as Latin-1 strings. */
-const bufferOf = (bytes: string): Buffer => Buffer.from(bytes, 'latin1')
+const toBuffer = (bytes: string): Buffer => Buffer.from(bytes, 'latin1')
 /** Java ignores trailing bytes, such as a newline that an editor appended. */
 const parse = (bytes: string): Asn1 => asn1.fromDer(bytes, { parseAllBytes: false })
 /** BER may split an octet string into chunks. */
-const bytesOf = ({ value }: Asn1): string =>
-  typeof value === 'string' ? value : value.map(bytesOf).join('')
+const readOctets = ({ value }: Asn1): string =>
+  typeof value === 'string' ? value : value.map(readOctets).join('')
 /** Returns the OID with which a bag, attribute, content or algorithm begins. */
-const typeOf = (node: Asn1): string => forge.asn1.derToOid(bytesOf(at(node, 0)))
+const readOid = (node: Asn1): string => forge.asn1.derToOid(readOctets(at(node, 0)))
 
 function childrenOf({ value }: Asn1): readonly Asn1[] {
   if (typeof value === 'string') throw new Error('malformed PKCS12')
@@ -67,51 +67,51 @@ function at(node: Asn1, ...[index, ...rest]: readonly number[]): Asn1 {
   return at(child, ...rest)
 }
 
-function integerOf(node: Asn1, min: number, max: number): number {
-  const value = forge.asn1.derToInteger(bytesOf(node))
+function readInteger(node: Asn1, min: number, max: number): number {
+  const value = forge.asn1.derToInteger(readOctets(node))
   if (value < min || value > max) throw new Error('unsupported key derivation parameter')
   return value
 }
 
-function digestOf(algorithm: Asn1): (typeof digests)[number] {
-  const name = forge.pki.oids[typeOf(algorithm)]?.replace('hmacWith', '').toLowerCase()
+function resolveDigest(algorithm: Asn1): (typeof digests)[number] {
+  const name = forge.pki.oids[readOid(algorithm)]?.replace('hmacWith', '').toLowerCase()
   const digest = digests.find(each => each === name)
   if (digest === undefined) throw new Error('unsupported digest')
   return digest
 }
 
-function hmacOf(macData: Asn1, password: string): ReturnType<typeof createHmac> {
+function createStoreHmac(macData: Asn1, password: string): ReturnType<typeof createHmac> {
   const algorithm = at(macData, 0, 0)
-  if (typeOf(algorithm) === oids.pbmac1) {
+  if (readOid(algorithm) === oids.pbmac1) {
     // RFC 9579. With a very short key, the MAC could be forged without the password.
     const derivation = at(algorithm, 1, 0, 1)
     const prf = childrenOf(derivation)[3]
     const key = pbkdf2Sync(
       password,
-      bufferOf(bytesOf(at(derivation, 0))),
-      integerOf(at(derivation, 1), 1, iterationsMax),
-      integerOf(at(derivation, 2), 20, 512),
-      prf === undefined ? 'sha1' : digestOf(prf),
+      toBuffer(readOctets(at(derivation, 0))),
+      readInteger(at(derivation, 1), 1, iterationsMax),
+      readInteger(at(derivation, 2), 20, 512),
+      prf === undefined ? 'sha1' : resolveDigest(prf),
     )
-    return createHmac(digestOf(at(algorithm, 1, 1)), key)
+    return createHmac(resolveDigest(at(algorithm, 1, 1)), key)
   }
-  const name = digestOf(algorithm)
+  const name = resolveDigest(algorithm)
   const { md } = forge
   const digest = md[name].create()
-  const salt = forge.util.createBuffer(bytesOf(at(macData, 1)))
+  const salt = forge.util.createBuffer(readOctets(at(macData, 1)))
   const iterations = childrenOf(macData)[2]
-  const count = iterations === undefined ? 1 : integerOf(iterations, 1, iterationsMax)
+  const count = iterations === undefined ? 1 : readInteger(iterations, 1, iterationsMax)
   const key = forge.pkcs12.generateKey(password, salt, macKeyId, count, digest.digestLength, digest)
-  return createHmac(name, bufferOf(key.getBytes()))
+  return createHmac(name, toBuffer(key.getBytes()))
 }
 
 /** Returns null for a wrong password. */
 function decrypt(algorithm: Asn1, ciphertext: Asn1, password: string): Asn1 | null {
-  const derivation = typeOf(algorithm) === oids.pbes2 ? at(algorithm, 1, 0, 1) : at(algorithm, 1)
+  const derivation = readOid(algorithm) === oids.pbes2 ? at(algorithm, 1, 0, 1) : at(algorithm, 1)
   // Forge does not limit the iteration count, and a store need not have a MAC that covers it.
-  integerOf(at(derivation, 1), 1, iterationsMax)
-  const cipher = pbe.getCipher(typeOf(algorithm), at(algorithm, 1), password)
-  cipher.update(forge.util.createBuffer(bytesOf(ciphertext)))
+  readInteger(at(derivation, 1), 1, iterationsMax)
+  const cipher = pbe.getCipher(readOid(algorithm), at(algorithm, 1), password)
+  cipher.update(forge.util.createBuffer(readOctets(ciphertext)))
   try {
     const plaintext = cipher.finish() ? forge.asn1.fromDer(cipher.output) : null
     return plaintext?.type === forge.asn1.Type.SEQUENCE ? plaintext : null
@@ -121,9 +121,9 @@ function decrypt(algorithm: Asn1, ciphertext: Asn1, password: string): Asn1 | nu
   }
 }
 
-function bagsOf(content: Asn1, password: string): readonly Asn1[] {
-  if (typeOf(content) === oids.data) return childrenOf(parse(bytesOf(at(content, 1))))
-  if (typeOf(content) !== oids.encryptedData) throw new Error('unsupported content type')
+function readSafeBags(content: Asn1, password: string): readonly Asn1[] {
+  if (readOid(content) === oids.data) return childrenOf(parse(readOctets(at(content, 1))))
+  if (readOid(content) !== oids.encryptedData) throw new Error('unsupported content type')
   const encrypted = at(content, 1, 0, 1)
   const bags = decrypt(at(encrypted, 1), at(encrypted, 2), password)
   if (bags === null) throw new Error('wrong password')
@@ -135,7 +135,7 @@ const isTrusted = (bag: Asn1): boolean =>
   childrenOf(bag)
     .slice(2)
     .flatMap(childrenOf)
-    .some(attribute => [oids.trustedUsage, oids.localKeyId].includes(typeOf(attribute)))
+    .some(attribute => [oids.trustedUsage, oids.localKeyId].includes(readOid(attribute)))
 
 /** Skips the entries that TLS does not use, such as secret keys. */
 export function openPkcs12({
@@ -144,28 +144,28 @@ export function openPkcs12({
   keyPassword,
 }: JavaStoreRequest): JavaStoreResult {
   const file = parse(Buffer.from(bytes).toString('latin1'))
-  if (typeOf(at(file, 1)) !== oids.data) return { problem: 'algorithm' }
-  const contents = bytesOf(at(file, 1, 1))
+  if (readOid(at(file, 1)) !== oids.data) return { problem: 'algorithm' }
+  const contents = readOctets(at(file, 1, 1))
   const macData = childrenOf(file)[2]
   if (macData !== undefined) {
-    const mac = hmacOf(macData, storePassword).update(bufferOf(contents)).digest()
-    if (!mac.equals(bufferOf(bytesOf(at(macData, 0, 1))))) return { problem: 'store password' }
+    const mac = createStoreHmac(macData, storePassword).update(toBuffer(contents)).digest()
+    if (!mac.equals(toBuffer(readOctets(at(macData, 0, 1))))) return { problem: 'store password' }
   }
-  const bags = childrenOf(parse(contents)).flatMap(content => bagsOf(content, storePassword))
-  const keyBags = bags.filter(bag => [oids.keyBag, oids.encryptedKeyBag].includes(typeOf(bag)))
+  const bags = childrenOf(parse(contents)).flatMap(content => readSafeBags(content, storePassword))
+  const keyBags = bags.filter(bag => [oids.keyBag, oids.encryptedKeyBag].includes(readOid(bag)))
   const certificates = bags
-    .filter(bag => typeOf(bag) === oids.certificateBag)
+    .filter(bag => readOid(bag) === oids.certificateBag)
     .filter(bag => keyPassword !== null || keyBags.length === 0 || isTrusted(bag))
-    .map(bag => bufferOf(bytesOf(at(bag, 1, 0, 1))))
+    .map(bag => toBuffer(readOctets(at(bag, 1, 0, 1))))
   const keys: Buffer[] = []
   if (keyPassword === null) return { keys, certificates }
   for (const bag of keyBags) {
     const value = at(bag, 1, 0)
     const open = (password: string): Asn1 | null => decrypt(at(value, 0), at(value, 1), password)
     // keytool ignores -keypass for PKCS12, but Java's KeyStore API honors a separate password.
-    const key = typeOf(bag) === oids.keyBag ? value : (open(storePassword) ?? open(keyPassword))
+    const key = readOid(bag) === oids.keyBag ? value : (open(storePassword) ?? open(keyPassword))
     if (key === null) return { problem: 'key password' }
-    keys.push(bufferOf(forge.asn1.toDer(key).getBytes()))
+    keys.push(toBuffer(forge.asn1.toDer(key).getBytes()))
   }
   return { keys, certificates }
 }

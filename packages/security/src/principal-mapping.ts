@@ -1,5 +1,5 @@
 import { type Principal, userPrincipal } from '@trimaran/common'
-import { subjectOf } from './distinguished-name.ts'
+import { readSubjectName } from './distinguished-name.ts'
 import { sourceOfJavaPattern } from './java-pattern.ts'
 import { badSetting, type Setting, type Settings } from './settings.ts'
 
@@ -12,7 +12,7 @@ const rulePattern =
   /\s*(?:(?<isDefault>DEFAULT)|RULE:(?<pattern>(?:\\.|[^\\/])*)\/(?<replacement>(?:\\.|[^\\/])*)\/(?<letterCase>[LU]?))?\s*(?:,|$)/y
 
 /** Reads `ssl.principal.mapping.rules`. Throws BAD_CONFIG. */
-export function mappingRulesOf(settings: Settings): MappingRules {
+export function parseMappingRules(settings: Settings): MappingRules {
   const setting = settings('ssl.principal.mapping.rules')
   if (setting === undefined) return [keepName]
   const rules: MappingRule[] = []
@@ -36,7 +36,7 @@ export function mappingRulesOf(settings: Settings): MappingRules {
 
 /** Takes a DER certificate. Returns null if no rule matches its subject. */
 export function principalOfCertificate(der: Uint8Array, rules: MappingRules): Principal | null {
-  const subject = subjectOf(der)
+  const subject = readSubjectName(der)
   for (const rule of rules) {
     const name = rule(subject)
     if (name !== null) return userPrincipal(name)

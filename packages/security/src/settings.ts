@@ -13,7 +13,7 @@ export type Settings = (key: string) => Setting | undefined
  * Looks keys up with each listener's prefix in order, and then without a prefix. Clients pass no
  * listener.
  */
-export function settingsOf(
+export function createSettingsLookup(
   properties: ReadonlyMap<string, string>,
   ...listenerNames: readonly string[]
 ): Settings {

@@ -7,7 +7,7 @@ import { isIP } from 'node:net'
 
 export interface Sites {
   /** The names of this server, in lower case. */
-  readonly ownHosts: readonly string[]
+  readonly serverHosts: readonly string[]
   /** The value of `http.allowed.hosts`, in lower case. A leading dot matches all subdomains. */
   readonly allowedHosts: readonly string[]
 }
@@ -69,13 +69,16 @@ const matchesAny = (name: string, names: readonly string[]): boolean =>
  * A malicious page that points its own name at this address (DNS rebinding) still sends that name
  * in Host.
  */
-export function isOwnHost(header: string | undefined, { ownHosts, allowedHosts }: Sites): boolean {
+export function isAllowedHost(
+  header: string | undefined,
+  { serverHosts, allowedHosts }: Sites,
+): boolean {
   // Browsers always send the header.
   if (header === undefined || header === '') return true
   const name = hostnameOf(`http://${header}`)
   if (name === null) return false
   if (isIP(name) !== 0 || !name.includes('.')) return true
-  return matchesAny(name, [...privateDomains, ...ownHosts, ...allowedHosts])
+  return matchesAny(name, [...privateDomains, ...serverHosts, ...allowedHosts])
 }
 
 /**

@@ -69,9 +69,9 @@ async function readKubernetesTlsSecret(location: Setting): Promise<Buffer | null
   return Buffer.from(`${await read(key)}\n${await read(certificate)}`)
 }
 
-export const digestOf = (bytes: Uint8Array): string =>
+export const computeDigest = (bytes: Uint8Array): string =>
   createHash('sha256').update(bytes).digest('hex')
 
 /** Returns the digest of the file's current contents, or the empty string if it cannot be read. */
-export const currentDigestOf = (path: string): Promise<string> =>
-  readStoreFile({ key: '', value: path }).then(digestOf, () => '')
+export const readFileDigest = (path: string): Promise<string> =>
+  readStoreFile({ key: '', value: path }).then(computeDigest, () => '')

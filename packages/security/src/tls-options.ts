@@ -1,16 +1,16 @@
 import { constants, type X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import {
-  expiryWarningOf,
-  identityOf,
-  validityProblemOf,
+  formatExpiryWarning,
+  selectIdentity,
+  findValidityProblem,
   warnAboutServerCertificate,
 } from './certificate-checks.ts'
-import { type ClientAuth, clientAuthOf } from './client-auth.ts'
+import { type ClientAuth, parseClientAuth } from './client-auth.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
 import { badSetting, filled, type Settings } from './settings.ts'
-import { digestOf, currentDigestOf, readStoreFile } from './store-files.ts'
-import { versionsAndSuitesOf } from './tls-versions.ts'
+import { computeDigest, readFileDigest, readStoreFile } from './store-files.ts'
+import { parseVersionsAndSuites } from './tls-versions.ts'
 
 export interface TlsMaterial {
   /**
@@ -61,13 +61,13 @@ export async function loadTls(
     warn: ({ key }, text) => void warnings.push(`${key}: ${text}`),
     read: async location => {
       const bytes = await readStoreFile(location)
-      files.set(location.value, digestOf(bytes))
+      files.set(location.value, computeDigest(bytes))
       return bytes
     },
   }
   rejectJavaClasses(settings)
-  const clientAuth = clientAuthOf(settings)
-  const verifiesHostNames = verifiesHostNamesOf(settings)
+  const clientAuth = parseClientAuth(settings)
+  const verifiesHostNames = isHostnameVerificationEnabled(settings)
   const trust = await loadTrustStore(reader)
   if (trust?.certificates.length === 0) {
     throw badSetting(
@@ -80,7 +80,7 @@ export async function loadTls(
     warnings.push(`ssl.truststore.location: it is not set, ${effect}`)
   }
   const options = {
-    ...versionsAndSuitesOf(reader),
+    ...parseVersionsAndSuites(reader),
     // As in Java, each certificate of a trust store is trusted, not only a root.
     ...(trust && { ca: trust.certificates.map(String), allowPartialTrustChain: true }),
     secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
@@ -92,11 +92,11 @@ export async function loadTls(
     const hint = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
     throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${hint}`)
   }
-  const identity = identityOf(store)
-  const problem = validityProblemOf(identity.certificate, Date.now())
+  const identity = selectIdentity(store)
+  const problem = findValidityProblem(identity.certificate, Date.now())
   if (problem !== null && allowsInvalidDates?.(identity.certificate) !== true)
     throw badSetting(store.source, problem)
-  const expiry = problem ?? expiryWarningOf(identity.certificate, Date.now())
+  const expiry = problem ?? formatExpiryWarning(identity.certificate, Date.now())
   if (expiry !== null) reader.warn(store.source, expiry)
   if (side === 'server') warnAboutServerCertificate(reader, store, identity, trust?.certificates)
   const key = identity.key.export({ type: 'pkcs8', format: 'pem' }).toString()
@@ -113,7 +113,7 @@ export async function loadTls(
 
 /** Returns whether any file's contents have changed since it was read. */
 export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): Promise<boolean> {
-  for (const [path, digest] of files) if ((await currentDigestOf(path)) !== digest) return true
+  for (const [path, digest] of files) if ((await readFileDigest(path)) !== digest) return true
   return false
 }
 
@@ -128,7 +128,7 @@ function rejectJavaClasses(settings: Settings): void {
   }
 }
 
-function verifiesHostNamesOf(settings: Settings): boolean {
+function isHostnameVerificationEnabled(settings: Settings): boolean {
   const setting = settings('ssl.endpoint.identification.algorithm')
   if (setting === undefined) return true
   const algorithm = setting.value.trim().toLowerCase()

@@ -45,11 +45,11 @@ export const tls12Suites: ReadonlyMap<string, string> = new Map(
 const obsoleteSuitePattern =
   /^(?:TLS|SSL)_(?:ECDH_|DHE_|EMPTY_RENEGOTIATION_INFO_SCSV$|\w+_WITH_(?:3DES|RC4)_)/
 
-const itemsOf = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/).filter(Boolean)
+const splitList = ({ value }: Setting): readonly string[] => value.split(/[\s,]+/).filter(Boolean)
 
 /** Reads `ssl.enabled.protocols` and `ssl.cipher.suites`. Throws BAD_CONFIG. */
-export function versionsAndSuitesOf(reader: StoreReader): VersionsAndSuites {
-  const enabled = enabledVersionsOf(reader)
+export function parseVersionsAndSuites(reader: StoreReader): VersionsAndSuites {
+  const enabled = parseEnabledVersions(reader)
   const setting = filled(reader.settings('ssl.cipher.suites'))
   if (setting === undefined) return versionRange(enabled)
   const isKnown = (name: string): boolean => tls13Suites.includes(name) || tls12Suites.has(name)
@@ -81,7 +81,7 @@ const versionRange = (enabled: readonly Version[]): VersionsAndSuites => ({
   maxVersion: enabled.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
 })
 
-function enabledVersionsOf(reader: StoreReader): readonly Version[] {
+function parseEnabledVersions(reader: StoreReader): readonly Version[] {
   const setting = filled(reader.settings('ssl.enabled.protocols'))
   if (setting === undefined) return versions
   const names = withoutObsolete(reader, setting, name => obsoleteVersions.includes(name))
@@ -99,7 +99,7 @@ function withoutObsolete(
   setting: Setting,
   isObsolete: (name: string) => boolean,
 ): readonly string[] {
-  const obsolete = itemsOf(setting).filter(isObsolete)
+  const obsolete = splitList(setting).filter(isObsolete)
   if (obsolete.length > 0) warn(setting, `ignoring obsolete values: ${obsolete.join(', ')}`)
-  return itemsOf(setting).filter(name => !isObsolete(name))
+  return splitList(setting).filter(name => !isObsolete(name))
 }

@@ -1,14 +1,15 @@
 import { X509Certificate } from 'node:crypto'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { subjectOf } from '../src/distinguished-name.ts'
-import { mappingRulesOf, principalOfCertificate } from '../src/principal-mapping.ts'
-import { settingsOf } from '../src/settings.ts'
+import { readSubjectName } from '../src/distinguished-name.ts'
+import { parseMappingRules, principalOfCertificate } from '../src/principal-mapping.ts'
+import { createSettingsLookup } from '../src/settings.ts'
 import { issueCertificate } from '../src/throw-away-certificates.ts'
 
 const derOf = subject =>
   new X509Certificate(issueCertificate(undefined, { subject }).certificate).raw
-const rulesOf = text => mappingRulesOf(settingsOf(new Map([['ssl.principal.mapping.rules', text]])))
+const rulesOf = text =>
+  parseMappingRules(createSettingsLookup(new Map([['ssl.principal.mapping.rules', text]])))
 const duke = derOf([
   ['CN', 'Duke'],
   ['OU', 'Service Users'],
@@ -38,7 +39,7 @@ test.each([
   ['admin\0x', String.raw`CN=admin\00x`],
   ['#"<ü>";+\\', String.raw`CN=\#\"\<ü\>\"\;\+\\`],
 ])('the subject %j is written as Java writes it', (subject, name) => {
-  expect(subjectOf(derOf(subject))).toBe(name)
+  expect(readSubjectName(derOf(subject))).toBe(name)
 })
 
 test('a formatted name can be parsed back, so distinct subjects have distinct names', () => {
@@ -55,7 +56,7 @@ test('a formatted name can be parsed back, so distinct subjects have distinct na
       unescaped(text),
     ])
   const property = fc.property(subjects, subject => {
-    expect(read(subjectOf(derOf(subject)))).toEqual(subject)
+    expect(read(readSubjectName(derOf(subject)))).toEqual(subject)
   })
   fc.assert(property, { seed: 37, numRuns: 100 })
 })
@@ -66,7 +67,7 @@ test('a corrupt certificate yields a name or a RangeError', () => {
     const damaged = Buffer.from(duke)
     for (const [at, byte] of bytes) damaged[at] = byte
     try {
-      return typeof subjectOf(damaged.subarray(0, length)) === 'string'
+      return typeof readSubjectName(damaged.subarray(0, length)) === 'string'
     } catch (error) {
       return error instanceof RangeError
     }

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { getCiphers } from 'node:tls'
 import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
-import { pemBlocksOf } from '../src/pem.ts'
-import { settingsOf } from '../src/settings.ts'
+import { parsePemBlocks } from '../src/pem.ts'
+import { createSettingsLookup } from '../src/settings.ts'
 import { createAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
 import { haveFilesChanged, loadTls } from '../src/tls-options.ts'
 import { tls12Suites } from '../src/tls-versions.ts'
@@ -35,7 +35,7 @@ const inDays = days => new Date(Date.now() + days * 86_400_000)
 const storeOf = (...texts) => ({ 'ssl.keystore.location': file(texts.join('')) })
 const pairOf = ({ key, certificate }) => storeOf(key, certificate)
 const load = (settings, side = 'server') =>
-  loadTls(settingsOf(new Map(Object.entries(settings)), 'OUT'), side)
+  loadTls(createSettingsLookup(new Map(Object.entries(settings)), 'OUT'), side)
 
 /** A JKS file with one trusted certificate. The test with Apache's tools has those of keytool. */
 function trustedInJks(certificate) {
@@ -121,7 +121,7 @@ test("a key in OpenSSL's old encrypted form opens, too", async () => {
 test('PEM text truncated within a block is never accepted', () => {
   const property = fc.property(
     fc.integer({ min: 11, max: own.certificate.length - 2 }),
-    length => pemBlocksOf(own.key + own.certificate.slice(0, length)) === null,
+    length => parsePemBlocks(own.key + own.certificate.slice(0, length)) === null,
   )
   expect(fc.check(property, { seed: 37 }).counterexample).toBeNull()
 })

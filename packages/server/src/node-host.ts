@@ -13,7 +13,7 @@ import type { ServerConfig } from '@trimaran/config/server-config'
 import type { NamedAddress, VoterAddress } from '@trimaran/config/listeners'
 import { threadCountMax } from '@trimaran/config/thread-count'
 import { InnerRequests } from './console/inner-requests.ts'
-import { type ExposedSocket, exposureOf, logExposure } from './exposure/exposure.ts'
+import { type ExposedSocket, assessExposure, logExposure } from './exposure/exposure.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
 import type { Journal } from './journal/journal.ts'
@@ -26,7 +26,7 @@ import { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { startRateUpdates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode } from './node.ts'
-import { controllerSettingsOf } from '@trimaran/transport/controller-settings'
+import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFiles } from '@trimaran/runtime/open-file-limit'
 import { Readiness } from './readiness/readiness.ts'
@@ -369,7 +369,7 @@ interface OpenExposure {
 
 async function openExposure({ config, logEvent }: NodeHostOptions): Promise<OpenExposure> {
   const security = await loadLinkSecurity(config)
-  const exposure = exposureOf(config, security)
+  const exposure = assessExposure(config, security)
   logExposure(exposure, logEvent)
   return { guard: await openLinkGuard(config, logEvent, security), sockets: exposure.sockets }
 }
@@ -397,7 +397,7 @@ function openLinks(
     guard,
     copyGuard: copyGuard.then(opened => opened?.guard ?? null),
     authorizerDigest: authorizerDigest(config.properties),
-    controllerSettings: controllerSettingsOf(config.properties),
+    controllerSettings: readControllerSettings(config.properties),
     logEvent,
   })
 }

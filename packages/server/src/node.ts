@@ -35,13 +35,13 @@ import type { ClusterNodeOptions } from './node/node-options.ts'
 import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-status.ts'
 import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
-import { controllerConfigOf } from './node/controller-config.ts'
+import { buildControllerConfig } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
 import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkpoint.ts'
 import { QuorumWatch } from './node/quorum-watch.ts'
-import { raftConfigOf } from './node/raft-config.ts'
+import { buildRaftConfig } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { PeerMonitor } from './node/peer-monitor.ts'
 import { StartGate } from './node/start-gate.ts'
@@ -164,19 +164,24 @@ export class ClusterNode {
     this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
-    const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
+    const localBrokerConfig = config.roles.broker
+      ? brokerConfig(config.properties, config, budgets)
+      : null
     const metrics = new BrokerMetrics()
     const parts = { disk: guarded, room: space, image: () => this.image, metrics, memory }
-    this.#logs = own === null ? null : openLogs(options, own, { ...this.#ports, ...parts })
-    if (own === null) this.#disk.makeDirectory(config.logDirectory)
+    this.#logs =
+      localBrokerConfig === null
+        ? null
+        : openLogs(options, localBrokerConfig, { ...this.#ports, ...parts })
+    if (localBrokerConfig === null) this.#disk.makeDirectory(config.logDirectory)
     writeBehind?.startWriteBehind()
     this.broker =
-      own === null || this.#logs === null
+      localBrokerConfig === null || this.#logs === null
         ? null
         : new Broker({
             nodeId: config.nodeId,
             clusterId: config.clusterId,
-            config: own,
+            config: localBrokerConfig,
             ports: this.#ports,
             logs: this.#logs,
             controller: this.#channel,
@@ -248,7 +253,8 @@ export class ClusterNode {
         this.#quorumWatch.recordClusterIdMismatch(nodeId)
         failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
       },
-      quorumFrameMoved: (nodeId, way) => failStop.guard(() => this.raft.messageMoved(nodeId, way)),
+      quorumFrameMoved: (nodeId, direction) =>
+        failStop.guard(() => this.raft.messageMoved(nodeId, direction)),
       lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
       isMember: nodeId => this.#addresses.isMember(nodeId),
       isBroker: nodeId => this.#addresses.isBroker(nodeId),
@@ -317,7 +323,7 @@ export class ClusterNode {
 
   #inspection(startedMs: number): Inspection {
     const { clock, clients } = this.#options
-    const own = () => ({
+    const localState = () => ({
       clock,
       startedMs,
       space: this.#space,
@@ -325,7 +331,7 @@ export class ClusterNode {
       consolePort: this.#options.consolePort?.() ?? -1,
     })
     return {
-      facts: () => nodeFacts({ ...this.statusSources(), ...own() }),
+      facts: () => nodeFacts({ ...this.statusSources(), ...localState() }),
       connections: () => clients?.connections() ?? [],
       replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
       electionBlocker: (id, partition) => this.broker?.replicas.electionBlocker(id, partition),
@@ -420,7 +426,7 @@ export class ClusterNode {
     const { store } = this.#storage
     const recorded = verifiedCheckpoint(durable, this.#disk, config)
     return new RaftDriver({
-      config: raftConfigOf(config, settings, recorded, this.#ports),
+      config: buildRaftConfig(config, settings, recorded, this.#ports),
       durable,
       ...this.#ports,
       network: {
@@ -459,7 +465,7 @@ export class ClusterNode {
 
   #createController(settings: Settings): Controller {
     const parts = { raft: this.raft, clock: this.#ports.clock, addresses: this.#addresses }
-    const config = controllerConfigOf(this.#options.config, settings, parts)
+    const config = buildControllerConfig(this.#options.config, settings, parts)
     return new Controller({ ...this.#ports, log: this.#metadataLog, config })
   }
 
@@ -502,8 +508,8 @@ export class ClusterNode {
       committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
       snapshotLoaded: snapshot => {
         const toOffset = snapshot.id.endOffset
-        const isOwn = toOffset === this.#options.durable.snapshot?.id.endOffset
-        this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isOwn })
+        const isLocal = toOffset === this.#options.durable.snapshot?.id.endOffset
+        this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isLocal })
         this.#metadataLog.snapshotLoaded(snapshot)
       },
       leading: epoch => this.#activation.activate(epoch, this.image),

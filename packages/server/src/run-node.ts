@@ -390,8 +390,8 @@ async function prepareConsole(
   logEvent: LogEvent,
   startedBy: ConsoleNode['startedBy'] = 'unknown',
 ): Promise<(host: NodeHost, port: number | null) => LazyConsole | null> {
-  const own = (await import('@trimaran/config/console-config')).consoleConfigOf(config)
-  if (own === null) return () => null
+  const consoleConfig = (await import('@trimaran/config/console-config')).parseConsoleConfig(config)
+  if (consoleConfig === null) return () => null
   const [{ LazyConsole }, { ensureKey }] = await Promise.all([
     import('./console/lazy-console.ts'),
     import('./console/key-file.ts'),
@@ -400,10 +400,10 @@ async function prepareConsole(
     logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
   }
-  const key = own.hasKey ? await ensureKey(config.dataDirectory).catch(noKey) : null
+  const key = consoleConfig.hasKey ? await ensureKey(config.dataDirectory).catch(noKey) : null
   return (host, port) => {
     host.consolePort = port
-    return new LazyConsole({ config, own, host, key, startedBy, logEvent })
+    return new LazyConsole({ config, consoleConfig, host, key, startedBy, logEvent })
   }
 }
 
@@ -417,14 +417,14 @@ interface HttpOptions {
 
 /** Returns null if the node has no HTTP listener. */
 async function startHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
-  const { socketsOf } = await import('./exposure/sockets.ts')
-  const httpListener = socketsOf(config).find(({ role }) => role === 'http')
+  const { collectSockets } = await import('./exposure/sockets.ts')
+  const httpListener = collectSockets(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
   const { faults, node, getConsole, logEvent, onHttp } = options
   const hasConsole = httpListener.services.includes('console')
   const { serveHttp } = await import('./http/http-server.ts')
-  const { httpAccessOf } = await import('./http/http-access.ts')
-  const access = await httpAccessOf(config, logEvent)
+  const { loadHttpAccess } = await import('./http/http-access.ts')
+  const access = await loadHttpAccess(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.handle.bind(faults), access, hasConsole ? getConsole : null)
   const server = await serve(httpListener).catch((error: unknown) => {

@@ -16,11 +16,11 @@ export function warningLines(
   )
 }
 
-const nameOf = ({ nodeId, address }: UnreachablePeer): string =>
+const describePeer = ({ nodeId, address }: UnreachablePeer): string =>
   nodeId === null ? `bootstrap server ${address}` : `node ${nodeId}${address && ` at ${address}`}`
 
 export const unreachableText = (peer: UnreachablePeer): string =>
-  `${nameOf(peer)} is unreachable: ${peer.reason}`
+  `${describePeer(peer)} is unreachable: ${peer.reason}`
 
 /** Returns one line per peer and reason, listing the nodes that cannot reach it. */
 export function unreachableLines(
@@ -30,6 +30,6 @@ export function unreachableLines(
   return Array.from(Map.groupBy(reports, ({ peer }) => unreachableText(peer)).values(), same => {
     const { peer } = same[0] as (typeof same)[number]
     const from = formatNodes(same.map(({ id }) => id))
-    return `${nameOf(peer)} is unreachable from ${from}: ${peer.reason}`
+    return `${describePeer(peer)} is unreachable from ${from}: ${peer.reason}`
   })
 }

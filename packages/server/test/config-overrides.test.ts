@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { controllerSettingsOf } from '../../transport/src/controller-settings.ts'
+import { readControllerSettings } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
 import { OverrideWatch } from '../src/overrides/override-watch.ts'
 
@@ -134,7 +134,7 @@ test('an override is reported once after catching up, outlasts an election, and 
   const node = { image: imageOf({ 'broker:': 'min.insync.replicas=1' }), raft: { status } }
   const config = { nodeId: 1, properties: mapOf('min.insync.replicas=2 delete.topic.enable=false') }
   const links = {
-    qualityOf: id => (id === 2 ? { controllerSettings: controllerSettingsOf(new Map()) } : null),
+    qualityOf: id => (id === 2 ? { controllerSettings: readControllerSettings(new Map()) } : null),
   }
   const emit = ({ kind, facts }) => events.push(`${kind} ${facts.key}`)
   const watch = new OverrideWatch({ config, links }, { clock, emit }, node)

@@ -1,6 +1,6 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
-import { consoleConfigOf } from '../../config/src/console-config.ts'
+import { parseConsoleConfig } from '../../config/src/console-config.ts'
 import { InnerRequests } from '../src/console/inner-requests.ts'
 import { ensureKey, keyFileOf } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
@@ -41,7 +41,7 @@ test.each([
   ],
   ['a secured controller', { ...controllerOnly, ...secret }, { ...closed, mechanisms: [] }],
 ])('with %s the console admits no more users than a listener does', (_, settings, wanted) => {
-  expect(consoleConfigOf(configOf(1, { ...http, ...settings }))).toMatchObject(wanted)
+  expect(parseConsoleConfig(configOf(1, { ...http, ...settings }))).toMatchObject(wanted)
 })
 
 test.each([
@@ -54,7 +54,7 @@ test.each([
   ['http.trust.loopback=false', { 'http.trust.loopback': 'false' }],
 ])('console.anonymous.write is ignored with %s, with a warning', (_, settings) => {
   const config = configOf(1, { ...http, ...settings, 'console.anonymous.write': 'true' })
-  expect(consoleConfigOf(config).hasAnonymousWrite).toBe(false)
+  expect(parseConsoleConfig(config).hasAnonymousWrite).toBe(false)
   expect(JSON.stringify(config.notices)).toContain('console.anonymous.write')
 })
 
@@ -63,7 +63,7 @@ test('a console setting that is invalid or has no effect is reported', () => {
     configOf(1, settings).notices.flatMap(({ fields }) => fields?.keys ?? [])
   expect(unused({ ...http, ...sasl(), ...account })).toEqual(['console.user', 'console.password'])
   expect(unused({ 'console.read.only': 'true' })).toEqual(['console.read.only'])
-  expect(consoleConfigOf(configOf(1, { ...http, 'console.enable': 'false' }))).toBeNull()
+  expect(parseConsoleConfig(configOf(1, { ...http, 'console.enable': 'false' }))).toBeNull()
   expect(() => configOf(1, { ...http, 'console.user': 'ops' })).toThrow(/set both or neither/)
   expect(() => configOf(1, { ...http, 'console.listener.name': 'x' })).toThrow(/X is not one of/)
   expect(() => configOf(1, { ...http, 'console.schema.registry.url': 'file:///' })).toThrow(/http:/)

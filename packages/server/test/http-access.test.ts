@@ -4,7 +4,7 @@ import { request } from 'node:http'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { httpAccessOf } from '../src/http/http-access.ts'
+import { loadHttpAccess } from '../src/http/http-access.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { authorizeRequest } from '../src/http/authorize.ts'
 import { serveHttp } from '../src/http/http-server.ts'
@@ -16,7 +16,7 @@ const bearer = { authorization: `Bearer ${token}` }
 const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
-const accessOf = overrides => httpAccessOf(loadConfig({ overrides }))
+const accessOf = overrides => loadHttpAccess(loadConfig({ overrides }))
 const open = await accessOf({
   'advertised.listeners': 'PLAINTEXT://Kafka.example.org:9092',
   'http.allowed.hosts': 'board.example.org, .corp.example.org',

@@ -216,10 +216,10 @@ test('a process pause is reported', () => {
 
 test("a leader's snapshot leaves a gap, and the node's own does not if its journal is there", () => {
   const { journal, events } = life()
-  events.snapshotLoaded({ fromOffset: 0, toOffset: 10, isOwn: true })
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 10, isLocal: true })
   journal.record(replicated(20, 'topic.created'))
-  events.snapshotLoaded({ fromOffset: 0, toOffset: 30, isOwn: true })
-  events.snapshotLoaded({ fromOffset: 0, toOffset: 90, isOwn: false })
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 30, isLocal: true })
+  events.snapshotLoaded({ fromOffset: 0, toOffset: 90, isLocal: false })
   expect(
     journal
       .events()

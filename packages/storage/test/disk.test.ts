@@ -10,7 +10,7 @@ import {
   SimDisk,
 } from '@trimaran/log/testing'
 import { DiskFaults, FaultyDisk } from '../src/faults/faulty-disk.ts'
-import { servingDiskOf } from '../../server/src/node/legacy-disk.ts'
+import { createServingDisk } from '../../server/src/node/legacy-disk.ts'
 import { GuardedDisk } from '../src/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'
@@ -84,7 +84,8 @@ function released(diskOrFile, isAsync: boolean) {
   return copy
 }
 
-const adopted = (isAsync: boolean) => disk => servingDiskOf(released(disk, isAsync), writeBehind)
+const adopted = (isAsync: boolean) => disk =>
+  createServingDisk(released(disk, isAsync), writeBehind)
 
 const serving = (make, wrap) =>
   servingDiskSuite(() => {
@@ -113,7 +114,7 @@ describe.each([
 test("a user's disk that writes behind by itself is still waited for", async () => {
   const written = Promise.resolve()
   const calls: string[] = []
-  const disk = servingDiskOf(
+  const disk = createServingDisk(
     {
       open: () => ({ written }),
       inOrder: path => calls.push(`inOrder ${path}`),

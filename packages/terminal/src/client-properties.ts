@@ -98,7 +98,7 @@ const recognizedKeys: readonly RegExp[] = [
 ]
 
 /** Works like `clientSecurityOf`, with this process's KAFKA_OPTS, and prints the warnings. */
-export async function securityOf(properties: ClientProperties): Promise<ClientSecurity> {
+export async function loadClientSecurity(properties: ClientProperties): Promise<ClientSecurity> {
   const security = await clientSecurityOf(properties, process.env)
   for (const text of security.warnings ?? []) printWarning(text)
   const unused = [...properties.keys()].filter(

@@ -8,7 +8,7 @@ const byteOrderMark = Buffer.from('\uFEFF')
  * Yields the lines of a stream as bytes. As in Kafka's console producer, lines end with LF, CR LF
  * or CR. UTF-16 is converted to UTF-8, and any other encoding is passed through.
  */
-export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   /** The chunks of an incomplete line. */
   let rest: Buffer[] = []
   let endedWithCr = false

@@ -7,7 +7,7 @@ import { CliError } from '@trimaran/common/tool'
 
 const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
 // oxlint-disable-next-line no-control-regex -- these are the sequences of `paint`
-const ownColour = /(\u001b\[(?:[012]|3[123])m)/
+const allowedColourCode = /(\u001b\[(?:[012]|3[123])m)/
 
 /**
  * Escapes all control characters except line breaks, tabs and our own colour codes. An untrusted
@@ -16,7 +16,7 @@ const ownColour = /(\u001b\[(?:[012]|3[123])m)/
 export const sanitize = (text: string): string =>
   useColour
     ? text
-        .split(ownColour)
+        .split(allowedColourCode)
         .map((part, at) => (at % 2 === 0 ? printableLines(part) : part))
         .join('')
     : printableLines(text)
@@ -96,7 +96,7 @@ export function ago(timestampMs: number, nowMs: number): string {
 }
 
 /** Returns an error's message, with a CLI-specific hint for known client errors. */
-export function messageOf(error: unknown): string {
+export function formatErrorMessage(error: unknown): string {
   if (!(error instanceof Error)) return printableLines(String(error))
   // `instanceof ClientError` would make every command load the client.
   const { problem } = error as Partial<ClientError>

@@ -2,7 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
-import { isConnectionProperty, readClientProperties, securityOf } from '../src/client-properties.ts'
+import {
+  isConnectionProperty,
+  readClientProperties,
+  loadClientSecurity,
+} from '../src/client-properties.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-client-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -33,19 +37,25 @@ test('secrets are resolved on use, so the properties of a context do not hold th
   expect(properties.get('bootstrap.servers')).toBe('broker:9092')
   const saved = [...properties].filter(([key]) => isConnectionProperty(key))
   expect(saved.join()).not.toContain('real-secret')
-  expect((await securityOf(new Map(saved))).sasl).toMatchObject({ password: 'real-secret' })
+  expect((await loadClientSecurity(new Map(saved))).sasl).toMatchObject({ password: 'real-secret' })
 })
 
 test('an unresolved reference is not sent as the password', async () => {
-  await expect(securityOf(read(jaas(reference('password'))))).rejects.toThrow('does not list')
-  await expect(securityOf(read(provider, jaas(reference('other'))))).rejects.toThrow('no such key')
+  await expect(loadClientSecurity(read(jaas(reference('password'))))).rejects.toThrow(
+    'does not list',
+  )
+  await expect(loadClientSecurity(read(provider, jaas(reference('other'))))).rejects.toThrow(
+    'no such key',
+  )
 })
 
 test.each(['sasl.mechanism', 'security.protocol'])(
   'the error for %s omits the value',
   async key => {
     const properties = read(provider, `${key}=${reference('password')}`)
-    await expect(securityOf(properties)).rejects.toThrow(`${key}: "${reference('password')}"`)
+    await expect(loadClientSecurity(properties)).rejects.toThrow(
+      `${key}: "${reference('password')}"`,
+    )
   },
 )
 
@@ -72,11 +82,13 @@ test('a Java client file keeps its escapes', () => {
 test('ignored security properties are named', async () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
-  await securityOf(read('security.protocol=SASL_SSL', jaas('b'), 'ssl.truststore.locaton=ca.pem'))
+  await loadClientSecurity(
+    read('security.protocol=SASL_SSL', jaas('b'), 'ssl.truststore.locaton=ca.pem'),
+  )
   expect(write.mock.calls.join()).toContain('are ignored: ssl.truststore.locaton.')
 })
 
 test('a password that only resembles a reference is literal', async () => {
   const password = 'x9${a:b}Q'
-  expect((await securityOf(read(jaas(password)))).sasl).toMatchObject({ password })
+  expect((await loadClientSecurity(read(jaas(password)))).sasl).toMatchObject({ password })
 })

@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
 import { describe, expect, test } from 'vitest'
-import { linesOf } from '../src/lines.ts'
+import { readLines } from '../src/lines.ts'
 
 async function* chunksOf(bytes: Buffer, lengths: () => number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length;) {
@@ -12,7 +12,7 @@ async function* chunksOf(bytes: Buffer, lengths: () => number): AsyncGenerator<U
 
 async function read(bytes: Buffer, lengths = (): number => bytes.length): Promise<string[]> {
   const lines: string[] = []
-  for await (const line of linesOf(chunksOf(bytes, lengths))) lines.push(line.toString('latin1'))
+  for await (const line of readLines(chunksOf(bytes, lengths))) lines.push(line.toString('latin1'))
   return lines
 }
 

@@ -1,7 +1,14 @@
 import { execFileSync } from 'node:child_process'
 import { printable, printableWord } from '@trimaran/common/printable'
 import { afterEach, expect, test, vi } from 'vitest'
-import { messageOf, painted, printJson, printLine, printNotice, table } from '../src/output.ts'
+import {
+  formatErrorMessage,
+  painted,
+  printJson,
+  printLine,
+  printNotice,
+  table,
+} from '../src/output.ts'
 
 const name = "it's\u001b[2J\n\r\u009b\u202e\\ü"
 const shown = "it's\\x1b[2J\\n\\r\\x9b\\u202e\\ü"
@@ -30,7 +37,7 @@ test('lines, notices and errors keep only their line breaks and tabs', () => {
   const expected = 'a\\x1b]0;title\\x07\n\tb\\r'
   expect(printed(process.stdout, () => printLine(text))).toBe(`${expected}\n`)
   expect(printed(process.stderr, () => printNotice(text))).toBe(`${expected}\n`)
-  expect(messageOf(new Error(text))).toBe(expected)
+  expect(formatErrorMessage(new Error(text))).toBe(expected)
 })
 
 test('JSON output escapes control characters and parses to the same value', () => {

@@ -191,7 +191,7 @@ export class Clients {
         const defaults = kind === 'consumer' ? consumerDefaults(options ?? {}) : {}
         const client = create.call(kafka, deepMerge(defaults, options ?? {}))
         this.#closers.push(() => call(client, 'disconnect'))
-        if (kind === 'consumer') this.errors.watch(client, groupOf(options), isKafkajs)
+        if (kind === 'consumer') this.errors.watch(client, extractGroupId(options), isKafkajs)
         return client
       }
     }
@@ -201,7 +201,7 @@ export class Clients {
 
 const examples = 'pass Kafka from kafkajs, or Producer, Consumer or Admin from @platformatic/kafka'
 
-function groupOf(options: object = {}): string {
+function extractGroupId(options: object = {}): string {
   const { groupId, kafkaJS, 'group.id': librdkafkaGroupId } = options as Fields
   return String(groupId ?? (kafkaJS as Fields | undefined)?.['groupId'] ?? librdkafkaGroupId)
 }

@@ -2,12 +2,12 @@
  * The entry point of the host process, which runs the clusters of a test run. It exits when the IPC
  * channel to its parent, the test runner, closes, so it never outlives the runner.
  */
-import { type Host, openHost } from './host.ts'
+import { type ClusterHostServer, openHost } from './host.ts'
 import { packError } from './messages.ts'
 import { ClusterPool } from './pool.ts'
 import { type HostOptions, optionsVariable } from './host-process.ts'
 
-let host: Host | null = null
+let host: ClusterHostServer | null = null
 
 function end(): never {
   host?.close()

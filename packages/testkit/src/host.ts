@@ -21,7 +21,7 @@ import { RemoteMethods } from './remote-methods.ts'
 
 const secretBytes = 32
 
-export interface Host {
+export interface ClusterHostServer {
   /** A `HostLink` connects to this address: `secret@path`. */
   readonly address: string
   close(): void
@@ -30,7 +30,7 @@ export interface Host {
 /**
  * Leases a pool's clusters to other processes of the same user that authenticate with the secret.
  */
-export async function openHost(pool: ClusterPool): Promise<Host> {
+export async function openHost(pool: ClusterPool): Promise<ClusterHostServer> {
   const secret = randomBytes(secretBytes).toString('hex')
   // mkdtemp creates a directory that only its owner can access.
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))

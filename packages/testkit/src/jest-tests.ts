@@ -97,7 +97,7 @@ const clusterParameterPattern = /^[^(]*\(\s*\{[^}]*\bcluster\b/
 class JestLeases {
   readonly #provider: ClusterProvider
   readonly #state: State
-  readonly #optionsOf = new WeakMap<object, StartClusterOptions>()
+  readonly #optionsByTest = new WeakMap<object, StartClusterOptions>()
   #current: { readonly entry: Entry; readonly lease: Promise<Lease> } | null = null
 
   constructor(provider: ClusterProvider, state: State) {
@@ -110,7 +110,7 @@ class JestLeases {
     const { children } = this.#state.currentDescribeBlock
     const known = children.length
     define()
-    for (const entry of children.slice(known)) this.#optionsOf.set(entry, options)
+    for (const entry of children.slice(known)) this.#optionsByTest.set(entry, options)
   }
 
   /**
@@ -118,7 +118,7 @@ class JestLeases {
    * timeout.
    */
   async prepare(): Promise<void> {
-    if (this.#optionsOf.has(this.#state.currentlyRunningTest ?? {})) await this.#acquire().lease
+    if (this.#optionsByTest.has(this.#state.currentlyRunningTest ?? {})) await this.#acquire().lease
   }
 
   /**
@@ -159,7 +159,7 @@ class JestLeases {
 
   #acquire(): { readonly entry: Entry; readonly lease: Promise<Lease> } {
     const entry = this.#state.currentlyRunningTest ?? { errors: [] }
-    this.#current ??= { entry, lease: this.#provider.acquire(this.#optionsOf.get(entry) ?? {}) }
+    this.#current ??= { entry, lease: this.#provider.acquire(this.#optionsByTest.get(entry) ?? {}) }
     return this.#current
   }
 }

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from './index.ts'
 import { check, is, isObject, optional, warnOnlyIf } from './in-process/arguments.ts'
-import { filterOf } from './in-process/event-log.ts'
+import { parseEventFilter } from './in-process/event-log.ts'
 import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
@@ -89,7 +89,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   })
   readonly until: Until = this.#clusterWaits
   readonly events = {
-    all: (filter = {}) => this.findEvents(filterOf('events.all', filter)),
+    all: (filter = {}) => this.findEvents(parseEventFilter('events.all', filter)),
     until: (filter, options) => this.#clusterWaits.event(filter, options),
   } as Events
 

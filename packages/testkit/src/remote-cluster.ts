@@ -1,7 +1,7 @@
 import type { ClusterReport, FailNextOptions, Failure, StartClusterOptions } from './index.ts'
 import {
   type Credentials,
-  credentialsOf,
+  buildCredentials,
   type Login,
 } from '@trimaran/local-cluster/secure/credentials'
 import { warnAboutExtraArguments } from './warnings.ts'
@@ -112,7 +112,7 @@ export class RemoteCluster implements TestCluster {
   readonly lagOf = this.#syncMethod('lagOf')
 
   credentials(user?: Parameters<TestCluster['credentials']>[0]): Credentials {
-    return credentialsOf(this.#requestSync('credentials', user) as Login)
+    return buildCredentials(this.#requestSync('credentials', user) as Login)
   }
 
   explain(): ClusterReport {

@@ -93,7 +93,12 @@ export class TopicAccess {
     return records.map(record => {
       const { partition, offset } = positionsByRecord.get(record) ?? { partition: -1, offset: -1 }
       const { key, value, headers = [], timestampMs } = record
-      return { partition, offset, timestamp: timestampMs, bytes: bytesOf({ key, value, headers }) }
+      return {
+        partition,
+        offset,
+        timestamp: timestampMs,
+        bytes: copyRecordBytes({ key, value, headers }),
+      }
     })
   }
 
@@ -204,13 +209,13 @@ const toRaw = (record: ConsumedRecord): RawRecord => ({
   partition: record.partition,
   offset: record.offset,
   timestamp: record.timestampMs,
-  bytes: bytesOf(record),
+  bytes: copyRecordBytes(record),
 })
 
 /**
  * Copies the bytes, because fetched records are views that would keep the whole response in memory.
  */
-const bytesOf = ({
+const copyRecordBytes = ({
   key,
   value,
   headers,

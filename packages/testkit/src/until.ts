@@ -1,7 +1,7 @@
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from './index.ts'
 import { check, is, isObject, optional } from './in-process/arguments.ts'
-import { type EventFilter, filterOf } from './in-process/event-log.ts'
+import { type EventFilter, parseEventFilter } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
 import { formatValue, warn, warnAboutExtraArguments } from './warnings.ts'
@@ -70,7 +70,7 @@ export class ClusterWaits implements Until {
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]> {
     const { cluster, topics } = this.#sources
-    const timeoutMs = this.#timeoutOf('until.stored', options)
+    const timeoutMs = this.#resolveTimeoutMs('until.stored', options)
     checkCount('stored', count)
     const deadlineMs = performance.now() + timeoutMs
     const expected = `${pluralize(count, 'record')} in topic ${topic}`
@@ -88,7 +88,7 @@ export class ClusterWaits implements Until {
 
   async consumed(group: string, topic?: string, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
-    await this.#until(this.#timeoutOf('until.consumed', options), {
+    await this.#until(this.#resolveTimeoutMs('until.consumed', options), {
       poll: () => (cluster.lagOf(group, topic) === 0 ? true : null),
       expected: `group ${group} to commit all of ${topic === undefined ? 'its topics' : `topic ${topic}`}`,
       actual: () => {
@@ -106,7 +106,7 @@ export class ClusterWaits implements Until {
   async members(group: string, count: number, options?: WaitOptions): Promise<void> {
     const { cluster } = this.#sources
     checkCount('members', count)
-    await this.#until(this.#timeoutOf('until.members', options), {
+    await this.#until(this.#resolveTimeoutMs('until.members', options), {
       poll: () => (cluster.membersOf(group) === count ? true : null),
       expected: `group ${group} to have ${pluralize(count, 'member')}`,
       actual: () =>
@@ -119,7 +119,7 @@ export class ClusterWaits implements Until {
   async leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId> {
     const { cluster } = this.#sources
     checkPartition('until.leader', topic, partition)
-    return this.#until(this.#timeoutOf('until.leader', options), {
+    return this.#until(this.#resolveTimeoutMs('until.leader', options), {
       poll: () => cluster.leaderOf(topic, partition),
       expected: `a leader of partition ${partition} of topic ${topic}`,
       actual: () =>
@@ -131,9 +131,9 @@ export class ClusterWaits implements Until {
 
   async event(given: EventKind | EventFilter, options?: WaitOptions): Promise<ClusterEvent> {
     const { events } = this.#sources
-    const filter = filterOf('events.until', given)
+    const filter = parseEventFilter('events.until', given)
     const { after, ...fields } = filter
-    return this.#until(this.#timeoutOf('events.until', options), {
+    return this.#until(this.#resolveTimeoutMs('events.until', options), {
       poll: () => events(filter)[0] ?? null,
       expected: `an event with ${formatValue(fields)}${after === undefined ? '' : ` after ${after.id}`}`,
       actual: () =>
@@ -212,7 +212,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  #timeoutOf(name: string, options: WaitOptions = {}): number {
+  #resolveTimeoutMs(name: string, options: WaitOptions = {}): number {
     if (!areOptions(name, options)) return this.#sources.waitMs()
     check(name, { timeoutMs: optional(duration) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()

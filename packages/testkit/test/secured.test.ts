@@ -4,7 +4,7 @@ import { parseJaasConfig } from '@trimaran/security/jaas'
 import { parseProperties } from '@trimaran/config/properties-file'
 import fc from 'fast-check'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { credentialsOf } from '../../local-cluster/src/secure/credentials.ts'
+import { buildCredentials } from '../../local-cluster/src/secure/credentials.ts'
 import { watchWarnings } from './support/warnings.ts'
 
 const password = 'MARKED; "a=b", \\c ä'
@@ -201,7 +201,7 @@ test('any user name and password round-trip through client.properties', () => {
   const texts = fc.string({ unit: fc.constantFrom(...'a"\'\\\n\r\t ;=#$/ä€😀'), minLength: 1 })
   const holds = fc.property(texts, texts, (username, word) => {
     const login = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', username, password: word }
-    const jaas = parseProperties(credentialsOf(login).properties).get('sasl.jaas.config')
+    const jaas = parseProperties(buildCredentials(login).properties).get('sasl.jaas.config')
     const { options } = parseJaasConfig('sasl.jaas.config', jaas)
     expect(Object.fromEntries(options)).toEqual({ username, password: word })
   })

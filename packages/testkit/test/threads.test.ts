@@ -18,7 +18,7 @@ test('a node validates a highly compressed batch in a worker thread, preserves o
     const { responses } = await client.request(apis.produce, 9, request)
     return responses[0].partitionResponses[0].baseOffset
   }
-  const threads = () => posted.mock.contexts.filter((_, at) => posted.mock.calls[at][0].parcels)
+  const threads = () => posted.mock.contexts.filter((_, at) => posted.mock.calls[at][0].payloads)
   expect(await produce(1000)).toBe(0)
   expect(threads()).toEqual([])
   expect(await Promise.all([produce(9 * 2 ** 20), produce(1000)])).toEqual([1, 2])

@@ -3,22 +3,22 @@
  * hole for the whole cluster.
  */
 import { createHash } from 'node:crypto'
-import { authorizerSettingsOf } from '@trimaran/broker'
+import { parseAuthorizerSettings } from '@trimaran/broker'
 
 /**
  * Nodes compare this digest in their Hello messages. It is empty without an authorizer, and in the
  * Hello of an earlier release.
  */
 export function authorizerDigest(properties: ReadonlyMap<string, string>): string {
-  const settings = authorizerSettingsOf(properties)
+  const settings = parseAuthorizerSettings(properties)
   if (settings === null) return ''
   const text = JSON.stringify([[...settings.superUsers].toSorted(), settings.allowsIfNoAclFound])
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
 /** Describes the difference between two nodes whose digests differ. */
-export function authorizerDifference(ownDigest: string, peerDigest: string): string {
-  if (ownDigest === '') return 'this node has no authorizer.class.name, and allows everything'
+export function authorizerDifference(localDigest: string, peerDigest: string): string {
+  if (localDigest === '') return 'this node has no authorizer.class.name, and allows everything'
   if (peerDigest === '') return 'the peer has no authorizer.class.name, and allows everything'
   return 'super.users or allow.everyone.if.no.acl.found differ; use the same values on all nodes'
 }

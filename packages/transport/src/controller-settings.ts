@@ -17,7 +17,9 @@ export const controllerKeys: readonly string[] = [
 export type ControllerSettings = readonly { readonly key: string; readonly value: string }[]
 
 /** Nodes exchange these when they connect. Defaults are included. */
-export function controllerSettingsOf(properties: ReadonlyMap<string, string>): ControllerSettings {
+export function readControllerSettings(
+  properties: ReadonlyMap<string, string>,
+): ControllerSettings {
   const settings = new Settings(properties)
   return controllerKeys.map(key => ({ key, value: settings.text(key) ?? '' }))
 }

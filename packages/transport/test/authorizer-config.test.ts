@@ -1,4 +1,4 @@
-import { authorizerSettingsOf, standardAuthorizer } from '@trimaran/broker'
+import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/broker'
 import { expect, onTestFinished, test } from 'vitest'
 import { authorizerDigest } from '../src/authorizer-digest.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -15,7 +15,7 @@ test("the images' variables configure the authorizer", () => {
       KAFKA_ALLOW_EVERYONE_IF_NO_ACL_FOUND: 'false',
     },
   })
-  expect(authorizerSettingsOf(properties)).toEqual({
+  expect(parseAuthorizerSettings(properties)).toEqual({
     superUsers: new Set(['User:admin', 'User:CN=a,OU=b']),
     allowsIfNoAclFound: false,
   })

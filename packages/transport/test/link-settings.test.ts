@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { createAuthority } from '@trimaran/security/throw-away-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { exposureOf, logExposure } from '../../server/src/exposure/exposure.ts'
+import { assessExposure, logExposure } from '../../server/src/exposure/exposure.ts'
 import { loadLinkSecurity, openLinkGuard } from '../src/link-security/open-guard.ts'
 import { closePeers, peer } from './support/peers.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -353,7 +353,7 @@ async function linesAtStart(config) {
   const lines = []
   const log = (level, phrase) => lines.push(`${level} ${phrase}`)
   const security = await loadLinkSecurity(config)
-  logExposure(exposureOf(config, security), (level, phrase, { service, authentication }) => {
+  logExposure(assessExposure(config, security), (level, phrase, { service, authentication }) => {
     if (service === 'inter-node' && authentication === 'required')
       log(level, 'inter-node authentication required')
     else if (phrase.includes('node')) log(level, phrase)

@@ -10,7 +10,7 @@ import type {
   StreamPath,
 } from '@trimaran/console/routes'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { ApiError, asApiError, isFailure, linesOf, read, send } from './http.ts'
+import { ApiError, asApiError, isFailure, readJsonLines, read, send } from './http.ts'
 
 export { ApiError, asApiError }
 export type { ActionPath, ResponseOf, InputOf, PreviewOf }
@@ -67,7 +67,7 @@ export async function readStream<P extends StreamPath>(
   onLines: (lines: readonly ResponseOf<P>[]) => void,
   abort?: AbortSignal,
 ): Promise<void> {
-  for await (const lines of linesOf(await read(path, input, abort))) {
+  for await (const lines of readJsonLines(await read(path, input, abort))) {
     const failure = lines.find(isFailure)
     const values = lines.filter(line => !isFailure(line)) as ResponseOf<P>[]
     if (values.length > 0 && !abort?.aborted) onLines(values)

@@ -61,7 +61,7 @@ function ClusterState(): VNode {
   )
 }
 
-function nameOf({ principal, isLoggedIn, lab }: Session): string {
+function formatUserName({ principal, isLoggedIn, lab }: Session): string {
   if (!isLoggedIn) return 'guest'
   if (lab) return 'temporary cluster'
   return principal === 'User:ANONYMOUS' ? 'operator' : (principal ?? '').replace(/^User:/, '')
@@ -84,7 +84,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
   const via = session.nodeId === null ? '' : ` · via node ${session.nodeId}`
   const label = (
     <span>
-      <UserText>{nameOf(session)}</UserText>
+      <UserText>{formatUserName(session)}</UserText>
       <span class="roomy">
         {via} · {zone()}
       </span>

@@ -9,14 +9,14 @@ import { connectionLoss } from './session.ts'
  * Returns links to the other nodes' consoles. Nodes know only their own listen ports, which are
  * unreachable behind a proxy or a container port mapping, so there are no links in that case.
  */
-function otherConsoleLinks(consoles: ResponseOf<'consoles'>, ownId: number | null) {
-  const own = consoles.find(({ nodeId }) => nodeId === ownId)
-  if (own === undefined || String(own.port) !== location.port) return []
+function otherConsoleLinks(consoles: ResponseOf<'consoles'>, currentNodeId: number | null) {
+  const currentConsole = consoles.find(({ nodeId }) => nodeId === currentNodeId)
+  if (currentConsole === undefined || String(currentConsole.port) !== location.port) return []
   return consoles
-    .filter(other => other !== own)
+    .filter(other => other !== currentConsole)
     .map(({ nodeId, host, port }) => {
       const url = new URL(`/${hrefWith({})}`, location.href)
-      if (host !== own.host) url.hostname = host.includes(':') ? `[${host}]` : host
+      if (host !== currentConsole.host) url.hostname = host.includes(':') ? `[${host}]` : host
       url.port = String(port)
       return { nodeId, url: url.href }
     })

@@ -62,7 +62,7 @@ export const isFailure = (body: unknown): body is Failure =>
 /**
  * The node's HTTP access checks and proxies return errors as plain text or HTML instead of JSON.
  */
-async function failureOf(response: Response): Promise<Failure> {
+async function readFailure(response: Response): Promise<Failure> {
   const { status } = response
   const type = response.headers.get('content-type') ?? ''
   const text = await response.text()
@@ -90,7 +90,7 @@ export async function send(path: string, body?: unknown, abort?: AbortSignal): P
       signal: abort ?? null,
     })
     if (response.ok) return response
-    throw new ApiError(await failureOf(response))
+    throw new ApiError(await readFailure(response))
   } catch (thrown) {
     const error = asApiError(thrown)
     if (!abort?.aborted && (error.status === 0 || error.status === 401))
@@ -115,7 +115,7 @@ export function read(path: string, input: object, abort?: AbortSignal): Promise<
  * Parses a JSON Lines body, yielding the values in batches as they arrive. Empty lines are
  * keep-alives.
  */
-export async function* linesOf(response: Response): AsyncGenerator<unknown[]> {
+export async function* readJsonLines(response: Response): AsyncGenerator<unknown[]> {
   const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
   if (reader === undefined) return
   let rest = ''

@@ -76,7 +76,10 @@ export const useQuery = <T extends string = string>(
  * Matches a pattern such as `topics/:topic/:tab?` against a path. A trailing `*` matches the
  * remainder.
  */
-export function paramsOf(pattern: string, path: readonly string[]): Record<string, string> | null {
+export function matchRoute(
+  pattern: string,
+  path: readonly string[],
+): Record<string, string> | null {
   const params: Record<string, string> = {}
   const segments = pattern === '' ? [] : pattern.split('/')
   for (const [index, word] of segments.entries()) {

@@ -1,6 +1,6 @@
 import type { ComponentType } from 'preact'
 import { lazy } from './kit/index.ts'
-import { paramsOf } from './location.ts'
+import { matchRoute } from './location.ts'
 import { Overview } from './overview/overview.tsx'
 
 /** The navigation entries, keyed by their first path segment. */
@@ -41,7 +41,7 @@ export const Dock = lazy(async () => (await import('./lab/dock.tsx')).Dock)
 
 export function screenAt(path: readonly string[]) {
   for (const [pattern, screen] of Object.entries(screens)) {
-    const params = paramsOf(pattern, path)
+    const params = matchRoute(pattern, path)
     if (params !== null) return { Screen: screen as ComponentType<object>, params }
   }
   return null

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { linesOf } from '../src/http.ts'
+import { readJsonLines } from '../src/http.ts'
 
 test('a stream yields the same lines wherever its chunks are split', async () => {
   const lines = fc.array(fc.record({ text: fc.string({ unit: 'grapheme' }) }))
@@ -10,7 +10,7 @@ test('a stream yields the same lines wherever its chunks are split', async () =>
       const chunks = Array.from({ length: Math.ceil(bytes.length / step) }, (_, index) =>
         bytes.subarray(index * step, (index + 1) * step),
       )
-      const read = await Array.fromAsync(linesOf(new Response(ReadableStream.from(chunks))))
+      const read = await Array.fromAsync(readJsonLines(new Response(ReadableStream.from(chunks))))
       expect(read.flat()).toEqual(sent)
     }),
     { seed: 38, numRuns: 40 },

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { href, paramsOf, parseLocation } from '../src/location.ts'
+import { href, matchRoute, parseLocation } from '../src/location.ts'
 
 const name = fc.oneof(
   fc.string({ unit: 'binary' }),
@@ -12,7 +12,7 @@ test('every name round-trips through a URL, even after browser normalization', (
     fc.property(name, name, (group, filter) => {
       const { hash } = new URL(href(['groups', group, 'members'], { filter }), 'http://localhost/')
       const { path, query } = parseLocation(hash)
-      expect(paramsOf('groups/:group/:tab?', path)).toEqual({ group, tab: 'members' })
+      expect(matchRoute('groups/:group/:tab?', path)).toEqual({ group, tab: 'members' })
       expect(query.get('filter') ?? '').toBe(filter)
     }),
     { seed: 38, numRuns: 300 },
@@ -33,5 +33,5 @@ test.each([
   ['topics/:topic/:tab?', ['topics', 'a', 'b', 'c'], null],
   ['nodes/tree/*', ['nodes', 'tree', 'a', 'b'], {}],
 ])('the pattern "%s" reads %j as %j', (pattern, path, params) => {
-  expect(paramsOf(pattern, path)).toEqual(params)
+  expect(matchRoute(pattern, path)).toEqual(params)
 })

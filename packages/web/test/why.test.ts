@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { characterPx, labelsOf, ticksOf } from '../src/why/axis.ts'
-import { causeIndexesOf, guideLinesOf, timeLabelsOf } from '../src/why/steps.ts'
+import { characterPx, placeLabels, computeTicks } from '../src/why/axis.ts'
+import { computeCauseIndexes, buildGuideLines, buildTimeLabels } from '../src/why/steps.ts'
 
 const steps = [
   [0, 0],
@@ -13,8 +13,8 @@ const steps = [
 ].map(([depth = 0, time = 0]) => ({ depth, event: { time } }))
 
 test("a guide line continues past a step's effects to its next sibling", () => {
-  expect(causeIndexesOf(steps)).toEqual([-1, 0, 1, 2, 1, 4])
-  expect(guideLinesOf(steps).map(line => line.map(Number).join(''))).toEqual([
+  expect(computeCauseIndexes(steps)).toEqual([-1, 0, 1, 2, 1, 4])
+  expect(buildGuideLines(steps).map(line => line.map(Number).join(''))).toEqual([
     '',
     '0',
     '01',
@@ -26,7 +26,7 @@ test("a guide line continues past a step's effects to its next sibling", () => {
 
 test('a close effect shows a non-negative relative time, and a late one an absolute time', () => {
   const time = expect.stringMatching(/:\d\d\.000$/)
-  expect(timeLabelsOf(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
+  expect(buildTimeLabels(steps)).toEqual([time, time, '+38 ms', '+40 ms', '+0 ms', time])
 })
 
 test('labels stay within their lane and off each other', () => {
@@ -36,7 +36,7 @@ test('labels stay within their lane and off each other', () => {
   })
   fc.assert(
     fc.property(fc.array(wish, { maxLength: 12 }), wishes => {
-      const boxes = labelsOf(wishes, 900)
+      const boxes = placeLabels(wishes, 900)
         .filter(label => label !== null)
         .map(({ x, text, isLeft }) => [x, x + (isLeft ? -1 : 1) * text.length * characterPx])
         .map(ends => ends.toSorted((a, b) => a - b))
@@ -48,7 +48,7 @@ test('labels stay within their lane and off each other', () => {
 })
 
 test('the label of a span that has just started is placed before it, with an arrow', () => {
-  expect(labelsOf([{ x: 895, endX: 900, label: 'down' }], 900)).toEqual([
+  expect(placeLabels([{ x: 895, endX: 900, label: 'down' }], 900)).toEqual([
     { x: 883, text: 'down →', isLeft: true },
   ])
 })
@@ -57,7 +57,7 @@ test.each([30_000, 900_000, 86_400_000, 2_592_000_000])(
   'an axis of %d ms has a few ticks on it',
   spanMs => {
     const toMs = 1_800_000_012_345
-    const { times } = ticksOf(toMs - spanMs, toMs, 10)
+    const { times } = computeTicks(toMs - spanMs, toMs, 10)
     expect(times.length).toBeGreaterThanOrEqual(3)
     expect(times.length).toBeLessThanOrEqual(11)
     expect(times.filter(time => time < toMs - spanMs || time > toMs)).toEqual([])

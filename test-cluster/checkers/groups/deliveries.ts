@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { CommittedLog } from '../committed-log.ts'
 import type { ReplicatedLogs } from '../replicated-logs.ts'
 import { violated } from '../violation.ts'
-import { partitionOf, type PartitionName } from './records.ts'
+import { parsePartitionName, type PartitionName } from './records.ts'
 import { ShareStates, type ShareWatch, type StoredShare } from './share-states.ts'
 
 export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
@@ -24,8 +24,8 @@ export interface Holder {
 
 interface Lock {
   readonly holder: Holder
-  readonly reign: string
-  readonly toldAtMs: number
+  readonly lockGeneration: string
+  readonly reportedAtMs: number
   /** The earliest time at which the lock can expire. */
   untilMs: number
 }
@@ -108,7 +108,7 @@ export class Deliveries implements ShareWatch {
   fetching(holder: Holder, name: PartitionName) {
     const sentAtMs = this.#nowMs()
     const share = this.states.get(name)
-    const reign = this.#lockGeneration(holder.nodeId, name)
+    const lockGeneration = this.#lockGeneration(holder.nodeId, name)
     const leaderEpoch = this.#leaderEpoch(holder.nodeId, name)
     if (leaderEpoch >= 0) this.#leaders.set(`${name} ${leaderEpoch}`, holder.nodeId)
     return {
@@ -133,7 +133,7 @@ export class Deliveries implements ShareWatch {
           )
         const untilMs = sentAtMs + this.#rules.lockMs
         for (let offset = first; offset <= last; offset++) {
-          const lock = { holder, reign, toldAtMs: this.#nowMs(), untilMs }
+          const lock = { holder, lockGeneration, reportedAtMs: this.#nowMs(), untilMs }
           this.#deliver(now, offset, { count, lock, sentAtMs, isCurrent })
         }
       },
@@ -163,8 +163,8 @@ export class Deliveries implements ShareWatch {
     const other = fate.lock
     if (
       this.#holds(other, share.name) &&
-      other.reign === lock.reign &&
-      lock.untilMs > other.toldAtMs
+      other.lockGeneration === lock.lockGeneration &&
+      lock.untilMs > other.reportedAtMs
     )
       wrong('Q1', `while ${other.holder.name} holds its lock`)
     if (other !== null && other.holder.nodeId !== lock.holder.nodeId)
@@ -192,9 +192,12 @@ export class Deliveries implements ShareWatch {
     })
     return errorCode => {
       if (this.states.get(name) !== share) return
-      const isOwn = (lock: Lock | null): boolean =>
+      const isHeldByMember = (lock: Lock | null): boolean =>
         this.#holds(lock, name) && lock.holder === holder
-      if (errorCode === errorCodes.INVALID_RECORD_STATE && sent.every(({ lock }) => isOwn(lock)))
+      if (
+        errorCode === errorCodes.INVALID_RECORD_STATE &&
+        sent.every(({ lock }) => isHeldByMember(lock))
+      )
         violated(
           'Q1',
           `${holder.name} holds its locks in ${name}, but its acknowledgement was rejected`,
@@ -202,13 +205,13 @@ export class Deliveries implements ShareWatch {
       if (errorCode !== errorCodes.NONE) return
       for (const { offset, type, fate, lock, ends } of sent) {
         if (this.#log(name)?.mayLack(offset) !== false) continue
-        const isOthers = lock === fate.lock && !isOwn(lock) && this.#holds(lock, name)
+        const isOthers = lock === fate.lock && !isHeldByMember(lock) && this.#holds(lock, name)
         if (isOthers && lock.holder.nodeId === holder.nodeId)
           violated(
             'Q1',
             `${holder.name} acknowledged ${this.#text(share, offset)}, which is locked by ${lock.holder.name}`,
           )
-        if (type === acknowledgeTypes.renew && lock?.holder === holder && isOwn(lock))
+        if (type === acknowledgeTypes.renew && lock?.holder === holder && isHeldByMember(lock))
           lock.untilMs = sentAtMs + this.#rules.lockMs
         if (ends) this.#confirmed(share, offset, fate)
       }
@@ -270,7 +273,7 @@ export class Deliveries implements ShareWatch {
   /** True if the lock is certainly still held. */
   #holds(lock: Lock | null, name: PartitionName): lock is Lock {
     if (lock === null || !lock.holder.isOpen || this.#nowMs() >= lock.untilMs) return false
-    return lock.reign === this.#lockGeneration(lock.holder.nodeId, name)
+    return lock.lockGeneration === this.#lockGeneration(lock.holder.nodeId, name)
   }
 
   /** Returns a token that changes whenever the node may have discarded the partition's locks. */
@@ -284,7 +287,7 @@ export class Deliveries implements ShareWatch {
   }
 
   #log(name: PartitionName): CommittedLog | undefined {
-    const { topicId, partition } = partitionOf(name)
+    const { topicId, partition } = parsePartitionName(name)
     return this.#logs.log(topicId, partition)
   }
 

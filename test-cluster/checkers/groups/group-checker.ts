@@ -141,11 +141,11 @@ export class GroupChecker implements LogWatch {
     for (const { memberId, subscribes } of subscribers) {
       const member = members.get(memberId)
       if (member?.epoch !== epoch || !member.isStable) return `${memberId} is not reconciled`
-      const own = this.#partitionsOf(subscribes)
-      const foreign = member.assigned.find(one => !own.has(one))
+      const subscribedPartitions = this.#partitionsOf(subscribes)
+      const foreign = member.assigned.find(one => !subscribedPartitions.has(one))
       if (foreign !== undefined)
         return `${memberId} is assigned ${foreign} without subscribing to it`
-      for (const [partition, log] of own) due.set(partition, log)
+      for (const [partition, log] of subscribedPartitions) due.set(partition, log)
     }
     const assigned = new Set([...members.values()].flatMap(member => member.assigned))
     for (const [partition, log] of due) {

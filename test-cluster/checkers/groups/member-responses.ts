@@ -89,24 +89,26 @@ export class MemberResponseChecker implements MemberWatch {
     nodeId: NodeId,
     participant: Participant,
     sent: HeartbeatSent,
-  ): (told: HeartbeatResult) => boolean {
+  ): (reported: HeartbeatResult) => boolean {
     const { group, memberId } = participant
     const session = this.#sessions.get(memberId) ?? { participant, heard: null }
     this.#sessions.set(memberId, session)
     if (sent.epoch < 0) session.heard = null
-    const truths = this.stored.asking(nodeId, group)
+    const validStates = this.stored.asking(nodeId, group)
     const heard = { leaderEpoch: this.stored.leaderEpochOf(nodeId, group), atMs: this.#nowMs() }
-    return told => {
-      const { errorCode } = told
+    return reported => {
+      const { errorCode } = reported
       if (retriableErrors.has(errorCode) || (errorCode === errorCodes.NONE && sent.epoch === -1))
         return true
-      const explains = (state: Group): boolean => isExplained(state, participant, sent, told)
-      if (!truths.known().some(explains)) {
+      const explains = (state: Group): boolean => isExplained(state, participant, sent, reported)
+      if (!validStates.known().some(explains)) {
         const what =
           errorCode === errorCodes.NONE
-            ? `epoch ${told.epoch} with [${told.assigned.join(' ')}]`
+            ? `epoch ${reported.epoch} with [${reported.assigned.join(' ')}]`
             : errorInfo(errorCode).name
-        const states = new Set(truths.known().map(one => memberText(one.members.get(memberId))))
+        const states = new Set(
+          validStates.known().map(one => memberText(one.members.get(memberId))),
+        )
         violated(
           errorCode === errorCodes.NONE ? 'G9' : 'G11',
           `node ${nodeId} responded to epoch ${sent.epoch} of ${memberId} in ${group} with ${what}, but the log has ${[...states].join(', then ')}`,
@@ -114,7 +116,7 @@ export class MemberResponseChecker implements MemberWatch {
       }
       if (errorCode !== errorCodes.NONE || sent.epoch < 0) return true
       session.heard = this.stored.get(group).members.has(memberId) ? heard : null
-      return truths.current().some(explains)
+      return validStates.current().some(explains)
     }
   }
 
@@ -125,11 +127,12 @@ export class MemberResponseChecker implements MemberWatch {
     by: Signature,
     partitions: readonly number[],
   ): (errorCode: number) => void {
-    const truths = this.stored.asking(nodeId, group)
+    const validStates = this.stored.asking(nodeId, group)
     return errorCode => {
       if (errorCode !== errorCodes.STALE_MEMBER_EPOCH && errorCode !== errorCodes.UNKNOWN_MEMBER_ID)
         return
-      if (truths.known().some(state => partitions.some(one => !mayCommit(state, by, one)))) return
+      if (validStates.known().some(state => partitions.some(one => !mayCommit(state, by, one))))
+        return
       violated(
         'G11',
         `node ${nodeId} rejected a valid commit by ${by.memberId} in epoch ${by.epoch} with ${errorInfo(errorCode).name}`,
@@ -141,19 +144,24 @@ export class MemberResponseChecker implements MemberWatch {
   describing(
     nodeId: NodeId,
     group: string,
-  ): (told: {
+  ): (reported: {
     readonly groupEpoch: number
     readonly members: readonly { readonly memberId: string; readonly memberEpoch: number }[]
   }) => void {
-    const truths = this.stored.asking(nodeId, group)
+    const validStates = this.stored.asking(nodeId, group)
     return ({ groupEpoch, members }) => {
       const explains = (state: Group): boolean =>
         state.epoch === groupEpoch &&
         state.members.size === members.length &&
         members.every(one => state.members.get(one.memberId)?.epoch === one.memberEpoch)
-      if (truths.known().some(explains)) return
-      const told = members.map(({ memberId, memberEpoch }) => `${memberId} at ${memberEpoch}`)
-      violated('G9', `node ${nodeId} describes ${group} at ${groupEpoch} with ${told.join(', ')}`)
+      if (validStates.known().some(explains)) return
+      const reportedMembers = members.map(
+        ({ memberId, memberEpoch }) => `${memberId} at ${memberEpoch}`,
+      )
+      violated(
+        'G9',
+        `node ${nodeId} describes ${group} at ${groupEpoch} with ${reportedMembers.join(', ')}`,
+      )
     }
   }
 }
@@ -162,14 +170,14 @@ function isExplained(
   state: Group,
   { type, memberId, instanceId }: Participant,
   sent: HeartbeatSent,
-  told: HeartbeatResult,
+  reported: HeartbeatResult,
 ): boolean {
   const member = state.members.get(memberId)
-  switch (told.errorCode) {
+  switch (reported.errorCode) {
     case errorCodes.NONE:
       // A static member that leaves temporarily stays in the group.
       if (sent.epoch < 0) return member?.epoch === sent.epoch
-      return member?.epoch === told.epoch && isSame(member.assigned, told.assigned)
+      return member?.epoch === reported.epoch && isSame(member.assigned, reported.assigned)
     case errorCodes.FENCED_MEMBER_EPOCH:
       return member !== undefined && isFenced(member, sent, type)
     case errorCodes.UNKNOWN_MEMBER_ID:

@@ -21,7 +21,7 @@ export class RebalanceEventChecker {
     this.#stored = stored
   }
 
-  told(event: ClusterEvent): void {
+  onEvent(event: ClusterEvent): void {
     if (event.kind === 'group.moved') this.#moved.add(event.about.group)
     if (event.kind !== 'group.rebalanced') return
     if (event.facts.type !== 'classic') this.#moved.delete(event.about.group)
@@ -29,7 +29,7 @@ export class RebalanceEventChecker {
   }
 
   /** Returns an error message if no event reports the group's current state, and otherwise null. */
-  untold(name: string): string | null {
+  findUnreportedState(name: string): string | null {
     const { epoch, members } = this.#stored.get(name)
     // As in Kafka, a member whose regex matches no topic joins without a rebalance.
     const rebalanced = [...members.values()].filter(
@@ -38,10 +38,10 @@ export class RebalanceEventChecker {
     if (rebalanced === 0 && members.size > 0) return null
     // Classic generations count, because a migrated group keeps its generation as its epoch without
     // rebalancing.
-    const isTold = this.#toldOf(name).some(
+    const isReported = this.#reportedRebalances(name).some(
       one => one.generation === epoch && one.members >= rebalanced && one.members <= members.size,
     )
-    return isTold || this.#moved.has(name)
+    return isReported || this.#moved.has(name)
       ? null
       : `J1: no event reports that ${name} is stable in epoch ${epoch}`
   }
@@ -50,7 +50,7 @@ export class RebalanceEventChecker {
     const states = new Set(
       this.#stored.history(name).map(one => `${one.epoch} ${one.members.size}`),
     )
-    for (const { type, generation, members: size } of this.#toldOf(name)) {
+    for (const { type, generation, members: size } of this.#reportedRebalances(name)) {
       if (type !== 'classic' && !states.has(`${generation} ${size}`))
         violated(
           'J1',
@@ -59,7 +59,7 @@ export class RebalanceEventChecker {
     }
   }
 
-  #toldOf(name: string): Rebalanced['facts'][] {
+  #reportedRebalances(name: string): Rebalanced['facts'][] {
     return this.#rebalances.filter(({ about }) => about.group === name).map(({ facts }) => facts)
   }
 }

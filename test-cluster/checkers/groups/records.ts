@@ -22,7 +22,7 @@ export const partitionNames = (
     .flatMap(({ topicId, partitions }) => partitions.map(partition => `${topicId}/${partition}`))
     .toSorted()
 
-export function partitionOf(name: PartitionName): { topicId: TopicId; partition: number } {
+export function parsePartitionName(name: PartitionName): { topicId: TopicId; partition: number } {
   const [topicId = '', partition] = name.split('/')
   return { topicId, partition: Number(partition) }
 }

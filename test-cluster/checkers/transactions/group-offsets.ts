@@ -20,7 +20,7 @@ const none: Position = { offset: -1, writtenAt: -1, pending: [] }
 export interface PendingOffsetFetch {
   /** False if the node was missing committed records, for example as a deposed coordinator. */
   readonly isCurrent: boolean
-  told(offset: Offset | 'unstable'): void
+  onResponse(offset: Offset | 'unstable'): void
 }
 
 /**
@@ -76,14 +76,14 @@ export class GroupOffsets {
     const from = known?.knownTo(nodeId) ?? 0
     return {
       isCurrent: known === undefined || known.since(from).length === 1,
-      told: told => {
-        const truths = (this.#positions.get(key)?.since(from) ?? [none]).map(
+      onResponse: reported => {
+        const validOffsets = (this.#positions.get(key)?.since(from) ?? [none]).map(
           ({ offset, pending }) => (pending.length > 0 ? 'unstable' : offset),
         )
-        if (truths.includes(told)) return
+        if (validOffsets.includes(reported)) return
         violated(
-          told === 'unstable' ? 'V6' : 'T7',
-          `node ${nodeId} reports ${key} as ${told}, but the log has ${truths.join(', then ')}`,
+          reported === 'unstable' ? 'V6' : 'T7',
+          `node ${nodeId} reports ${key} as ${reported}, but the log has ${validOffsets.join(', then ')}`,
         )
       },
     }

@@ -45,10 +45,10 @@ export class ProducerResponseChecker {
     const intent = this.#intentOfValue.get(batch.values?.[0] ?? 0)
     if (intent === undefined) return
     const where = `${log.name}@${batch.baseOffset}`
-    const isOwn =
+    const matchesIntent =
       (this.#intents.get(transaction) ?? intent) === intent &&
       (this.#transactions.get(intent) ?? transaction) === transaction
-    if (!isOwn)
+    if (!matchesIntent)
       violated('T5', `${where} is in ${transaction.name} but was sent in a different transaction`)
     this.#intents.set(transaction, intent)
     this.#transactions.set(intent, transaction)
@@ -105,7 +105,7 @@ export class ProducerResponseChecker {
   /**
    * Tracks InitProducerId requests from new instances: 1 when sent, -1 when the outcome is known.
    */
-  newcomer(transactionalId: string, change: 1 | -1): void {
+  trackNewInstance(transactionalId: string, change: 1 | -1): void {
     this.#newcomers.set(transactionalId, (this.#newcomers.get(transactionalId) ?? 0) + change)
   }
 

@@ -44,11 +44,11 @@ export class StableOffsets {
         leading,
       })
       const floor = leading !== null && before?.leading === leading ? before.lastStableOffset : 0
-      const flaw = flawOf(log, replica, floor)
-      if (flaw !== null) {
+      const violation = findViolation(log, replica, floor)
+      if (violation !== null) {
         violated(
           'V6',
-          `node ${node.id}: the last stable offset of ${log.name} is ${lastStableOffset}, ${flaw}`,
+          `node ${node.id}: the last stable offset of ${log.name} is ${lastStableOffset}, ${violation}`,
         )
       }
       if (leading !== null) this.#count(log, node, replica)
@@ -67,7 +67,7 @@ export class StableOffsets {
   }
 }
 
-function flawOf(
+function findViolation(
   log: CommittedLog,
   { lastStableOffset, highWatermark, logStartOffset }: Seen,
   floor: Offset,

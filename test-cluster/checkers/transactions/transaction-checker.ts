@@ -211,11 +211,11 @@ export class TransactionChecker implements LogWatch {
       const [stored = null] = records.since(records.knownTo(nodeId))
       const held = describe(name)
       this.#watch.mark(`transaction coordinator loaded: ${stored?.state ?? 'Dead'}`)
-      const [told, due] = [held, stored].map(
+      const [reported, due] = [held, stored].map(
         record => `${recordText(record)} of ${record?.timeoutMs ?? 0} ms`,
       )
-      if (told !== due)
-        violated('V7', `node ${nodeId} loaded ${name} as ${told}, but the log has ${due}`)
+      if (reported !== due)
+        violated('V7', `node ${nodeId} loaded ${name} as ${reported}, but the log has ${due}`)
     }
   }
 

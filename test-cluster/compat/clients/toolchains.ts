@@ -18,7 +18,7 @@ interface Toolchain {
   readonly build: (directory: string, suite: Suite) => Promise<readonly Program[]>
 }
 
-const own = import.meta.dirname
+const sourceDirectory = import.meta.dirname
 const buildTimeoutMs = 600_000
 
 /**
@@ -50,7 +50,7 @@ const toolchains: readonly Toolchain[] = [
   {
     needs: [['go', 'version']],
     build: async (directory, suite) => {
-      const cwd = join(own, 'go')
+      const cwd = join(sourceDirectory, 'go')
       const folders = Object.values(suites[suite].go).map(name => `./${name}`)
       await runOk('go', ['build', '-o', directory, ...folders], { cwd, timeoutMs: buildTimeoutMs })
       return Object.entries(suites[suite].go).map(([id, name]) => ({
@@ -66,13 +66,13 @@ const toolchains: readonly Toolchain[] = [
       if (Object.keys(suites[suite].python).length === 0) return []
       const python = join(directory, 'bin', 'python')
       const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
-      const requirements = join(own, 'python', 'requirements.txt')
+      const requirements = join(sourceDirectory, 'python', 'requirements.txt')
       await runOk('python3', ['-m', 'venv', directory])
       await runOk(python, [...install, '-r', requirements], { timeoutMs: buildTimeoutMs })
       return Object.entries(suites[suite].python).map(([id, name]) => ({
         id,
         command: python,
-        args: ['-B', join(own, 'python', `${name}.py`)],
+        args: ['-B', join(sourceDirectory, 'python', `${name}.py`)],
       }))
     },
   },
@@ -85,11 +85,11 @@ const toolchains: readonly Toolchain[] = [
       const programs: Program[] = []
       for (const version of suites[suite].java) {
         const jars = join(directory, version)
-        await copyJars(join(own, 'java', 'pom.xml'), jars, { 'kafka.version': version })
+        await copyJars(join(sourceDirectory, 'java', 'pom.xml'), jars, { 'kafka.version': version })
         programs.push({
           id: `java-${version}`,
           command: 'java',
-          args: javaArguments(jars, join(own, 'java', 'Client.java')),
+          args: javaArguments(jars, join(sourceDirectory, 'java', 'Client.java')),
         })
       }
       return programs
@@ -102,8 +102,8 @@ const isComplete = ({ needs }: Toolchain): boolean =>
     installed(command, args, 'clients that are written for it do not run'),
   )
 
-const there = toolchains.filter(isComplete)
-export const anyToolchain = there.length > 0
+const available = toolchains.filter(isComplete)
+export const anyToolchain = available.length > 0
 
 export interface Built {
   readonly programs: readonly Program[]
@@ -113,10 +113,10 @@ export interface Built {
 
 export async function buildPrograms(directory: string, suite: Suite): Promise<Built> {
   const programs: Program[] = []
-  let isWhole = there.length === toolchains.length
+  let isWhole = available.length === toolchains.length
   if (!isWhole && process.env['CI'] === 'true')
     throw new Error('CI tests the clients of every language. Install Go, Python, Java and Maven.')
-  for (const [at, toolchain] of there.entries()) {
+  for (const [at, toolchain] of available.entries()) {
     const folder = join(directory, String(at))
     mkdirSync(folder)
     try {

@@ -2,8 +2,8 @@ import { chownSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } fr
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere } from '../../support/apache.ts'
-import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../../support/docker.ts'
+import { apache, hasApacheKafka } from '../../support/apache.ts'
+import { buildTimeoutMs, ComposeCluster, docker, hasDocker } from '../../support/docker.ts'
 import { allocatePorts } from '../../support/ports.ts'
 import { run, until } from '../../support/run.ts'
 
@@ -11,7 +11,7 @@ const composePort = await allocatePorts()
 const image = 'trimaran:latest'
 const data = '/data/kafka'
 
-describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
+describe.skipIf(!hasDocker)('a container', { timeout: 60_000 }, () => {
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-bad-input-'))
   const containers: string[] = []
   beforeAll(() => new ComposeCluster(composePort).build(), buildTimeoutMs)
@@ -129,7 +129,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     await docker('exec', second, '/opt/trimaran/health.sh', '/healthz')
   })
 
-  test.skipIf(!apacheIsThere)("refuses Kafka's own data, and leaves it as it is", async () => {
+  test.skipIf(!hasApacheKafka)("refuses Kafka's own data, and leaves it as it is", async () => {
     const volume = directory('of-kafka', 0)
     const settings = join(scratch, 'kafka.properties')
     const lines = [

@@ -1,5 +1,5 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { buildTimeoutMs, ComposeCluster, dockerIsThere } from '../../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, hasDocker } from '../../support/docker.ts'
 import { allocatePorts } from '../../support/ports.ts'
 import { measured, seconds, until } from '../../support/run.ts'
 import { ComposeProject, read, write } from './project.ts'
@@ -15,7 +15,7 @@ const topicsScripts: Readonly<Record<string, string>> = {
   'confluentinc/cp-kafka': 'kafka-topics',
 }
 
-describe.skipIf(!dockerIsThere)('published compose files with another image', () => {
+describe.skipIf(!hasDocker)('published compose files with another image', () => {
   let project: ComposeProject
   beforeAll(() => new ComposeCluster(firstPort).build(), buildTimeoutMs)
   afterEach(async ({ task }) => {

@@ -100,7 +100,7 @@ export class ComposeProject {
     const containers = (await docker('inspect', '--format', format, ...ids))
       .split('\n')
       .map(line => line.replace('/', '').split(' '))
-    const placeOf = ({ host, port }: Address): Address => {
+    const toLocalAddress = ({ host, port }: Address): Address => {
       const address = containers.find(names => names.slice(0, 3).includes(host))?.[3]
       if (address !== undefined) return { host: address, port }
       return { host: '127.0.0.1', port: this.#ports.get(port) ?? port }
@@ -112,7 +112,7 @@ export class ComposeProject {
       connectionTimeout: 1000,
       retry: { initialRetryTime: 50, maxRetryTime: 1000, retries: 30 },
       socketFactory: ({ host, port, onConnect }): Socket =>
-        createConnection(placeOf({ host, port }), onConnect),
+        createConnection(toLocalAddress({ host, port }), onConnect),
     })
   }
 
@@ -124,8 +124,8 @@ export class ComposeProject {
     const kafka = await this.client()
     const admin = kafka.admin()
     await admin.connect()
-    const isThere = async (): Promise<boolean> => (await admin.listTopics()).includes(topic)
-    await until(`the topic ${topic} is there`, isThere, servesWithinMs).finally(() =>
+    const topicExists = async (): Promise<boolean> => (await admin.listTopics()).includes(topic)
+    await until(`the topic ${topic} is there`, topicExists, servesWithinMs).finally(() =>
       admin.disconnect(),
     )
   }

@@ -3,7 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
 import { afterAll, expect, test } from 'vitest'
 import { kafkaJs } from '../../support/kafkajs.ts'
-import { kcatConsume, kcatIsThere, kcatProduce } from '../../support/kcat.ts'
+import { kcatConsume, hasKcat, kcatProduce } from '../../support/kcat.ts'
 
 const cluster = await startCluster({
   nodes: 1,
@@ -31,7 +31,7 @@ async function timed<T>(work: () => Promise<T>): Promise<{ result: T; elapsedMs:
 
 const value = 'x'.repeat(10_000)
 
-test.skipIf(!kcatIsThere)(
+test.skipIf(!hasKcat)(
   'librdkafka is slowed down in both directions, and loses nothing',
   async () => {
     await cluster.createTopic({ name: 'lines', partitions: 1 })

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { afterAll, expect, test } from 'vitest'
 import { clientSecurityOf, KafkaConnection } from '@trimaran/client'
-import { apis, scramKeysOf } from '@trimaran/protocol'
+import { apis, deriveScramKeys } from '@trimaran/protocol'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { loadConfig } from '@trimaran/config/server-config'
 import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
@@ -219,7 +219,9 @@ test(
       expect(dump).toContain('scramDecoyKey')
       expect(shown).toContain('delegation.token.secret.key=null')
       const salted = pbkdf2Sync(marked('scram'), salt, 4096, 32, 'sha256')
-      const keys = Object.values(scramKeysOf(hashingWith(systemRandom()), 'SCRAM-SHA-256', salted))
+      const keys = Object.values(
+        deriveScramKeys(hashingWith(systemRandom()), 'SCRAM-SHA-256', salted),
+      )
       const outputs = {
         ...answers,
         ...pages,

@@ -9,7 +9,7 @@ import { Producer, stringSerializers } from '@platformatic/kafka'
 import { Kafka } from 'kafkajs'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
-import { kcatIsThere } from '../../support/kcat.ts'
+import { hasKcat } from '../../support/kcat.ts'
 import { runOk } from '../../support/run.ts'
 
 async function send(kafka: Kafka): Promise<void> {
@@ -33,7 +33,7 @@ test.each([
   await producer.send({ messages: [{ topic: 'orders', value: 'platformatic' }] })
   expect(await cluster.until.stored('orders', 3)).toHaveLength(3)
   expect(cluster.explain().refusals).toMatchObject([{ principal: 'User:bob', operation: 'WRITE' }])
-  if (!kcatIsThere) return
+  if (!hasKcat) return
   const settings = Object.entries(cluster.credentials('bob').librdkafka)
   const { stdout } = await runOk('kcat', [
     ...`-C -e -q -t orders -X fetch.wait.max.ms=10 -b ${cluster.bootstrapServers}`.split(' '),

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { partitionFor } from '@trimaran/coordinator'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { apache, apacheIsThere, rows } from '../../support/apache.ts'
+import { apache, hasApacheKafka, rows } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '../../support/ports.ts'
 import { RawProducer } from '../../support/raw-producer.ts'
@@ -9,7 +9,7 @@ import { freshName, TransactionProbe } from '../../support/transaction-probe.ts'
 
 const timeout = 240_000
 
-describe.skipIf(!apacheIsThere)("Apache's tools for operators", { timeout }, () => {
+describe.skipIf(!hasApacheKafka)("Apache's tools for operators", { timeout }, () => {
   let cluster: CliCluster
   let probe: TransactionProbe
   beforeAll(async () => {

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { apacheIsThere, startApache } from '../../support/apache.ts'
+import { hasApacheKafka, startApache } from '../../support/apache.ts'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { apacheVersions } from '../../support/java.ts'
 import { allocatePorts } from '../../support/ports.ts'
@@ -14,7 +14,7 @@ const timeout = 300_000
 const pollPauseMs = 200
 const copier = 'org.apache.kafka.tools.TransactionalMessageCopier'
 
-describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, () => {
+describe.skipIf(!hasApacheKafka)("transactions of Apache's tools", { timeout }, () => {
   let cluster: CliCluster
   let probe: TransactionProbe
   beforeAll(async () => {

@@ -12,11 +12,11 @@ export function programClient(program: string, args: readonly string[]): Transac
     async (command: object): Promise<string[]> => {
       const at = askedCount++
       await running.write(`${JSON.stringify({ do: verb, ...command })}\n`)
-      const answer = (): string | undefined => {
+      const findResponse = (): string | undefined => {
         running.assertAlive()
         return running.stdout.split('\n').slice(0, -1)[at]
       }
-      const line = await until(`${program} answers "${verb}"`, answer, responseTimeoutMs)
+      const line = await until(`${program} answers "${verb}"`, findResponse, responseTimeoutMs)
       const { values, error } = JSON.parse(line) as { values: string[] | null; error?: string }
       if (error !== undefined) throw new Error(error)
       return values ?? []

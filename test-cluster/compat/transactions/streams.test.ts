@@ -5,7 +5,7 @@ import { Prng } from '@trimaran/common'
 import type { ConsumedRecord } from 'trimaran/client'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { CliCluster } from '../../support/cli-cluster.ts'
-import { copyJars, javaArguments, javaIsThere } from '../../support/java.ts'
+import { copyJars, javaArguments, hasJava } from '../../support/java.ts'
 import { allocatePorts } from '../../support/ports.ts'
 import { measured, Running, until } from '../../support/run.ts'
 import { TransactionProbe } from '../../support/transaction-probe.ts'
@@ -34,7 +34,7 @@ const countOf = ({ key, value }: ConsumedRecord): [string, number] => [
   Number(Buffer.from(value ?? []).toString()),
 ]
 
-describe.skipIf(!javaIsThere())('Kafka Streams with exactly_once_v2', { timeout }, () => {
+describe.skipIf(!hasJava())('Kafka Streams with exactly_once_v2', { timeout }, () => {
   let directory: string
   let cluster: CliCluster
   let probe: TransactionProbe

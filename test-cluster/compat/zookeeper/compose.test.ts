@@ -2,8 +2,8 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { buildTimeoutMs, docker, dockerIsThere, repositoryRoot } from '../../support/docker.ts'
-import { javaIsThere } from '../../support/java.ts'
+import { buildTimeoutMs, docker, hasDocker, repositoryRoot } from '../../support/docker.ts'
+import { hasJava } from '../../support/java.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { allocatePorts } from '../../support/ports.ts'
 import { runOk } from '../../support/run.ts'
@@ -106,7 +106,7 @@ async function recordAfterRestart(afterDown: () => unknown): Promise<string | un
   return value
 }
 
-describe.skipIf(!dockerIsThere || !javaIsThere())('compose files with a real ZooKeeper', () => {
+describe.skipIf(!hasDocker || !hasJava())('compose files with a real ZooKeeper', () => {
   beforeAll(async () => {
     const build = ['build', '-q', '-f', 'deploy/Dockerfile', '-t', image, '.']
     await runOk('docker', build, { cwd: repositoryRoot, timeoutMs: buildTimeoutMs })

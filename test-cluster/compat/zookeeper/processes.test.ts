@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { javaIsThere } from '../../support/java.ts'
+import { hasJava } from '../../support/java.ts'
 import { kafkaJs } from '../../support/kafkajs.ts'
 import { allocatePorts } from '../../support/ports.ts'
-import { cliMain, ownEnvironment, Running, until } from '../../support/run.ts'
+import { cliMain, isolatedEnvironment, Running, until } from '../../support/run.ts'
 import { read, write } from '../images/project.ts'
-import { createReplicated, patienceMs, whenFormed, whenInSync, Zookeeper } from './zookeeper.ts'
+import { createReplicated, waitTimeoutMs, whenFormed, whenInSync, Zookeeper } from './zookeeper.ts'
 
 const host = '127.0.0.1'
 const zookeeperPort = await allocatePorts()
@@ -56,14 +56,14 @@ const logged = (at: number, words: string): Promise<boolean> =>
   until(
     `broker ${at} logs "${words}"`,
     () => running.get(at)?.stdout.includes(words),
-    patienceMs,
+    waitTimeoutMs,
     100,
   )
 
 const troublesOf = ({ stdout, stderr }: Running): string =>
   [...stdout.split('\n').filter(line => /"level":[456]0|"cluster /.test(line)), stderr].join('\n')
 
-describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
+describe.skipIf(!hasJava())('brokers that share a real ZooKeeper', () => {
   beforeAll(async () => {
     zookeeper = await Zookeeper.install(host, zookeeperPort)
   }, timeout)
@@ -141,7 +141,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
       expect(await formed(ids, 2)).toBe(former)
 
       start([4], { 'broker.id': '1002' })
-      expect(await running.get(4)?.outcome(patienceMs)).toMatchObject({
+      expect(await running.get(4)?.outcome(waitTimeoutMs)).toMatchObject({
         code: 1,
         stdout: expect.stringContaining('already has the ID 1002'),
       })
@@ -193,7 +193,7 @@ describe.skipIf(!javaIsThere())('brokers that share a real ZooKeeper', () => {
             .map(pair => `${pair.join('=')}\n`)
             .join(''),
         )
-        const env = ownEnvironment({ TMPDIR: machine, LOG_DIR: machine })
+        const env = isolatedEnvironment({ TMPDIR: machine, LOG_DIR: machine })
         running.set(
           at,
           new Running(process.execPath, [cliMain, 'script', 'kafka-server-start.sh', file], {

@@ -6,7 +6,7 @@ import { copyJars } from '../../support/java.ts'
 import { cliMain, Running, runOk, until } from '../../support/run.ts'
 
 const small = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx128m']
-export const patienceMs = 90_000
+export const waitTimeoutMs = 90_000
 
 /** Apache's ZooKeeper server, from Maven Central. */
 export class Zookeeper {
@@ -56,7 +56,7 @@ export class Zookeeper {
     )
     await shell.write([...commands, 'quit', ''].join('\n'))
     shell.end()
-    return (await shell.outcome(patienceMs)).stdout
+    return (await shell.outcome(waitTimeoutMs)).stdout
   }
 
   async remove(): Promise<void> {
@@ -87,7 +87,7 @@ export async function whenFormed(
       const found = cluster?.brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
       return found?.join() === ids.join() && cluster?.clusterId
     },
-    patienceMs,
+    waitTimeoutMs,
     300,
   ).finally(() => admin.disconnect())
   const status = [cliMain, 'quorum', 'status', '--json', '-b', server]
@@ -97,7 +97,7 @@ export async function whenFormed(
     }
     return replicas.filter(({ role }) => role !== 'observer').length === ids.length
   }
-  await until('all brokers vote', allVote, patienceMs, 1_000)
+  await until('all brokers vote', allVote, waitTimeoutMs, 1_000)
   return clusterId
 }
 
@@ -116,6 +116,6 @@ export function whenInSync(kafka: Kafka, topic: string): Promise<readonly number
     const isr = found?.topics[0]?.partitions[0]?.isr ?? []
     return isr.length === 3 && isr.toSorted((a, b) => a - b)
   }
-  const waited = until(`${topic} has three replicas in sync`, inSync, patienceMs, 300)
+  const waited = until(`${topic} has three replicas in sync`, inSync, waitTimeoutMs, 300)
   return waited.finally(() => admin.disconnect())
 }

@@ -34,7 +34,7 @@ import {
 import { allowsHanging, hang } from '../../../packages/testkit/test/support/transactions.ts'
 import { commit, fill } from './admin-cluster.ts'
 
-const shopOf = (fruit: string, digit: number) => ({
+const buildShopNames = (fruit: string, digit: number) => ({
   topic: `topic_${fruit}`,
   group: `group_${fruit}`,
   idleGroup: `idle_${fruit}`,
@@ -46,7 +46,7 @@ const shopOf = (fruit: string, digit: number) => ({
   committed: String(765_432_100 + digit),
 })
 
-export const shops = [shopOf('plum', 1), shopOf('quince', 2)]
+export const shops = [buildShopNames('plum', 1), buildShopNames('quince', 2)]
 export type Shop = (typeof shops)[number]
 
 export const common = {
@@ -161,19 +161,19 @@ export async function markedWorld(userNames: readonly string[]) {
 }
 
 /** Returns all that an action could change. */
-export async function stateOf(admin: ClusterClient) {
+export async function captureClusterState(admin: ClusterClient) {
   const round = new NodeRound(admin)
   const { topics } = await admin.metadata(null)
-  const own = topics.filter(({ isInternal }) => !isInternal)
-  const partitions = [...partitionsWithLeaders(own).values()]
+  const userTopics = topics.filter(({ isInternal }) => !isInternal)
+  const partitions = [...partitionsWithLeaders(userTopics).values()]
   const resources = [
-    ...own.map(({ name }) => topicResource(name!)),
+    ...userTopics.map(({ name }) => topicResource(name!)),
     brokerResource(''),
     brokerResource('1'),
   ]
   const byName = (a: unknown[], b: unknown[]): number => (String(a[0]) < String(b[0]) ? -1 : 1)
   return {
-    partitions: own
+    partitions: userTopics
       .map(each => [each.name, each.partitions.map(({ replicaNodes }) => replicaNodes)])
       .toSorted(byName),
     bounds: [
@@ -185,7 +185,7 @@ export async function stateOf(admin: ClusterClient) {
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await findBlockingTransactions(round, own)).holds.length,
+    holds: (await findBlockingTransactions(round, userTopics)).holds.length,
     moves: await listReassignments(admin, null),
     access: [
       await describeAcls(admin),

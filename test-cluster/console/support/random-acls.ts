@@ -23,9 +23,9 @@ import {
   marksForKafkaClient,
   marksIn,
   shops,
-  stateOf,
+  captureClusterState,
 } from './marked-world.ts'
-import { actionSamples, inputsOf } from './route-samples.ts'
+import { actionSamples, generateInputs } from './route-samples.ts'
 
 type Api = ReturnType<typeof apiOf>
 
@@ -36,7 +36,7 @@ const namesByType = [
   [resourceTypes.cluster, [clusterResourceName]],
 ] as const
 
-function aclsOf(seed: number): Acl[] {
+function generateAcls(seed: number): Acl[] {
   const random = new Prng(seed)
   const one = <T>(items: readonly T[]): T => items[random.between(0, 9999) % items.length]!
   return Array.from({ length: random.between(3, 16) }, () => {
@@ -62,7 +62,7 @@ function aclsOf(seed: number): Acl[] {
 }
 
 /** Reads a response to its end, or a stream until it is briefly idle. */
-async function textOf(response: Response): Promise<string> {
+async function readResponseText(response: Response): Promise<string> {
   if (response.headers.get('content-type') !== 'application/x-ndjson') return response.text()
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader()
   let text = ''
@@ -81,12 +81,12 @@ async function visit(api: Api) {
   for (const [path, route] of Object.entries(routes)) {
     const isAction = route.kind === 'action'
     const samples = isAction ? samplesOf(path) : []
-    for (const input of isAction ? samples.map(([each]) => each) : inputsOf(path, route)) {
+    for (const input of isAction ? samples.map(([each]) => each) : generateInputs(path, route)) {
       const fields = input as Record<string, string>
       const whole = path.replaceAll(/:(\w+)/g, (_, name) => encodeURIComponent(fields[name]!))
       const body = isAction ? { input, preview: true } : path.startsWith('/') ? undefined : input
       const response = await api.send(whole, body)
-      answers.push({ path, input, status: response.status, text: await textOf(response) })
+      answers.push({ path, input, status: response.status, text: await readResponseText(response) })
     }
   }
   return answers
@@ -142,7 +142,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
     const { password } = cluster.credentials(user)
     return apiOf(url, (await apiOf(url, null).ask('login', { user, password })).token)
   }
-  const aclsBySeed = new Map(seeds.map(seed => [seed, seed === 0 ? [] : aclsOf(seed)]))
+  const aclsBySeed = new Map(seeds.map(seed => [seed, seed === 0 ? [] : generateAcls(seed)]))
   await createAcls(admin, [...aclsBySeed.values()].flat())
   const confirmations = new Map<string, string>()
   const options = { timeout: 180_000 }
@@ -196,7 +196,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
     async seed => {
       const user = `user${seed}`
       const api = await logIn(seed % 4 === 3 ? apart.url : cluster.consoleUrl, user)
-      const before = await stateOf(admin)
+      const before = await captureClusterState(admin)
       const allowed = await marksForKafkaClient(await world.clientOf(user))
       const problems = (await visit(api)).flatMap(({ path, input, status, text }) => {
         const leaked = marksIn(text).filter(
@@ -210,7 +210,7 @@ export async function testRandomAcls(seeds: readonly number[]): Promise<void> {
       })
       expect(problems).toEqual([])
       expect(await deniedButDone(api, seed, aclsBySeed.get(seed)!, confirmations)).toEqual([])
-      expect(await stateOf(admin)).toEqual(before)
+      expect(await captureClusterState(admin)).toEqual(before)
     },
   )
 }

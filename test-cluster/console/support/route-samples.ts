@@ -61,7 +61,7 @@ function isRequired(field: Route['input'][string]): boolean {
  * Returns the input with only the fields that are required, and those with one more that names a
  * resource.
  */
-export function inputsOf(path: string, { input }: Route): object[] {
+export function generateInputs(path: string, { input }: Route): object[] {
   const all = shops.flatMap(shop => {
     const values = usualValues(shop)
     const required = Object.keys(input).filter(name => isRequired(input[name]!))

@@ -10,14 +10,17 @@ import { commit, fill, join, withAuthorizer } from '../support/admin-cluster.ts'
 import { Viewer } from '../viewer.ts'
 import { walk } from '../walk.ts'
 
-function clientOf({ bootstrapServers }: { readonly bootstrapServers: string }, clientId = 'shop') {
+function createClient(
+  { bootstrapServers }: { readonly bootstrapServers: string },
+  clientId = 'shop',
+) {
   const client = new ClusterClient({ bootstrapServers, clientId })
   onTestFinished(() => client.close())
   return client
 }
 
 walk('a group is reset, and one with a hostile name is shown', async ({ cluster, viewer }) => {
-  const client = clientOf(cluster)
+  const client = createClient(cluster)
   await cluster.createTopic({ name: 'refunds', partitions: 2 })
   await fill(client, 'refunds', { count: 50 })
   await commit(client, 'refunder', 'refunds', 50, 0)
@@ -40,7 +43,7 @@ walk('a group is reset, and one with a hostile name is shown', async ({ cluster,
 
 walk('a consumer group shows pending assignments', async ({ cluster, viewer }) => {
   await cluster.createTopic({ name: 'invoices', partitions: 2 })
-  await handOver(clientOf(cluster), 'invoicing', 'invoices')
+  await handOver(createClient(cluster), 'invoicing', 'invoices')
   await viewer.open('#/groups/invoicing')
   await viewer.sees('Pending assignment')
   expect(await viewer.faults('hand-over')).toEqual([])
@@ -48,7 +51,7 @@ walk('a consumer group shows pending assignments', async ({ cluster, viewer }) =
 
 walk('a partition is reassigned, at first with a throttle', async ({ cluster, viewer }) => {
   await cluster.createTopic({ name: 'archive', replicationFactor: 1 })
-  await fill(clientOf(cluster), 'archive', { count: 30, valueBytes: 100_000 })
+  await fill(createClient(cluster), 'archive', { count: 30, valueBytes: 100_000 })
   const target = (cluster.leaderOf('archive', 0)! % 3) + 1
   const { page } = viewer
   await viewer.open('#/moves?topic=archive')
@@ -83,7 +86,7 @@ walk('a hanging transaction is aborted, and a user gets ACLs and a quota', async
   })
   const served = await serveConsole({ bootstrapServers: cluster.bootstrapServers, assets })
   onTestFinished(() => served.close())
-  const client = clientOf(cluster, hostileText)
+  const client = createClient(cluster, hostileText)
   await cluster.createTopic({ name: 'orders' })
   await hang(client, 'orders')
   await begin(client, hostileText, 'orders')

@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { hostileText } from '../sample.ts'
 import { walk } from '../walk.ts'
 
-const rowsOf = page => page.getByRole('group', { name: 'Records' }).locator('tbody tr')
+const locateRecordRows = page => page.getByRole('group', { name: 'Records' }).locator('tbody tr')
 
 async function saved({ page }, press: () => Promise<void>): Promise<string> {
   const [download] = await Promise.all([page.waitForEvent('download'), press()])
@@ -25,7 +25,7 @@ walk(
     await filter.fill('value.status = "declined" and value.total > 500')
     await filter.press('Enter')
     await viewer.sees('18 matches')
-    await rowsOf(page).filter({ hasText: 'ord-880100' }).click()
+    await locateRecordRows(page).filter({ hasText: 'ord-880100' }).click()
     await page.locator('pre', { hasText: '"id": 7314510714175488223' }).waitFor()
     expect(await page.locator('pre mark').allTextContents()).toEqual(['"declined"', '1249.00'])
     await viewer.sees(/billing (has consumed it|has not consumed it yet)/)
@@ -59,7 +59,7 @@ walk(
     await viewer.sees('A record with a value of 11 B will be sent to')
     expect(await viewer.faults('records-produce')).toEqual([])
     await viewer.confirm()
-    await rowsOf(page).first().click()
+    await locateRecordRows(page).first().click()
     await viewer.click('Follow')
     await viewer.sees('Following')
     await viewer.click('Produce again…')
@@ -67,7 +67,7 @@ walk(
     await page.getByRole('textbox', { name: 'Value' }).fill('second')
     await viewer.sees('A record with a value of 6 B will be sent to')
     await viewer.confirm()
-    await rowsOf(page).filter({ hasText: 'second' }).waitFor()
+    await locateRecordRows(page).filter({ hasText: 'second' }).waitFor()
     await viewer.shoot('records-follow', 'light')
     await viewer.click('Search')
     await viewer.click('More')

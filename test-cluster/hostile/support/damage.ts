@@ -32,11 +32,11 @@ export function cut(path: string, count: number): void {
 }
 
 /** Returns the files of a directory that have this suffix, in order. */
-export const filesOf = (directory: string, suffix: string): string[] =>
+export const listFiles = (directory: string, suffix: string): string[] =>
   readdirSync(directory)
     .filter(name => name.endsWith(suffix))
     .sort()
     .map(name => join(directory, name))
 
 export const activeSegment = (dataDirectory: string, topic: string, partition: number): string =>
-  filesOf(join(dataDirectory, `${topic}-${partition}`), '.log').at(-1) as string
+  listFiles(join(dataDirectory, `${topic}-${partition}`), '.log').at(-1) as string

@@ -4,7 +4,7 @@ import type { Api, Encodable, Field, Struct } from '@trimaran/protocol'
 
 /** Returns a request as bytes, without its size. Its arrays are empty or have one element each. */
 export function minimalFrame(api: Api, version: number, elements: 0 | 1): Buffer {
-  const body = structOf(api.request, version, elements) as Encodable<Struct>
+  const body = buildStruct(api.request, version, elements) as Encodable<Struct>
   const header = { correlationId: 1, clientId: 'fuzz' }
   return Buffer.concat(encodeRequest(api, version, header, body)).subarray(4)
 }
@@ -14,24 +14,24 @@ export function versionsOf(api: Api): readonly number[] {
   return Array.from({ length: max - min + 1 }, (_, at) => min + at)
 }
 
-function structOf(fields: Struct, version: number, elements: 0 | 1): Record<string, unknown> {
+function buildStruct(fields: Struct, version: number, elements: 0 | 1): Record<string, unknown> {
   const value: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
     const { since, tag } = field.facts
     if (tag !== undefined || (since !== undefined && !inVersions(since, version))) continue
-    value[name] = valueOf(field, version, elements)
+    value[name] = buildFieldValue(field, version, elements)
   }
   return value
 }
 
-function valueOf(field: Field, version: number, elements: 0 | 1): unknown {
+function buildFieldValue(field: Field, version: number, elements: 0 | 1): unknown {
   const { wire, facts } = field
   const mayBeNull = facts.nullable !== undefined && inVersions(facts.nullable, version)
   if (typeof wire === 'object' && 'array' in wire) {
-    if (elements === 1) return [valueOf(wire.array, version, elements)]
+    if (elements === 1) return [buildFieldValue(wire.array, version, elements)]
     return mayBeNull ? null : []
   }
-  if (typeof wire === 'object') return structOf(wire.struct, version, elements)
+  if (typeof wire === 'object') return buildStruct(wire.struct, version, elements)
   // This is the name of the only topic and group, so that handlers get beyond the lookup.
   if (wire === 'string') return mayBeNull ? null : 'fuzzed'
   return mayBeNull ? null : facts.fallback

@@ -158,7 +158,7 @@ export class AccessCluster {
           started: ignore,
           stopped: ignore,
           storeReplaced: ignore,
-          waitedForRoom: ignore,
+          waitedForMemory: ignore,
           log: (_node, level, phrase, fields) => {
             if (phrase === 'request failed') this.fail(fields['err'])
             options.log(nodeId, level, phrase, fields)
@@ -255,7 +255,7 @@ export class AccessCluster {
       .decode(reader)
     return new Promise(resolve => {
       const forget = connection.onClose(() => resolve(null))
-      const answered = (parts: readonly Uint8Array[] | null): void => {
+      const onResponse = (parts: readonly Uint8Array[] | null): void => {
         forget()
         const bytes = concatBytes(must(parts, 'the request has a response')).subarray(sizeBytes)
         this.world.note(bytes.length)
@@ -272,7 +272,7 @@ export class AccessCluster {
         connection.dispatchedAt = undefined
         server.node
           ?.handle(connection, frame)
-          .then(answered)
+          .then(onResponse)
           .catch((error: unknown) => {
             if (error instanceof CloseConnection) connection.serverDied()
             else this.fail(error)

@@ -18,7 +18,7 @@ import { violated, Violation } from '../../checkers/violation.ts'
 import { focused } from '../focus.ts'
 import { controllerListenerName, type SimNode } from '../node-host.ts'
 import type { FailureKind, Outcome, SimulationOptions } from '../simulation.ts'
-import { drawSwarm, streamsOf } from '../swarm.ts'
+import { drawSwarm, createRandomStreams } from '../swarm.ts'
 import { fieldsText, Trace } from '../trace.ts'
 import {
   AccessCluster,
@@ -27,8 +27,13 @@ import {
   versionsOf,
   type Connection,
 } from './access-cluster.ts'
-import { adminCalls, creationOf, filterOf, idleResource } from './admin-calls.ts'
-import { nameOf, type RequestTargets, type Call, type AuthorizationContext } from './call.ts'
+import { adminCalls, toAclCreation, toAclFilter, idleResource } from './admin-calls.ts'
+import {
+  formatCallName,
+  type RequestTargets,
+  type Call,
+  type AuthorizationContext,
+} from './call.ts'
 import { dataCalls, fetchInSession } from './data-calls.ts'
 import { judge } from './judge.ts'
 import { ReferenceAuthorizer, type ClientIdentity } from './reference-authorizer.ts'
@@ -84,12 +89,12 @@ const absentNodeId = 99
 const lostForGoodMs = 1000
 const runMaxMs = 120_000
 
-const keyOf = (acl: Acl): string =>
+const toAclKey = (acl: Acl): string =>
   `${acl.resourceType} ${acl.patternType} ${acl.resourceName} ${acl.principal} ${acl.host} ${acl.operation} ${acl.permissionType}`
-const textOf = (acls: readonly Acl[]): string =>
+const serializeAcls = (acls: readonly Acl[]): string =>
   acls
     .filter(acl => acl.resourceName !== idleResource)
-    .map(keyOf)
+    .map(toAclKey)
     .toSorted()
     .join('\n')
 
@@ -121,7 +126,7 @@ export class AccessSimulation {
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    const streams = streamsOf(options.seed)
+    const streams = createRandomStreams(options.seed)
     this.#random = streams.clients
     this.#trace = options.trace
       ? new Trace(200, options.trace === 'print' ? console.log : null)
@@ -147,7 +152,7 @@ export class AccessSimulation {
     using cluster = this.#cluster
     const { stackTraceLimit } = Error
     if (this.#trace === null) Error.stackTraceLimit = 0
-    const failure = await cluster.run(runMaxMs, () => this.#phases()).then(() => null, failureOf)
+    const failure = await cluster.run(runMaxMs, () => this.#phases()).then(() => null, toFailure)
     Error.stackTraceLimit = stackTraceLimit
     const { user, system } = process.cpuUsage(before)
     const { nowMs, events, hash } = cluster.world
@@ -198,7 +203,7 @@ export class AccessSimulation {
     const last = this.#state()
     await cluster.until(() =>
       cluster.nodes.every(
-        ({ node }) => node && textOf([...node.image.acls.values()]) === last.text,
+        ({ node }) => node && serializeAcls([...node.image.acls.values()]) === last.text,
       ),
     )
   }
@@ -237,21 +242,24 @@ export class AccessSimulation {
   async #change(added: readonly Acl[], removed: readonly Acl[]): Promise<void> {
     const before = this.#state().acls
     const kept = [...before, ...added].filter(acl => !removed.includes(acl))
-    const acls = [...new Map(kept.map(acl => [keyOf(acl), acl])).values()]
-    this.#states.push({ acls, text: textOf(acls) })
-    this.#note(0, `ACLs: +[${added.map(keyOf).join(', ')}] −[${removed.map(keyOf).join(', ')}]`)
+    const acls = [...new Map(kept.map(acl => [toAclKey(acl), acl])).values()]
+    this.#states.push({ acls, text: serializeAcls(acls) })
+    this.#note(
+      0,
+      `ACLs: +[${added.map(toAclKey).join(', ')}] −[${removed.map(toAclKey).join(', ')}]`,
+    )
     for (;;) {
       const connection = this.#connect(admin, this.#random.chance(1, 4))
       const results =
         added.length > 0
           ? (
               await this.#cluster.ask(connection, apis.createAcls, 3, {
-                creations: added.map(creationOf),
+                creations: added.map(toAclCreation),
               })
             )?.response.results
           : (
               await this.#cluster.ask(connection, apis.deleteAcls, 3, {
-                filters: removed.map(filterOf),
+                filters: removed.map(toAclFilter),
               })
             )?.response.filterResults
       if (results?.every(({ errorCode }) => errorCode === errorCodes.NONE)) break
@@ -328,7 +336,7 @@ export class AccessSimulation {
     )
     if (exchange === null) return undefined
     const { principal, remoteAddress: host, ceiling, listenerName, server } = connection
-    this.#note(server.id, `${principal} at ${host} sent ${nameOf(call)} v${asked.version}`)
+    this.#note(server.id, `${principal} at ${host} sent ${formatCallName(call)} v${asked.version}`)
     const isAtController = listenerName === controllerListenerName
     const scene = (acls: readonly Acl[]): AuthorizationContext => {
       const oracle = new ReferenceAuthorizer(acls, this.#settings, { principal, host, ceiling })
@@ -349,7 +357,7 @@ export class AccessSimulation {
   }
 
   #stateOf(image: Image): number {
-    const text = this.#texts.get(image.acls) ?? textOf([...image.acls.values()])
+    const text = this.#texts.get(image.acls) ?? serializeAcls([...image.acls.values()])
     this.#texts.set(image.acls, text)
     const at = this.#states.findLastIndex(state => state.text === text)
     if (at < 0)
@@ -380,11 +388,11 @@ export class AccessSimulation {
       const first = random.pick(names)
       return [first, ...names.filter(name => name !== first && random.chance(1, 4))]
     }
-    const idOf = (name: string): string =>
+    const resolveTopicId = (name: string): string =>
       server.node?.image.topicsByName.get(name)?.id ?? uuidFromBytes(random.bytes(16))
     return {
       version,
-      topics: some(topicNames).map(name => ({ name, id: idOf(name) })),
+      topics: some(topicNames).map(name => ({ name, id: resolveTopicId(name) })),
       groups: some(known.groups),
       transactionalIds: some(known.transactionalIds),
       nodeId: absentNodeId,
@@ -396,7 +404,7 @@ export class AccessSimulation {
   }
 }
 
-function failureOf(error: Error): Outcome['failure'] {
+function toFailure(error: Error): Outcome['failure'] {
   const isCheck = error instanceof Violation || error instanceof AssertionError
   const kind: FailureKind = isCheck
     ? 'correctness'

@@ -13,7 +13,7 @@ import {
   call,
   eachNamed,
   eachPartition,
-  namesOf,
+  toTopicNames,
   need,
   needsCluster,
   needsNothing,
@@ -28,9 +28,9 @@ import { indexesOf } from './data-calls.ts'
 const timeoutMs = 200
 const seesAll = (): boolean => true
 
-export const creationOf = (acl: Acl) => ({ ...acl, resourcePatternType: acl.patternType })
+export const toAclCreation = (acl: Acl) => ({ ...acl, resourcePatternType: acl.patternType })
 
-export const filterOf = (acl: Acl) => ({
+export const toAclFilter = (acl: Acl) => ({
   resourceTypeFilter: acl.resourceType,
   resourceNameFilter: acl.resourceName,
   patternTypeFilter: acl.patternType,
@@ -53,7 +53,7 @@ export const idleAcl = (operation: number): Acl => ({
 })
 
 const configResources = (asked: RequestTargets) => [
-  ...namesOf(asked).map(resourceName => ({ resourceType: 2, resourceName })),
+  ...toTopicNames(asked).map(resourceName => ({ resourceType: 2, resourceName })),
   { resourceType: 32, resourceName: asked.groups[0] },
   { resourceType: 4, resourceName: '1' },
 ]
@@ -68,7 +68,7 @@ const configChanges = (asked: RequestTargets) => ({
 
 const configDenials =
   (operation: 'describeConfigs' | 'alterConfigs') => (scene: AuthorizationContext) => [
-    ...eachNamed(namesOf(scene), name => need(scene, operation, 'topic', name)),
+    ...eachNamed(toTopicNames(scene), name => need(scene, operation, 'topic', name)),
     ...eachNamed([scene.groups[0]], name => need(scene, operation, 'group', name)),
     ...eachNamed(['1'], () => need(scene, operation, 'cluster')),
   ]
@@ -86,7 +86,7 @@ function deletionDenial(scene: AuthorizationContext, name: string): number {
 const topics: readonly Call[] = [
   call(apis.createTopics, {
     request: asked => ({
-      topics: namesOf(asked).map(name => ({
+      topics: toTopicNames(asked).map(name => ({
         name,
         numPartitions: 2,
         replicationFactor: -1,
@@ -98,7 +98,7 @@ const topics: readonly Call[] = [
     }),
     denials: scene =>
       needsCluster('create')(scene) &&
-      eachNamed(namesOf(scene), name => need(scene, 'create', 'topic', name)),
+      eachNamed(toTopicNames(scene), name => need(scene, 'create', 'topic', name)),
     also: (scene, response) => {
       const created = response.topics.filter(
         topic => scene.version >= 5 && topic.errorCode === errorCodes.NONE,
@@ -118,11 +118,11 @@ const topics: readonly Call[] = [
   }),
   call(apis.deleteTopics, {
     request: asked => ({
-      topicNames: namesOf(asked),
-      topics: namesOf(asked).map(name => ({ name, topicId: zeroUuid })),
+      topicNames: toTopicNames(asked),
+      topics: toTopicNames(asked).map(name => ({ name, topicId: zeroUuid })),
       timeoutMs,
     }),
-    denials: scene => eachNamed(namesOf(scene), name => deletionDenial(scene, name)),
+    denials: scene => eachNamed(toTopicNames(scene), name => deletionDenial(scene, name)),
     seesAll: ({ oracle }) => oracle.may('delete', 'cluster'),
   }),
   call(apis.deleteTopics, {
@@ -144,15 +144,15 @@ const topics: readonly Call[] = [
   }),
   call(apis.createPartitions, {
     request: asked => ({
-      topics: namesOf(asked).map(name => ({ name, count: 3, assignments: null })),
+      topics: toTopicNames(asked).map(name => ({ name, count: 3, assignments: null })),
       timeoutMs,
       validateOnly: false,
     }),
-    denials: scene => eachNamed(namesOf(scene), name => need(scene, 'alter', 'topic', name)),
+    denials: scene => eachNamed(toTopicNames(scene), name => need(scene, 'alter', 'topic', name)),
   }),
   call(apis.deleteRecords, {
     request: asked => ({
-      topics: namesOf(asked).map(name => ({
+      topics: toTopicNames(asked).map(name => ({
         name,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, offset: -1 })),
       })),
@@ -198,14 +198,14 @@ const cluster: readonly Call[] = [
   }),
   call(apis.electLeaders, {
     request: asked => ({
-      topicPartitions: namesOf(asked).map(topic => ({ topic, partitions })),
+      topicPartitions: toTopicNames(asked).map(topic => ({ topic, partitions })),
       timeoutMs,
     }),
     denials: needsCluster('alter'),
   }),
   call(apis.alterPartitionReassignments, {
     request: asked => ({
-      topics: namesOf(asked).map(name => ({
+      topics: toTopicNames(asked).map(name => ({
         name,
         partitions: [{ partitionIndex: 0, replicas: [asked.nodeId] }],
       })),
@@ -261,15 +261,15 @@ const security: readonly Call[] = [
   call(apis.saslHandshake, { request: () => ({ mechanism: 'PLAIN' }), denials: needsNothing }),
   call(apis.saslAuthenticate, { request: () => ({ authBytes: bytes }), denials: needsNothing }),
   call(apis.describeAcls, {
-    request: () => filterOf(idleAcl(aclOperations.any)),
+    request: () => toAclFilter(idleAcl(aclOperations.any)),
     denials: needsCluster('describe'),
   }),
   call(apis.createAcls, {
-    request: () => ({ creations: [creationOf(idleAcl(aclOperations.write))] }),
+    request: () => ({ creations: [toAclCreation(idleAcl(aclOperations.write))] }),
     denials: needsCluster('alter'),
   }),
   call(apis.deleteAcls, {
-    request: () => ({ filters: [filterOf(idleAcl(aclOperations.any))] }),
+    request: () => ({ filters: [toAclFilter(idleAcl(aclOperations.any))] }),
     denials: needsCluster('alter'),
   }),
   call(apis.describeClientQuotas, {

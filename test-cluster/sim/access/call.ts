@@ -52,7 +52,7 @@ export interface Call<A extends Api = Api> {
 export const call = <A extends Api>(api: A, row: Omit<Call<A>, 'api'>): Call =>
   ({ api, ...row }) as unknown as Call
 
-export const nameOf = ({ api, variant }: Call): string =>
+export const formatCallName = ({ api, variant }: Call): string =>
   variant === undefined ? api.name : `${api.name} ${variant}`
 
 export const denialCodes = {
@@ -89,7 +89,7 @@ export const needsNothing = (): number => errorCodes.NONE
 export const eachNamed = (names: readonly string[], codeOf: (name: string) => number): string[] =>
   names.flatMap(name => (codeOf(name) === errorCodes.NONE ? [] : [`${name} ${codeOf(name)}`]))
 
-export const namesOf = ({ topics }: RequestTargets): string[] => topics.map(({ name }) => name)
+export const toTopicNames = ({ topics }: RequestTargets): string[] => topics.map(({ name }) => name)
 
 /** Every request names these partitions of each topic. */
 export const partitions = [0, 1]

@@ -6,7 +6,7 @@ import {
   denialCodes,
   eachNamed,
   eachPartition,
-  namesOf,
+  toTopicNames,
   need,
   needsCluster,
   needsGroup,
@@ -108,8 +108,10 @@ const findCoordinator = (type: 'group' | 'transactionalId'): Call => {
       keyType: type === 'group' ? 0 : 1,
     }),
     denials: scene => {
-      const codeOf = (key: string): number => need(scene, 'describe', type, key)
-      return scene.version < 4 ? codeOf(keysOf(scene)[0]) : eachNamed(keysOf(scene), codeOf)
+      const expectedErrorCode = (key: string): number => need(scene, 'describe', type, key)
+      return scene.version < 4
+        ? expectedErrorCode(keysOf(scene)[0])
+        : eachNamed(keysOf(scene), expectedErrorCode)
     },
   })
 }
@@ -166,7 +168,7 @@ const records: readonly Call[] = [
   call(apis.listOffsets, {
     request: asked => ({
       replicaId: -1,
-      topics: namesOf(asked).map(name => ({
+      topics: toTopicNames(asked).map(name => ({
         name,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, timestamp: -1 })),
       })),
@@ -175,7 +177,7 @@ const records: readonly Call[] = [
   }),
   call(apis.offsetForLeaderEpoch, {
     request: asked => ({
-      topics: namesOf(asked).map(topic => ({
+      topics: toTopicNames(asked).map(topic => ({
         topic,
         partitions: partitions.map(partition => ({
           partition,
@@ -197,11 +199,12 @@ const metadata: readonly Call[] = [
     variant: 'by name',
     since: 4,
     request: asked => ({
-      topics: namesOf(asked).map(name => ({ name, topicId: zeroUuid })),
+      topics: toTopicNames(asked).map(name => ({ name, topicId: zeroUuid })),
       allowAutoTopicCreation: false,
       includeClusterAuthorizedOperations: true,
     }),
-    denials: scene => eachNamed(namesOf(scene), name => need(scene, 'describe', 'topic', name)),
+    denials: scene =>
+      eachNamed(toTopicNames(scene), name => need(scene, 'describe', 'topic', name)),
     also: (scene, { clusterAuthorizedOperations }) => [
       clusterAuthorizedOperations,
       scene.version >= 8 && scene.version <= 10 ? operationBits(scene, 'cluster') : -(2 ** 31),
@@ -226,13 +229,13 @@ const metadata: readonly Call[] = [
   call(apis.metadata, {
     variant: 'that creates',
     request: asked => ({
-      topics: namesOf(asked)
+      topics: toTopicNames(asked)
         .slice(0, 1)
         .map(name => ({ name, topicId: zeroUuid })),
       allowAutoTopicCreation: true,
     }),
     denials: scene =>
-      eachNamed(namesOf(scene).slice(0, 1), name => {
+      eachNamed(toTopicNames(scene).slice(0, 1), name => {
         const needsNoMore =
           scene.image.topicsByName.has(name) || scene.oracle.may('create', 'cluster')
         return (
@@ -255,11 +258,12 @@ const metadata: readonly Call[] = [
   }),
   call(apis.describeTopicPartitions, {
     request: asked => ({
-      topics: namesOf(asked).map(name => ({ name })),
+      topics: toTopicNames(asked).map(name => ({ name })),
       responsePartitionLimit: 100,
       cursor: null,
     }),
-    denials: scene => eachNamed(namesOf(scene), name => need(scene, 'describe', 'topic', name)),
+    denials: scene =>
+      eachNamed(toTopicNames(scene), name => need(scene, 'describe', 'topic', name)),
   }),
   call(apis.describeTopicPartitions, {
     variant: 'of all',
@@ -376,14 +380,14 @@ const consumerGroups: readonly Call[] = [
       instanceId: null,
       rackId: null,
       rebalanceTimeoutMs: -1,
-      subscribedTopicNames: namesOf(asked),
+      subscribedTopicNames: toTopicNames(asked),
       subscribedTopicRegex: null,
       serverAssignor: null,
       topicPartitions: null,
     }),
     denials: scene =>
       needsGroup('read')(scene) ||
-      Math.max(0, ...namesOf(scene).map(name => need(scene, 'describe', 'topic', name))),
+      Math.max(0, ...toTopicNames(scene).map(name => need(scene, 'describe', 'topic', name))),
   }),
   call(apis.consumerGroupDescribe, {
     request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
@@ -398,11 +402,11 @@ const shareGroups: readonly Call[] = [
       memberId: 'member',
       memberEpoch: 1,
       rackId: null,
-      subscribedTopicNames: namesOf(asked),
+      subscribedTopicNames: toTopicNames(asked),
     }),
     denials: scene =>
       needsGroup('read')(scene) ||
-      Math.max(0, ...namesOf(scene).map(name => need(scene, 'describe', 'topic', name))),
+      Math.max(0, ...toTopicNames(scene).map(name => need(scene, 'describe', 'topic', name))),
   }),
   call(apis.shareGroupDescribe, {
     request: asked => ({ groupIds: asked.groups, includeAuthorizedOperations: true }),
@@ -412,7 +416,7 @@ const shareGroups: readonly Call[] = [
     request: asked => ({
       groups: asked.groups.map(groupId => ({
         groupId,
-        topics: namesOf(asked).map(topicName => ({ topicName, partitions })),
+        topics: toTopicNames(asked).map(topicName => ({ topicName, partitions })),
       })),
     }),
     denials: scene =>
@@ -426,7 +430,7 @@ const shareGroups: readonly Call[] = [
   call(apis.alterShareGroupOffsets, {
     request: asked => ({
       groupId: asked.groups[0],
-      topics: namesOf(asked).map(topicName => ({
+      topics: toTopicNames(asked).map(topicName => ({
         topicName,
         partitions: partitions.map(partitionIndex => ({ partitionIndex, startOffset: 0 })),
       })),
@@ -436,11 +440,11 @@ const shareGroups: readonly Call[] = [
   call(apis.deleteShareGroupOffsets, {
     request: asked => ({
       groupId: asked.groups[0],
-      topics: namesOf(asked).map(topicName => ({ topicName })),
+      topics: toTopicNames(asked).map(topicName => ({ topicName })),
     }),
     denials: scene =>
       needsGroup('delete')(scene) ||
-      eachNamed(namesOf(scene), name => need(scene, 'read', 'topic', name)),
+      eachNamed(toTopicNames(scene), name => need(scene, 'read', 'topic', name)),
   }),
 ]
 
@@ -462,7 +466,7 @@ const transactions: readonly Call[] = [
   call(apis.addPartitionsToTxn, {
     request: asked => {
       const [transactionalId] = asked.transactionalIds
-      const topics = namesOf(asked).map(name => ({ name, partitions }))
+      const topics = toTopicNames(asked).map(name => ({ name, partitions }))
       return {
         transactions: [{ transactionalId, ...producer, verifyOnly: false, topics }],
         v3AndBelowTransactionalId: transactionalId,

@@ -2,7 +2,13 @@
 import { zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { violated } from '../../checkers/violation.ts'
-import { denialCodes, nameOf, type Call, type Denials, type AuthorizationContext } from './call.ts'
+import {
+  denialCodes,
+  formatCallName,
+  type Call,
+  type Denials,
+  type AuthorizationContext,
+} from './call.ts'
 
 /** The groups and transactional IDs that may exist. Topics come from the metadata image. */
 export interface KnownNames {
@@ -43,8 +49,8 @@ function errorsIn(value: unknown, above: readonly unknown[] = []): ErrorAt[] {
     .find(each => each !== undefined && each !== null && each !== '' && each !== zeroUuid)
   const path = label === undefined ? above : [...above, label]
   const errorCode = fields['errorCode'] ?? fields['partitionErrorCode']
-  const own = typeof errorCode === 'number' ? [{ path: path.join('/'), errorCode }] : []
-  return [...own, ...Object.values(fields).flatMap(field => errorsIn(field, path))]
+  const directErrors = typeof errorCode === 'number' ? [{ path: path.join('/'), errorCode }] : []
+  return [...directErrors, ...Object.values(fields).flatMap(field => errorsIn(field, path))]
 }
 
 function textsIn(value: unknown, texts = new Set<string>()): Set<string> {
@@ -69,9 +75,9 @@ function fits(expected: Denials, errors: readonly ErrorAt[]): boolean {
   )
   const isCovered = (item: string): boolean =>
     failed.some(({ path }) => path === '' || item.startsWith(`${path}/`))
-  const told = denied.map(({ path, errorCode }) => `${path} ${errorCode}`)
-  const wanted = expected.filter(item => told.includes(item) || !isCovered(item))
-  return told.toSorted().join() === wanted.toSorted().join()
+  const deniedCodes = denied.map(({ path, errorCode }) => `${path} ${errorCode}`)
+  const wanted = expected.filter(item => deniedCodes.includes(item) || !isCovered(item))
+  return deniedCodes.toSorted().join() === wanted.toSorted().join()
 }
 
 function hiddenNames({ oracle, image }: AuthorizationContext, known: KnownNames): string[] {
@@ -95,7 +101,7 @@ export function judge(
   const fail = (id: string, what: string): never =>
     violated(
       id,
-      `${nameOf(call)} v${scene.version} of ${scene.oracle.visitor.principal} ${what}: ${JSON.stringify({ request, response }, withoutBytes)}`,
+      `${formatCallName(call)} v${scene.version} of ${scene.oracle.visitor.principal} ${what}: ${JSON.stringify({ request, response }, withoutBytes)}`,
     )
   const expected = call.denials(scene)
   if (!fits(expected, errorsIn(response))) fail('A1', `should deny ${JSON.stringify(expected)}`)
@@ -104,14 +110,16 @@ export function judge(
     // An incremental fetch covers the topics listed in the session's first request.
     const inSession =
       scene.session && scene.topics.map(({ name, id }) => (scene.version >= 13 ? id : name))
-    const [asked, told] = [textsIn([request, inSession]), textsIn(response)]
-    const revealed = hiddenNames(scene, known).filter(name => told.has(name) && !asked.has(name))
+    const [asked, reported] = [textsIn([request, inSession]), textsIn(response)]
+    const revealed = hiddenNames(scene, known).filter(
+      name => reported.has(name) && !asked.has(name),
+    )
     if (revealed.length > 0) fail('A2', `reveals ${revealed.join()}`)
   }
-  const [told, wanted] = (call.also?.(scene, response as never) ?? []).map(each =>
+  const [reported, wanted] = (call.also?.(scene, response as never) ?? []).map(each =>
     JSON.stringify(each),
   )
-  if (told !== wanted) fail('A3', `returns ${told} instead of ${wanted}`)
+  if (reported !== wanted) fail('A3', `returns ${reported} instead of ${wanted}`)
   return typeof expected === 'number' ? isRefused : expected.length > 0
 }
 

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { aclOperations, apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import { focused } from '../focus.ts'
-import { drawSwarm, streamsOf } from '../swarm.ts'
+import { drawSwarm, createRandomStreams } from '../swarm.ts'
 import { AccessCluster, admin, versionsOf } from './access-cluster.ts'
-import { adminCalls, creationOf, idleAcl } from './admin-calls.ts'
-import { nameOf, type RequestTargets, type Call } from './call.ts'
+import { adminCalls, toAclCreation, idleAcl } from './admin-calls.ts'
+import { formatCallName, type RequestTargets, type Call } from './call.ts'
 import { dataCalls } from './data-calls.ts'
 import { judge } from './judge.ts'
 import { ReferenceAuthorizer } from './reference-authorizer.ts'
@@ -15,7 +15,7 @@ const settings = { superUsers: new Set([admin.principal]), allowsIfNoAclFound: f
 const stranger = { principal: 'User:mallory', host: '10.0.0.1' }
 const known = { groups: ['secret-group'], transactionalIds: ['secret-id'] }
 
-const streams = streamsOf(1)
+const streams = createRandomStreams(1)
 const swarm = focused(drawSwarm(streams, 1, false), 'access')
 const lone = [
   'default.replication.factor',
@@ -45,7 +45,7 @@ const about = (prefix: 'secret' | 'absent', version: number): RequestTargets => 
 })
 
 async function asAdmin(name: string, version: number, changes = {}) {
-  const call = calls.find(each => nameOf(each) === name)
+  const call = calls.find(each => formatCallName(each) === name)
   const request = { ...call.request(about('secret', version)), ...changes }
   const { response } = await cluster.ask(cluster.connect(server, admin), call.api, version, request)
   await cluster.pause(300)
@@ -72,7 +72,7 @@ beforeAll(() =>
     })
     const topicData = [{ name: 'secret-topic', partitionData: [{ index: 0, records }] }]
     await asAdmin('Produce with a transactional id', 9, { topicData })
-    await asAdmin('CreateAcls', 3, { creations: [creationOf(idleAcl(aclOperations.read))] })
+    await asAdmin('CreateAcls', 3, { creations: [toAclCreation(idleAcl(aclOperations.read))] })
     await asAdmin('CreateDelegationToken for another user', 3)
   }),
 )
@@ -124,7 +124,7 @@ describe.for([
     const [secret, absent] = [await ask('secret'), await ask('absent')]
     judge(call, { ...about('secret', version), oracle, image, isAtController }, known, secret)
     const textOf = ({ response }) => JSON.stringify(response).replaceAll('absent-', 'secret-')
-    expect(textOf(secret), `${nameOf(call)} v${version}`).toBe(textOf(absent))
+    expect(textOf(secret), `${formatCallName(call)} v${version}`).toBe(textOf(absent))
   }
 
   test.for([
@@ -140,7 +140,7 @@ describe.for([
           for (const version of versionsOf(all, call)) await tryCall(call, version, visitor)
           await cluster.pause(20)
         })
-        expect(state(), `after ${nameOf(call)}`).toEqual(before)
+        expect(state(), `after ${formatCallName(call)}`).toEqual(before)
       }
     },
   )

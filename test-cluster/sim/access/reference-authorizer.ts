@@ -31,11 +31,11 @@ export class ReferenceAuthorizer {
     if (this.#settings.superUsers.has(principal)) return true
     const host = this.visitor.host.replace('::ffff:', '')
     const ofResource = this.#acls.filter(acl => matches(acl, type, name))
-    const own = ofResource
+    const principalAcls = ofResource
       .filter(acl => acl.principal === principal || acl.principal === 'User:*')
       .filter(acl => acl.host === host || acl.host === '*')
     const has = (permission: number, operations: readonly Operation[]): boolean =>
-      own.some(
+      principalAcls.some(
         acl =>
           acl.permissionType === permission &&
           (acl.operation === aclOperations.all ||

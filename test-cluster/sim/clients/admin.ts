@@ -148,7 +148,7 @@ export class Admin {
 
   /** Removes the node from the voters if it is one, else adds it. */
   async changeVoter(client: KafkaClient, nodeId: number): Promise<void> {
-    const { voterId, observerId } = await directoryIdsOf(client, nodeId)
+    const { voterId, observerId } = await fetchDirectoryIds(client, nodeId)
     if (voterId !== undefined) await this.#removeVoter(client, nodeId, voterId)
     else if (observerId !== undefined) await this.#addVoter(client, nodeId, observerId)
   }
@@ -157,7 +157,7 @@ export class Admin {
   async makeVoter(nodeId: number): Promise<void> {
     const client = this.#client
     for (;;) {
-      const { voterId, observerId } = await directoryIdsOf(client, nodeId)
+      const { voterId, observerId } = await fetchDirectoryIds(client, nodeId)
       if (voterId !== undefined) return
       if (observerId !== undefined) await this.#addVoter(client, nodeId, observerId)
       await client.sleep(50)
@@ -203,12 +203,12 @@ const isClear = (response: { readonly errorCode: number } | null): boolean =>
   response !== null && response.errorCode !== errorCodes.REQUEST_TIMED_OUT
 
 /** Returns the node's directory ID from DescribeQuorum, as a voter or as an observer. */
-async function directoryIdsOf(client: KafkaClient, nodeId: number) {
+async function fetchDirectoryIds(client: KafkaClient, nodeId: number) {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-  const told = await responseOrNull(
+  const response = await responseOrNull(
     client.call(client.anyNode(), apis.describeQuorum, { topics }, { version: 2 }),
   )
-  const { currentVoters = [], observers = [] } = told?.topics[0]?.partitions[0] ?? {}
+  const { currentVoters = [], observers = [] } = response?.topics[0]?.partitions[0] ?? {}
   const idIn = (replicas: typeof observers): string | undefined => {
     const replica = replicas.find(({ replicaId }) => replicaId === nodeId)
     return replica && (replica.replicaDirectoryId ?? '')

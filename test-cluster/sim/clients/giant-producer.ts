@@ -51,13 +51,16 @@ export class GiantProducer {
       baseOffset: -1,
     }
     shared.history.sends.push(send)
-    const records = this.#batchOf(values[0] as number, this.#maxMessageBytes + excessBytes)
-    const told = await this.#ask(address, records)
+    const records = this.#encodeBatchOfSize(
+      values[0] as number,
+      this.#maxMessageBytes + excessBytes,
+    )
+    const response = await this.#ask(address, records)
     send.endedAt = this.#client.nowUs
     send.status = 'unknown'
-    if (told === null) return
-    const { errorCode, baseOffset } = told
-    shared.marks.told('produce', errorCode)
+    if (response === null) return
+    const { errorCode, baseOffset } = response
+    shared.marks.countResponse('produce', errorCode)
     const isRefused = errorCode === errorCodes.MESSAGE_TOO_LARGE
     if (isRefused ? excessBytes <= 0 : errorCode === errorCodes.NONE && excessBytes > 0) {
       violated(
@@ -99,7 +102,7 @@ export class GiantProducer {
   /**
    * Encodes a batch of exactly this size. Varint lengths grow with the filler, so this iterates.
    */
-  #batchOf(value: number, sizeBytes: number): Uint8Array {
+  #encodeBatchOfSize(value: number, sizeBytes: number): Uint8Array {
     const encoded = (fillerBytes: number): Uint8Array =>
       encodeBatch({
         records: [this.#values.fullRecord(value, fillerBytes, 1_700_000_000_000)],

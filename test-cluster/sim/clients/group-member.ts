@@ -149,7 +149,7 @@ export class GroupMember {
     if (joined === null) return
     if (joined.errorCode === errorCodes.MEMBER_ID_REQUIRED) {
       this.#memberId = joined.memberId
-      this.#client.shared.marks.told('group', joined.errorCode)
+      this.#client.shared.marks.countResponse('group', joined.errorCode)
       return
     }
     if (this.#failed(joined.errorCode)) return
@@ -248,10 +248,10 @@ export class GroupMember {
       requireStable: false,
     } as never)
     if (response === null) return null
-    const told = response.groups[0] ?? { errorCode: response.errorCode, topics: response.topics }
-    if (this.#failed(told.errorCode)) return null
+    const result = response.groups[0] ?? { errorCode: response.errorCode, topics: response.topics }
+    if (this.#failed(result.errorCode)) return null
     const positions: Position[] = []
-    for (const { partitions: all } of told.topics) {
+    for (const { partitions: all } of result.topics) {
       for (const committed of all) {
         const { partitionIndex, committedOffset, committedLeaderEpoch } = committed
         if (committed.errorCode !== errorCodes.NONE) return null
@@ -361,7 +361,7 @@ export class GroupMember {
 
   /** Updates the membership state for an error code. Returns true if it is an error. */
   #failed(errorCode: number): boolean {
-    this.#client.shared.marks.told('group', errorCode)
+    this.#client.shared.marks.countResponse('group', errorCode)
     switch (errorCode) {
       case errorCodes.NONE:
         return false
@@ -391,8 +391,8 @@ export class GroupMember {
         keyType: 0,
         coordinatorKeys: [group],
       })
-      const told = response.coordinators[0] ?? response
-      if (told.errorCode === errorCodes.NONE) this.#coordinator = told.nodeId
+      const result = response.coordinators[0] ?? response
+      if (result.errorCode === errorCodes.NONE) this.#coordinator = result.nodeId
     } catch (error) {
       if (!(error instanceof NoResponse)) throw error
     }

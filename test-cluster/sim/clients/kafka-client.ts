@@ -51,7 +51,7 @@ export interface ClientWorld {
 
 /** Checks each response when a client receives it. */
 export interface ClientOracle {
-  acked(told: {
+  acked(reported: {
     readonly topicId: string
     readonly partition: number
     readonly baseOffset: number
@@ -67,20 +67,20 @@ export interface ClientOracle {
   deleting(topicId: string, partition: number, offset: number, to: NodeId): PendingDeletion | null
   /** I6: producer IDs are unique. */
   producerId(producerId: number): void
-  read(told: {
+  read(reported: {
     readonly topicId: string
     readonly partition: number
     readonly offset: number
     readonly value: number
   }): void
-  readCommitted(told: {
+  readCommitted(reported: {
     readonly topicId: string
     readonly partition: number
     readonly offset: number
     readonly isShown: boolean
   }): void
   /** Checks that a consumer was allowed to skip the offsets from `from` up to `to`. */
-  skipped(told: {
+  skipped(reported: {
     readonly topicId: string
     readonly partition: number
     readonly from: number
@@ -88,9 +88,9 @@ export interface ClientOracle {
   }): void
 }
 
-/** A DeleteRecords request that was sent. `told` is null if it got no response. */
+/** A DeleteRecords request that was sent. `reported` is null if it got no response. */
 export interface PendingDeletion {
-  ended(told: { readonly errorCode: number; readonly lowWatermark: number } | null): void
+  ended(reported: { readonly errorCode: number; readonly lowWatermark: number } | null): void
 }
 
 export interface PartitionAddress {

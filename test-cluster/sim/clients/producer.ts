@@ -166,7 +166,7 @@ export class Producer {
       return
     }
     void this.#attempt(address, batch).then(outcome => {
-      if (outcome !== null) this.#client.shared.marks.told('produce', outcome.errorCode)
+      if (outcome !== null) this.#client.shared.marks.countResponse('produce', outcome.errorCode)
       if (outcome === null) this.#end(batch, 'unknown', -1)
       else if (outcome.errorCode === errorCodes.NONE) this.#end(batch, 'acked', outcome.baseOffset)
       else this.#end(batch, definiteFailures.has(outcome.errorCode) ? 'failed' : 'unknown', -1)
@@ -225,7 +225,7 @@ export class Producer {
   ): boolean {
     if (outcome === null) return false
     const { errorCode, baseOffset } = outcome
-    this.#client.shared.marks.told('produce', errorCode)
+    this.#client.shared.marks.countResponse('produce', errorCode)
     switch (errorCode) {
       case errorCodes.NONE:
       case errorCodes.DUPLICATE_SEQUENCE_NUMBER:

@@ -4,7 +4,7 @@ import type { Original } from '../../checkers/transactions/copies.ts'
 import { violated } from '../../checkers/violation.ts'
 import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import { AbortedFilter } from './transactions/aborted-filter.ts'
-import { numberOf } from './values.ts'
+import { parseRecordNumber } from './values.ts'
 
 export interface Position {
   readonly topic: string
@@ -105,15 +105,15 @@ export class Reader {
   }
 
   async #beginning(position: Position, address: PartitionAddress): Promise<void> {
-    const told = await endOffset(this.#client, position.topic, address, -2)
-    if (told === null || told.offset < 0) {
+    const response = await endOffset(this.#client, position.topic, address, -2)
+    if (response === null || response.offset < 0) {
       await this.#client.refresh([position.topic])
       return
     }
     // Another leader may have a lower log start offset if it missed or lost the deletion. Do not
     // rewind to it.
-    if (told.offset > position.offset) {
-      position.offset = told.offset
+    if (response.offset > position.offset) {
+      position.offset = response.offset
       position.lastEpoch = -1
     }
     position.isReset = false
@@ -149,33 +149,33 @@ export class Reader {
       let isStale = response.errorCode !== errorCodes.NONE
       let hasRecords = false
       for (const { topic, topicId, partitions } of response.responses) {
-        for (const told of partitions) {
+        for (const result of partitions) {
           const position = positions.find(
             one =>
-              one.partition === told.partitionIndex &&
+              one.partition === result.partitionIndex &&
               (one.topicId === topicId || one.topic === topic),
           )
           if (position === undefined || asked.get(position) !== position.offset) continue
-          if (told.errorCode !== errorCodes.NONE) {
-            client.shared.marks.told('fetch', told.errorCode)
+          if (result.errorCode !== errorCodes.NONE) {
+            client.shared.marks.countResponse('fetch', result.errorCode)
             isStale = true
-            this.#failed(position, told.errorCode, node)
-          } else if (told.divergingEpoch.endOffset >= 0) {
+            this.#failed(position, result.errorCode, node)
+          } else if (result.divergingEpoch.endOffset >= 0) {
             violated(
               'P13',
-              `${client.name} read ${name(position)} beyond ${told.divergingEpoch.endOffset}, which diverges`,
+              `${client.name} read ${name(position)} beyond ${result.divergingEpoch.endOffset}, which diverges`,
             )
-          } else if (told.logStartOffset > position.offset) {
+          } else if (result.logStartOffset > position.offset) {
             violated(
               'P14',
-              `${client.name} read ${name(position)} at ${position.offset}, below the log start offset ${told.logStartOffset}`,
+              `${client.name} read ${name(position)} at ${position.offset}, below the log start offset ${result.logStartOffset}`,
             )
-          } else if (told.records !== null && told.records.length > 0) {
+          } else if (result.records !== null && result.records.length > 0) {
             this.#askLast(position)
             const filter =
-              isolationLevel === 1 ? new AbortedFilter(told.abortedTransactions ?? []) : null
+              isolationLevel === 1 ? new AbortedFilter(result.abortedTransactions ?? []) : null
             hasRecords =
-              this.#take(position, told.records, { ...told, invokedAt, filter }) || hasRecords
+              this.#take(position, result.records, { ...result, invokedAt, filter }) || hasRecords
           }
         }
       }
@@ -270,7 +270,7 @@ export class Reader {
             `${name(position)}@${offset} shown with a high watermark of ${highWatermark}`,
           )
         }
-        const value = numberOf(record)
+        const value = parseRecordNumber(record)
         if (!header.isControl) shared.oracle.read({ topicId, partition, offset, value })
         if (isShown !== undefined)
           shared.oracle.readCommitted({ topicId, partition, offset, isShown })
@@ -334,32 +334,32 @@ export async function endOffset(
       } as never,
       { version: 7 },
     )
-    const told = response.topics[0]?.partitions[0]
-    client.shared.marks.told('listOffsets', told?.errorCode ?? 0)
-    if (told === undefined || told.errorCode !== errorCodes.NONE) return null
+    const result = response.topics[0]?.partitions[0]
+    client.shared.marks.countResponse('listOffsets', result?.errorCode ?? 0)
+    if (result === undefined || result.errorCode !== errorCodes.NONE) return null
     if (timestamp === -1) {
       client.shared.history.endOffsets.push({
         process: client.name,
         partition: `${address.topicId}/${address.partition}`,
         leaderEpoch: address.leaderEpoch,
-        offset: told.offset,
+        offset: result.offset,
         invokedAt,
         endedAt: client.nowUs,
       })
     }
     if (timestamp === -2) {
       const { topicId, partition, leaderEpoch } = address
-      client.shared.oracle.logStart(topicId, partition, told.offset)
+      client.shared.oracle.logStart(topicId, partition, result.offset)
       client.shared.history.logStarts.push({
         process: client.name,
         partition: `${topicId}/${partition}`,
         leaderEpoch,
-        offset: told.offset,
+        offset: result.offset,
         invokedAt,
         endedAt: client.nowUs,
       })
     }
-    return { offset: told.offset, leaderEpoch: told.leaderEpoch }
+    return { offset: result.offset, leaderEpoch: result.leaderEpoch }
   } catch (error) {
     if (!(error instanceof NoResponse)) throw error
     return null

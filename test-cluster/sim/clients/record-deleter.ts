@@ -63,14 +63,14 @@ export class RecordDeleter {
       lowWatermark: -1,
     }
     shared.history.deletions.push(deletion)
-    const told = await this.#ask(leader, topic, partition, offset)
-    asked.ended(told)
+    const response = await this.#ask(leader, topic, partition, offset)
+    asked.ended(response)
     deletion.endedAt = this.#client.nowUs
-    deletion.status = statusOf(told?.errorCode)
-    if (told === null) return
-    shared.marks.told('deleteRecords', told.errorCode)
-    if (told.errorCode !== errorCodes.NONE) return
-    deletion.lowWatermark = told.lowWatermark
+    deletion.status = toDeletionStatus(response?.errorCode)
+    if (response === null) return
+    shared.marks.countResponse('deleteRecords', response.errorCode)
+    if (response.errorCode !== errorCodes.NONE) return
+    deletion.lowWatermark = response.lowWatermark
     shared.marks.hit('deleteRecords: done')
   }
 
@@ -93,7 +93,7 @@ export class RecordDeleter {
   }
 }
 
-function statusOf(errorCode: number | undefined): Deletion['status'] {
+function toDeletionStatus(errorCode: number | undefined): Deletion['status'] {
   if (errorCode === errorCodes.NONE) return 'acked'
   return errorCode !== undefined && isRejection(errorCode) ? 'failed' : 'unknown'
 }

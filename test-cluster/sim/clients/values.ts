@@ -27,7 +27,10 @@ function decodeValue(bytes: Uint8Array): number {
 }
 
 /** Returns 0 if the record has no number. */
-export function numberOf({ value, headers }: Pick<DecodedRecord, 'value' | 'headers'>): number {
+export function parseRecordNumber({
+  value,
+  headers,
+}: Pick<DecodedRecord, 'value' | 'headers'>): number {
   const bytes = value ?? headers.find(({ key }) => key === numberHeader)?.value ?? null
   return bytes === null ? 0 : decodeValue(bytes)
 }
@@ -52,7 +55,7 @@ export class Values {
     const isTombstone = keys !== null && (mixed(value) >>> 16) % keys.tombstoneOneIn === 0
     if (!isTombstone) return this.fullRecord(value, fillerBytes, timestampMs)
     const headers = [{ key: numberHeader, value: encodeValue(value, 0) }]
-    return { key: keyOf(value, keys), value: null, headers, timestampMs }
+    return { key: deriveRecordKey(value, keys), value: null, headers, timestampMs }
   }
 
   /** Compacted topics reject records without a key. Other topics drop them if compacted later. */
@@ -64,11 +67,11 @@ export class Values {
   fullRecord(value: number, fillerBytes: number, timestampMs: number): RecordToEncode {
     const keys = this.#keys
     const content = { value: encodeValue(value, fillerBytes), timestampMs }
-    return keys === null ? content : { key: keyOf(value, keys), ...content }
+    return keys === null ? content : { key: deriveRecordKey(value, keys), ...content }
   }
 }
 
-const keyOf = (value: number, { keyCount }: KeyProfile): Uint8Array =>
+const deriveRecordKey = (value: number, { keyCount }: KeyProfile): Uint8Array =>
   Buffer.from(`key-${mixed(value) % keyCount}`)
 
 /** Hashes a number, so that consecutive ones get unrelated keys. */

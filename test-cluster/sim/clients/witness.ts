@@ -1,7 +1,7 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { apis, decodeBatch, encodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { responseOrNull, type KafkaClient, type PartitionAddress } from './kafka-client.ts'
-import { numberOf, Values } from './values.ts'
+import { parseRecordNumber, Values } from './values.ts'
 
 export const witnessTopic = 'witness'
 
@@ -65,7 +65,7 @@ export class Witness {
       const bytes = await this.#fetch(offset)
       forEachBatch(bytes, ({ lastOffset }, at) => {
         for (const record of decodeBatch(bytes, at).records) {
-          values.set(record.offset, numberOf(record))
+          values.set(record.offset, parseRecordNumber(record))
         }
         offset = lastOffset + 1
         tries = 0
@@ -102,8 +102,8 @@ export class Witness {
     const topicData = [{ name: witnessTopic, topicId, partitionData: [{ index: 0, records }] }]
     const request = { transactionalId: null, acks: -1, timeoutMs: 1_500, topicData }
     const response = await responseOrNull(client.call(leader, apis.produce, request))
-    const told = response?.responses[0]?.partitionResponses[0]
-    return told?.errorCode === errorCodes.NONE ? told.baseOffset : null
+    const result = response?.responses[0]?.partitionResponses[0]
+    return result?.errorCode === errorCodes.NONE ? result.baseOffset : null
   }
 
   async #fetch(fetchOffset: Offset): Promise<Uint8Array> {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Failure } from '../simulation.ts'
-import { budgetOf, judge, type TestFailure, type Trials } from './detection.ts'
+import { seedBudget, judge, type TestFailure, type Trials } from './detection.ts'
 import type { Mutation } from './mutation.ts'
 
 const lost: Failure = { kind: 'correctness', message: 'P1: a record is lost', stack: '' }
@@ -106,7 +106,7 @@ test('the scripted test and the raft simulator must detect a mutation even if a 
 })
 
 test('a mutation without a scripted test gets the largest seed budget', () => {
-  expect(budgetOf(bug)).toBeGreaterThan(10 * budgetOf(testedBug))
-  expect(budgetOf(testedBug)).toBeGreaterThan(0)
-  expect(budgetOf({ ...testedBug, isBeyondSeeds: true })).toBe(0)
+  expect(seedBudget(bug)).toBeGreaterThan(10 * seedBudget(testedBug))
+  expect(seedBudget(testedBug)).toBeGreaterThan(0)
+  expect(seedBudget({ ...testedBug, isBeyondSeeds: true })).toBe(0)
 })

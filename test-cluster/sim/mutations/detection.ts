@@ -59,7 +59,7 @@ const raftSeeds: SeedRange = { first: 1, last: 5_000 }
 const crashesInRowMax = 4
 
 /** Returns the number of seeds to run for the mutation. */
-export function budgetOf({ test, isBeyondSeeds }: Mutation): number {
+export function seedBudget({ test, isBeyondSeeds }: Mutation): number {
   if (isBeyondSeeds === true) return 0
   return test === undefined ? seedsWithoutTest : seedsBeforeTest
 }
@@ -109,17 +109,17 @@ async function searchQuorums(
   run: Trial<SeedRange, SeedFailure>,
   complaints: string[],
 ): Promise<Detection | null> {
-  const complain = (what: string): null => {
+  const reportProblem = (what: string): null => {
     complaints.push(`the raft simulator ${what}`)
     return null
   }
   const found = await run(raftSeeds, true)
-  if (found === null) return complain(`does not detect it in ${raftSeeds.last} seeds`)
+  if (found === null) return reportProblem(`does not detect it in ${raftSeeds.last} seeds`)
   const { seed, failure } = found
-  if (failure.kind === 'crash') return complain(`crashes: ${failure.message}`)
+  if (failure.kind === 'crash') return reportProblem(`crashes: ${failure.message}`)
   const without = await run({ first: seed, last: seed }, false)
   if (without === null) return { by: 'raft simulator', seed, failure }
-  return complain(`also fails seed ${seed} without the mutation: ${without.failure.message}`)
+  return reportProblem(`also fails seed ${seed} without the mutation: ${without.failure.message}`)
 }
 
 async function runTest(
@@ -127,15 +127,15 @@ async function runTest(
   test: ScriptedTest,
   complaints: string[],
 ): Promise<Detection | null> {
-  const complain = (what: string): null => {
+  const reportProblem = (what: string): null => {
     complaints.push(`its test in ${test.file} ${what}`)
     return null
   }
   const failure = await run(test, true)
-  if (failure === null) return complain('passes with the mutation')
+  if (failure === null) return reportProblem('passes with the mutation')
   if (failure.kind === 'broken')
-    return complain(`fails, but not on an assertion: ${failure.message}`)
+    return reportProblem(`fails, but not on an assertion: ${failure.message}`)
   const without = await run(test, false)
   if (without === null) return { by: 'test', test, message: failure.message }
-  return complain(`also fails without the mutation: ${without.message}`)
+  return reportProblem(`also fails without the mutation: ${without.message}`)
 }

@@ -45,17 +45,17 @@ export const groupMutations = {
       rebalance(
         `    case 'Stable':
     case 'CompletingRebalance':
-      prepareRebalance(host, group, cause)
+      prepareRebalance(context, group, cause)
       break
     case 'PreparingRebalance':`,
         `    case 'Stable':
-      prepareRebalance(host, group, cause)
+      prepareRebalance(context, group, cause)
       break
     case 'CompletingRebalance':
       break
     case 'PreparingRebalance':`,
       ),
-      rebalance('host.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)', ''),
+      rebalance('context.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)', ''),
     ],
     isBeyondSeeds: true,
     test: joinTest(

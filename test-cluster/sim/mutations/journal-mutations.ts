@@ -4,7 +4,7 @@ const causes = at('raft/src/causes.ts')
 const partitions = at('journal/src/derive-partitions.ts')
 const derive = at('journal/src/derive.ts')
 const verdict = at('diagnostics/src/verdict.ts')
-const telling = at('controller/src/stamps/event-collector.ts')
+const eventCollector = at('controller/src/stamps/event-collector.ts')
 
 /**
  * These mutations cause missing events, duplicate events, invalid causes and wrong health status.
@@ -15,7 +15,7 @@ export const journalMutations = {
     rule: 'the verdict is healthy whenever the quorum has a leader',
     edits: [
       verdict(
-        'const status = statusOf(findings, unchecked.length === 0)',
+        'const status = deriveHealthStatus(findings, unchecked.length === 0)',
         "const status = cluster.lacksQuorum ? 'unhealthy' : 'healthy'",
       ),
     ],
@@ -25,8 +25,8 @@ export const journalMutations = {
     rule: 'the verdict ignores lost and quarantined records',
     edits: [
       verdict(
-        'statusOf(findings, unchecked.length === 0)',
-        "statusOf(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !cluster.snapshot?.nodes.some(each => !each.answers))",
+        'deriveHealthStatus(findings, unchecked.length === 0)',
+        "deriveHealthStatus(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !cluster.snapshot?.nodes.some(each => !each.answers))",
       ),
     ],
     focus: 'operators',
@@ -54,7 +54,9 @@ export const journalMutations = {
   causeNeverTold: {
     row: null,
     rule: 'the controller expects its events at the offset after that of their entry',
-    edits: [telling('replicatedEventId(this.#offset,', 'replicatedEventId(this.#offset + 1,')],
+    edits: [
+      eventCollector('replicatedEventId(this.#offset,', 'replicatedEventId(this.#offset + 1,'),
+    ],
   },
   eventsByOwnCount: {
     row: null,

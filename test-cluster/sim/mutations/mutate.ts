@@ -12,10 +12,10 @@ registerHooks({
     const loaded = nextLoad(url, context)
     if (!url.startsWith(packagesUrl.href)) return loaded
     const file = url.slice(packagesUrl.href.length)
-    const mine = edits.filter(edit => edit.file === file)
-    if (mine.length === 0) return loaded
+    const fileEdits = edits.filter(edit => edit.file === file)
+    if (fileEdits.length === 0) return loaded
     const { source } = loaded
     const text = typeof source === 'string' ? source : Buffer.from(source as Uint8Array).toString()
-    return { ...loaded, source: mine.reduce(mutated, text) }
+    return { ...loaded, source: fileEdits.reduce(mutated, text) }
   },
 })

@@ -42,13 +42,13 @@ export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations,
  * Enables transactions in all seeds for transaction mutations, and in none for other mutations.
  * Without a mutation, the seed decides.
  */
-export const transactionsOf = (bug: BugName | null): boolean | undefined =>
+export const enablesTransactions = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
 
 /** Enables consumer groups and share groups only for mutations with the `groups` focus. */
-export const groupsOf = (bug: BugName | null): boolean | undefined =>
+export const enablesGroups = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : mutations[bug].focus === 'groups'
 
 /** Enables operator actions only for mutations with the `operators` focus. */
-export const operatorsOf = (bug: BugName | null): boolean | undefined =>
+export const enablesOperators = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : mutations[bug].focus === 'operators'

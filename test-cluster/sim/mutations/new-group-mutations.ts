@@ -72,7 +72,7 @@ export const newGroupMutations = {
   targetWithoutEpoch: bug(
     'target assignments are written without their epoch',
     targets(
-      "  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: host.wallMs() })\n",
+      "  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })\n",
       '',
     ),
   ),
@@ -103,7 +103,7 @@ export const newGroupMutations = {
   anyoneAcknowledges: {
     ...bug(
       'a member acknowledges records that another one has locked',
-      window('const isOwn = run.memberId === memberId', 'const isOwn = true'),
+      window('const isHeldByMember = run.memberId === memberId', 'const isHeldByMember = true'),
     ),
     test: windowTest('nothing applies if one offset is held by another member'),
   },

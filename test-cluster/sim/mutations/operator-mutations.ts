@@ -82,8 +82,8 @@ export const operatorMutations = {
         'return false',
       ),
       history(
-        'if (ownHistory === null) join(q, peerHistory)',
-        "if (ownHistory === null) { if (!isBootstrapping(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, peerHistory) }",
+        'if (localHistory === null) join(q, peerHistory)',
+        "if (localHistory === null) { if (!isBootstrapping(q) || message.kind === 'beginQuorumEpoch' || (message.leaderId ?? null) !== null) join(q, peerHistory) }",
       ),
     ],
     focus: 'operators',
@@ -99,7 +99,7 @@ export const operatorMutations = {
     rule: 'new voters with a longer voter list bootstrap a second quorum that keeps running',
     edits: [
       history(
-        'if (hasLeader && mustYield(q, from, ownHistory, peerHistory, message)) {',
+        'if (hasLeader && mustYield(q, from, localHistory, peerHistory, message)) {',
         'if (false) {',
       ),
     ],

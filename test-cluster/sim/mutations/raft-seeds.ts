@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { processOf } from '../simulator-process.ts'
+import { buildProcessOptions } from '../simulator-process.ts'
 import type { SeedFailure, SeedRange } from './detection.ts'
 import { packagesUrl } from './mutation.ts'
 import type { BugName } from './mutations.ts'
@@ -15,7 +15,7 @@ export async function runRaftSeeds(
   { first, last }: SeedRange,
   bug: BugName | null,
 ): Promise<SeedFailure | null> {
-  const { execArgv, env } = processOf(bug)
+  const { execArgv, env } = buildProcessOptions(bug)
   const args = [...execArgv, script, String(first), String(last)]
   try {
     const options = { env, timeout: hangAfterMs }

@@ -3,19 +3,26 @@ import type { RunOptions } from '../options.ts'
 import type { SeedSettings } from '../report.ts'
 import type { Failure } from '../simulation.ts'
 import { SimulatorProcess } from '../simulator-process.ts'
-import { budgetOf, judge, type Trials } from './detection.ts'
+import { seedBudget, judge, type Trials } from './detection.ts'
 import { mutatedSources } from './mutation.ts'
 import {
   type BugName,
   bugNames,
-  groupsOf,
+  enablesGroups,
   isRaftBug,
   mutations,
-  operatorsOf,
-  transactionsOf,
+  enablesOperators,
+  enablesTransactions,
 } from './mutations.ts'
 import { runRaftSeeds } from './raft-seeds.ts'
-import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } from './score.ts'
+import {
+  clipped,
+  detailsText,
+  type Finding,
+  findingText,
+  computeScore,
+  scoreText,
+} from './score.ts'
 import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
 
 /** Print a progress line after this long without output. */
@@ -47,7 +54,7 @@ export async function runMutations(options: RunOptions): Promise<number> {
   await Promise.all(Array.from({ length: options.workers }, work))
   clearInterval(progress)
   findings.sort((a, b) => bugs.indexOf(a.bug) - bugs.indexOf(b.bug))
-  if (options.json) console.log(JSON.stringify({ score: scoreOf(findings), findings }))
+  if (options.json) console.log(JSON.stringify({ score: computeScore(findings), findings }))
   else console.log(`\n${scoreText(findings, performance.now() - startedMs)}`)
   return findings.some(({ complaints }) => complaints.length > 0) ? 1 : 0
 }
@@ -78,9 +85,9 @@ class Searches {
     const settings = {
       nodes,
       seconds,
-      transactions: transactions ?? transactionsOf(bug),
-      operators: operators ?? operatorsOf(bug),
-      groups: groups ?? groupsOf(bug),
+      transactions: transactions ?? enablesTransactions(bug),
+      operators: operators ?? enablesOperators(bug),
+      groups: groups ?? enablesGroups(bug),
       focus: focus ?? mutation.focus,
     }
     try {
@@ -88,7 +95,7 @@ class Searches {
     } catch (error) {
       return { bug, settings, notice: null, complaints: [(error as Error).message] }
     }
-    const seeds = { first: from, last: from + (bankSeeds ?? budgetOf(mutation)) - 1 }
+    const seeds = { first: from, last: from + (bankSeeds ?? seedBudget(mutation)) - 1 }
     using simulator = new SimulatorProcess(bug)
     const trials: Trials = {
       seed: async (seed, hasBug) => {

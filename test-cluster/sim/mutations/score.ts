@@ -46,7 +46,7 @@ export function detailsText({ bug, notice, settings }: Finding): string {
   return lines.join('\n')
 }
 
-export function scoreOf(findings: readonly Finding[]) {
+export function computeScore(findings: readonly Finding[]) {
   const by = (what: Detection['by'] | undefined): BugName[] =>
     findings.filter(({ notice }) => notice?.by === what).map(({ bug }) => bug)
   return {
@@ -58,7 +58,7 @@ export function scoreOf(findings: readonly Finding[]) {
 }
 
 export function scoreText(findings: readonly Finding[], wallMs: number): string {
-  const { simulator, raftSimulator, test, nothing } = scoreOf(findings)
+  const { simulator, raftSimulator, test, nothing } = computeScore(findings)
   const row = (bugs: readonly BugName[], what: string): string =>
     `${String(bugs.length).padStart(5)} ${what}`
   const count = findings.length === 1 ? '1 mutation' : `${findings.length} mutations`

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { processOf } from '../simulator-process.ts'
+import { buildProcessOptions } from '../simulator-process.ts'
 import type { TestFailure } from './detection.ts'
 import { packagesUrl, type ScriptedTest } from './mutation.ts'
 import type { BugName } from './mutations.ts'
@@ -31,8 +31,8 @@ const configPath = fileURLToPath(new URL('vitest.config.ts', import.meta.url))
 /** The tests take seconds, so a run this long is in an infinite loop. */
 const hangAfterMs = 300_000
 
-const pathOf = ({ file }: ScriptedTest): string => fileURLToPath(new URL(file, packagesUrl))
-const patternOf = ({ title }: ScriptedTest): string =>
+const testFilePath = ({ file }: ScriptedTest): string => fileURLToPath(new URL(file, packagesUrl))
+const toTitlePattern = ({ title }: ScriptedTest): string =>
   title.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(/%[sij]/g, '.*')
 
 /** Runs the tests in one process. Returns an empty report if vitest wrote none. */
@@ -48,10 +48,14 @@ export async function runTests(
     `--config=${configPath}`,
     '--reporter=json',
     `--outputFile=${reportPath}`,
-    `--testNamePattern=${tests.map(patternOf).join('|')}`,
-    ...new Set(tests.map(pathOf)),
+    `--testNamePattern=${tests.map(toTitlePattern).join('|')}`,
+    ...new Set(tests.map(testFilePath)),
   ]
-  const options = { env: processOf(bug).env, timeout: hangAfterMs, killSignal: 'SIGKILL' as const }
+  const options = {
+    env: buildProcessOptions(bug).env,
+    timeout: hangAfterMs,
+    killSignal: 'SIGKILL' as const,
+  }
   try {
     // The exit code does not distinguish a failed test from a failed run, so read the report.
     await promisify(execFile)(process.execPath, args, options).catch(() => {})
@@ -66,8 +70,8 @@ export async function runTests(
  * Returns null if the test passed. A TypeError or timeout may be caused by a malformed mutation.
  */
 export function failureIn(report: TestReport, test: ScriptedTest): TestFailure | null {
-  const file = report.testResults.find(({ name }) => name === pathOf(test))
-  const pattern = new RegExp(`^${patternOf(test)}$`)
+  const file = report.testResults.find(({ name }) => name === testFilePath(test))
+  const pattern = new RegExp(`^${toTitlePattern(test)}$`)
   const cases = file?.assertionResults.filter(({ title }) => pattern.test(title)) ?? []
   const failed = cases.find(({ status }) => status !== 'passed')
   if (cases.length > 0 && failed === undefined) return null

@@ -16,7 +16,7 @@ export function votersOf({ nodeCount, brokerCount, voterCount }: Swarm): NodeId[
   return [...ids.slice(brokerCount), ...ids.slice(0, brokerCount)].slice(0, voterCount)
 }
 
-export function settingsOf(
+export function buildNodeSpec(
   swarm: Swarm,
   id: NodeId,
 ): Pick<NodeSpec, 'roles' | 'voters' | 'foundingDelayMs'> {
@@ -34,7 +34,7 @@ export function settingsOf(
 /**
  * Histories are ordered by wall clock time, so backdate the original by more than any clock skew.
  */
-function startAsFounder(node: SimNode): void {
+function startAsBootstrapVoter(node: SimNode): void {
   node.jumpWallClock(-ageMs)
   node.start()
   node.jumpWallClock(ageMs)
@@ -45,24 +45,28 @@ export function bootstrapCluster(stage: Stage): void {
   const { nodes, swarm } = stage
   const { founding = 'together', lateMs = 0 } = swarm.operators ?? {}
   const voters = votersOf(swarm)
-  const founder = must(nodes[(voters[0] ?? 0) - 1], 'a voter is a node')
-  const others = nodes.filter(node => node !== founder)
+  const bootstrapVoter = must(nodes[(voters[0] ?? 0) - 1], 'a voter is a node')
+  const others = nodes.filter(node => node !== bootstrapVoter)
   const start = (node: SimNode): void =>
-    founding === 'together' ? startAsFounder(node) : node.start()
+    founding === 'together' ? startAsBootstrapVoter(node) : node.start()
   const startInTurn = (first: readonly SimNode[], later: readonly SimNode[]): void => {
     for (const node of first) start(node)
     if (lateMs > 0) stage.runFor(lateMs)
     for (const node of later) start(node)
   }
-  if (founding === 'together') return startInTurn([founder], others)
+  if (founding === 'together') return startInTurn([bootstrapVoter], others)
   for (const { id } of others) stage.oracle.emptied(id)
-  startAsFounder(founder)
-  stage.runUntil('founding', bootstrapTimeoutMs, () => (founder.node?.image.endOffset ?? 0) > 0)
+  startAsBootstrapVoter(bootstrapVoter)
+  stage.runUntil(
+    'founding',
+    bootstrapTimeoutMs,
+    () => (bootstrapVoter.node?.image.endOffset ?? 0) > 0,
+  )
   if (founding === 'added') return startInTurn([], others)
-  stage.stop(founder)
+  stage.stop(bootstrapVoter)
   stage.trace(`configured voters: ${voters.join(' ')}`)
   for (const node of nodes) node.voters = voters
-  startInTurn(others, [founder])
+  startInTurn(others, [bootstrapVoter])
 }
 
 /**

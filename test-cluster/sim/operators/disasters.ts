@@ -16,7 +16,7 @@ import { clusterProblem } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
 import { shuffled } from '../shuffled.ts'
 import {
-  basesOf,
+  listBaseOffsets,
   harmed,
   harmKinds,
   isHidden,
@@ -116,11 +116,11 @@ export class Disaster {
     this.#observe(downMs)
     survivor.start()
     this.#observe(random.pick([2_000, 6_500]))
-    const founder = victims.find(one => one.isForeign && one.voters.includes(survivor.id))
-    if (founder !== undefined && downMs < bootstrapWaitMs) {
+    const bootstrapVoter = victims.find(one => one.isForeign && one.voters.includes(survivor.id))
+    if (bootstrapVoter !== undefined && downMs < bootstrapWaitMs) {
       violated(
         'R19',
-        `node ${founder.id} is in a new quorum, although its peer ${survivor.id} has the old one`,
+        `node ${bootstrapVoter.id} is in a new quorum, although its peer ${survivor.id} has the old one`,
       )
     }
     stage.mark(`disaster: a majority loses its ${loss === 'backups' ? 'latest entries' : loss}`)
@@ -218,7 +218,8 @@ export class Disaster {
       }
     }
     this.#strike(erase, this.#replicas)
-    const startOffsets = (): number[] => this.#replicas.map(node => basesOf(folderOf(node))[0] ?? 0)
+    const startOffsets = (): number[] =>
+      this.#replicas.map(node => listBaseOffsets(folderOf(node))[0] ?? 0)
     const starts = startOffsets()
     this.#stage.trace(`the replicas start at ${starts.join(', ')}`)
     this.#intact = this.#log.batches.filter(({ baseOffset }) => baseOffset >= Math.min(...starts))

@@ -22,7 +22,7 @@ const nothing = new Uint8Array(0)
 const isSegment = (name: string): boolean => parseSegmentFileName(name)?.kind === 'log'
 
 /** Returns the base offsets of the segments, ascending. */
-export const basesOf = (folder: Folder): Offset[] =>
+export const listBaseOffsets = (folder: Folder): Offset[] =>
   [...folder.keys()]
     .filter(isSegment)
     .toSorted()
@@ -61,7 +61,7 @@ const harms = {
     return without(folder, name => name.startsWith(prefix))
   },
   'oldest segments removed': ({ folder, random }) => {
-    const bases = basesOf(folder).slice(1)
+    const bases = listBaseOffsets(folder).slice(1)
     if (bases.length === 0) return folder
     const [start, keepsIndexes] = [random.pick(bases), random.chance(1, 2)]
     const isOld = (name: string): boolean =>
@@ -108,7 +108,7 @@ export function writeFolder(disk: SimDisk, path: string, folder: Folder): void {
 }
 
 /** Returns where the last segment ends, and whether it ends within a batch. */
-function endOf(folder: Folder): { readonly offset: Offset; readonly isTorn: boolean } {
+function findLogEnd(folder: Folder): { readonly offset: Offset; readonly isTorn: boolean } {
   const name = [...folder.keys()].filter(isSegment).toSorted().at(-1) ?? ''
   const content = folder.get(name) ?? nothing
   let offset = parseSegmentFileName(name)?.baseOffset ?? 0
@@ -144,7 +144,7 @@ export function isHidden(
   kind: HarmKind,
   { folder, after, recorded }: { folder: Folder; after: Folder; recorded: number },
 ): boolean {
-  const { offset, isTorn } = endOf(after)
+  const { offset, isTorn } = findLogEnd(after)
   if (offset < recorded || isTorn) return false
-  return kind === 'folder from a backup' || offset < endOf(folder).offset
+  return kind === 'folder from a backup' || offset < findLogEnd(folder).offset
 }

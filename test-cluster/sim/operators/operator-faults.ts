@@ -8,7 +8,7 @@ import { shuffled } from '../shuffled.ts'
 import type { Swarm } from '../swarm.ts'
 import type { World } from '../world.ts'
 import {
-  basesOf,
+  listBaseOffsets,
   harmed,
   type HarmKind,
   harmKinds,
@@ -60,12 +60,12 @@ export class OperatorFaults {
   }
 
   /** Stops or kills the node, changes its disks, and starts it again. */
-  strike(deed: OperatorAction, victim: SimNode, random: Prng): boolean {
+  strike(action: OperatorAction, victim: SimNode, random: Prng): boolean {
     const { swarm, budget } = this.#options
     if (!victim.isUp || victim.isStopping) return false
-    if (deed !== 'harm-files' && !budget.mayLoseStore(victim)) return false
+    if (action !== 'harm-files' && !budget.mayLoseStore(victim)) return false
     this.#takeDown(victim, random, isClean => {
-      this.#do(deed, victim, { random, isClean })
+      this.#do(action, victim, { random, isClean })
       this.#startAfter(victim, random.between(5, swarm.downMaxMs))
     })
     return true
@@ -80,18 +80,21 @@ export class OperatorFaults {
     // The riskiest node to give a new disk is a bootstrap voter that is configured as the only
     // voter.
     const isGrown = swarm.operators?.founding === 'added'
-    const founder = nodes.find(node => isGrown && this.#isLoneFounder(node) && random.chance(1, 2))
-    const victim = founder ?? drawn
+    const bootstrapVoter = nodes.find(
+      node => isGrown && this.#isSoleBootstrapVoter(node) && random.chance(1, 2),
+    )
+    const victim = bootstrapVoter ?? drawn
     if (nodes.some(node => !node.isSound || node.isStopping)) return false
     const others = nodes.filter(node => node !== victim)
     const gapMs = random.pick([0, 100, 700])
     const aloneMs = random.pick([0, 200, 1_500])
-    const planned = deeds.filter(deed => swarm.faults.some(({ kinds }) => kinds.includes(deed)))
-    const deed = founder
+    const planned = deeds.filter(action => swarm.faults.some(({ kinds }) => kinds.includes(action)))
+    const action = bootstrapVoter
       ? 'lose-disk'
       : random.pick<OperatorAction>(['harm-files', 'harm-files', ...planned])
     const startAll = (isClean: boolean): void => {
-      if (this.#do(deed, victim, { random, isClean })) mark(`outage: ${deed}, and first to start`)
+      if (this.#do(action, victim, { random, isClean }))
+        mark(`outage: ${action}, and first to start`)
       this.#startAfter(victim, 5)
       for (const [at, node] of shuffled(others, random).entries()) {
         this.#startAfter(node, 5 + aloneMs + at * random.pick([0, 300, 1_000]))
@@ -107,7 +110,7 @@ export class OperatorFaults {
     return true
   }
 
-  #isLoneFounder(node: SimNode): boolean {
+  #isSoleBootstrapVoter(node: SimNode): boolean {
     return node.voters.length === 1 && node.voters.includes(node.id)
   }
 
@@ -130,14 +133,14 @@ export class OperatorFaults {
     )
   }
 
-  #do(deed: OperatorAction, victim: SimNode, how: { random: Prng; isClean: boolean }): boolean {
+  #do(action: OperatorAction, victim: SimNode, how: { random: Prng; isClean: boolean }): boolean {
     const { random, isClean } = how
     const { isOver, mark } = this.#options
     if (isOver() || victim.isUp || victim.hasFailingDisk || victim.isForeign) return false
-    if (deed === 'harm-files' && random.chance(1, 3)) this.#copyFolder(victim, random)
+    if (action === 'harm-files' && random.chance(1, 3)) this.#copyFolder(victim, random)
     const isDone =
-      deed === 'harm-files' ? this.#harmFiles(victim, random) : this.#harmStore(deed, victim)
-    if (isDone) mark(`${deed}: after ${isClean ? 'a clean stop' : 'a kill'}`)
+      action === 'harm-files' ? this.#harmFiles(victim, random) : this.#harmStore(action, victim)
+    if (isDone) mark(`${action}: after ${isClean ? 'a clean stop' : 'a kill'}`)
     else if (random.chance(1, 2)) victim.backUp()
     return isDone
   }
@@ -156,14 +159,14 @@ export class OperatorFaults {
     this.#options.mark('harm-files: folder copied')
   }
 
-  #harmStore(deed: OperatorAction, victim: SimNode): boolean {
+  #harmStore(action: OperatorAction, victim: SimNode): boolean {
     const { budget, nodes, trace, mark } = this.#options
     if (!budget.mayLoseStore(victim)) return false
-    if (deed === 'lose-disk') {
+    if (action === 'lose-disk') {
       if (!budget.mayLoseLogsOfStopped(victim)) return false
       trace(`${victim.id} loses its whole disk, including the quorum's store`)
       const voters = agreedVoters(nodes) ?? []
-      if (this.#isLoneFounder(victim)) {
+      if (this.#isSoleBootstrapVoter(victim)) {
         if (voters.includes(victim)) mark('lose-disk: the founder of a grown quorum')
         // No node contacts a bootstrap voter that was removed, so it must be configured with the
         // voters.
@@ -173,10 +176,10 @@ export class OperatorFaults {
       return true
     }
     // A node can detect the loss only if its checkpoint is ahead of what remains.
-    const left = deed === 'remove-quorum' ? 0 : victim.storeBackupEnd
+    const left = action === 'remove-quorum' ? 0 : victim.storeBackupEnd
     if (left === null || left >= recordedQuorumEnd(victim.disks.logs)) return false
-    trace(`${deed} ${victim.id}`)
-    if (deed === 'remove-quorum') victim.loseStore()
+    trace(`${action} ${victim.id}`)
+    if (action === 'remove-quorum') victim.loseStore()
     else victim.restoreStore()
     return true
   }
@@ -198,7 +201,7 @@ export class OperatorFaults {
     const hosted = [...image().topicsById.values()].flatMap(topic =>
       topic.partitions
         .filter(({ replicas }) => replicas.includes(victim.id))
-        .filter(partition => budget.isHeldBesides(victim, topic.id, partition))
+        .filter(partition => budget.isHeldElsewhere(victim, topic.id, partition))
         .map(partition => ({ topic, partition })),
     )
     const extent = random.pick(['partition', 'topic', 'all'] as const)
@@ -226,8 +229,8 @@ export class OperatorFaults {
     const recorded = recordedEnd(disk, topic.id, partition.partition)
     if (after === folder || isHidden(kind, { folder, after, recorded })) return false
     if (kind === 'segment zeroed in part' && !rot.damages(victim, topic.id, partition)) return false
-    const [start = 0] = basesOf(after)
-    const losesPrefix = kind !== 'folder from a backup' && start > (basesOf(folder)[0] ?? 0)
+    const [start = 0] = listBaseOffsets(after)
+    const losesPrefix = kind !== 'folder from a backup' && start > (listBaseOffsets(folder)[0] ?? 0)
     if (losesPrefix && !this.#options.erasePrefix(victim.id, topic.id, partition.partition, start))
       return false
     trace(`harm-files ${victim.id}: ${path}: ${kind}`)

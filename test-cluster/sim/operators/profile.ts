@@ -54,7 +54,7 @@ export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swa
   }
   const controllersOnly = random.pick([0, 0, 0, 0, 0, 0, 1, 1, 1, 3])
   const drawn = kinds.filter(() => random.chance(2, 3))
-  const own = {
+  const operatorSchedule = {
     stream: 'operatorFaults',
     kinds: drawn.length === 0 ? kinds : drawn,
     gapMinMs: 300,
@@ -66,7 +66,7 @@ export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swa
     ...swarm,
     nodeCount: swarm.nodeCount + controllersOnly,
     voterCount: founding === 'together' ? swarm.voterCount : 3,
-    faults: others.length === 0 ? [] : [...others, own],
+    faults: others.length === 0 ? [] : [...others, operatorSchedule],
     // Roll segments by age, so that logs have sealed segments.
     properties: new Map([...swarm.properties, ['log.roll.ms', String(random.pick([400, 1_000]))]]),
     topics: drawTopics(swarm, operators, random),

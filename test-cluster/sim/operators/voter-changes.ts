@@ -4,7 +4,7 @@ import type { SimNode } from '../node-host.ts'
 import type { World } from '../world.ts'
 
 /** A request with an unknown outcome can take effect for this long: see checkers/quorum.ts. */
-const onItsWayUs = 10_000_000
+const inFlightUs = 10_000_000
 
 /**
  * Prevents voter changes from overlapping with disk losses. Removing a voter while another has lost
@@ -37,6 +37,6 @@ export class VoterChanges {
 
   ended(isClear: boolean): void {
     this.#openCount--
-    if (!isClear) this.#unclearUntilUs = this.#world.nowUs + onItsWayUs
+    if (!isClear) this.#unclearUntilUs = this.#world.nowUs + inFlightUs
   }
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { kafkaJs } from '../../support/kafkajs.ts'
-import { ownEnvironment, Running, until } from '../../support/run.ts'
+import { isolatedEnvironment, Running, until } from '../../support/run.ts'
 import type { KafkaFolder } from '../kafka-folder.ts'
 import type { Chapter } from '../row.ts'
 
@@ -24,7 +24,7 @@ const controllersOf = (kafka: KafkaFolder): string[] =>
 /**
  * Returns the `environment` of one of three services, with the hosts and folders of this machine.
  */
-function environmentOf(kafka: KafkaFolder, at: number): Record<string, string> {
+function buildEnvironment(kafka: KafkaFolder, at: number): Record<string, string> {
   const controllers = controllersOf(kafka)
   const voters = controllers.map((address, voter) => `${kafka.brokerIds[voter]}@${address}`)
   return {
@@ -48,7 +48,7 @@ function environmentOf(kafka: KafkaFolder, at: number): Record<string, string> {
 
 async function composeUp(kafka: KafkaFolder): Promise<void> {
   for (const at of kafka.brokerIds.keys()) {
-    const env = ownEnvironment(environmentOf(kafka, at))
+    const env = isolatedEnvironment(buildEnvironment(kafka, at))
     services.push(new Running(process.execPath, [main, 'start'], { env }))
   }
   await until('there are three brokers', async () => {

@@ -1,6 +1,6 @@
 /** Reads the planner's input: brokers with racks and free space, and partitions with sizes. */
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { permittedTopics } from '../client.ts'
 import { registeredBrokers } from '../every-node.ts'
 import { describeLogDirs, type LogDir } from '../log-dirs.ts'
@@ -41,7 +41,10 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   const stored = [...directories.values()].flat().flatMap(({ replicas }) => replicas)
   const sizes = new Map<string, number>()
   for (const each of stored)
-    sizes.set(nameOf(each), Math.max(each.sizeBytes, sizes.get(nameOf(each)) ?? 0))
+    sizes.set(
+      toPartitionName(each),
+      Math.max(each.sizeBytes, sizes.get(toPartitionName(each)) ?? 0),
+    )
   const partitions = await readPartitions(client, null, sizes)
   // Metadata omits topics that the user may not describe, so a node that hosts only such topics
   // would appear empty.
@@ -62,7 +65,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
       rack: racks.get(id) ?? null,
       isUp: directories.has(id),
       isCordoned: isCordoned(directories.get(id) ?? []),
-      availableBytes: availableBytesOf(directories.get(id) ?? []),
+      availableBytes: computeAvailableBytes(directories.get(id) ?? []),
     }))
   return { brokers, partitions }
 }
@@ -70,7 +73,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
 export const isCordoned = (directories: readonly LogDir[]): boolean =>
   directories.length > 0 && directories.every(each => each.isCordoned)
 
-function availableBytesOf(directories: readonly LogDir[]): number {
+function computeAvailableBytes(directories: readonly LogDir[]): number {
   const availableByDirectory = directories.map(({ freeBytes, totalBytes }) =>
     freeBytes === null ? Infinity : freeBytes - Math.min(reservedBytesMax, (totalBytes ?? 0) / 8),
   )
@@ -152,6 +155,9 @@ export function withActiveReassignments(
       moves.set(partitionName(topic, partition), { topic, partition, sizeBytes, from, replicas })
   }
   for (const move of planned)
-    moves.set(nameOf(move), { ...move, from: moves.get(nameOf(move))?.from ?? move.from })
+    moves.set(toPartitionName(move), {
+      ...move,
+      from: moves.get(toPartitionName(move))?.from ?? move.from,
+    })
   return [...moves.values()]
 }

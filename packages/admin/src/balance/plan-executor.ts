@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { electLeaders, type PartitionOutcome } from '../partitions.ts'
@@ -19,7 +19,7 @@ import {
   releaseThrottle,
   setThrottleRates,
   setThrottledReplicas,
-  topicsOf,
+  distinctTopics,
 } from '../replication-throttles.ts'
 import { describeBrokerLogDirs, readPartitions, type PartitionLayout } from './layout.ts'
 import { addedReplicas, bytesToCopy, type PlannedMove } from './planner.ts'
@@ -134,7 +134,7 @@ function requireAccepted(outcomes: readonly PartitionOutcome[], verb: string): v
   const rejected = outcomes.find(({ errorCode }) => !ignoredErrorCodes.includes(errorCode))
   if (rejected === undefined) return
   const reason = outcomeText(rejected.errorCode, rejected.errorMessage)
-  throw new CliError(`${nameOf(rejected)} cannot be ${verb}: ${reason}`)
+  throw new CliError(`${toPartitionName(rejected)} cannot be ${verb}: ${reason}`)
 }
 
 class PlanExecutor {
@@ -195,7 +195,7 @@ class PlanExecutor {
     const current = await this.#readPartitions(planned)
     // Skip a partition that has changed since planning: its topic may have been recreated.
     const moves = planned.filter(move =>
-      isSameSet(current.get(nameOf(move))?.from ?? [], move.from),
+      isSameSet(current.get(toPartitionName(move))?.from ?? [], move.from),
     )
     const { throttle } = this.#options
     if (throttle !== null && bytesToCopy(moves) > 0) {
@@ -212,8 +212,8 @@ class PlanExecutor {
   async #readPartitions(
     moves: readonly PlannedMove[],
   ): Promise<ReadonlyMap<string, PartitionLayout>> {
-    const partitions = await readPartitions(this.#client, topicsOf(moves))
-    return new Map(partitions.map(each => [nameOf(each), each]))
+    const partitions = await readPartitions(this.#client, distinctTopics(moves))
+    return new Map(partitions.map(each => [toPartitionName(each), each]))
   }
 
   /** Returns true if a reassignment has completed. */
@@ -222,7 +222,7 @@ class PlanExecutor {
     const current = await this.#readPartitions(moves)
     const completed: PartitionLayout[] = []
     for (const [move, seenMs] of this.#running) {
-      const partition = current.get(nameOf(move))
+      const partition = current.get(toPartitionName(move))
       // The reassignment of a deleted partition counts as complete.
       const state =
         partition === undefined
@@ -235,7 +235,7 @@ class PlanExecutor {
         if (partition !== undefined) completed.push(partition)
       } else if (performance.now() - seenMs > missingMsMax) {
         throw new CliError(
-          `The reassignment of ${nameOf(move)} was cancelled or changed by another client, so no further reassignments were started. Run the command again to continue.`,
+          `The reassignment of ${toPartitionName(move)} was cancelled or changed by another client, so no further reassignments were started. Run the command again to continue.`,
         )
       }
     }
@@ -255,7 +255,7 @@ class PlanExecutor {
     let copiedBytes = this.#doneBytes
     let totalBytes = this.#doneBytes + bytesToCopy(this.#waiting)
     for (const move of moves) {
-      const sizeOn = (id: number): number => sizes.get(`${id} ${nameOf(move)}`) ?? 0
+      const sizeOn = (id: number): number => sizes.get(`${id} ${toPartitionName(move)}`) ?? 0
       const sourceBytes = Math.max(...move.from.map(sizeOn)) || move.sizeBytes
       const copy = copyProgress(sourceBytes, addedReplicas(move).map(sizeOn))
       copiedBytes += copy.copiedBytes
@@ -287,7 +287,7 @@ class PlanExecutor {
         sizesTimeoutMs,
       ))
         for (const each of directories.flatMap(({ replicas }) => replicas))
-          sizes.set(`${id} ${nameOf(each)}`, each.sizeBytes)
+          sizes.set(`${id} ${toPartitionName(each)}`, each.sizeBytes)
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
     }

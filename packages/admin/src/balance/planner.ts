@@ -1,5 +1,5 @@
 /** Plans replica placement and leadership. Pure: the same layout always gives the same plan. */
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, count } from '@trimaran/common/tool'
 import { byPartition } from '../partitions.ts'
 import type { Move } from '../reassign-plan.ts'
@@ -121,7 +121,7 @@ class Plan {
   }
 
   #dropReplica(entry: PlanEntry, from: number, mayShrink: boolean): void {
-    const name = nameOf(entry)
+    const name = toPartitionName(entry)
     const full = this.#targets.filter(id => !entry.replicas.includes(id))
     if (full.length > 0) {
       throw new CliError(

@@ -1,6 +1,6 @@
 /** The steps of decommissioning nodes. Each step is idempotent. */
 import { outcomeText, type ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
 import { CliError, count } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -38,7 +38,7 @@ export function planDecommission(
     const others =
       leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
-      `${nameOf(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
+      `${toPartitionName(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
         'Start that node and repeat this command. To lose the records stored only there instead, first run:' +
         leaderless
           .slice(0, remediesMax)
@@ -52,7 +52,7 @@ export function planDecommission(
     const blocked = partitions.find(({ replicas }) => replicas.includes(id))
     if (blocked === undefined) continue
     throw new CliError(
-      `Node ${id} is down, and ${nameOf(blocked)} cannot be reassigned without its replica there. Start node ${id}, or remove it too.`,
+      `Node ${id} is down, and ${toPartitionName(blocked)} cannot be reassigned without its replica there. Start node ${id}, or remove it too.`,
     )
   }
   const planned = planDrain(toPlanInput(layout), ids, mayShrink)
@@ -146,7 +146,7 @@ export async function unregister(client: ClusterClient, ids: readonly number[]):
   )
   if (newlyAssigned !== undefined)
     throw new CliError(
-      `${nameOf(newlyAssigned)} was assigned to a drained node. Run the command again.`,
+      `${toPartitionName(newlyAssigned)} was assigned to a drained node. Run the command again.`,
     )
   // A later broker with the same id would inherit the cordon.
   await setCordon(client, ids, false)

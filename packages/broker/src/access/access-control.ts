@@ -14,7 +14,7 @@ import { CloseConnection, type ConnectionContext } from '../connection.ts'
 import { Audit, type AuditedRequest, type Decision } from './audit.ts'
 import { denialCodes, unrestricted } from './caller.ts'
 import type { Caller, Operation, ResourceType } from './caller.ts'
-import { authorizerSettingsOf } from './settings.ts'
+import { parseAuthorizerSettings } from './settings.ts'
 
 /**
  * Allowed topics cached per connection, for each of READ and WRITE. The strings are shared with the
@@ -46,7 +46,7 @@ export class AccessControl {
   constructor(services: AdminServices, hasLoadedAcls: () => boolean) {
     this.services = services
     this.audit = new Audit(services.clock, services.logEvent)
-    this.#settings = authorizerSettingsOf(services.config.properties)
+    this.#settings = parseAuthorizerSettings(services.config.properties)
     this.#hasLoadedAcls = hasLoadedAcls
   }
 

@@ -14,7 +14,7 @@ const olderAuthorizers: ReadonlySet<string> = new Set([
  *
  * @throws ClusterError BAD_CONFIG for an authorizer that is not Kafka's own
  */
-export function authorizerSettingsOf(
+export function parseAuthorizerSettings(
   properties: ReadonlyMap<string, string>,
 ): AuthorizerSettings | null {
   const settings = new Settings(properties)

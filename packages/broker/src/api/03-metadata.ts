@@ -28,7 +28,7 @@ import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
-import { changeOriginOf } from './forward-change.ts'
+import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.metadata>
@@ -56,7 +56,7 @@ export const metadata = handler({
           name,
           await context.topicCreator.create(
             name,
-            changeOriginOf(context, true),
+            buildChangeOrigin(context, true),
             context.quota?.mutatingClient(0),
           ),
         ] as const,

@@ -17,7 +17,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { respondWith, authorizeEach } from '../access/rules.ts'
 import type { TopicToCreate } from '../config.ts'
 import { isAlive, brokerEndpoint } from '../topics.ts'
-import { changeOriginOf } from './forward-change.ts'
+import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -51,7 +51,7 @@ export const findCoordinator = handler({
     if (!topic || context.image().topicsByName.has(topic.name))
       return buildResponse(request, context)
     return context.topicCreator
-      .create(topic.name, changeOriginOf(context, true))
+      .create(topic.name, buildChangeOrigin(context, true))
       .then(() => buildResponse(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({

@@ -13,12 +13,12 @@
  * - Private APIs are not listed. Trimaran's own client receives them in a tagged field.
  * - As in Kafka, the APIs of a disabled feature are still listed (feature-gate.ts).
  */
-import { featuresOf, Settings } from '@trimaran/metadata'
+import { collectFeatures, Settings } from '@trimaran/metadata'
 import {
   apis,
   errorCodes,
   isPrivateKey,
-  ownSoftwareName,
+  trimaranSoftwareName,
   type ResponseOf,
 } from '@trimaran/protocol'
 import { allowAll } from '../access/rules.ts'
@@ -69,14 +69,14 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
         }
         context.connection.clientSoftware = { name, version }
       }
-      const isOwnClient = request.clientSoftwareName === ownSoftwareName
-      const features = featuresOf(context.image(), new Settings(context.config.properties))
+      const isTrimaranClient = request.clientSoftwareName === trimaranSoftwareName
+      const features = collectFeatures(context.image(), new Settings(context.config.properties))
       const finalized = features.filter(feature => feature.finalizedVersion > 0)
       const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {
         errorCode: errorCodes.NONE,
         apiKeys: table().filter(({ apiKey }) => !isPrivateKey(apiKey)),
-        privateApiKeys: table().filter(({ apiKey }) => isOwnClient && isPrivateKey(apiKey)),
+        privateApiKeys: table().filter(({ apiKey }) => isTrimaranClient && isPrivateKey(apiKey)),
         supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
           name,
           minVersion,

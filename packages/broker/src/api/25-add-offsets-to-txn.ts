@@ -10,7 +10,7 @@ import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
 import { fencedCodeFor } from './fenced-code.ts'
-import { changeOriginOf } from './forward-change.ts'
+import { buildChangeOrigin } from './forward-change.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 2
@@ -24,7 +24,7 @@ export const addOffsetsToTxn = handler({
   handle: async ({ groupId, ...transaction }, context) => {
     const offsetsTopicExists = () => context.image().topicsByName.has(consumerOffsetsTopic)
     if (!offsetsTopicExists())
-      await context.topicCreator.create(consumerOffsetsTopic, changeOriginOf(context, true))
+      await context.topicCreator.create(consumerOffsetsTopic, buildChangeOrigin(context, true))
     if (!offsetsTopicExists()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,

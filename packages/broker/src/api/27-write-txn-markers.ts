@@ -33,7 +33,7 @@ export const writeTxnMarkers = handler({
       ? errorCodes.NONE
       : caller.check('alter', 'cluster'),
   handle: async (request, context) => {
-    if (markerCountOf(request) > markersPerRequestMax) {
+    if (countMarkers(request) > markersPerRequestMax) {
       return buildResponse(request, () => errorCodes.INVALID_REQUEST)
     }
     const { clock, config } = context
@@ -54,7 +54,7 @@ export const writeTxnMarkers = handler({
   errorResponse: (request, errorCode) => buildResponse(request, () => errorCode),
 })
 
-const markerCountOf = ({ markers }: Request): number =>
+const countMarkers = ({ markers }: Request): number =>
   markers
     .flatMap(({ topics }) => topics)
     .reduce((sum, topic) => sum + topic.partitionIndexes.length, 0)

@@ -11,7 +11,7 @@ import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
 import {
   capToConfig,
-  hmacOf,
+  computeHmac,
   allowsTokenRequests,
   noTimestamp,
   ownerFields,
@@ -71,7 +71,7 @@ export const createDelegationToken = handler({
     })
     if ('failure' in changed) return withoutToken(request, requester, changed.failure.errorCode)
     logChange(context, 'delegation token created', [tokenId], { owner })
-    const hmac = hmacOf(context, tokenId)
+    const hmac = computeHmac(context, tokenId)
     return {
       ...withoutToken(request, requester, errorCodes.NONE),
       ...changed.response.times,

@@ -9,7 +9,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { handler, type AdminContext } from './handler.ts'
 import {
-  cachedHmacOf,
+  getCachedHmac,
   ownerFields,
   splitPrincipal,
   principalFrom,
@@ -49,7 +49,7 @@ export const describeDelegationToken = handler({
         expiryTimestamp: token.expiryTimestampMs,
         maxTimestamp: token.maxTimestampMs,
         tokenId: token.tokenId,
-        hmac: cachedHmacOf(context, token),
+        hmac: getCachedHmac(context, token),
         renewers: token.renewers.map(splitPrincipal),
       }))
     return { errorCode: errorCodes.NONE, tokens }

@@ -29,7 +29,7 @@ export const electLeaders = handler({
   access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const kind = electionKinds[request.electionType]
-    const partitions = partitionsOf(request)
+    const partitions = listRequestedPartitions(request)
     if (kind === undefined) {
       return failed(
         partitions,
@@ -60,10 +60,10 @@ export const electLeaders = handler({
         : results
     return { errorCode, replicaElectionResults: byTopic(listed) }
   },
-  errorResponse: (request, errorCode) => failed(partitionsOf(request), errorCode, null),
+  errorResponse: (request, errorCode) => failed(listRequestedPartitions(request), errorCode, null),
 })
 
-const partitionsOf = ({
+const listRequestedPartitions = ({
   topicPartitions,
 }: Request): { topic: string; partition: number }[] | null =>
   topicPartitions?.flatMap(({ topic, partitions }) =>

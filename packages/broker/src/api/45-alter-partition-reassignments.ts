@@ -39,13 +39,13 @@ export const alterPartitionReassignments = handler({
   access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { allowReplicationFactorChange } = request
-    const requested = reassignmentsOf(request)
-    const duplicates = findDuplicates(requested.map(keyOf))
-    const validReassignments = requested.filter(each => !duplicates.has(keyOf(each)))
+    const requested = toReassignments(request)
+    const duplicates = findDuplicates(requested.map(toPartitionKey))
+    const validReassignments = requested.filter(each => !duplicates.has(toPartitionKey(each)))
     const { responses, failure } = await reassign(validReassignments, request, context)
     for (const each of requested) {
       const errorMessage = `${each.topic}-${each.partition} appears more than once in the request.`
-      if (duplicates.has(keyOf(each)))
+      if (duplicates.has(toPartitionKey(each)))
         responses.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
     }
     return {
@@ -61,12 +61,12 @@ export const alterPartitionReassignments = handler({
     errorMessage: null,
     responses: byTopic(
       request,
-      reassignmentsOf(request).map(each => ({ ...each, errorCode, errorMessage: null })),
+      toReassignments(request).map(each => ({ ...each, errorCode, errorMessage: null })),
     ),
   }),
 })
 
-const reassignmentsOf = ({ topics }: Request): Reassignment[] =>
+const toReassignments = ({ topics }: Request): Reassignment[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex, replicas }) => ({
       topic: name,
@@ -75,7 +75,7 @@ const reassignmentsOf = ({ topics }: Request): Reassignment[] =>
     })),
   )
 
-const keyOf = ({ topic, partition }: Pick<Reassignment, 'topic' | 'partition'>): string =>
+const toPartitionKey = ({ topic, partition }: Pick<Reassignment, 'topic' | 'partition'>): string =>
   `${topic}/${partition}`
 
 /** `failure` is the top-level error, set if the controller responded to no part of the request. */
@@ -107,8 +107,8 @@ async function reassign(
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
   }
-  const done = new Set(successfulResults(responses).map(keyOf))
-  const applied = validReassignments.filter(each => done.has(keyOf(each)))
+  const done = new Set(successfulResults(responses).map(toPartitionKey))
+  const applied = validReassignments.filter(each => done.has(toPartitionKey(each)))
   logChange(
     context,
     'partitions reassigned',

@@ -1,7 +1,7 @@
 /** DescribeClientQuotas v0–1: returns the quotas whose entities match a filter (KIP-546). */
 import {
   inResponseOrder,
-  quotaComponentsOf,
+  toQuotaComponents,
   quotaEntityFields,
   type CallOutcome,
 } from '@trimaran/metadata'
@@ -24,7 +24,7 @@ export const describeClientQuotas = handler({
     const problem = validateFilter(components)
     if (problem !== null) return failed(problem)
     const entries = [...context.image().clientQuotas.values()].flatMap(quota => {
-      const entity = inResponseOrder(quotaComponentsOf(quota.entity))
+      const entity = inResponseOrder(toQuotaComponents(quota.entity))
       const isMatched = ({ entityType, matchType, match }: Component): boolean =>
         entity.some(
           component =>

@@ -5,7 +5,13 @@
  */
 import { emptyBytes, type Hashing } from '@trimaran/common'
 import type { CallOutcome } from '@trimaran/metadata'
-import { apis, errorCodes, scramKeysOf, scramMechanismOf, type RequestOf } from '@trimaran/protocol'
+import {
+  apis,
+  errorCodes,
+  deriveScramKeys,
+  scramMechanismOf,
+  type RequestOf,
+} from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { successfulResults, logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
@@ -36,7 +42,7 @@ function withKeys(
   const keys =
     mechanism === undefined || saltedPassword.length === 0
       ? { storedKey: emptyBytes, serverKey: emptyBytes }
-      : scramKeysOf(hashing, mechanism, saltedPassword)
+      : deriveScramKeys(hashing, mechanism, saltedPassword)
   // Copy the salt, because it is a view into the request buffer, which is reused.
   return { ...rest, salt: new Uint8Array(salt), ...keys }
 }

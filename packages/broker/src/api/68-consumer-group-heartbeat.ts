@@ -10,7 +10,7 @@ import { requireGroupAndSubscriptionAccess } from '../access/rules.ts'
 import { clientHost } from './client-host.ts'
 import { handler } from './handler.ts'
 
-const firstVersionWithOwnId = 1
+const firstVersionWithClientGeneratedId = 1
 
 export const consumerGroupHeartbeat = handler({
   api: apis.consumerGroupHeartbeat,
@@ -22,7 +22,7 @@ export const consumerGroupHeartbeat = handler({
       clientId: header.clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
       clientSoftware: Object.values(connection.clientSoftware ?? {}).join(' '),
-      choosesMemberId: header.apiVersion >= firstVersionWithOwnId,
+      choosesMemberId: header.apiVersion >= firstVersionWithClientGeneratedId,
       mayDescribe: topic => caller.isAllowed('describe', 'topic', topic),
     }),
   errorResponse: (_request, errorCode) => consumerHeartbeatError(errorCode),

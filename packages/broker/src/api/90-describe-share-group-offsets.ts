@@ -56,7 +56,7 @@ async function describe(
         offset,
       })),
   )
-  const ends = await shareState.logEndsOf(initializedPartitions)
+  const ends = await shareState.fetchLogEnds(initializedPartitions)
   const lagLookups = initializedPartitions.map(async ({ topicId, partition, offset }, at) => {
     const { offset: end = -1, truncation } = ends[at] ?? {}
     // After a log truncation, the stored state is rewound only when a member fetches. The group may

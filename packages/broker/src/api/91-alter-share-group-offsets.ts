@@ -50,7 +50,7 @@ async function withCheckpoints(
   context: HandlerContext,
 ): Promise<AlterShareOffsetsRequest> {
   const { topicsByName } = context.image()
-  const ends = await context.shareState.logEndsOf(
+  const ends = await context.shareState.fetchLogEnds(
     topics.flatMap(({ topicName, partitions }) => {
       const topicId = topicsByName.get(topicName)?.id ?? zeroUuid
       return partitions.map(each => ({ topicId, partition: each.partitionIndex, checkpoint: null }))

@@ -9,12 +9,12 @@ import {
   resourceTypes,
   type Acl,
 } from '@trimaran/protocol'
-import { authorizerSettingsOf } from '../access/settings.ts'
+import { parseAuthorizerSettings } from '../access/settings.ts'
 import { CloseConnection } from '../connection.ts'
 import type { AdminContext } from './handler.ts'
 
 export const hasAuthorizer = ({ config }: AdminContext): boolean =>
-  authorizerSettingsOf(config.properties) !== null
+  parseAuthorizerSettings(config.properties) !== null
 
 export const securityDisabled: CallOutcome = {
   errorCode: errorCodes.SECURITY_DISABLED,

@@ -69,7 +69,7 @@ export function authorizeConfigResource(
   return { errorCode, errorMessage: `${kind} authorization failed.`, resourceType, resourceName }
 }
 
-const keyOf = (resource: {
+const toResourceKey = (resource: {
   readonly resourceType: number
   readonly resourceName: string
 }): string => `${resource.resourceType} ${resource.resourceName}`
@@ -80,7 +80,7 @@ export async function alterResources(
   validateOnly: boolean,
   context: AdminContext,
 ): Promise<ResourceResponse[]> {
-  const duplicates = findDuplicates(requested.map(keyOf))
+  const duplicates = findDuplicates(requested.map(toResourceKey))
   const responses = new Map<string, ResourceResponse>()
   const resources: ResourceChange[] = []
   const areGroupsUnsupported =
@@ -88,7 +88,7 @@ export async function alterResources(
     !(await awaitFormatVersion(context, groupsFormatVersion))
   for (const resource of requested) {
     const { resourceType, resourceName } = resource
-    const plan = duplicates.has(keyOf(resource))
+    const plan = duplicates.has(toResourceKey(resource))
       ? rejectedPlan('Each resource must appear at most once.')
       : areGroupsUnsupported && resourceType === resourceTypes.group
         ? rejectedPlan(
@@ -98,10 +98,10 @@ export async function alterResources(
         : resource.plan
     const kind = configResourceType(resourceType)
     if (plan.kind === 'rejected')
-      responses.set(keyOf(resource), { ...plan, resourceType, resourceName })
+      responses.set(toResourceKey(resource), { ...plan, resourceType, resourceName })
     else if (kind === null) {
       const errorMessage = `Configurations of resource type ${resourceType} are not supported.`
-      responses.set(keyOf(resource), {
+      responses.set(toResourceKey(resource), {
         errorCode: errorCodes.INVALID_REQUEST,
         errorMessage,
         resourceType,
@@ -114,12 +114,18 @@ export async function alterResources(
         : null
       const errorCode = errorCodes.INVALID_REQUEST
       if (errorMessage === null) resources.push(change)
-      else responses.set(keyOf(resource), { errorCode, errorMessage, resourceType, resourceName })
+      else
+        responses.set(toResourceKey(resource), {
+          errorCode,
+          errorMessage,
+          resourceType,
+          resourceName,
+        })
     }
   }
   if (resources.length > 0) {
     for (const response of await send(resources, validateOnly, context))
-      responses.set(keyOf(response), response)
+      responses.set(toResourceKey(response), response)
   }
   return [...responses.values()]
 }

@@ -6,7 +6,7 @@ import type { AdminContext, RequestOrigin } from './handler.ts'
 /** Limits the client-supplied id, which is written to the metadata log with every change. */
 const clientIdLengthMax = 100
 
-export const changeOriginOf = (
+export const buildChangeOrigin = (
   { connection, header }: RequestOrigin,
   isImplicit = false,
 ): ChangeOrigin => ({
@@ -23,5 +23,10 @@ export function forwardChange<K extends keyof ControllerRequests>(
   change: ControllerRequests[K]['request'],
   timeoutMs: number,
 ): Promise<Forwarded<K>> {
-  return forward(context.controller, kind, { ...change, asker: changeOriginOf(context) }, timeoutMs)
+  return forward(
+    context.controller,
+    kind,
+    { ...change, asker: buildChangeOrigin(context) },
+    timeoutMs,
+  )
 }

@@ -45,17 +45,19 @@ export const allowsTokenRequests = ({ connection }: AdminContext): boolean =>
   connection.isTokenSession !== true &&
   connection.ceiling === undefined
 
-const secretOf = ({ config }: AdminContext): string =>
+const readTokenSecret = ({ config }: AdminContext): string =>
   new Settings(config.properties).text('delegation.token.secret.key') ?? ''
 
 /** Returns NONE if token requests are allowed on this connection, or else the error code. */
 export function tokenRequestError(context: AdminContext): number {
   if (!allowsTokenRequests(context)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
-  return secretOf(context) === '' ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED : errorCodes.NONE
+  return readTokenSecret(context) === ''
+    ? errorCodes.DELEGATION_TOKEN_AUTH_DISABLED
+    : errorCodes.NONE
 }
 
-export const hmacOf = (context: AdminContext, tokenId: string): Uint8Array =>
-  delegationTokenHmac(context.hashing, secretOf(context), tokenId)
+export const computeHmac = (context: AdminContext, tokenId: string): Uint8Array =>
+  delegationTokenHmac(context.hashing, readTokenSecret(context), tokenId)
 
 /**
  * Caches HMACs, because a request identifies its token by HMAC and must compare against all of
@@ -63,10 +65,10 @@ export const hmacOf = (context: AdminContext, tokenId: string): Uint8Array =>
  */
 const hmacs = new WeakMap<object, WeakMap<DelegationToken, Uint8Array>>()
 
-export function cachedHmacOf(context: AdminContext, token: DelegationToken): Uint8Array {
+export function getCachedHmac(context: AdminContext, token: DelegationToken): Uint8Array {
   const { properties } = context.config
   const known = hmacs.get(properties) ?? new WeakMap<DelegationToken, Uint8Array>()
-  const hmac = known.get(token) ?? hmacOf(context, token.tokenId)
+  const hmac = known.get(token) ?? computeHmac(context, token.tokenId)
   hmacs.set(properties, known.set(token, hmac))
   return hmac
 }
@@ -103,7 +105,7 @@ export async function changeExpiry(
   if (rejection !== errorCodes.NONE) return expiryResponse(rejection)
   const tokens = [...context.image().delegationTokens.values()]
   const tokenId = tokens.find(token =>
-    context.hashing.equal(cachedHmacOf(context, token), hmac),
+    context.hashing.equal(getCachedHmac(context, token), hmac),
   )?.tokenId
   if (tokenId === undefined) return expiryResponse(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
   const changed = await changeSecurity(context, kind, {

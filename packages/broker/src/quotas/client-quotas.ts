@@ -9,7 +9,7 @@ import {
 import { apis, type ResponseOf } from '@trimaran/protocol'
 import type { AdminServices, RequestHeader } from '../api/handler.ts'
 import type { ConnectionContext } from '../connection.ts'
-import { fetchBytesOf, spanSeconds } from './byte-rates.ts'
+import { computeMaxFetchBytes, spanSeconds } from './byte-rates.ts'
 import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'
@@ -67,7 +67,7 @@ export class ClientQuotas {
   of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
     const image = this.services.image()
     if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
-    const client = this.#clientOf(connection, header.clientId ?? '', image)
+    const client = this.#resolveClient(connection, header.clientId ?? '', image)
     const isUnlimited = (client.produce ?? client.fetch ?? client.request) === null
     return isUnlimited && !client.hasMutationQuota
       ? null
@@ -85,7 +85,7 @@ export class ClientQuotas {
     return bucket
   }
 
-  #clientOf(connection: ConnectionContext, clientId: string, image: Image): Client {
+  #resolveClient(connection: ConnectionContext, clientId: string, image: Image): Client {
     const { principal } = connection
     const known = this.#clients.get(connection)
     const quotas = image.clientQuotas
@@ -147,7 +147,7 @@ export class RequestQuota {
     client.hasFetched = true
     const nowMs = this.#nowMs
     if (isFirst && this.#quotas.bucket('fetch', client.fetch, nowMs).waitMs(nowMs) > 0) return 0
-    return fetchBytesOf(client.fetch.value, this.#quotas.spanSeconds)
+    return computeMaxFetchBytes(client.fetch.value, this.#quotas.spanSeconds)
   }
 
   /**
@@ -175,7 +175,7 @@ export class RequestQuota {
   respond<T>(body: unknown, encode: (body: unknown) => T): T {
     const { apiKey } = this.#header
     if (apiKey === apis.fetch.key || apiKey === apis.shareFetch.key)
-      this.#charge('fetch', recordBytesOf(body as FetchResponse))
+      this.#charge('fetch', sumRecordBytes(body as FetchResponse))
     const startMs = this.#nowMs
     const throttleTimeMs = Math.min(Math.ceil(this.#client.mutedUntilMs - startMs), int32Max)
     const response = encode(throttleTimeMs > 0 ? { ...(body as object), throttleTimeMs } : body)
@@ -215,7 +215,7 @@ export class RequestQuota {
 
 type FetchResponse = ResponseOf<typeof apis.fetch> | ResponseOf<typeof apis.shareFetch>
 
-function recordBytesOf({ responses }: FetchResponse): number {
+function sumRecordBytes({ responses }: FetchResponse): number {
   let bytes = 0
   for (const { partitions } of responses)
     for (const { records } of partitions) bytes += records?.length ?? 0

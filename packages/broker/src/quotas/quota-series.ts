@@ -36,7 +36,7 @@ export function quotaMetricsText({ buckets, services }: ClientQuotas): string {
       newestPerClient(
         buckets[kind].values().filter(({ lastUsedMs }) => nowMs - lastUsedMs < idleMs),
       ),
-      labelsOf,
+      formatQuotaLabels,
     ),
   )
   return texts.join('')
@@ -47,10 +47,10 @@ export function quotaMetricsText({ buckets, services }: ClientQuotas): string {
  */
 function newestPerClient(buckets: readonly ClientBucket[]): ClientBucket[] {
   const byAge = buckets.toSorted((a, b) => a.lastUsedMs - b.lastUsedMs)
-  return [...new Map(byAge.map(bucket => [labelsOf(bucket), bucket])).values()]
+  return [...new Map(byAge.map(bucket => [formatQuotaLabels(bucket), bucket])).values()]
 }
 
-function labelsOf({ key }: ClientBucket): string {
+function formatQuotaLabels({ key }: ClientBucket): string {
   const [, user = '', clientId = ''] = key === null ? [] : (JSON.parse(key) as string[])
   return labelText({ user, client_id: clientId })
 }

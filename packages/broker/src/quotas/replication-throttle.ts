@@ -2,7 +2,7 @@ import { type BrokerId, type Timer, TokenBucket } from '@trimaran/common'
 import type { Counter } from '@trimaran/common/metrics'
 import type { ReplicationContext } from '../replication/context.ts'
 import type { Partition } from '../replication/partition.ts'
-import { fetchBytesOf, replicationBurstOf } from './byte-rates.ts'
+import { computeMaxFetchBytes, computeReplicationBurst } from './byte-rates.ts'
 
 export type ThrottleSide = 'leader' | 'follower'
 
@@ -69,11 +69,11 @@ export class ReplicationThrottle {
    */
   configure(bytesPerSecond: number, spanSeconds: number): void {
     if (bytesPerSecond !== (this.#bucket?.perSecond ?? Infinity)) {
-      const burst = replicationBurstOf(bytesPerSecond, spanSeconds)
+      const burst = computeReplicationBurst(bytesPerSecond, spanSeconds)
       const nowMs = this.#context.clock.monotonicMs()
       this.#bucket =
         bytesPerSecond === Infinity ? null : new TokenBucket(bytesPerSecond, burst, nowMs)
-      this.#fetchBytes = fetchBytesOf(bytesPerSecond, spanSeconds)
+      this.#fetchBytes = computeMaxFetchBytes(bytesPerSecond, spanSeconds)
       this.#granted = new WeakMap()
       this.#lags = new WeakMap()
     }

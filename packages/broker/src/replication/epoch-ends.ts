@@ -56,7 +56,7 @@ export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
  * Returns null if the logs match below the fetch offset, and 'unknown' if that epoch is older than
  * any in this log.
  */
-export function divergenceOf(
+export function findDivergingEpoch(
   fetchOffset: Offset,
   lastFetchedEpoch: LeaderEpoch,
   log: EpochView,

@@ -16,8 +16,8 @@ export const plainExchange =
       return invalid('malformed PLAIN message: expected a user and a password')
     const expected = passwords.get(user)
     // Compare fixed-length hashes, and do the same work for unknown users, to avoid timing leaks.
-    const hashOf = (text: string): Uint8Array => hashing.hash('sha256', utf8(text))
-    const matches = hashing.equal(hashOf(password), hashOf(expected ?? ''))
+    const hashText = (text: string): Uint8Array => hashing.hash('sha256', utf8(text))
+    const matches = hashing.equal(hashText(password), hashText(expected ?? ''))
     if (expected === undefined) return invalid("the user is not in the listener's JAAS config")
     if (!matches) return invalid(`the password of ${user} is wrong`)
     if (authzid !== '' && authzid !== user)

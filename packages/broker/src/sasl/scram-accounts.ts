@@ -5,7 +5,7 @@
  */
 import { userPrincipal } from '@trimaran/common'
 import type { DelegationToken, Image, ScramCredential, ScramMechanism } from '@trimaran/metadata'
-import { delegationTokenHmac, scramAlgorithms, scramKeysOf } from '@trimaran/protocol'
+import { delegationTokenHmac, scramAlgorithms, deriveScramKeys } from '@trimaran/protocol'
 import { base64, hex, decodeUtf8, utf8 } from './encodings.ts'
 import type { Accepted, SaltPassword, SaslServices } from './mechanism.ts'
 
@@ -124,7 +124,7 @@ export class DelegationTokens {
         salt,
         defaultIterations,
       )
-      return scramKeysOf(hashing, mechanism, salted)
+      return deriveScramKeys(hashing, mechanism, salted)
     }
     const open = async (): Promise<ResolvedAccount> => {
       const token = services.image().delegationTokens.get(tokenId)

@@ -19,7 +19,7 @@ import type {
 } from '../channels.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
 import { listOffsetTimestamps } from '../replication/types.ts'
-import { checkpointOf, truncationSince } from '../share/log-checkpoint.ts'
+import { createLogCheckpoint, truncationSince } from '../share/log-checkpoint.ts'
 import { consumerOffsetsTopic, partitionOf, shareGroupStateTopic } from '../topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Persister } from './persister.ts'
@@ -87,7 +87,7 @@ export class ShareState {
    * Queries the partition leaders for their high watermarks. The offset is −1 if a leader does not
    * respond.
    */
-  async logEndsOf(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
+  async fetchLogEnds(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
     const { nodeId, image, peers } = this.#options
     const ends = partitions.map(() => ({ ...unknownLog, offset: -1 }))
     const byLeader = Map.groupBy(
@@ -123,7 +123,7 @@ export class ShareState {
         const replica = replicas.partition(topicId, partition)
         if (replica?.role !== 'leader') return unknownLog
         const truncation = checkpoint && truncationSince(checkpoint, replica)
-        return { checkpoint: checkpointOf(replica), truncation }
+        return { checkpoint: createLogCheckpoint(replica), truncation }
       }),
     }
   }

@@ -13,7 +13,7 @@ import type { HostedPartition } from '../replication/types.ts'
 const epochsMax = 5
 
 /** Covers committed records only, so every cleanly elected leader matches it. */
-export function checkpointOf(leader: HostedPartition): LogCheckpoint {
+export function createLogCheckpoint(leader: HostedPartition): LogCheckpoint {
   const { highWatermark: endOffset, leaderEpoch } = leader
   const epochs = leader.lastEpochs(epochsMax).filter(({ startOffset }) => startOffset < endOffset)
   if (epochs.length === 0) epochs.push({ epoch: leaderEpoch, startOffset: endOffset })

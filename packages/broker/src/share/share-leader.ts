@@ -7,7 +7,7 @@ import {
   TimerQueue,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import { groupSettingsOf, type Image, type ShareGroupSettings } from '@trimaran/metadata'
+import { resolveGroupSettings, type Image, type ShareGroupSettings } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ShareStateChannel } from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
@@ -70,7 +70,8 @@ export class ShareLeader {
       timers,
       replicas,
       state,
-      settingsOf: groupId => groupSettingsOf(image(), config.properties, groupId, nodeId).share,
+      settingsOf: groupId =>
+        resolveGroupSettings(image(), config.properties, groupId, nodeId).share,
       logEvent,
       emit,
       metrics,

@@ -14,7 +14,7 @@ import {
 } from '../replication/types.ts'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import type { ShareContext } from './context.ts'
-import { checkpointOf, truncationSince } from './log-checkpoint.ts'
+import { createLogCheckpoint, truncationSince } from './log-checkpoint.ts'
 import type { AcquireLimits, LogBatch } from './selection.ts'
 import { StateWriter } from './state-writer.ts'
 import { type Acquired, type ShareResult, ShareWindow, success } from './window.ts'
@@ -150,7 +150,7 @@ export class SharePartition {
       if (leaderReplica === leadership.replica && isUninterrupted(leadership)) {
         leadership.lastEpoch = leaderReplica.leaderEpoch
         if (leaderReplica.highWatermark > leadership.checkpoint.endOffset)
-          leadership.checkpoint = checkpointOf(leaderReplica)
+          leadership.checkpoint = createLogCheckpoint(leaderReplica)
       } else this.#unload()
     }
     if (leaderReplica === undefined) return false
@@ -229,7 +229,7 @@ export class SharePartition {
       replica,
       leaderEpoch,
       lastEpoch: leaderEpoch,
-      checkpoint: checkpointOf(replica),
+      checkpoint: createLogCheckpoint(replica),
       unwatch,
       active: null,
     }

@@ -215,9 +215,9 @@ export class ShareWindow {
       for (let offset = Math.max(first, this.startOffset); offset <= last;) {
         at = findRunIndex(runs, offset, at)
         const run = runs[at] as Run
-        const isOwn = run.memberId === memberId
-        const isRepeated = mayRepeat && isOwn && run.state === stateAfter(type)
-        if (!(isOwn && run.state === acquired) && !isRepeated && !isGap(run))
+        const isHeldByMember = run.memberId === memberId
+        const isRepeated = mayRepeat && isHeldByMember && run.state === stateAfter(type)
+        if (!(isHeldByMember && run.state === acquired) && !isRepeated && !isGap(run))
           return notLockedError(run, offset)
         offset = run.last + 1
       }

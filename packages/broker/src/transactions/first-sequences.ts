@@ -26,7 +26,7 @@ export class FirstSequences {
   recordAndGetLowest(name: PartitionName, header: BatchHeader): number {
     const nowMs = this.#clock.monotonicMs()
     this.#dropOld(nowMs)
-    const key = keyOf(name, header)
+    const key = toProducerKey(name, header)
     const entry = this.#entries.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
     entry.sequence = Math.min(entry.sequence, header.baseSequence)
     this.#entries.set(key, entry)
@@ -37,11 +37,13 @@ export class FirstSequences {
   hasEarlier(name: PartitionName, header: BatchHeader): boolean {
     if (this.#entries.size === 0) return false
     this.#dropOld(this.#clock.monotonicMs())
-    return (this.#entries.get(keyOf(name, header))?.sequence ?? Infinity) < header.baseSequence
+    return (
+      (this.#entries.get(toProducerKey(name, header))?.sequence ?? Infinity) < header.baseSequence
+    )
   }
 
   forget(name: PartitionName, header: BatchHeader): void {
-    if (this.#entries.size > 0) this.#entries.delete(keyOf(name, header))
+    if (this.#entries.size > 0) this.#entries.delete(toProducerKey(name, header))
   }
 
   #dropOld(nowMs: number): void {
@@ -53,5 +55,5 @@ export class FirstSequences {
   }
 }
 
-const keyOf = ({ topicId, partition }: PartitionName, header: BatchHeader): string =>
+const toProducerKey = ({ topicId, partition }: PartitionName, header: BatchHeader): string =>
   `${topicId}/${partition}/${header.producerId}/${header.producerEpoch}`

@@ -16,7 +16,7 @@ export interface OpenTransactions {
   readonly latePartitions: number
 }
 
-export function openTransactionsOf(
+export function collectOpenTransactions(
   replicas: ReplicaManager,
   nowMs: number,
   maxTimeoutMs: number,

@@ -25,7 +25,7 @@ import type { ReplicaManager } from '../replication/replica-manager.ts'
 import { consumerOffsetsTopic, partitionOf, transactionStateTopic } from '../topics.ts'
 import { MarkerReceiver } from './marker-receiver.ts'
 import { RetryingMarkerSender } from './marker-sender.ts'
-import { type OpenTransactions, openTransactionsOf } from './open-transactions.ts'
+import { type OpenTransactions, collectOpenTransactions } from './open-transactions.ts'
 import { PeerCalls } from './peer-calls.ts'
 import { Verification } from './verification.ts'
 
@@ -104,7 +104,7 @@ export class Transactions {
     const { replicas, clock, config } = this.#options
     return {
       ...this.coordinator.counts(),
-      ...openTransactionsOf(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
+      ...collectOpenTransactions(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
       markersDue: this.#sender.size,
     }
   }

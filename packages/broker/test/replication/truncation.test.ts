@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ReplicaFetchResult } from '../../src/channels.ts'
 import {
-  divergenceOf,
+  findDivergingEpoch,
   endOffsetAtLeader,
   type EpochView,
 } from '../../src/replication/epoch-ends.ts'
@@ -85,7 +85,7 @@ function truncate(follower: ModelLog, leader: ModelLog): { truncatedTo: number; 
   const core = new FollowerState(1, 9)
   for (let rounds = 0; rounds <= 8; rounds++) {
     const asked = core.nextFetch(follower)
-    const left = divergenceOf(asked.fetchOffset, asked.lastFetchedEpoch, inEpoch(9, leader))
+    const left = findDivergingEpoch(asked.fetchOffset, asked.lastFetchedEpoch, inEpoch(9, leader))
     const isOutside = left === 'unknown' || (!left && asked.fetchOffset > leader.logEndOffset)
     const result: ReplicaFetchResult = {
       topicId: 't',

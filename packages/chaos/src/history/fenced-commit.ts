@@ -15,13 +15,15 @@ export function* fencedCommits({ assignments, commits }: History): Generator<Ano
   for (const { process, group, partition, offset, generation, status, invokedAt } of commits) {
     if (status !== 'acked' || generation < 0) continue
     // Kafka lets a member commit offsets for a partition that it never owned or has revoked.
-    const ownAssignment = byMember.get(`${group} ${process}`)?.findLast(({ at }) => at <= invokedAt)
-    if (ownAssignment?.partitions.includes(partition) !== true) continue
+    const memberAssignment = byMember
+      .get(`${group} ${process}`)
+      ?.findLast(({ at }) => at <= invokedAt)
+    if (memberAssignment?.partitions.includes(partition) !== true) continue
     const successor = byGroupPartition
       .get(`${group} ${partition}`)
       ?.find(
         other =>
-          other.at > ownAssignment.at && other.at < invokedAt && other.generation > generation,
+          other.at > memberAssignment.at && other.at < invokedAt && other.generation > generation,
       )
     if (successor === undefined) continue
     yield {

@@ -177,7 +177,7 @@ export class Lab implements LabControls {
     })
   }
 
-  mend(): void {
+  revertFaults(): void {
     this.#runExclusive('reverting all faults', () => {
       this.#lessonRun = null
       return this.#recover()

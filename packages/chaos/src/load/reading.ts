@@ -192,7 +192,7 @@ async function readOnce(
   // Retention may overtake the reader. The partition is then read from its new log start offset as
   // a new stream.
   const restarts = new Map<string, number>()
-  const streamOf = (partition: string): string =>
+  const currentStreamName = (partition: string): string =>
     restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream
   const onOffsetReset = (position: Position): void =>
     void restarts.set(
@@ -206,11 +206,14 @@ async function readOnce(
   reader.assign([...ends.keys()])
   while (positions.some(isBehind) && performance.now() < deadlineMs) {
     const invokedAt = file.now
-    recordPolls(options, streamOf, invokedAt, await reader.poll())
+    recordPolls(options, currentStreamName, invokedAt, await reader.poll())
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {
-    file.readToEnd(historyPartitionName(position), streamOf(historyPartitionName(position)))
+    file.readToEnd(
+      historyPartitionName(position),
+      currentStreamName(historyPartitionName(position)),
+    )
   }
   return positions
     .filter(position => !isRead(position))

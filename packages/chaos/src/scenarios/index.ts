@@ -2,7 +2,7 @@ import { allKill } from './all-kill.ts'
 import { controllerKill } from './controller-kill.ts'
 import { blackout, diskFull, powerLoss, slowDisk } from './disk.ts'
 import { leaderKill } from './leader-kill.ts'
-import { mixOf } from './mix.ts'
+import { createMixScenario } from './mix.ts'
 import { operator } from './operator.ts'
 import { controllerPartition, oneWayPartition, partition, slowLinks } from './partition.ts'
 import { pause } from './pause.ts'
@@ -35,7 +35,7 @@ const single: readonly Scenario[] = [
  */
 export const scenarios: readonly Scenario[] = [
   ...single,
-  mixOf(single),
+  createMixScenario(single),
   blackout,
   uncleanElection,
   operator,

@@ -1,6 +1,6 @@
 import type { Scenario } from './scenario.ts'
 
-export const mixOf = (scenarios: readonly Scenario[]): Scenario => ({
+export const createMixScenario = (scenarios: readonly Scenario[]): Scenario => ({
   name: 'mix',
   words: 'each round runs a random scenario that needs no special settings and destroys no files',
   needs: ['kill'],

@@ -10,7 +10,7 @@ import {
   decisionText,
   pairOperations,
   operationWord,
-  principalOf,
+  toUserPrincipal,
   type ResourceOptions,
   parseAclResources,
   resourceText,
@@ -25,7 +25,7 @@ export async function check(
   operations: string,
   options: ClientCommandOptions & ResourceOptions & { readonly host?: string },
 ): Promise<void> {
-  const principal = principalOf(user)
+  const principal = toUserPrincipal(user)
   const resources = parseAclResources(options, false)
   const requests = pairOperations(resources, operations)
   const filters = resources.map(each => ({ ...each, patternType: patternTypes.match }))

@@ -19,7 +19,7 @@ import {
   aclText,
   parseOperation,
   pairOperations,
-  principalOf,
+  toUserPrincipal,
   type ResourceOptions,
   parseAclResources,
   resourceText,
@@ -36,10 +36,10 @@ interface FilterOptions extends PatternOptions {
   readonly permission?: 'any' | 'allow' | 'deny'
 }
 
-function filtersOf(options: FilterOptions): AclFilter[] {
+function buildFilters(options: FilterOptions): AclFilter[] {
   const { user, operation, host, permission = 'any' } = options
   const entry = {
-    ...(user !== undefined && { principal: principalOf(user) }),
+    ...(user !== undefined && { principal: toUserPrincipal(user) }),
     ...(operation !== undefined && { operation: parseOperation(operation) }),
     ...(host !== undefined && { host }),
     ...(permission !== 'any' && { permissionType: aclPermissions[permission] }),
@@ -48,7 +48,7 @@ function filtersOf(options: FilterOptions): AclFilter[] {
   return resources.length === 0 ? [entry] : resources.map(each => ({ ...each, ...entry }))
 }
 
-const tableOf = (acls: readonly Acl[]): string =>
+const formatTable = (acls: readonly Acl[]): string =>
   table(
     ['RESOURCE', 'USER', 'PERMISSION', 'OPERATION', 'HOST'],
     acls.map(acl => {
@@ -58,14 +58,14 @@ const tableOf = (acls: readonly Acl[]): string =>
   )
 
 export async function list(options: FilterOptions): Promise<void> {
-  const filters = filtersOf(options).map(filter =>
+  const filters = buildFilters(options).map(filter =>
     filter.patternType === patternTypes.literal
       ? { ...filter, patternType: patternTypes.match }
       : filter,
   )
   const acls = await withClient(options, client => describeAcls(client, filters))
   if (options.json === true) printJson(acls.map(aclJson))
-  else printLine(acls.length === 0 ? 'No matching ACLs.' : tableOf(acls))
+  else printLine(acls.length === 0 ? 'No matching ACLs.' : formatTable(acls))
 }
 
 const addCommand =
@@ -80,7 +80,7 @@ const addCommand =
     // match.
     if (host !== '*' && isIP(host) === 0)
       throw new UsageError(`--host must be a single IP address, not "${host}".`)
-    const entry = { principal: principalOf(user), host, permissionType }
+    const entry = { principal: toUserPrincipal(user), host, permissionType }
     const resources = parseAclResources(options, options.literal !== true)
     const acls = pairOperations(resources, operations).map(each => ({ ...each, ...entry }))
     await withClient(options, client => createAcls(client, acls))
@@ -98,7 +98,7 @@ interface RemoveOptions extends FilterOptions {
 }
 
 async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilter[]> {
-  const filters = filtersOf(options)
+  const filters = buildFilters(options)
   if (options.recoveryLockdown !== true) return filters
   if (filters.some(filter => Object.keys(filter).length > 0))
     throw new UsageError('--recovery-lockdown cannot be combined with other filters.')
@@ -112,9 +112,9 @@ async function warnAboutOpenResources(
 ): Promise<void> {
   const settings = await describeAuthorizer(client)
   if (!settings.allowsIfNoAclFound) return
-  const keyOf = (acl: Acl): string => JSON.stringify(aclJson(acl))
-  const keys = new Set(deleted.map(keyOf))
-  const remaining = (await describeAcls(client, [{}])).filter(acl => !keys.has(keyOf(acl)))
+  const toAclKey = (acl: Acl): string => JSON.stringify(aclJson(acl))
+  const keys = new Set(deleted.map(toAclKey))
+  const remaining = (await describeAcls(client, [{}])).filter(acl => !keys.has(toAclKey(acl)))
   const authorizer = new Authorizer(remaining, { ...settings, superUsers: new Set() })
   const open = deleted.filter(acl => authorizer.decide(acl).rule === 'noAclFound')
   for (const name of new Set(open.map(acl => printable(resourceText(acl)))))
@@ -135,7 +135,7 @@ export async function remove(options: RemoveOptions): Promise<void> {
       throw new CliError('No ACLs match these filters. To see all ACLs: trimaran acls list')
     await warnAboutOpenResources(client, found)
     if (options.dryRun === true) return found
-    const question = `${tableOf(found)}\nThis deletes ${count(found.length, 'ACL')}.`
+    const question = `${formatTable(found)}\nThis deletes ${count(found.length, 'ACL')}.`
     if (options.yes !== true && !(await confirm(question)))
       throw new CliError('Nothing was deleted.')
     // Delete only the ACLs that were shown, not matching ones added since.

@@ -11,7 +11,7 @@ import { withClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import { renderReport, type Report, type ReportTable } from '@trimaran/diagnostics/report'
 import { capital, duration, formatNumber, nodes } from '@trimaran/diagnostics/words'
-import { headlineOf } from './chaos-report.ts'
+import { formatHeadline } from './chaos-report.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 
 export interface CompletedRun {
@@ -30,7 +30,7 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
   const { events, notes } = await fetchJournal(run)
   const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
-    ...headlineOf(verdict, run.countLeaderAcks),
+    ...formatHeadline(verdict, run.countLeaderAcks),
     paragraphs: [`${capital(scenario.words)}.`, ...notes],
     figures: summaryMetrics(verdict),
     tables: reportTables(verdict),

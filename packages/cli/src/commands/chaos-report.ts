@@ -27,7 +27,7 @@ export function verdictLines(
 ): string[] {
   const { records, lost, duplicated, reordered } = verdict
   const unknown = records.unknown === 0 ? '' : dim(` (${records.unknown} more of unknown outcome)`)
-  const { headline, severity } = headlineOf(verdict, countLeaderAcks)
+  const { headline, severity } = formatHeadline(verdict, countLeaderAcks)
   const summary = [
     bold(colours[severity](headline)),
     '',
@@ -61,7 +61,7 @@ const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): str
         ` (${count(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
       )
 
-export function headlineOf(
+export function formatHeadline(
   { kept, evidence, doubts, records }: Verdict,
   countLeaderAcks: boolean,
 ): { headline: string; severity: keyof typeof colours } {

@@ -38,9 +38,11 @@ export async function logs(named: readonly number[], options: LogsOptions): Prom
       ? fileLog(cluster.directory, requireNode(cluster, id).id, options.tail)
       : containerLog(requireNode(cluster, id).containerId, options.tail),
   }))
-  const show = options.json === true ? jsonOf : textOf
+  const show = options.json === true ? formatJsonLine : formatTextLine
   for (let isFirst = true; ; isFirst = false) {
-    const read = await Promise.all(readers.map(async each => linesOf(each.id, await each.read())))
+    const read = await Promise.all(
+      readers.map(async each => parseLogLines(each.id, await each.read())),
+    )
     const all = read.flat().toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
     const lines = isFirst ? all.slice(Math.max(0, all.length - options.tail)) : all
     if (!(await writeOut(lines.map(show).join(''))) || options.follow !== true) return
@@ -48,17 +50,17 @@ export async function logs(named: readonly number[], options: LogsOptions): Prom
   }
 }
 
-function linesOf(id: number, texts: readonly string[]): Line[] {
+function parseLogLines(id: number, texts: readonly string[]): Line[] {
   let time = ''
   return texts.map(text => {
-    const event = eventOf(text)
+    const event = parseLogEvent(text)
     // With `log.format=text`, a line starts with the time of day.
     time = event?.time ?? /^\d\d:\d\d:\d\d\.\d+/.exec(text)?.[0] ?? time
     return { id, text, event, time }
   })
 }
 
-function eventOf(text: string): Line['event'] {
+function parseLogEvent(text: string): Line['event'] {
   try {
     const { time, level } = JSON.parse(text) as Readonly<Record<string, unknown>>
     return typeof time === 'string' && typeof level === 'number' ? { time, level } : null
@@ -67,10 +69,10 @@ function eventOf(text: string): Line['event'] {
   }
 }
 
-const jsonOf = ({ id, text, event }: Line): string =>
+const formatJsonLine = ({ id, text, event }: Line): string =>
   `${printableJson(event === null ? JSON.stringify({ nodeId: id, msg: text }) : text)}\n`
 
-function textOf({ id, text, event }: Line): string {
+function formatTextLine({ id, text, event }: Line): string {
   const message = event === null ? text : logText(text, ['nodeId', 'roles']).trimEnd()
   const level = event?.level ?? 0
   const paint = level >= levels.error ? red : level >= levels.warn ? yellow : String

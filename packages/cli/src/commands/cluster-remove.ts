@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
 import { cancelMoves } from '@trimaran/admin/balance/plan-executor'
 import {
@@ -14,7 +14,7 @@ import { registeredBrokers } from '@trimaran/admin/every-node'
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
-  bootstrapServersOf,
+  formatBootstrapServers,
   nodeDirectory,
   readPid,
   requireNode,
@@ -27,7 +27,7 @@ import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/out
 import { withClient } from '@trimaran/terminal/with-client'
 import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
-import { retireNode, unrestoredFoldersOf } from '../strays/removed-nodes.ts'
+import { retireNode, listUnrestoredFolders } from '../strays/removed-nodes.ts'
 import {
   reassignWithProgress,
   planText,
@@ -126,7 +126,7 @@ function connectionFlagsFor(
 }
 
 function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
-  const folders = ids.flatMap(id => unrestoredFoldersOf(nodeDirectory(directory, id)))
+  const folders = ids.flatMap(id => listUnrestoredFolders(nodeDirectory(directory, id)))
   if (folders.length === 0) return
   print(
     'These quarantined records are not reassigned. Their files are kept when the node is removed:',
@@ -173,7 +173,9 @@ async function planRemoval(
   const moves = planDecommission(layout, ids, mayReduceReplicas(options), connectionFlags)
   const report = planReport(layout, moves)
   if (report.partitions.length > 0) print(planText(report, options))
-  const shrinking = moves.filter(({ from, replicas }) => replicas.length < from.length).map(nameOf)
+  const shrinking = moves
+    .filter(({ from, replicas }) => replicas.length < from.length)
+    .map(toPartitionName)
   if (shrinking.length > 0)
     print(`The replication factor drops for ${countedNames(shrinking, 'partition')}.`)
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
@@ -278,7 +280,7 @@ async function deleteLocal(
   const others = state.nodes.filter(({ id }) => !ids.includes(id))
   await stopNodes(directory, ids)
   print(ids.length === 1 ? 'It is stopped.' : 'They are stopped.')
-  const staying = { bootstrapServer: bootstrapServersOf(others), security: client.security }
+  const staying = { bootstrapServer: formatBootstrapServers(others), security: client.security }
   await withClient(staying, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
   const wasUp = new Set(brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
@@ -287,7 +289,7 @@ async function deleteLocal(
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
   print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
   for (const path of kept) {
-    print(foldersTable(unrestoredFoldersOf(path)))
+    print(foldersTable(listUnrestoredFolders(path)))
     printWarning(
       `${path} is kept because it may hold the only copy of quarantined records. ` +
         `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,

@@ -6,7 +6,7 @@ import { secretFiles } from '@trimaran/local-cluster/secure/node-settings'
 import { hasSecrets, createSecrets } from '@trimaran/local-cluster/secure/secrets-directory'
 import { defaultUserNames } from '@trimaran/local-cluster/secure/users'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
+import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 
 interface SecretsOptions {
   readonly host: readonly string[]
@@ -44,7 +44,7 @@ function createInEmptyDirectory(
     createSecrets(directory, users, hosts)
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(`--host: ${error.message}.`)
-    throw new CliError(`${directory} cannot be created: ${messageOf(error)}.`)
+    throw new CliError(`${directory} cannot be created: ${formatErrorMessage(error)}.`)
   }
 }
 

@@ -4,7 +4,7 @@ import { withEdits } from '@trimaran/local-cluster/processes/node-config'
 import { fetchStatus, isInternal } from '@trimaran/local-cluster/processes/node-status'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
-  settingsOf,
+  mergeNodeSettings,
   shownSettings,
   withOverrides,
   type Settings,
@@ -12,7 +12,7 @@ import {
 import { printIgnored } from '@trimaran/local-cluster/processes/shell-environment'
 import { joinNode, newCluster, startNodes } from '@trimaran/local-cluster/processes/startup'
 import {
-  bootstrapServersOf,
+  formatBootstrapServers,
   clientPropertiesFile,
   defaultDirectory,
   readPid,
@@ -69,7 +69,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     edits,
     warnings,
   } = existing === null
-    ? { state: await newClusterOf(options), edits: [], warnings: [] }
+    ? { state: await createLocalCluster(options), edits: [], warnings: [] }
     : await withEdits(options.dir, existing)
   const state = withOverrides(before, options.override)
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
@@ -85,7 +85,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   }
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
-    settingsOf(state, requireNode(state, id)),
+    mergeNodeSettings(state, requireNode(state, id)),
   ).catch(async (error: unknown) => {
     throw (await containerPortConflict(toStart)) ?? error
   })
@@ -98,13 +98,13 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   printStartupSummary(options, state, {
     tookMs,
     settings: await shownSettings(state.settings),
-    topicCount: existing === null ? null : await topicCountOf(state),
+    topicCount: existing === null ? null : await fetchTopicCount(state),
     page: await localLink(options.dir, state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
 
-async function newClusterOf({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
+async function createLocalCluster({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
   if (secure !== true) return newCluster(nodes, port)
   const { requireNoSecrets } = await import('@trimaran/local-cluster/processes/secured')
   requireNoSecrets(dir)
@@ -149,7 +149,7 @@ async function containerPortConflict(nodes: readonly LocalNode[]): Promise<CliEr
 }
 
 /** Returns the number of non-internal topics, or null if the node does not respond. */
-async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
+async function fetchTopicCount({ nodes }: LocalCluster): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
   if (status === null) return null
   const names = status.partitions.map(({ topic }) => topic).filter(name => !isInternal(name))
@@ -204,7 +204,7 @@ function printStartupSummary(
     readonly topicCount: number | null
   },
 ): void {
-  const bootstrapServers = bootstrapServersOf(state.nodes)
+  const bootstrapServers = formatBootstrapServers(state.nodes)
   if (options.json === true) {
     printJson({
       clusterId: state.clusterId,

@@ -31,7 +31,7 @@ const sources: Readonly<Record<number, string>> = {
 /** The sources of dynamic configs, as opposed to defaults and server.properties. */
 const dynamicSources = new Set([1, 2, 3, 8])
 
-function resourceOf(kind: string, name: string): Resource {
+function parseResource(kind: string, name: string): Resource {
   // The plurals are Kafka's --entity-type.
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
@@ -72,7 +72,7 @@ export async function describe(
   name: string,
   options: ClientCommandOptions & { readonly all?: boolean },
 ): Promise<void> {
-  const resource = resourceOf(kind, name)
+  const resource = parseResource(kind, name)
   await withClient(options, async client => {
     const configs = await fetchConfigs(await connectionFor(client, resource), resource, null)
     const entries = configs
@@ -104,7 +104,7 @@ interface AlterOptions extends ClientCommandOptions {
 }
 
 export async function alter(kind: string, name: string, options: AlterOptions): Promise<void> {
-  const resource = resourceOf(kind, name)
+  const resource = parseResource(kind, name)
   const configs = [
     ...options.set.map(text => parseSetting('--set', text)),
     ...options.delete.map(toDefault),
@@ -127,7 +127,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     if (isDone) warnAboutIgnoredKeys(keys.slice(0, options.set.length))
     if (!isDone || options.json === true) return
     const after = await fetchConfigs(connection, resource, keys)
-    printChanges({ kind, name, ownSource: overrideSourceOf(resource) }, before, after)
+    printChanges({ kind, name, overrideSource: overrideSourceOf(resource) }, before, after)
   })
 }
 
@@ -136,8 +136,8 @@ function printChanges(
   {
     kind,
     name,
-    ownSource,
-  }: { readonly kind: string; readonly name: string; readonly ownSource: number },
+    overrideSource,
+  }: { readonly kind: string; readonly name: string; readonly overrideSource: number },
   before: readonly Config[],
   after: readonly Config[],
 ): void {
@@ -147,10 +147,10 @@ function printChanges(
     const old = before.find(config => config.name === key)
     const now = after.find(config => config.name === key)
     if (old?.value === now?.value && old?.configSource === now?.configSource) continue
-    const textOf = (config: Config | undefined): string =>
+    const formatConfigValue = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
-    printNotice(printable(`  ${key}: ${textOf(old)} → ${textOf(now)}`))
-    if (old?.configSource !== ownSource) revertFlags.push(`--delete ${printableWord(key)}`)
+    printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(now)}`))
+    if (old?.configSource !== overrideSource) revertFlags.push(`--delete ${printableWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
     else if (!old.isSensitive)
       revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)

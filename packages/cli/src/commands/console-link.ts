@@ -4,7 +4,7 @@
 import { join } from 'node:path'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import { docker } from '@trimaran/local-cluster/containers/docker'
-import { settingsOf } from '@trimaran/local-cluster/processes/settings'
+import { mergeNodeSettings } from '@trimaran/local-cluster/processes/settings'
 import {
   type LocalCluster,
   nodeDirectory,
@@ -13,7 +13,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import { isWildcardHost, type HostPort } from '@trimaran/common'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { linkOf } from '@trimaran/security/link-codes'
+import { createLoginLink } from '@trimaran/security/link-codes'
 import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
 import { isRunning, searchCluster } from '../find-cluster.ts'
 import { readConsoleLocation } from '@trimaran/container/image/health'
@@ -24,7 +24,7 @@ export interface ConsoleLink {
   readonly link: string
 }
 
-const urlOf = ({ host, port }: HostPort, scheme = 'http'): string =>
+const formatConsoleUrl = ({ host, port }: HostPort, scheme = 'http'): string =>
   `${scheme}://${isWildcardHost(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
 
 async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
@@ -33,7 +33,7 @@ async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> 
       `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this command as the user that runs the node.`,
     )
   })
-  return { url, link: linkOf(url, key) }
+  return { url, link: createLoginLink(url, key) }
 }
 
 /** Returns null if no running node has the console enabled. */
@@ -45,29 +45,32 @@ export async function localLink(
   const node = state.nodes.find(
     each =>
       processState(directory, each.id) === 'running' &&
-      settingsOf(state, each).get('console.enable')?.toLowerCase() !== 'false',
+      mergeNodeSettings(state, each).get('console.enable')?.toLowerCase() !== 'false',
   )
   if (node === undefined) return null
-  const own = urlOf({ host: '127.0.0.1', port: node.httpPort })
-  return linkTo(url ?? own, join(nodeDirectory(directory, node.id), 'data'))
+  const nodeUrl = formatConsoleUrl({ host: '127.0.0.1', port: node.httpPort })
+  return linkTo(url ?? nodeUrl, join(nodeDirectory(directory, node.id), 'data'))
 }
 
 export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
-  const [{ loadConfig }, { consoleConfigOf }, { hasHttpTls }, { readText }] = await Promise.all([
+  const [{ loadConfig }, { parseConsoleConfig }, { hasHttpTls }, { readText }] = await Promise.all([
     import('@trimaran/config/server-config'),
     import('@trimaran/config/console-config'),
     import('@trimaran/config/http-tls'),
     import('@trimaran/terminal/read-text'),
   ])
   const config = loadConfig({ file: readText(file), environment: process.env })
-  const own = consoleConfigOf(config)
-  if (own === null || config.httpListener === null)
+  const consoleConfig = parseConsoleConfig(config)
+  if (consoleConfig === null || config.httpListener === null)
     throw new UsageError(
       `The node configured by ${file} does not serve a console. Set http.listener and console.enable.`,
     )
   const scheme = hasHttpTls(config.properties) ? 'https' : 'http'
-  const found = await linkTo(url ?? urlOf(config.httpListener, scheme), config.dataDirectory)
-  if (!own.hasKey || found.link.includes('#')) return found
+  const found = await linkTo(
+    url ?? formatConsoleUrl(config.httpListener, scheme),
+    config.dataDirectory,
+  )
+  if (!consoleConfig.hasKey || found.link.includes('#')) return found
   throw new CliError(
     `${keyFileOf(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,
   )
@@ -91,9 +94,12 @@ export async function findLink(
   directory: string | undefined,
   url: string | undefined,
 ): Promise<ConsoleLink | null> {
-  const imageConsole = directory === undefined ? readConsoleLocation() : null
-  if (imageConsole !== null)
-    return linkTo(url ?? urlOf({ host: '', port: imageConsole.port }), imageConsole.dataDirectory)
+  const containerConsole = directory === undefined ? readConsoleLocation() : null
+  if (containerConsole !== null)
+    return linkTo(
+      url ?? formatConsoleUrl({ host: '', port: containerConsole.port }),
+      containerConsole.dataDirectory,
+    )
   const { cluster } = await searchCluster(directory)
   if (cluster === null || !isRunning(cluster)) return null
   if (cluster instanceof ComposeCluster) return composeLink(cluster, url)

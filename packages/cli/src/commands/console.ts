@@ -7,7 +7,7 @@ import type { ServedConsole } from '@trimaran/console/serve'
 import { bold, dim, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import {
-  isImageConsole,
+  isContainerConsole,
   readConsoleLocation,
   writeHealthAddress,
 } from '@trimaran/container/image/health'
@@ -65,7 +65,7 @@ export async function openConsole(options: Options, command: Command): Promise<v
  */
 function targetsRemoteCluster(): boolean {
   const { env } = process
-  if (isImageConsole() || env['KAFKA_BROKERS']) return true
+  if (isContainerConsole() || env['KAFKA_BROKERS']) return true
   if (readConsoleLocation() !== null) return false
   return (
     Boolean(env[bootstrapVariable] || env[contextVariable]) ||
@@ -90,7 +90,7 @@ function printLink(found: ConsoleLink, { json }: Options): void {
 }
 
 /** Reads the authentication variables used by CMAK images. */
-function accountOf({ login }: Options): Account | undefined {
+function readCmakAccount({ login }: Options): Account | undefined {
   const { env } = process
   const [user = '', password = ''] = [env['KAFKA_MANAGER_USERNAME'], env['KAFKA_MANAGER_PASSWORD']]
   const isEnabled = /^(?:true|yes|on|1)$/i.test(
@@ -109,14 +109,14 @@ function accountOf({ login }: Options): Account | undefined {
   return { user: user || 'admin', password }
 }
 
-function brokersOf({ bootstrapServer, security }: Options, areExplicit: boolean) {
+function resolveBrokers({ bootstrapServer, security }: Options, areExplicit: boolean) {
   const named = process.env['KAFKA_BROKERS']?.trim() ?? ''
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const brokers =
     areExplicit || named === ''
       ? { bootstrapServers: bootstrapServer, security }
       : { bootstrapServers: named }
-  if (isImageConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
+  if (isContainerConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
     printWarning(
       `${brokers.bootstrapServers} refers to this container unless it uses host networking. Set the brokers in KAFKA_BROKERS; ZK_HOSTS is ignored.`,
     )
@@ -131,15 +131,15 @@ async function serve(
 ): Promise<void> {
   const {
     port = defaultPort,
-    host = isImageConsole() ? '0.0.0.0' : '127.0.0.1',
+    host = isContainerConsole() ? '0.0.0.0' : '127.0.0.1',
     schemaRegistryUrl,
     schemaDir,
   } = options
   if (port > 65_535) throw new UsageError(`--port must be at most 65535, not ${port}.`)
   if (schemaDir !== undefined && !existsSync(schemaDir))
     throw new UsageError(`--schema-dir: ${schemaDir} does not exist.`)
-  const account = accountOf(options)
-  const brokers = brokersOf(options, areBrokersExplicit)
+  const account = readCmakAccount(options)
+  const brokers = resolveBrokers(options, areBrokersExplicit)
   const [{ serveConsole }, { assets }] = await Promise.all([
     import('@trimaran/console/serve'),
     import('@trimaran/console/assets'),
@@ -163,7 +163,8 @@ async function serve(
       schemaDir: schemaDir ?? null,
     },
   })
-  if (isImageConsole()) writeHealthAddress({ host, port: Number(new URL(served.url).port || 80) })
+  if (isContainerConsole())
+    writeHealthAddress({ host, port: Number(new URL(served.url).port || 80) })
   const stopPrompt = printConsoleLink(
     served,
     { ...options, bootstrapServer: brokers.bootstrapServers },
@@ -185,11 +186,11 @@ function printConsoleLink(
   const url = given ?? served.url
   // If a password is set, omit the login code, so that access to the container's log does not
   // bypass it.
-  const linkOf = (): ConsoleLink => ({
+  const buildConsoleLink = (): ConsoleLink => ({
     url,
     link: account === undefined ? served.link().replace(served.url, () => url) : `${url}/`,
   })
-  const first = linkOf()
+  const first = buildConsoleLink()
   if (options.json === true) {
     printJson(first)
     return () => {}
@@ -203,7 +204,7 @@ function printConsoleLink(
   )
   if (!isInteractive) return () => {}
   const lines = createInterface({ input: process.stdin }).on('line', () =>
-    printLine(`  ${bold(linkOf().link)}`),
+    printLine(`  ${bold(buildConsoleLink().link)}`),
   )
   return () => lines.close()
 }

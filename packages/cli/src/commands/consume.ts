@@ -18,7 +18,12 @@ import type { Command } from 'commander'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { EncodingOptions } from '@trimaran/client/encodings'
 import { formatter } from '../records/formats.ts'
-import { startOf, startOffsets, type Start, type StartOptions } from '../records/start.ts'
+import {
+  parseStartPosition,
+  startOffsets,
+  type Start,
+  type StartOptions,
+} from '../records/start.ts'
 import { newestRecords } from '../records/tail.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 
@@ -47,7 +52,7 @@ export async function consume(
   command: Command,
 ): Promise<void> {
   const topics = [...new Set(named)]
-  const start = startOf(options, Date.now())
+  const start = parseStartPosition(options, Date.now())
   checkOptions(topics, options, command)
   const format = formatter({
     ...options,

@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { parseBootstrap } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { securityOf } from '@trimaran/terminal/client-properties'
+import { loadClientSecurity } from '@trimaran/terminal/client-properties'
 import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
 import {
   contextFilePath,
@@ -33,7 +33,7 @@ export async function create(
     throw new CliError(
       `Context ${name} already exists. To change it: trimaran contexts alter ${name}`,
     )
-  write({ ...file, contexts: { ...file.contexts, [name]: await contextOf(options) } })
+  write({ ...file, contexts: { ...file.contexts, [name]: await buildContext(options) } })
   printLine(`Created context ${name} in ${contextFilePath()}.`)
   if (options.use === true) use(name, {})
   else
@@ -50,18 +50,20 @@ export async function alter(name: string, options: ContextOptions): Promise<void
   const file = readContexts()
   const before = requireContext(file, name)
   const { clientProperties: _, ...others } = before
-  const after = { ...others, ...(await contextOf(options, before)) }
+  const after = { ...others, ...(await buildContext(options, before)) }
   write({ ...file, contexts: { ...file.contexts, [name]: after } })
-  const textOf = (each: Context): string =>
+  const formatContext = (each: Context): string =>
     hasProperties ? `${each.bootstrapServer} (${securityText(each)})` : each.bootstrapServer
-  printLine(printable(`Altered context ${name}: ${textOf(before)} → ${textOf(after)}`))
+  printLine(
+    printable(`Altered context ${name}: ${formatContext(before)} → ${formatContext(after)}`),
+  )
 }
 
 /**
  * Copies the properties, so their file can be deleted afterwards. Keystores are only referenced by
  * path.
  */
-async function contextOf(options: ContextOptions, before?: Context): Promise<Context> {
+async function buildContext(options: ContextOptions, before?: Context): Promise<Context> {
   const explicit = commandLineProperties(options)
   const kept = options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
   const properties = new Map([...Object.entries(kept), ...explicit])
@@ -73,7 +75,7 @@ async function contextOf(options: ContextOptions, before?: Context): Promise<Con
     )
   parseBootstrap(bootstrapServer)
   properties.delete('bootstrap.servers')
-  if (explicit.size > 0) await securityOf(properties)
+  if (explicit.size > 0) await loadClientSecurity(properties)
   return {
     bootstrapServer,
     ...(properties.size > 0 && { clientProperties: Object.fromEntries(properties) }),

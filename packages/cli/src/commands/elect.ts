@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printLine, printJson } from '@trimaran/terminal/output'
 import { findCorruptLeaders, findLeaderless } from './leaderless.ts'
@@ -26,11 +26,11 @@ export async function elect(options: ElectOptions): Promise<void> {
     throw new UsageError('--partition requires --topic.')
   await withClient(options, async client => {
     const { topic, partition } = options
-    const partitionsOf = async (name: string) =>
+    const selectPartitions = async (name: string) =>
       partition === undefined
         ? partitionsOfTopics([await client.topic(name)])
         : [{ topic: name, partition }]
-    const partitions = topic === undefined ? null : await partitionsOf(topic)
+    const partitions = topic === undefined ? null : await selectPartitions(topic)
     if (options.type === 'unclean' && !(await confirmDataLoss(client, options))) {
       throw new CliError('No leader was elected.')
     }
@@ -39,7 +39,7 @@ export async function elect(options: ElectOptions): Promise<void> {
     const items = response.outcomes
       // A partition that already has the requested leader is not a failure.
       .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
-      .map(each => ({ ...each, name: nameOf(each) }))
+      .map(each => ({ ...each, name: toPartitionName(each) }))
     const outcomes = options.type === 'unclean' ? await waitUntilServing(client, items) : items
     if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', outcomes)
     else if (options.json === true) printJson([])

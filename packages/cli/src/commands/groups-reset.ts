@@ -30,7 +30,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     throw new UsageError('Specify either --topic or --all-topics.')
   if (options.partition !== undefined && options.topic === undefined)
     throw new UsageError('--partition requires --topic.')
-  const target = targetOf(options)
+  const target = resolveResetTarget(options)
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     const type = group?.type ?? 'classic'
@@ -97,7 +97,7 @@ function printResult(groupId: string, offsets: readonly NewOffset[], options: Re
   if (!executed) printLine('Nothing was changed. Add --execute to apply these offsets.')
 }
 
-function targetOf({ to, by }: ResetOptions): ResetTarget {
+function resolveResetTarget({ to, by }: ResetOptions): ResetTarget {
   const target = by === undefined ? parseResetTarget(to) : ({ kind: 'shift', by } as const)
   if (target !== null) return target
   throw new UsageError(

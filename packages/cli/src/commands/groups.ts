@@ -67,9 +67,9 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
     if (group === null) throw new CliError(`There is no group "${groupId}".`)
     const [rows, rebalance] = await Promise.all([
       groupLags(client, groupId, group),
-      lastRebalanceOf(client, group),
+      fetchLastRebalance(client, group),
     ])
-    if (options.json === true) return printJson(jsonOf(group, rows, rebalance))
+    if (options.json === true) return printJson(toGroupJson(group, rows, rebalance))
     const lagSummary = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
     const type = group.type === 'classic' ? '' : ` (${group.type} group, epoch ${group.epoch})`
     printLine(
@@ -93,7 +93,7 @@ interface Rebalance {
  * Returns null if the coordinator's journal has no rebalance event, or if the broker is not
  * Trimaran.
  */
-async function lastRebalanceOf(
+async function fetchLastRebalance(
   client: ClusterClient,
   { groupId, coordinator }: DescribedGroup,
 ): Promise<Rebalance | null> {
@@ -106,7 +106,11 @@ async function lastRebalanceOf(
   return last === undefined ? null : { timeMs: last.time, sentence: describeEvent(last).sentence }
 }
 
-function jsonOf(group: DescribedGroup, rows: readonly PartitionLag[], rebalance: Rebalance | null) {
+function toGroupJson(
+  group: DescribedGroup,
+  rows: readonly PartitionLag[],
+  rebalance: Rebalance | null,
+) {
   return {
     group: group.groupId,
     type: group.type,

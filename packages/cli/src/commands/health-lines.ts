@@ -23,7 +23,7 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
     const summary = `${total}, ${reassigningCount === 0 ? 'every replica in sync' : `${reassigningCount} being reassigned`}`
     return [status === 'healthy' ? green(summary) : `${summary}; health unknown`, ...gaps]
   }
-  const headings = headingsOf(view, total, restoreCommands)
+  const headings = buildHeadings(view, total, restoreCommands)
   const blocks = conditions
     .filter(each => each.rule !== 'warning')
     .map(each => {
@@ -41,7 +41,7 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
 /**
  * Scripts match these headings. Any other condition is printed with the message of its health rule.
  */
-function headingsOf(
+function buildHeadings(
   { nodes, quorum }: ViewWithHealth,
   total: string,
   restoreCommands: readonly string[],

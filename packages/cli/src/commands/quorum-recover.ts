@@ -66,7 +66,7 @@ export async function recover(
   print(planText(plan))
   if (options.force !== true) await requireNoLeader(plan.otherVoters, options)
   if (options.dryRun === true) {
-    if (options.json === true) printJson({ ...jsonOf(plan), isDone: false })
+    if (options.json === true) printJson({ ...toPlanJson(plan), isDone: false })
     return
   }
   const question = `This creates a new quorum with node ${nodeId} as its only voter.`
@@ -88,7 +88,7 @@ export async function recover(
     ? `Node ${nodeId} is the leader.`
     : `Start node ${nodeId} with the controller role.`
   print(`${bold('The quorum is recovered.')} ${next} The other nodes rejoin automatically.`)
-  if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: previous })
+  if (options.json === true) printJson({ ...toPlanJson(plan), isDone: true, formerLog: previous })
 }
 
 /**
@@ -211,7 +211,7 @@ function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): 
     .toSorted()
 }
 
-function jsonOf(plan: RecoveryPlan) {
+function toPlanJson(plan: RecoveryPlan) {
   const { identity, survivor, problem, knownOffset, rebuiltTopics, otherVoters } = plan
   const { history, lastEpoch, endOffset, image } = survivor
   return {
@@ -239,7 +239,7 @@ const lockdownLines = [
 
 function planText(plan: RecoveryPlan): string {
   const { nodeId, lastEpoch, endOffset, knownOffset, problem, topics, rebuiltTopics, ...rest } =
-    jsonOf(plan)
+    toPlanJson(plan)
   const { partitionsElsewhere: elsewhere, otherVoters } = rest
   const lines = [
     lastEpoch === 0

@@ -18,7 +18,7 @@ interface EntityOptions extends ClientCommandOptions {
   readonly ip?: string
 }
 
-function entityOf({ user, clientId, ip }: EntityOptions): QuotaEntity {
+function toQuotaEntity({ user, clientId, ip }: EntityOptions): QuotaEntity {
   const names = { user: user?.replace(/^User:/, ''), 'client-id': clientId, ip }
   return Object.fromEntries(
     Object.entries(names)
@@ -28,7 +28,7 @@ function entityOf({ user, clientId, ip }: EntityOptions): QuotaEntity {
 }
 
 function namedEntity(options: EntityOptions): QuotaEntity {
-  const entity = entityOf(options)
+  const entity = toQuotaEntity(options)
   if (Object.keys(entity).length > 0) return entity
   throw new UsageError('Specify the quota entity with --user, --client-id or --ip.')
 }
@@ -45,15 +45,15 @@ function print(all: readonly Quotas[], { json }: ClientCommandOptions): void {
   printLine(rows.length === 0 ? 'No matching quotas.' : table(head, rows))
 }
 
-const quotasOf = (client: ClusterClient, entity: QuotaEntity): Promise<Quotas[]> =>
+const fetchQuotas = (client: ClusterClient, entity: QuotaEntity): Promise<Quotas[]> =>
   describeQuotas(client, toQuotaFilter(entity), true)
 
 export async function list(options: EntityOptions): Promise<void> {
-  const filter = toQuotaFilter(entityOf(options))
+  const filter = toQuotaFilter(toQuotaEntity(options))
   print(await withClient(options, client => describeQuotas(client, filter, false)), options)
 }
 
-function amountOf(key: string, text: string): number {
+function parseAmount(key: string, text: string): number {
   const [, digits, prefix, binary] = /^(\d+(?:\.\d+)?)\s*(?:([kmg])(i)?b?)?$/i.exec(text) ?? []
   if (digits === undefined)
     throw new UsageError(`${key} must be a number such as 50 or 10MiB, not "${text}".`)
@@ -66,17 +66,17 @@ export async function set(settings: readonly string[], options: EntityOptions): 
   const entity = namedEntity(options)
   const changes = settings
     .map(text => parseSetting('A quota', text))
-    .map(([key, text]) => [key, amountOf(key, text)] as const)
+    .map(([key, text]) => [key, parseAmount(key, text)] as const)
   await withClient(options, async client => {
     await alterQuotas(client, entity, changes)
-    print(await quotasOf(client, entity), options)
+    print(await fetchQuotas(client, entity), options)
   })
 }
 
 export async function remove(named: readonly string[], options: EntityOptions): Promise<void> {
   const entity = namedEntity(options)
   const keys = await withClient(options, async client => {
-    const present = (await quotasOf(client, entity)).flatMap(({ values }) => Object.keys(values))
+    const present = (await fetchQuotas(client, entity)).flatMap(({ values }) => Object.keys(values))
     const missing = present.length === 0 ? 'such quota' : named.find(key => !present.includes(key))
     if (missing !== undefined)
       throw new CliError(`There is no ${missing}. To see all quotas: trimaran quotas list`)

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printJson, printLine, printNotice, red, table } from '@trimaran/terminal/output'
 import {
@@ -26,7 +26,7 @@ import {
   releaseThrottle,
   removeThrottle,
   setThrottles,
-  topicsOf,
+  distinctTopics,
 } from '@trimaran/admin/replication-throttles'
 import { formatNodes } from '@trimaran/common/format'
 import { reportOutcomes } from './outcomes.ts'
@@ -126,8 +126,8 @@ async function execute(
     client,
     moves.map(({ topic }) => topic),
   )
-  const wanted = new Set(moves.map(nameOf))
-  const before = currentAssignments(topics).filter(each => wanted.has(nameOf(each)))
+  const wanted = new Set(moves.map(toPartitionName))
+  const before = currentAssignments(topics).filter(each => wanted.has(toPartitionName(each)))
   if (options.json !== true && moves.length > 0) {
     printLine('Current assignment (save for rollback):')
     printLine(planJson(before))
@@ -135,9 +135,9 @@ async function execute(
   }
   const rejected = await startReassignments(client, moves, options)
   const errors = new Map(
-    rejected.map(each => [nameOf(each), outcomeText(each.errorCode, each.errorMessage)]),
+    rejected.map(each => [toPartitionName(each), outcomeText(each.errorCode, each.errorMessage)]),
   )
-  const started = moves.filter(move => !errors.has(nameOf(move)))
+  const started = moves.filter(move => !errors.has(toPartitionName(move)))
   const results =
     started.length === 0
       ? []
@@ -145,14 +145,14 @@ async function execute(
         ? await waitForCompletion(client, started, options)
         : await reassignmentProgress(client, started)
   const failed = moves
-    .filter(move => errors.has(nameOf(move)))
+    .filter(move => errors.has(toPartitionName(move)))
     .map(move => ({
       ...move,
       state: 'failed' as const,
-      current: before.find(each => nameOf(each) === nameOf(move))?.replicas ?? [],
+      current: before.find(each => toPartitionName(each) === toPartitionName(move))?.replicas ?? [],
       missing: [],
       down: [],
-      error: errors.get(nameOf(move)) ?? null,
+      error: errors.get(toPartitionName(move)) ?? null,
     }))
   printResult([...results, ...failed], options, options.wait ? [] : results)
   if (options.throttle !== undefined) await finishThrottle(client, moves, options)
@@ -163,7 +163,7 @@ async function finishThrottle(
   moves: readonly { readonly topic: string }[],
   { preserveThrottles = false }: ReassignOptions,
 ): Promise<void> {
-  const throttle = preserveThrottles ? 'none' : await releaseThrottle(client, topicsOf(moves))
+  const throttle = preserveThrottles ? 'none' : await releaseThrottle(client, distinctTopics(moves))
   if (throttle === 'stays')
     printNotice('The throttle remains until --verify finds that all reassignments are complete.')
   if (throttle === 'removed') printNotice('The throttle was removed.')
@@ -249,7 +249,9 @@ function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[
   const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
   const [first] = moving
   const blocker =
-    first === undefined ? '' : `${nameOf(first)} is waiting for ${first.missing.join(', ')}`
+    first === undefined
+      ? ''
+      : `${toPartitionName(first)} is waiting for ${first.missing.join(', ')}`
   return `${moved} · ${waitingText(moving) || blocker}`
 }
 
@@ -262,14 +264,15 @@ function printResult(
     printJson(progress.map(({ state, ...rest }) => ({ ...rest, state })))
   } else {
     for (const each of progress) {
-      if (each.state === 'done') printLine(`Moved ${nameOf(each)} to ${each.replicas.join(',')}.`)
+      if (each.state === 'done')
+        printLine(`Moved ${toPartitionName(each)} to ${each.replicas.join(',')}.`)
       else if (each.error !== null)
-        printNotice(`${red('error:')} ${printable(`${nameOf(each)}: ${each.error}`)}`)
+        printNotice(`${red('error:')} ${printable(`${toPartitionName(each)}: ${each.error}`)}`)
     }
     for (const each of alsoMoving) {
       if (each.state === 'moving')
         printLine(
-          `${nameOf(each)} is moving to ${each.replicas.join(',')}. Use --verify to check progress, or --cancel.`,
+          `${toPartitionName(each)} is moving to ${each.replicas.join(',')}. Use --verify to check progress, or --cancel.`,
         )
     }
   }
@@ -290,7 +293,7 @@ async function verify(
       table(
         ['PARTITION', 'TARGET', 'REPLICAS', 'STATE', 'WAITING FOR'],
         progress.map(each => [
-          nameOf(each),
+          toPartitionName(each),
           each.replicas.join(','),
           each.current.join(','),
           each.state,
@@ -313,14 +316,19 @@ async function list(
 ): Promise<void> {
   const moving = [...(await listReassignments(client, null)).values()]
     .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
-    .toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
+    .toSorted((a, b) => (toPartitionName(a) < toPartitionName(b) ? -1 : 1))
   if (options.json === true) return printJson(moving)
   if (moving.length === 0) return printLine('Nothing is being reassigned.')
   const ids = (brokers: readonly number[]): string => (brokers.length > 0 ? brokers.join(',') : '-')
   printLine(
     table(
       ['PARTITION', 'REPLICAS', 'ADDING', 'REMOVING'],
-      moving.map(each => [nameOf(each), ids(each.replicas), ids(each.adding), ids(each.removing)]),
+      moving.map(each => [
+        toPartitionName(each),
+        ids(each.replicas),
+        ids(each.adding),
+        ids(each.removing),
+      ]),
     ),
   )
 }
@@ -336,15 +344,16 @@ async function cancel(
   const { file, partition } = options
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition requires exactly one topic.')
-  const named = file === undefined ? null : new Set(parsePlan(readText(file), file).map(nameOf))
+  const named =
+    file === undefined ? null : new Set(parsePlan(readText(file), file).map(toPartitionName))
   const moving = [...(await listReassignments(client, null)).values()].filter(
     each =>
-      (named?.has(nameOf(each)) ?? true) &&
+      (named?.has(toPartitionName(each)) ?? true) &&
       (topics.length === 0 || topics.includes(each.topic)) &&
       (partition === undefined || each.partition === partition),
   )
   const outcomes = await cancelReassignments(client, moving)
-  const items = outcomes.map(each => ({ ...each, name: nameOf(each) }))
+  const items = outcomes.map(each => ({ ...each, name: toPartitionName(each) }))
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
   await finishThrottle(client, moving, options)

@@ -3,7 +3,7 @@ import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
 import { executePlan, type MoveProgress } from '@trimaran/admin/balance/plan-executor'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
 import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
 import { printNotice, table } from '@trimaran/terminal/output'
@@ -27,7 +27,7 @@ const signals = { SIGINT: 130, SIGTERM: 143 } as const
 export function planReport({ brokers, partitions }: Layout, moves: readonly PlannedMove[]) {
   const emptyLoad = (): BrokerLoad => ({ replicas: 0, leaders: 0, bytes: 0 })
   const loads = new Map(brokers.map(({ id }) => [id, { before: emptyLoad(), after: emptyLoad() }]))
-  const targets = new Map(moves.map(move => [nameOf(move), move.replicas]))
+  const targets = new Map(moves.map(move => [toPartitionName(move), move.replicas]))
   const add = (when: 'before' | 'after', replicas: readonly number[], bytes: number): void => {
     for (const id of replicas) {
       const load = loads.get(id)?.[when] ?? emptyLoad()
@@ -38,7 +38,7 @@ export function planReport({ brokers, partitions }: Layout, moves: readonly Plan
   }
   for (const each of partitions) {
     add('before', each.from, each.sizeBytes)
-    add('after', targets.get(nameOf(each)) ?? each.replicas, each.sizeBytes)
+    add('after', targets.get(toPartitionName(each)) ?? each.replicas, each.sizeBytes)
   }
   return {
     version: 1,

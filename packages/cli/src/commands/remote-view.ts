@@ -7,7 +7,7 @@ import { isCordoned } from '@trimaran/admin/balance/layout'
 import { queryAllNodes } from '@trimaran/admin/every-node'
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
-import { healthOf, type Health } from '@trimaran/diagnostics/health'
+import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import {
   withTotals,
   type ClusterView,
@@ -27,7 +27,7 @@ export async function describeRemoteCluster(
 ): Promise<ViewWithHealth> {
   const { responses, view: snapshot, story } = await diagnose(client, { includeReplicas: true })
   const { brokers, descriptions, metadata } = responses
-  const health = healthOf(snapshot, story, includesTopic)
+  const health = computeHealth(snapshot, story, includesTopic)
   const quorum = quorumView(responses, health)
   const mayDescribeCluster = responses.quorum !== null
   const [cordons, topics] = await Promise.all([
@@ -77,7 +77,7 @@ function nodeView(
   const broker = brokers.find(({ nodeId }) => nodeId === id)
   const nodeState = descriptions.get(id)?.node ?? null
   const isVoter = quorum.voters.includes(id)
-  const stateOf = (): NodeView['state'] => {
+  const deriveNodeState = (): NodeView['state'] => {
     if (broker === undefined) return quorum.answering.includes(id) ? 'running' : 'down'
     if (!descriptions.has(id)) return broker.isFenced ? 'down' : 'unresponsive'
     if (nodeState?.brokerState?.includes('SHUT') === true) return 'stopping'
@@ -86,7 +86,7 @@ function nodeView(
   return {
     id,
     pid: null,
-    state: stateOf(),
+    state: deriveNodeState(),
     roles: [
       ...(broker === undefined ? [] : ['broker']),
       ...((nodeState?.isController ?? isVoter) ? ['controller'] : []),
@@ -120,7 +120,7 @@ async function topicViews(
     partitionName(each.topic, each.partition),
   )
   const minIsrByTopic = new Map(snapshot.topics.map(({ name, minInSync }) => [name, minInSync]))
-  const viewOf = (
+  const toPartitionView = (
     topic: string,
     each: Metadata['topics'][number]['partitions'][number],
   ): PartitionView => {
@@ -152,7 +152,7 @@ async function topicViews(
       name: name ?? '',
       topicId,
       partitions: partitions
-        .map(each => viewOf(name ?? '', each))
+        .map(each => toPartitionView(name ?? '', each))
         .toSorted((a, b) => a.partition - b.partition),
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))

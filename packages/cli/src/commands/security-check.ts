@@ -5,7 +5,15 @@ import { checkExposure } from '@trimaran/server/exposure/check'
 import type { ExposedSocket } from '@trimaran/server/exposure/exposure'
 import type { Finding } from '@trimaran/server/exposure/protection'
 import { loadNodeConfig } from '@trimaran/server/run-node'
-import { dim, messageOf, printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+import {
+  dim,
+  formatErrorMessage,
+  printJson,
+  printLine,
+  red,
+  table,
+  yellow,
+} from '@trimaran/terminal/output'
 
 interface CheckOptions {
   readonly config?: string
@@ -19,11 +27,11 @@ const severities = ['error', 'warning', 'info'] as const
 const colors = { error: red, warning: yellow, info: dim }
 
 export async function check(options: CheckOptions): Promise<void> {
-  const { source, sockets, findings } = await configOf(options)
+  const { source, sockets, findings } = await loadConfig(options)
     .then(async ({ config, settings }) => ({ source: settings, ...(await checkExposure(config)) }))
     .catch((error: unknown) => {
       // Scripts must be able to tell an invalid configuration from an exposed one.
-      throw new CliError(messageOf(error), exitCodes.usage)
+      throw new CliError(formatErrorMessage(error), exitCodes.usage)
     })
   const withSeverity = (wanted: Finding['severity']): Finding[] =>
     findings.filter(({ severity }) => severity === wanted)
@@ -42,7 +50,7 @@ export async function check(options: CheckOptions): Promise<void> {
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 
-async function configOf(
+async function loadConfig(
   options: CheckOptions,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const environment = process.env

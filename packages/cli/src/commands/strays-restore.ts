@@ -7,9 +7,9 @@ import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { LogComparison } from '../strays/comparison.ts'
-import { quarantinedLogsOf, type QuarantinedLog } from '../strays/quarantined-log.ts'
+import { groupQuarantinedLogs, type QuarantinedLog } from '../strays/quarantined-log.ts'
 import {
-  clusterIdOf,
+  readClusterId,
   type FindOptions,
   findFolders,
   type Folder,
@@ -22,7 +22,7 @@ import { securityFor } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning } from '../strays/skipped-tails.ts'
-import { targetOf, TargetReader } from '../strays/target.ts'
+import { fetchTargetTopic, TargetReader } from '../strays/target.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, noStraysMessage } from './strays.ts'
 
@@ -52,10 +52,10 @@ export async function restore(
 ): Promise<void> {
   const found = await findFolders(paths, options)
   const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
-  const ownCluster = isBrokerNamed ? null : found.cluster
-  const bootstrapServer = ownCluster?.bootstrapServers ?? options.bootstrapServer
+  const localCluster = isBrokerNamed ? null : found.cluster
+  const bootstrapServer = localCluster?.bootstrapServers ?? options.bootstrapServer
   const print = (line: string): void => void (options.json !== true && printLine(line))
-  const chosen = quarantinedLogsOf(found.folders).filter(({ folders }) =>
+  const chosen = groupQuarantinedLogs(found.folders).filter(({ folders }) =>
     folders.some(each => isSelected(each, options)),
   )
   const isInternal = ({ metadata }: QuarantinedLog): boolean =>
@@ -74,7 +74,8 @@ export async function restore(
   const done: Folder[] = []
   if (logs.length === 0 && options.json === true) printJson([])
   if (logs.length > 0) {
-    const security = ownCluster === null ? options.security : await securityFor(ownCluster, options)
+    const security =
+      localCluster === null ? options.security : await securityFor(localCluster, options)
     await withClient({ bootstrapServer, security }, async client => {
       if (!isBrokerNamed) await requireSameCluster(client, logs, bootstrapServer)
       const plans = await plansFor(client, logs, options)
@@ -135,10 +136,10 @@ async function requireSameCluster(
 ): Promise<void> {
   const { clusterId } = await client.metadata([])
   for (const folder of logs.flatMap(({ folders }) => folders)) {
-    const ownCluster = clusterIdOf(folder)
-    if (ownCluster === null || ownCluster === clusterId) continue
+    const folderClusterId = readClusterId(folder)
+    if (folderClusterId === null || folderClusterId === clusterId) continue
     throw new UsageError(
-      `${folder.path} belongs to cluster ${ownCluster}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
+      `${folder.path} belongs to cluster ${folderClusterId}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
     )
   }
 }
@@ -151,7 +152,7 @@ async function plansFor(
   const plans: Plan[] = []
   const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
   for (const [name, ofTopic] of Map.groupBy(logs, ({ metadata }) => options.to ?? metadata.topic)) {
-    const reader = new TargetReader(client, await targetOf(client, name))
+    const reader = new TargetReader(client, await fetchTargetTopic(client, name))
     const byPartition = Map.groupBy(ofTopic, ({ metadata }) => metadata.partition)
     const rangeOf = await reader.ranges([...byPartition.keys()])
     for (const [partition, partitionLogs] of [...byPartition].sort(([a], [b]) => a - b)) {

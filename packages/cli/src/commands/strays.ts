@@ -31,7 +31,7 @@ export const noStraysMessage = 'There are no quarantined records.'
 
 export async function list(paths: string[], options: FindOptions): Promise<void> {
   const { folders } = await findFolders(paths, options)
-  if (options.json === true) printJson(folders.map(jsonOf))
+  if (options.json === true) printJson(folders.map(toStrayJson))
   else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
 }
 
@@ -45,7 +45,7 @@ export async function remove(
     throw new UsageError('Specify the folders to delete, or use --topic or --all.')
   const losses = folders.filter(({ metadata }) => isLoss(metadata)).length
   const warning = `${count(losses, 'folder has', 'folders have')} committed records that may not exist anywhere else.`
-  if (options.json === true) printJson(folders.map(jsonOf))
+  if (options.json === true) printJson(folders.map(toStrayJson))
   else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
   const unverified = folders.filter(
@@ -64,7 +64,7 @@ export async function remove(
   if (options.json !== true) printLine(`Deleted ${count(folders.length, 'folder')}.`)
 }
 
-const jsonOf = ({ path, metadata }: Folder) => ({
+const toStrayJson = ({ path, metadata }: Folder) => ({
   path,
   ...metadata,
   ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
@@ -72,7 +72,7 @@ const jsonOf = ({ path, metadata }: Folder) => ({
   expires: expires(metadata),
 })
 
-function stateOf(metadata: StrayNote): Cell {
+function formatStrayState(metadata: StrayNote): Cell {
   if (metadata.restoredAtMs !== null) return 'restored'
   if (isLoss(metadata)) return painted(red, 'LOSS')
   return expires(metadata) ? 'expires' : 'kept'
@@ -88,7 +88,7 @@ export function foldersTable(folders: readonly Folder[]): string {
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
       sizeText(metadata.sizeBytes ?? 0),
       ago(metadata.setAsideAtMs ?? -1, nowMs),
-      stateOf(metadata),
+      formatStrayState(metadata),
       strayReasonTexts[metadata.reason],
       path,
     ]),

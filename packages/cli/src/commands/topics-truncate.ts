@@ -1,6 +1,6 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { earliest, latest, listOffsets, outcomeText, type ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
@@ -34,7 +34,7 @@ export async function truncate(named: readonly string[], options: TruncateOption
   await withClient(options, async client => {
     const truncations: Truncation[] = []
     for (const topic of topics)
-      truncations.push(...(await truncationsOf(client, topic, options.partition)))
+      truncations.push(...(await planTruncations(client, topic, options.partition)))
     if (options.dryRun === true) {
       if (options.json === true) printJson({ isDone: false, partitions: truncations })
       else printLine(`This would delete ${truncationSummary(truncations)}.`)
@@ -44,13 +44,18 @@ export async function truncate(named: readonly string[], options: TruncateOption
     if (options.yes !== true && !(await confirm(question)))
       throw new CliError('Nothing was deleted.')
     const outcomes: TruncationResult[] = []
-    for (const [topic, own] of Map.groupBy(truncations, truncation => truncation.topic)) {
-      const offsets = new Map(own.map(truncation => [truncation.partition, truncation.toOffset]))
+    for (const [topic, topicTruncations] of Map.groupBy(
+      truncations,
+      truncation => truncation.topic,
+    )) {
+      const offsets = new Map(
+        topicTruncations.map(truncation => [truncation.partition, truncation.toOffset]),
+      )
       const results = await deleteRecordsBefore(client, topic, offsets)
       outcomes.push(
-        ...own.map(truncation => ({
+        ...topicTruncations.map(truncation => ({
           ...truncation,
-          error: errorOf(results.get(truncation.partition)?.errorCode),
+          error: describeErrorCode(results.get(truncation.partition)?.errorCode),
         })),
       )
     }
@@ -58,7 +63,7 @@ export async function truncate(named: readonly string[], options: TruncateOption
   })
 }
 
-async function truncationsOf(client: ClusterClient, topic: string, named: readonly number[]) {
+async function planTruncations(client: ClusterClient, topic: string, named: readonly number[]) {
   const metadata = await client.topic(topic)
   const partitions =
     named.length === 0
@@ -84,7 +89,7 @@ function truncationSummary(truncations: readonly Truncation[]): string {
   return `${count(records, 'record')} in ${count(truncations.length, 'partition')} of ${topics}`
 }
 
-function errorOf(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | null {
+function describeErrorCode(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | null {
   if (errorCode === errorCodes.NONE) return null
   const hint =
     errorCode === errorCodes.POLICY_VIOLATION
@@ -100,5 +105,6 @@ function report(outcomes: readonly TruncationResult[], { json }: TruncateOptions
   if (json === true) return printJson({ isDone: true, partitions: outcomes })
   if (done.length > 0) printLine(`Deleted ${truncationSummary(done)}.`)
   for (const [error, failed] of Map.groupBy(outcomes, each => each.error))
-    if (error !== null) printNotice(`${red('error:')} ${failed.map(nameOf).join(', ')}: ${error}`)
+    if (error !== null)
+      printNotice(`${red('error:')} ${failed.map(toPartitionName).join(', ')}: ${error}`)
 }

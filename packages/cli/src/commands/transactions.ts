@@ -1,6 +1,6 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { printable, printableWord } from '@trimaran/common/printable'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
@@ -87,7 +87,7 @@ export async function describe(id: string, options: ClientCommandOptions): Promi
   printLine(`  timeout      ${found.timeoutMs / 1000} s`)
   if (!openStates.includes(found.state)) return
   printLine(`  started      ${ago(found.startedMs ?? -1, Date.now())}`)
-  printLine(`  partitions   ${found.partitions.map(nameOf).join(', ')}`)
+  printLine(`  partitions   ${found.partitions.map(toPartitionName).join(', ')}`)
 }
 
 function checkId(id: string): void {
@@ -125,7 +125,7 @@ async function abortHanging(
   target: AssignedPartition,
   { startOffset, json }: AbortOptions,
 ): Promise<void> {
-  const name = nameOf(target)
+  const name = toPartitionName(target)
   const open = (await openTransactions(client, target)).filter(
     each => startOffset === undefined || each.startOffset === startOffset,
   )

@@ -9,11 +9,16 @@ import {
 } from '@trimaran/client'
 import { printableJson } from '@trimaran/common/printable'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
-import { incidentsOf, isAbout, type Incident, type Subject } from '@trimaran/diagnostics/incidents'
+import {
+  buildIncidents,
+  isAbout,
+  type Incident,
+  type Subject,
+} from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/text'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
 import { sortedUnique, capital, counted, displayName, nodes } from '@trimaran/diagnostics/words'
-import { messageOf, printJson, printLine, printWarning } from '@trimaran/terminal/output'
+import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { dirOption } from '../find-cluster.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -79,7 +84,7 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
     const reading = await read()
     const isWatched = options.watch === true && event === undefined
-    if (options.json !== true) printLine(linesOf(reading, query, sources).join('\n'))
+    if (options.json !== true) printLine(formatDiagnosis(reading, query, sources).join('\n'))
     else if (isWatched) printJsonLine(jsonDocument(reading, incidentsFor(reading, query).shown))
     else printJson(jsonDocument(reading, incidentsFor(reading, query).shown))
     if (isWatched) return watch(reading, read, query, options.json === true)
@@ -137,20 +142,24 @@ function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery
       `Event "${displayName(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
-    return { about, shown: incidentsOf(story, { about, sinceMs, event }), omittedCount: 0 }
+    return { about, shown: buildIncidents(story, { about, sinceMs, event }), omittedCount: 0 }
   if (about === undefined && verdict.incidentId !== null) {
-    const own = incidentsOf(story, { event: verdict.chain.at(-1)?.event.id })
-    const ongoing = incidentsOf(story, { sinceMs: Infinity }).filter(
+    const verdictIncidents = buildIncidents(story, { event: verdict.chain.at(-1)?.event.id })
+    const ongoing = buildIncidents(story, { sinceMs: Infinity }).filter(
       ({ id, startMs }) => id !== verdict.incidentId && startMs < verdict.atMs,
     )
-    return { about, shown: [...own, ...ongoing.slice(-incidentsMax.cluster)], omittedCount: 0 }
+    return {
+      about,
+      shown: [...verdictIncidents, ...ongoing.slice(-incidentsMax.cluster)],
+      omittedCount: 0,
+    }
   }
-  const all = incidentsOf(story, { about })
+  const all = buildIncidents(story, { about })
   const shown = all.slice(-incidentsMax[about === undefined ? 'cluster' : 'subject'])
   return { about, shown, omittedCount: all.length - shown.length }
 }
 
-function linesOf(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
+function formatDiagnosis(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
   const { verdict, story, view } = reading
   const { about, shown, omittedCount } = incidentsFor(reading, query)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
@@ -252,7 +261,7 @@ async function watch(
 ): Promise<void> {
   const stop = stopSignal()
   const about = parseSubject(query.args, first)
-  const keyOf = ({ verdict, view }: ClusterReport): string =>
+  const toVerdictKey = ({ verdict, view }: ClusterReport): string =>
     `${verdict.rule} ${verdict.incidentId} ${view === null}`
   let last = first
   let failure = ''
@@ -266,8 +275,8 @@ async function watch(
         )
       )
         throw error
-      if (failure === '') printWarning(messageOf(error))
-      failure = messageOf(error)
+      if (failure === '') printWarning(formatErrorMessage(error))
+      failure = formatErrorMessage(error)
       return null
     })
     if (reading === null) continue
@@ -275,8 +284,10 @@ async function watch(
     const { story } = last
     const isNew = ({ event }: Incident['steps'][number]): boolean =>
       story.find(event.id) === undefined
-    const changed = incidentsOf(reading.story, { about }).filter(({ steps }) => steps.some(isNew))
-    const isNewVerdict = keyOf(reading) !== keyOf(last)
+    const changed = buildIncidents(reading.story, { about }).filter(({ steps }) =>
+      steps.some(isNew),
+    )
+    const isNewVerdict = toVerdictKey(reading) !== toVerdictKey(last)
     last = reading
     if (changed.length === 0 && !isNewVerdict) continue
     if (isJson) {

@@ -24,17 +24,17 @@ export async function candidatesFor(
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
   const { explicit, operands, pending } = read(options, [...leading, ...rest])
-  const valuesOf = async (declared: Option | Argument | undefined, prefix = '') => {
+  const completeValues = async (declared: Option | Argument | undefined, prefix = '') => {
     const values = await valuesFor(declared, operands, kind => namesOf(kind, explicit))
     return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
   }
   const [, flag] = /^(--[\w-]+)=/.exec(current) ?? []
   let all: Candidates
-  if (pending !== undefined) all = await valuesOf(pending)
-  else if (flag !== undefined) all = await valuesOf(optionNamed(options, flag), `${flag}=`)
-  else if (current.startsWith('-')) all = flagsOf(options, command)
+  if (pending !== undefined) all = await completeValues(pending)
+  else if (flag !== undefined) all = await completeValues(optionNamed(options, flag), `${flag}=`)
+  else if (current.startsWith('-')) all = listFlagCandidates(options, command)
   else if (isGroup) all = command.commands.map(commandCandidate)
-  else all = await valuesOf(argumentAt(command, operands.length))
+  else all = await completeValues(argumentAt(command, operands.length))
   return all === 'files' ? all : all.filter(({ word }) => word.startsWith(current))
 }
 
@@ -77,7 +77,7 @@ const commandCandidate = (command: Command): Candidate => ({
   description: command.summary() || command.description(),
 })
 
-const flagsOf = (options: readonly Option[], { parent }: Command): Candidate[] => [
+const listFlagCandidates = (options: readonly Option[], { parent }: Command): Candidate[] => [
   ...options.map(({ long = '', description }) => ({ word: long, description })),
   { word: '--help', description: 'show options and examples' },
   ...(parent === null ? [{ word: '--version', description: 'show the version' }] : []),

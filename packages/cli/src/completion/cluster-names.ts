@@ -1,5 +1,5 @@
 import { withClient } from '@trimaran/client'
-import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
 import type { ExplicitOptions } from '../program/define-command.ts'
 import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
@@ -14,7 +14,7 @@ export async function clusterNames(
     value ??
       (typed['bootstrapServer'] as string | undefined) ??
       process.env[bootstrapVariable] ??
-      bootstrapOf(process.env[clusterVariable]),
+      resolveBootstrapServers(process.env[clusterVariable]),
   )
   return withClient({ bootstrapServer, security, retryTimeoutMs: 0 }, async client => {
     const { brokers, topics } = await client.metadata(kind === 'topic' ? null : [])

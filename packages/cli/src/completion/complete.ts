@@ -14,7 +14,7 @@ export async function complete(
   [shell, ...given]: readonly string[],
 ): Promise<number> {
   const words = shell === 'bash' ? rejoinWords(given) : given
-  const candidates = await candidatesFor(program, words, namesOf).catch(() => [])
+  const candidates = await candidatesFor(program, words, lookUpNames).catch(() => [])
   if (candidates === 'files') return filesExitCode
   // Bash replaces only the text after the last `:` or `=`.
   const kept = shell === 'bash' ? (/^.*[:=]/.exec(words.at(-1) ?? '')?.[0].length ?? 0) : 0
@@ -44,7 +44,7 @@ export function rejoinWords(pieces: readonly string[]): string[] {
   return words
 }
 
-const namesOf: NameLookup = async (kind, typed) => {
+const lookUpNames: NameLookup = async (kind, typed) => {
   if (kind === 'context') return Object.keys(readContexts().contexts)
   // Exiting also aborts a hanging DNS lookup, which closing the client would not.
   setTimeout(() => process.exit(exitCodes.done), namesTimeoutMs).unref()

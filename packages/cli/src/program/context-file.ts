@@ -31,8 +31,8 @@ export interface ContextFile {
 export function contextFilePath(): string {
   const { XDG_CONFIG_HOME, APPDATA, TRIMARAN_CONTEXTS_FILE } = process.env
   if (TRIMARAN_CONTEXTS_FILE) return TRIMARAN_CONTEXTS_FILE
-  const own = XDG_CONFIG_HOME || (process.platform === 'win32' && APPDATA)
-  return join(own || join(homedir(), '.config'), 'trimaran', 'contexts.json')
+  const configHome = XDG_CONFIG_HOME || (process.platform === 'win32' && APPDATA)
+  return join(configHome || join(homedir(), '.config'), 'trimaran', 'contexts.json')
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> =>

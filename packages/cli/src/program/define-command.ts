@@ -142,7 +142,7 @@ export function defineCommand(
     }
     const discoveries = new Map<string, OptionSpec<unknown>['discover'] & {}>()
     for (const [flags, each] of Object.entries(spec.options ?? {})) {
-      const { help, configure, discover } = specOf(each)
+      const { help, configure, discover } = normalizeOptionSpec(each)
       const option = new Option(flags, help)
       command.addOption(configure?.(option) ?? option)
       if (discover !== undefined) discoveries.set(option.attributeName(), discover)
@@ -226,14 +226,14 @@ function watchRepetitions(command: Command): () => string[] {
       )
 }
 
-const specOf = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
+const normalizeOptionSpec = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
   typeof spec === 'string' ? { help: spec } : spec
 
 function withRequiredValue<T>(
   spec: string | OptionSpec<T>,
   finish: (option: Option) => Option,
 ): Present<T> {
-  const { help, configure } = specOf(spec)
+  const { help, configure } = normalizeOptionSpec(spec)
   return { help, isPresent: true, configure: option => finish(configure?.(option) ?? option) }
 }
 

@@ -1,5 +1,5 @@
 import type { ClientSecurity } from '@trimaran/client'
-import { bootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   orVariable,
@@ -29,7 +29,7 @@ const brokerOptions = (hasFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
     ...withVariable(
       bootstrapVariable,
-      () => bootstrapOf(process.env[clusterVariable]),
+      () => resolveBootstrapServers(process.env[clusterVariable]),
       'bootstrap servers; defaults to the current context, or the cluster running in this directory',
     ),
     discover: (explicit: ExplicitOptions) => chooseBrokers(explicit, hasFiles),

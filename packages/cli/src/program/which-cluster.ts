@@ -5,7 +5,7 @@
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import {
   clientPropertiesIn,
-  runningBootstrapOf,
+  findRunningBootstrapServers,
 } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { UsageError } from '@trimaran/common/tool'
 import {
@@ -44,22 +44,25 @@ export async function chooseBrokers(
   const named = [bootstrapServer, context, hasFiles ? undefined : dir]
   if (named.filter(each => each !== undefined).length > 1)
     throw new UsageError('Specify only one of --bootstrap-server, --context and --dir.')
-  const own = await propertiesOf(explicit)
-  const listed = own.get('bootstrap.servers')
+  const explicitProperties = await loadClientProperties(explicit)
+  const listed = explicitProperties.get('bootstrap.servers')
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const { properties, ...found }: DiscoveredCluster =
     listed !== undefined && (bootstrapServer ?? context ?? dir) === undefined
       ? { value: listed, source: 'cli' }
       : await findBrokers(explicit, hasFiles)
   const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
-  if (inherited === null && own.size === 0) return found
-  const { readFoundProperties, securityOf } = await import('@trimaran/terminal/client-properties')
+  if (inherited === null && explicitProperties.size === 0) return found
+  const { readFoundProperties, loadClientSecurity } =
+    await import('@trimaran/terminal/client-properties')
   const base =
     typeof inherited === 'string' ? readFoundProperties(inherited) : Object.entries(inherited ?? {})
-  return { ...found, security: await securityOf(new Map([...base, ...own])) }
+  return { ...found, security: await loadClientSecurity(new Map([...base, ...explicitProperties])) }
 }
 
-async function propertiesOf(explicit: ExplicitOptions): Promise<ReadonlyMap<string, string>> {
+async function loadClientProperties(
+  explicit: ExplicitOptions,
+): Promise<ReadonlyMap<string, string>> {
   if (
     (explicit['commandConfig'] ?? explicit['commandProperty'] ?? explicit['producerProperty']) ===
     undefined
@@ -93,7 +96,7 @@ async function findBrokers(
       source: 'default',
       warning: `Using the brokers in ${bootstrapVariable} instead of those of --dir.`,
     }
-  const value = runningBootstrapOf(dir)
+  const value = findRunningBootstrapServers(dir)
   if (value !== null)
     return { value, source: hasFiles ? 'default' : 'cli', properties: clientPropertiesIn(dir) }
   const problem = `No cluster is running in ${dir}`
@@ -120,7 +123,7 @@ async function defaultBrokers(): Promise<DiscoveredCluster> {
   const shellContext = env[contextVariable] ?? ''
   if (shellContext !== '') return fromContext(readContexts(), shellContext)
   const directory = env[clusterVariable]
-  const runsHere = runningBootstrapOf(directory) !== null
+  const runsHere = findRunningBootstrapServers(directory) !== null
   const local: DiscoveredCluster = {
     source,
     properties: runsHere ? clientPropertiesIn(directory) : null,

@@ -1,4 +1,4 @@
-import { runningBootstrapOf } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { findRunningBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
 import { defineCommand, type ExplicitOptions } from './define-command.ts'
 
@@ -12,7 +12,7 @@ const brokers = clientOptions[brokerFlags]
 const readsFromDisk = ({ dir, bootstrapServer, context }: ExplicitOptions): boolean =>
   typeof dir === 'string' &&
   (bootstrapServer ?? context) === undefined &&
-  runningBootstrapOf(dir) === null
+  findRunningBootstrapServers(dir) === null
 
 export const why = defineCommand('why', {
   description: 'diagnose cluster problems: show the chain of causes and a suggested fix',

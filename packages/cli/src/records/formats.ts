@@ -6,8 +6,8 @@ import type { ConsumedRecord } from '@trimaran/client'
 import { printableLines } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
-import { bufferOf, type Encoding, type EncodingOptions } from '@trimaran/client/encodings'
-import { jsonLineOf } from '@trimaran/client/record-line'
+import { toBuffer, type Encoding, type EncodingOptions } from '@trimaran/client/encodings'
+import { formatJsonLine } from '@trimaran/client/record-line'
 
 export interface FormatOptions extends EncodingOptions {
   readonly format: string
@@ -23,14 +23,14 @@ const patterns = new Map([
 
 export function formatter(options: FormatOptions): Part {
   const { format } = options
-  if (format === 'json') return record => jsonLineOf(record, options)
+  if (format === 'json') return record => formatJsonLine(record, options)
   const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
   if (/^[\w-]*$/.test(pattern)) {
     printWarning(
       `--format "${format}" is not value, key-value or json, and has no placeholder such as %v. It is printed literally for each record.`,
     )
   }
-  const fields = fieldsOf(options)
+  const fields = buildPlaceholders(options)
   const parts = pattern.split(/(%.)/).map((piece, at): Part => {
     const field = at % 2 === 0 ? () => piece : fields[piece]
     if (field !== undefined) return field
@@ -45,11 +45,11 @@ const concatBytes = (pieces: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
 
 /** The placeholders match those of kcat. */
-function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
+function buildPlaceholders(options: FormatOptions): Readonly<Record<string, Part>> {
   const render = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
     if (bytes === null) return ''
-    if (encoding !== 'text') return bufferOf(bytes).toString(encoding)
-    return options.isTerminal ? printableLines(bufferOf(bytes).toString()) : bytes
+    if (encoding !== 'text') return toBuffer(bytes).toString(encoding)
+    return options.isTerminal ? printableLines(toBuffer(bytes).toString()) : bytes
   }
   const value: Part = record => render(record.value, options.valueEncoding)
   return {
@@ -60,14 +60,14 @@ function fieldsOf(options: FormatOptions): Readonly<Record<string, Part>> {
     '%k': record => render(record.key, options.keyEncoding),
     '%v': value,
     '%s': value,
-    '%h': record => render(headersOf(record), 'text'),
+    '%h': record => render(formatHeaders(record), 'text'),
     '%K': record => String(record.key?.length ?? -1),
     '%S': record => String(record.value?.length ?? -1),
     '%%': () => '%',
   }
 }
 
-const headersOf = ({ headers }: ConsumedRecord): Buffer =>
+const formatHeaders = ({ headers }: ConsumedRecord): Buffer =>
   concatBytes(
     headers.flatMap(({ key, value }, at) => [
       at === 0 ? key : `,${key}`,

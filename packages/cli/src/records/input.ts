@@ -1,7 +1,7 @@
 /** Turns the input of `produce` into records. */
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { linesOf } from '@trimaran/terminal/lines'
+import { readLines } from '@trimaran/terminal/lines'
 import { decoded, quoted, type EncodingOptions } from '@trimaran/client/encodings'
 import { parseJsonLine } from './record-json.ts'
 
@@ -31,24 +31,24 @@ export function inputReader(options: InputOptions): (input: Input) => AsyncGener
   const { format, partition, tombstone = false } = options
   const headers = options.header.map(parseHeader)
   const key = options.key === undefined ? null : fixedKey(options.key, options)
-  const recordOf = (piece: Buffer): InputRecord => {
-    const own = format === 'json' ? fromJson(piece, options) : fromText(piece, options)
+  const parseInputRecord = (piece: Buffer): InputRecord => {
+    const parsed = format === 'json' ? fromJson(piece, options) : fromText(piece, options)
     return {
       partition,
-      ...own,
-      key: key ?? own.key,
-      value: tombstone && own.value?.length === 0 ? null : own.value,
-      headers: own.headers === undefined ? headers : [...own.headers, ...headers],
+      ...parsed,
+      key: key ?? parsed.key,
+      value: tombstone && parsed.value?.length === 0 ? null : parsed.value,
+      headers: parsed.headers === undefined ? headers : [...parsed.headers, ...headers],
     }
   }
   return async function* (input) {
     let number = 0
-    for await (const piece of format === 'raw' ? readAll(input) : linesOf(input)) {
+    for await (const piece of format === 'raw' ? readAll(input) : readLines(input)) {
       number++
       if (format === 'json' && piece.every(byte => byte === 32 || byte === 9)) continue
       let record: InputRecord
       try {
-        record = recordOf(piece)
+        record = parseInputRecord(piece)
       } catch (error) {
         if (!(error instanceof CliError) || format === 'raw') throw error
         throw new CliError(`Line ${number}: ${error.message}`)

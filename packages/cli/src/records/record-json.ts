@@ -27,7 +27,7 @@ export interface JsonRecord extends Required<Pick<OutgoingRecord, 'key' | 'value
 /** `options` supplies the encodings for lines that do not specify their own. */
 export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecord {
   if (!isUtf8(line)) throw new CliError('The JSON is not valid UTF-8.')
-  const json = objectOf(parseJson(line.toString()), recordFields)
+  const json = requireJsonObject(parseJson(line.toString()), recordFields)
   // Require an explicit value, so that an omission cannot delete a key in a compacted topic.
   if (json['value'] === undefined)
     throw new CliError('"value" is missing. Use null for a tombstone.')
@@ -35,13 +35,13 @@ export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecor
   if (!Array.isArray(headers))
     throw new CliError('"headers" must be a list, as in [{"key":"source","value":"shop"}].')
   return {
-    key: bytesOf(json, 'key', options.keyEncoding),
-    value: bytesOf(json, 'value', options.valueEncoding),
+    key: decodeBytesField(json, 'key', options.keyEncoding),
+    value: decodeBytesField(json, 'value', options.valueEncoding),
     headers: headers.map(each => {
-      const header = objectOf(each, headerFields)
+      const header = requireJsonObject(each, headerFields)
       const { key } = header
       if (typeof key !== 'string') throw new CliError('A header needs a string as its "key".')
-      return { key, value: bytesOf(header, 'value', 'text') }
+      return { key, value: decodeBytesField(header, 'value', 'text') }
     }),
     number(name) {
       const value = json[name]
@@ -63,7 +63,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-function objectOf(json: unknown, fields: readonly string[]): Json {
+function requireJsonObject(json: unknown, fields: readonly string[]): Json {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     throw new CliError(
       `${quoted(JSON.stringify(json))} is not an object like {"key":"a","value":"b"}.`,
@@ -75,7 +75,7 @@ function objectOf(json: unknown, fields: readonly string[]): Json {
   )
 }
 
-function bytesOf(json: Json, name: Field, fallback: Encoding): Buffer | null {
+function decodeBytesField(json: Json, name: Field, fallback: Encoding): Buffer | null {
   const text = json[name] ?? null
   if (text === null) return null
   if (typeof text !== 'string') throw new CliError(`"${name}" must be a string or null.`)

@@ -23,7 +23,7 @@ const namedStarts = new Map<string, 'earliest' | 'latest'>([
   ['end', 'latest'],
 ])
 
-export function startOf(options: StartOptions, nowMs: number): Start {
+export function parseStartPosition(options: StartOptions, nowMs: number): Start {
   const { fromBeginning, offset, since, tail } = options
   if ([offset ?? fromBeginning, since, tail].filter(each => each !== undefined).length > 1) {
     throw new UsageError('Specify only one of --from-beginning, --offset, --since and --tail.')

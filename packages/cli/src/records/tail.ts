@@ -24,8 +24,13 @@ export async function newestRecords(
     const partitions = ofTopic.map(({ partition }) => partition)
     const startOffsets = await listOffsets(client, topic, partitions, earliest)
     for (const end of ofTopic) {
-      const own = await readLastRecords(client, end, startOffsets.get(end.partition) ?? 0, options)
-      newest = mergeByTimestamp(newest, own).slice(-options.count)
+      const partitionRecords = await readLastRecords(
+        client,
+        end,
+        startOffsets.get(end.partition) ?? 0,
+        options,
+      )
+      newest = mergeByTimestamp(newest, partitionRecords).slice(-options.count)
     }
   }
   return newest

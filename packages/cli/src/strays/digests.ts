@@ -4,16 +4,16 @@ import type { DecodedRecord } from '@trimaran/protocol'
 /**
  * With 64-bit digests and ten million records, a collision occurs in about one of 300,000 restores.
  */
-const digestOf = (bytes: Uint8Array): bigint => hash('sha1', bytes, 'buffer').readBigUInt64BE()
+const computeDigest = (bytes: Uint8Array): bigint => hash('sha1', bytes, 'buffer').readBigUInt64BE()
 
-export const keyDigest = (key: Uint8Array): bigint => digestOf(key)
+export const keyDigest = (key: Uint8Array): bigint => computeDigest(key)
 
 export function contentDigest(record: DecodedRecord, withTimestamp: boolean): bigint {
   const { key, value, headers, timestampMs } = record
   const parts = [key, value, ...headers.flatMap(each => [Buffer.from(each.key), each.value])]
   const sizes = parts.map(part => part?.length ?? -1)
   const head = Buffer.from(`${withTimestamp ? timestampMs : ''}:${sizes.join()}:`)
-  return digestOf(Buffer.concat([head, ...parts.filter(part => part !== null)]))
+  return computeDigest(Buffer.concat([head, ...parts.filter(part => part !== null)]))
 }
 
 /**

@@ -74,9 +74,9 @@ export const removedNodeDirectories = (clusterDirectory: string): string[] =>
     .filter(name => new RegExp(`^${removedNodePrefix}\\d+-\\d+$`).test(name))
     .map(name => join(clusterDirectory, name))
 
-/** `ownDirectory` is the directory of a local node. Its data directory may be missing. */
-export function foldersOfNode(ownDirectory: string): Folder[] {
-  const data = join(ownDirectory, 'data')
+/** `nodePath` is the directory of a local node. Its data directory may be missing. */
+export function foldersOfNode(nodePath: string): Folder[] {
+  const data = join(nodePath, 'data')
   const names = existsSync(data) ? attempt(data, () => readdirSync(data)).toSorted() : []
   return names.flatMap(name => folderAt(join(data, name), false))
 }
@@ -113,7 +113,7 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
 /**
  * Returns the cluster id of the enclosing data directory, or null if the folder is not inside one.
  */
-export function clusterIdOf({ path }: Folder): string | null {
+export function readClusterId({ path }: Folder): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
   return /^cluster\.id=(.+)$/m.exec(attempt(file, () => readFileSync(file, 'utf8')))?.[1] ?? null

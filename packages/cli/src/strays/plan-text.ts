@@ -3,10 +3,10 @@ import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
 import { type Plan, totalCounts } from './plan.ts'
 
-const foldersOf = ({ comparisons }: Plan): string[] =>
+const listFolderPaths = ({ comparisons }: Plan): string[] =>
   comparisons.flatMap(({ log }) => log.folders.map(({ path }) => path))
 
-const corruptRangesOf = ({ comparisons }: Plan): number =>
+const countCorruptRanges = ({ comparisons }: Plan): number =>
   comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
 
 /** In the JSON output, `lacking` counts missing records and `damagedPlaces` corrupt ranges. */
@@ -15,20 +15,20 @@ export function planJson(plan: Plan) {
   return {
     topic: plan.target.name,
     partition: plan.partition,
-    folders: foldersOf(plan),
+    folders: listFolderPaths(plan),
     lacking: missing,
     ...otherCounts,
-    damagedPlaces: corruptRangesOf(plan),
+    damagedPlaces: countCorruptRanges(plan),
   }
 }
 
 export function planLines(plans: readonly Plan[]): string[] {
   const rows = plans.map(plan => {
     const { missing, present } = totalCounts([plan])
-    return [plan.target.name, plan.partition, foldersOf(plan).length, missing, present]
+    return [plan.target.name, plan.partition, listFolderPaths(plan).length, missing, present]
   })
   const { missing, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
-  const corruptRanges = plans.reduce((sum, plan) => sum + corruptRangesOf(plan), 0)
+  const corruptRanges = plans.reduce((sum, plan) => sum + countCorruptRanges(plan), 0)
   const records = (amount: number): string => count(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [

@@ -9,7 +9,7 @@ import {
 } from '@trimaran/protocol'
 import { walkBatches, type WalkStep } from '@trimaran/dump/batch-walk'
 import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
-import { baseOffsetOf } from '@trimaran/dump/script-log'
+import { parseBaseOffset } from '@trimaran/dump/script-log'
 import type { Folder } from './folders.ts'
 
 /** The outcome of a record's transaction. Non-transactional records count as committed. */
@@ -69,7 +69,7 @@ export class QuarantinedLog {
     for (const path of this.folders.flatMap(({ segments }) => segments)) {
       const file = new ReadOnlyFile(path)
       try {
-        yield* walkBatches(file, baseOffsetOf(path))
+        yield* walkBatches(file, parseBaseOffset(path))
       } finally {
         file.close()
       }
@@ -123,7 +123,7 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
  * transaction's marker in a different folder from its records, so adjacent truncations on one node
  * form a single log.
  */
-export function quarantinedLogsOf(folders: readonly Folder[]): QuarantinedLog[] {
+export function groupQuarantinedLogs(folders: readonly Folder[]): QuarantinedLog[] {
   const chains: [Folder, ...Folder[]][] = []
   const byStart = new Map<string, [Folder, ...Folder[]]>()
   const oldestFirst = folders.toSorted(

@@ -14,8 +14,8 @@ import {
 } from '@trimaran/log/formats'
 import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
 
-export const unrestoredFoldersOf = (ownDirectory: string): Folder[] =>
-  foldersOfNode(ownDirectory).filter(({ metadata }) => metadata.restoredAtMs === null)
+export const listUnrestoredFolders = (nodePath: string): Folder[] =>
+  foldersOfNode(nodePath).filter(({ metadata }) => metadata.restoredAtMs === null)
 
 /**
  * Deletes the directory of a stopped node, or returns the path where it is kept. A node that was
@@ -23,14 +23,14 @@ export const unrestoredFoldersOf = (ownDirectory: string): Folder[] =>
  * unclean election.
  */
 export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
-  const own = nodeDirectory(clusterDirectory, id)
-  const replicas = wasDown ? replicasIn(join(own, 'data')) : []
-  if (replicas.length === 0 && unrestoredFoldersOf(own).length === 0) {
-    fs.rmSync(own, { recursive: true, force: true })
+  const nodePath = nodeDirectory(clusterDirectory, id)
+  const replicas = wasDown ? replicasIn(join(nodePath, 'data')) : []
+  if (replicas.length === 0 && listUnrestoredFolders(nodePath).length === 0) {
+    fs.rmSync(nodePath, { recursive: true, force: true })
     return null
   }
   const kept = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
-  fs.renameSync(own, kept)
+  fs.renameSync(nodePath, kept)
   for (const name of replicas) quarantine(join(kept, 'data'), name)
   return kept
 }

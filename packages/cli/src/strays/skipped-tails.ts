@@ -21,7 +21,7 @@ export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
     `Skipped ${count(total, 'record')} in ${count(tails.length, 'folder')}:`,
     ...tails.map(
       ({ folder, recordCount }) =>
-        `  ${folder.path}: ${count(recordCount, 'record')}, expires ${expiryOf(folder)}`,
+        `  ${folder.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(folder)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
     'A folder can expire after only one day if its node is low on disk space or has many strays.',
@@ -29,7 +29,7 @@ export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   ].join('\n')
 }
 
-function expiryOf({ metadata: { setAsideAtMs } }: Folder): string {
+function formatExpiry({ metadata: { setAsideAtMs } }: Folder): string {
   const date = new Date((setAsideAtMs ?? Number.NaN) + retentionMs)
   return Number.isNaN(date.getTime()) ? 'at any time' : date.toISOString().replace(/\.\d+Z$/, 'Z')
 }

@@ -54,11 +54,11 @@ export class TargetWriter {
     let unflushedBytes = 0
     for (const comparison of plan.comparisons) {
       for (const { key, value, headers, timestampMs } of comparison.missingRecords()) {
-        const ownHeaders = headers.map(each => ({ key: each.key, value: copyBytes(each.value) }))
+        const copiedHeaders = headers.map(each => ({ key: each.key, value: copyBytes(each.value) }))
         const record = {
           key: copyBytes(key),
           value: copyBytes(value),
-          headers: ownHeaders,
+          headers: copiedHeaders,
           timestampMs,
         }
         await this.#producer.send(record, plan.partition)

@@ -29,7 +29,7 @@ const defaultBatchBytesMax = 1_048_588
 /** The default transaction timeout, plus time for the abort. */
 const stallTimeoutMs = 75_000
 
-export async function targetOf(client: ClusterClient, name: string): Promise<Target> {
+export async function fetchTargetTopic(client: ClusterClient, name: string): Promise<Target> {
   const [listed] = (await client.metadata([name])).topics
   if (listed?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     const settings = { isCompacted: false, keepsTimestamps: true, retentionMs: -1 }

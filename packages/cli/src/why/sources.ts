@@ -8,7 +8,7 @@ import { ClientError, ConnectionError, RetriableError, type ClusterClient } from
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import {
-  bootstrapServersOf,
+  formatBootstrapServers,
   defaultDirectory,
   nodeDirectory,
   processState,
@@ -19,7 +19,7 @@ import { CliError } from '@trimaran/common/tool'
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import {
-  lastVerdictOf,
+  evaluateStoppedCluster,
   type RemedyContext,
   type HealthVerdict,
 } from '@trimaran/diagnostics/verdict'
@@ -64,7 +64,7 @@ export class Sources {
         ? undefined
         : readState(localDirectory)?.nodes
     const isLocalCluster =
-      nodes !== undefined && [bootstrapServersOf(nodes), kafkaDefault].includes(bootstrapServer)
+      nodes !== undefined && [formatBootstrapServers(nodes), kafkaDefault].includes(bootstrapServer)
     this.directory = dir ?? (isLocalCluster ? localDirectory : null)
   }
 
@@ -90,13 +90,13 @@ export class Sources {
     return this.#processes().length > 0
   }
 
-  #remedyContext(isOwn: boolean): RemedyContext {
+  #remedyContext(isLocalCluster: boolean): RemedyContext {
     const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options
     const cluster = hasExplicitBootstrap
       ? ['-b', bootstrapServer]
       : context !== undefined
         ? ['--context', context]
-        : isOwn && dir !== undefined
+        : isLocalCluster && dir !== undefined
           ? ['--dir', dir]
           : []
     const isCompose =
@@ -104,7 +104,7 @@ export class Sources {
       composeDirectory() !== null &&
       /^(localhost|127\.)/.test(bootstrapServer)
     return {
-      startedBy: isOwn ? 'cluster up' : isCompose ? 'container' : 'unknown',
+      startedBy: isLocalCluster ? 'cluster up' : isCompose ? 'container' : 'unknown',
       directory: dir,
       clientWords: [
         ...cluster,
@@ -130,10 +130,10 @@ export class Sources {
 
   async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
     const processes = this.hasRunningNode ? this.#processes() : []
-    const idsOf = (wanted: string): NodeId[] =>
+    const nodeIdsInState = (wanted: string): NodeId[] =>
       processes.filter(({ state }) => state === wanted).map(({ id }) => id)
     const stoppedJournals = await Promise.all(
-      idsOf('down').map(async id => readJournal(await this.#dataDirectory(id))),
+      nodeIdsInState('down').map(async id => readJournal(await this.#dataDirectory(id))),
     )
     const found = await diagnose(client, {
       ...this.#remedyContext(processes.length > 0),
@@ -143,7 +143,7 @@ export class Sources {
       previous: this.#previous,
     })
     this.#previous = found
-    const read = idsOf('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
+    const read = nodeIdsInState('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
     return {
       verdict: found.verdict,
       story: found.story,
@@ -156,11 +156,11 @@ export class Sources {
 
   async #dataDirectory(id: NodeId): Promise<string> {
     const directory = this.directory ?? ''
-    const own = nodeDirectory(directory, id)
+    const nodePath = nodeDirectory(directory, id)
     // A `cluster bundle` archive contains the journal but no server.properties.
-    if (existsSync(join(own, journalFolderName))) return own
+    if (existsSync(join(nodePath, journalFolderName))) return nodePath
     // In a copied directory, log.dirs still points to the original location.
-    const usual = join(own, 'data')
+    const usual = join(nodePath, 'data')
     if (existsSync(join(usual, journalFolderName))) return usual
     return (await settingsInFile(directory, id)).get('log.dirs') ?? usual
   }
@@ -180,19 +180,19 @@ export class Sources {
         `There is no journal in ${resolve(directory)}. Specify a cluster directory, a node's data directory, or a directory containing several of those.`,
       )
     }
-    const nodesOf = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
+    const nodesWithEvent = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
       new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
     const reportingNodes = new Set(
       events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node),
     )
-    const unregistered = nodesOf(({ kind }) => kind === 'broker.unregistered')
+    const unregistered = nodesWithEvent(({ kind }) => kind === 'broker.unregistered')
     const { paused } = this
     return {
-      verdict: lastVerdictOf(events, this.#remedyContext(processes.length > 0), paused),
+      verdict: evaluateStoppedCluster(events, this.#remedyContext(processes.length > 0), paused),
       story: new EventHistory(events, { paused }),
       view: null,
       reportingNodes: [...reportingNodes],
-      unresponsive: [...nodesOf(({ kind }) => kind === 'broker.registered')].filter(
+      unresponsive: [...nodesWithEvent(({ kind }) => kind === 'broker.registered')].filter(
         id => !reportingNodes.has(id) && !unregistered.has(id),
       ),
       isTruncated: false,
@@ -205,10 +205,10 @@ function journalsIn(directory: string): string[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return []
   const withJournal = (path: string): string[] =>
     [path, join(path, 'data')].filter(each => existsSync(join(each, journalFolderName)))
-  const own = withJournal(directory)
+  const directJournal = withJournal(directory)
   const found =
-    own.length > 0
-      ? own
+    directJournal.length > 0
+      ? directJournal
       : readdirSync(directory).flatMap(name => withJournal(join(directory, name)))
   return found.length > 0 ? found : [directory]
 }

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { filled, settingsOf, type Settings } from '@trimaran/security/settings'
+import { filled, createSettingsLookup, type Settings } from '@trimaran/security/settings'
 import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'
 import {
   firstSetting,
@@ -17,7 +17,7 @@ const urlKey = `${prefix}token.endpoint.url`
 const unsecuredLifetimeSeconds = 3600
 
 /** Reads the OAUTHBEARER properties. `jaas` holds the options of the JAAS login module. */
-export async function bearerCredentialsOf(
+export async function parseBearerCredentials(
   reader: PropertyReader,
   jaas: Options,
 ): Promise<BearerLogin> {
@@ -40,7 +40,7 @@ export async function bearerCredentialsOf(
   const url = filled(settings(urlKey))?.value.trim()
   const token =
     url === undefined
-      ? unsecuredTokenOf(jaas, config)
+      ? buildUnsecuredToken(jaas, config)
       : url.startsWith('file:')
         ? { file: fileURLToPath(url) }
         : await parseTokenEndpoint(url, reader, jaas)
@@ -107,7 +107,7 @@ async function parseTokenEndpoint(
     clientSecret: credential('secret', 'clientSecret'),
     ...(scope !== undefined && { scope }),
     ...(timeout !== undefined && { timeoutMs: parsePositiveInteger(timeout.key, timeout.value) }),
-    ...(protocol === 'https:' && { tls: await providerTlsOf(reader, jaas) }),
+    ...(protocol === 'https:' && { tls: await loadProviderTls(reader, jaas) }),
   }
 }
 
@@ -115,10 +115,10 @@ async function parseTokenEndpoint(
  * The identity provider has its own truststore: Java reads `ssl.*` from the JAAS options, and
  * librdkafka uses `https.ca.*`.
  */
-async function providerTlsOf(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
+async function loadProviderTls(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
   const { settings } = reader
   const ca = filled(settings('https.ca.pem')) ?? (await readPem(settings('https.ca.location')))
-  const moduleSettings = settingsOf(jaas)
+  const moduleSettings = createSettingsLookup(jaas)
   return loadClientTls({
     ...reader,
     settings: key =>
@@ -132,7 +132,7 @@ function parsePositiveInteger(key: string, text: string): number {
 }
 
 /** `config` has the pairs of librdkafka's `sasl.oauthbearer.config`. */
-function unsecuredTokenOf(jaas: Options, config: Options): UnsecuredToken {
+function buildUnsecuredToken(jaas: Options, config: Options): UnsecuredToken {
   const principalClaim =
     jaas.get('unsecuredLoginPrincipalClaimName') ?? config.get('principalClaimName') ?? 'sub'
   const claims: Record<string, unknown> = Object.fromEntries([

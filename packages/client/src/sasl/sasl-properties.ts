@@ -4,7 +4,7 @@ import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/secur
 import { filled } from '@trimaran/security/settings'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
 import { firstSetting, invalidProperty, type PropertyReader } from '../tls-properties.ts'
-import { bearerCredentialsOf } from './bearer-properties.ts'
+import { parseBearerCredentials } from './bearer-properties.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
 const jaasFileKey = 'java.security.auth.login.config'
@@ -22,7 +22,9 @@ const classKeys = [
 ]
 
 /** Reads the `sasl.*` properties. */
-export async function credentialsOf(reader: PropertyReader): Promise<PasswordLogin | BearerLogin> {
+export async function parseCredentials(
+  reader: PropertyReader,
+): Promise<PasswordLogin | BearerLogin> {
   const { settings } = reader
   const mechanismSetting = firstSetting(settings, 'sasl.mechanism', 'sasl.mechanisms')
   const mechanism = mechanisms.find(each => each === mechanismSetting?.value.trim().toUpperCase())
@@ -40,7 +42,7 @@ export async function credentialsOf(reader: PropertyReader): Promise<PasswordLog
   const username = filled(settings('sasl.username'))?.value
   const hasUsernameProperty = username !== undefined && mechanism !== 'OAUTHBEARER'
   const { key, options } = await loadJaasOptions(reader, hasUsernameProperty)
-  if (mechanism === 'OAUTHBEARER') return bearerCredentialsOf(reader, options)
+  if (mechanism === 'OAUTHBEARER') return parseBearerCredentials(reader, options)
   const credentials = {
     mechanism,
     username: username ?? options.get('username') ?? '',

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
 import { authenticationError, ClientError } from '../errors.ts'
-import { tlsOptionsOf } from '../open-socket.ts'
+import { buildTlsOptions } from '../open-socket.ts'
 import type { TokenEndpoint } from '../security.ts'
 
 interface Grant {
@@ -85,7 +85,7 @@ async function post(endpoint: TokenEndpoint): Promise<HttpResponse> {
       authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
       'content-type': 'application/x-www-form-urlencoded',
     },
-    ...(tls && tlsOptionsOf(tls)),
+    ...(tls && buildTlsOptions(tls)),
   }
   const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) })
   const response = await new Promise<IncomingMessage>((resolve, reject) => {

@@ -42,5 +42,5 @@ export interface Series {
   recent: RecentValues | null
 }
 
-export const valueOf = (metric: Counter | (() => number)): number =>
+export const readMetricValue = (metric: Counter | (() => number)): number =>
   metric instanceof Counter ? metric.value : metric()

@@ -1,4 +1,4 @@
-import { valueOf } from './families.ts'
+import { readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, Series } from './families.ts'
 import type { Histogram } from './histogram.ts'
 import { aliasNames, prometheusName } from './published-names.ts'
@@ -42,7 +42,7 @@ export function familiesText(families: Iterable<Family>): string {
     }
     const samples: string[] = []
     for (const [key, { metric }] of family.series) {
-      const value = valueOf(metric as Exclude<Series['metric'], Histogram>)
+      const value = readMetricValue(metric as Exclude<Series['metric'], Histogram>)
       // A metric without a value has no line.
       if (!Number.isNaN(value)) samples.push(`${withBraces(key)} ${value}`)
     }
@@ -58,7 +58,7 @@ const roundQuantile = (value: number): number => Number(value.toPrecision(4))
 function pushAliases(
   lines: string[],
   { name, kind }: Family,
-  ownName: string,
+  canonicalName: string,
   samples: readonly string[],
 ): void {
   const aliasedSamples =
@@ -70,7 +70,7 @@ function pushAliases(
   const consumerSamples = fetchSamples.map(text => text.replace('"Fetch"', '"FetchConsumer"'))
   for (const alias of aliasNames(name, kind)) {
     const isTyped = kind === 'gauge' || alias.endsWith('_total')
-    pushHeader(lines, alias, isTyped ? kind : 'untyped', `Alias of ${ownName}`)
+    pushHeader(lines, alias, isTyped ? kind : 'untyped', `Alias of ${canonicalName}`)
     for (const sample of aliasedSamples) lines.push(alias + sample)
     for (const sample of consumerSamples) lines.push(alias + sample)
   }

@@ -6,7 +6,7 @@
  * Callers keep the counter object, so the hot path is one addition with no lookup.
  */
 import { Histogram, type Bounds } from './histogram.ts'
-import { Counter, valueOf } from './families.ts'
+import { Counter, readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, MetricName, Series } from './families.ts'
 import { familiesText, labelText } from './prometheus-text.ts'
 import { Meter, RecentValues } from './rates.ts'
@@ -83,7 +83,7 @@ export class MetricsRegistry {
           each.recent.sample(nowMs)
           continue
         }
-        const count = valueOf(each.metric)
+        const count = readMetricValue(each.metric)
         if (count === 0) continue
         each.meter ??= new Meter(sinceMs)
         each.meter.sample(nowMs, count)

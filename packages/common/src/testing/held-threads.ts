@@ -2,7 +2,7 @@ import type { Job, OffloadedResult, JobPayload, Threads } from '../threads.ts'
 
 declare function structuredClone<T>(value: T): T
 
-const cloneOf = <T>({ data, bytes }: JobPayload<T>): JobPayload<T> => ({
+const clonePayload = <T>({ data, bytes }: JobPayload<T>): JobPayload<T> => ({
   data: structuredClone(data),
   bytes: bytes.map(part => new Uint8Array(part)),
 })
@@ -15,7 +15,7 @@ export function runOnClones<Input, Output>(
   input: JobPayload<Input>,
   elapsedMs: number,
 ): OffloadedResult<Output> {
-  return { ...cloneOf(job.run(cloneOf(input))), elapsedMs }
+  return { ...clonePayload(job.run(clonePayload(input))), elapsedMs }
 }
 
 /** Fake threads whose jobs complete only when the test calls `finish`. */

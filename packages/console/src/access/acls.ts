@@ -5,7 +5,7 @@ import {
   decisionText,
   parseOperation,
   operationWord,
-  principalOf,
+  toUserPrincipal,
   resourceText,
 } from '@trimaran/admin/acl-text'
 import {
@@ -33,7 +33,7 @@ import {
   resourceTypes,
 } from '@trimaran/protocol'
 import { equivalentCommand, type CommandOptions } from '../equivalent-command.ts'
-import { listOf, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
+import { listOf, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
@@ -62,7 +62,7 @@ const patternFields = {
 }
 type Pattern = Input<typeof patternFields> & { readonly resourceType: ResourceTypeName }
 
-function resourceOf(
+function toAclResource(
   input: Pick<Pattern, 'resourceType' | 'resourceName' | 'patternType'>,
 ): AclResource {
   const { resourceType, patternType } = input
@@ -76,8 +76,8 @@ function resourceOf(
   }
 }
 
-const aclOf = (pattern: Pattern, operation: string): Acl => ({
-  ...resourceOf(pattern),
+const buildAcl = (pattern: Pattern, operation: string): Acl => ({
+  ...toAclResource(pattern),
   principal: pattern.principal,
   host: pattern.host,
   permissionType: aclPermissions[pattern.permission],
@@ -86,7 +86,7 @@ const aclOf = (pattern: Pattern, operation: string): Acl => ({
 
 /** Returns null for a resource that the `trimaran acls` command cannot express. */
 function resourceOptions(pattern: Pattern): CommandOptions | null {
-  const { resourceName: name } = resourceOf(pattern)
+  const { resourceName: name } = toAclResource(pattern)
   const isPrefix = pattern.patternType === 'prefixed'
   if (!cliResourceTypes.some(type => type === pattern.resourceType)) return null
   if (pattern.resourceType === 'cluster')
@@ -122,7 +122,7 @@ async function sideEffectWarnings(
     new Authorizer(after, settings),
   ]
   const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
-  const ownAlterRequest = {
+  const callerAlterRequest = {
     ...cluster,
     principal: context.principal,
     host: '',
@@ -138,8 +138,8 @@ async function sideEffectWarnings(
     settings.allowsIfNoAclFound && authorizer.decide(anonymousRequest).rule === 'noAclFound'
   const name = resourceText(resource)
   return [
-    oldAuthorizer.decide(ownAlterRequest).isAllowed &&
-      !newAuthorizer.decide(ownAlterRequest).isAllowed &&
+    oldAuthorizer.decide(callerAlterRequest).isAllowed &&
+      !newAuthorizer.decide(callerAlterRequest).isAllowed &&
       'You will lose ALTER on the cluster, and will not be able to undo this yourself.',
     isOpen(oldAuthorizer) &&
       !isOpen(newAuthorizer) &&
@@ -159,11 +159,11 @@ const createFields = {
   operations: listOf(text(), { min: 1, max: 20 }),
 }
 
-function newAclsOf(input: Input<typeof createFields>): Acl[] {
+function buildNewAcls(input: Input<typeof createFields>): Acl[] {
   checkHost(input.host)
-  const pattern = { ...input, principal: principalOf(input.principal) }
+  const pattern = { ...input, principal: toUserPrincipal(input.principal) }
   return [...new Set(input.operations)].map(operationName => {
-    const acl = aclOf(pattern, operationName)
+    const acl = buildAcl(pattern, operationName)
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new HttpError(
       400,
@@ -176,7 +176,7 @@ const createAcl = action({
   input: createFields,
   permissions: altersCluster,
   async preview(context, input) {
-    const acls = newAclsOf(input)
+    const acls = buildNewAcls(input)
     const options = resourceOptions(input)
     if (options === null)
       throw new HttpError(400, 'The cluster resource does not accept a name or a prefix.')
@@ -184,7 +184,12 @@ const createAcl = action({
     const operations = acls.map(acl => operationWord(acl.operation)).join()
     return {
       sentences: acls.map(acl => `${aclSentence(acl)}.`),
-      warnings: await sideEffectWarnings(context, before, [...before, ...acls], resourceOf(input)),
+      warnings: await sideEffectWarnings(
+        context,
+        before,
+        [...before, ...acls],
+        toAclResource(input),
+      ),
       command: equivalentCommand(
         context,
         `acls ${input.permission}`,
@@ -197,7 +202,7 @@ const createAcl = action({
     }
   },
   async run({ client }, input) {
-    const acls = newAclsOf(input)
+    const acls = buildNewAcls(input)
     await createAcls(client, acls)
     return { sentence: `Added ${counted(acls.length, 'ACL')}.` }
   },
@@ -216,7 +221,7 @@ function deleteCommand(context: RequestContext, input: Input<typeof deleteFields
     const filter = { user: principal, operation, ...options, host, permission, yes: true }
     return equivalentCommand(context, 'acls delete', [], filter)
   }
-  const { resourceName } = resourceOf(input)
+  const { resourceName } = toAclResource(input)
   const resources: Partial<Record<ResourceTypeName, readonly string[]>> = {
     cluster: ['--cluster'],
     user: ['--user-principal', resourceName],
@@ -234,7 +239,7 @@ const deleteAcl = action({
   input: deleteFields,
   permissions: altersCluster,
   async preview(context, input) {
-    const acl = aclOf(input, input.operation)
+    const acl = buildAcl(input, input.operation)
     const before = await fetchAcls(context.client)
     const after = before.filter(each => aclKey(each) !== aclKey(acl))
     if (after.length === before.length)
@@ -242,7 +247,7 @@ const deleteAcl = action({
     return {
       sentences: [`Deletes the ACL "${aclText(acl)}".`],
       warnings: [
-        ...(await sideEffectWarnings(context, before, after, resourceOf(input))),
+        ...(await sideEffectWarnings(context, before, after, toAclResource(input))),
         ...(input.permission === 'deny'
           ? ['The denied operation will be permitted wherever another ACL allows it.']
           : []),
@@ -251,7 +256,7 @@ const deleteAcl = action({
     }
   },
   async run({ client }, input) {
-    const deleted = await deleteAcls(client, [aclOf(input, input.operation)])
+    const deleted = await deleteAcls(client, [buildAcl(input, input.operation)])
     return { sentence: `Deleted ${counted(deleted.length, 'ACL')}.` }
   },
 })
@@ -277,7 +282,7 @@ const acls = get({
       .filter(acl => aclText(acl).toLowerCase().includes(search.toLowerCase()))
       .map(acl => aclJson(acl) as Input<typeof deleteFields>)
     return {
-      ...pageOf(rows, page),
+      ...paginate(rows, page),
       isEnabled,
       whyNot: await whyNot([['alter', 'cluster']]),
       atMs: Date.now(),
@@ -300,8 +305,8 @@ const check = get({
   async handle(context, { host = '', ...input }) {
     if (host !== '' && isIP(host) === 0)
       throw new HttpError(400, 'The host must be a single IP address.')
-    const resource = resourceOf({ ...input, patternType: 'literal' })
-    const principal = principalOf(input.principal)
+    const resource = toAclResource({ ...input, patternType: 'literal' })
+    const principal = toUserPrincipal(input.principal)
     const applicableAcls = await fetchAcls(context.client, {
       ...resource,
       patternType: patternTypes.match,

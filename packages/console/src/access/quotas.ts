@@ -15,7 +15,7 @@ import {
   mapOf,
   nullable,
   optional,
-  pageOf,
+  paginate,
   paging,
   shape,
   text,
@@ -29,7 +29,7 @@ const name = optional(nullable(text({ mayBeEmpty: true })))
 const entityField = shape({ user: name, 'client-id': name, ip: name })
 type EntityInput = Input<{ entity: typeof entityField }>['entity']
 
-function entityOf(given: EntityInput): QuotaEntity {
+function parseQuotaEntity(given: EntityInput): QuotaEntity {
   const types = quotaEntityTypes.filter(type => given[type] !== undefined)
   if (types.length === 0) throw new HttpError(400, 'Specify a user, a client ID or an IP address.')
   if (types.length > 1 && types.includes('ip'))
@@ -52,14 +52,14 @@ const entityText = (entity: QuotaEntity): string =>
     )
     .join(' with ')
 
-const optionsOf = (entity: QuotaEntity) =>
+const toCliOptions = (entity: QuotaEntity) =>
   Object.fromEntries(toQuotaFilter(entity).map(([type, entityName]) => [type, entityName ?? '*']))
 
 const setQuotas = action({
   input: { entity: entityField, values: mapOf(decimal({ min: 0.001 })) },
   permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, values }) {
-    const entity = entityOf(given)
+    const entity = parseQuotaEntity(given)
     const keys: readonly string[] = 'ip' in entity ? [ipQuotaKey] : clientQuotaKeys
     if (values.size === 0 || [...values.keys()].some(key => !keys.includes(key)))
       throw new HttpError(
@@ -75,12 +75,12 @@ const setQuotas = action({
           currentValue === undefined ? '' : ` (currently ${currentValue.toLocaleString('en')})`
         return `Sets ${key} for ${entityText(entity)} to ${value.toLocaleString('en')} per node${old}.`
       }),
-      command: equivalentCommand(context, 'quotas set', settings, optionsOf(entity)),
+      command: equivalentCommand(context, 'quotas set', settings, toCliOptions(entity)),
     }
   },
   async run({ client }, { entity, values }) {
-    await alterQuotas(client, entityOf(entity), [...values])
-    return { sentence: `Set the quotas for ${entityText(entityOf(entity))}.` }
+    await alterQuotas(client, parseQuotaEntity(entity), [...values])
+    return { sentence: `Set the quotas for ${entityText(parseQuotaEntity(entity))}.` }
   },
 })
 
@@ -89,7 +89,7 @@ const deleteQuotas = action({
   input: { entity: entityField, keys: optional(listOf(text(), { max: 10 }), []) },
   permissions: () => [['alterConfigs', 'cluster']],
   async preview(context, { entity: given, keys }) {
-    const entity = entityOf(given)
+    const entity = parseQuotaEntity(given)
     const [found] = await describeQuotas(context.client, toQuotaFilter(entity), true)
     const present = Object.keys(found?.values ?? {})
     if (present.length === 0 || keys.some(key => !present.includes(key)))
@@ -99,14 +99,14 @@ const deleteQuotas = action({
       sentences: [
         `Deletes the quota ${abbreviatedList(keysToDelete, 9)} for ${entityText(entity)}.`,
       ],
-      command: equivalentCommand(context, 'quotas delete', keysToDelete, optionsOf(entity)),
+      command: equivalentCommand(context, 'quotas delete', keysToDelete, toCliOptions(entity)),
       unwanted: keysToDelete,
     }
   },
   async run({ client }, { entity }, { unwanted }) {
     await alterQuotas(
       client,
-      entityOf(entity),
+      parseQuotaEntity(entity),
       unwanted.map(key => [key, null]),
     )
     return { sentence: `Deleted ${abbreviatedList(unwanted, 9)}.` }
@@ -124,7 +124,7 @@ export const quotaRoutes = {
           Object.entries(values).map(([key, value]) => ({ entity, key, value })),
         )
       return {
-        ...pageOf(rows, page),
+        ...paginate(rows, page),
         whyNot: await whyNot([['alterConfigs', 'cluster']]),
         atMs: Date.now(),
       }

@@ -10,7 +10,7 @@ import { userPrincipal } from '@trimaran/common'
 import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { integer, oneOf, optional, pageOf, paging, text, type Input } from '../input.ts'
+import { integer, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
@@ -22,7 +22,7 @@ const userFields = {
   iterations: optional(integer(scramIterations), scramIterations.min),
 }
 
-const mechanismsOf = ({ mechanism }: Input<typeof userFields>) =>
+const selectMechanisms = ({ mechanism }: Input<typeof userFields>) =>
   mechanism === 'both' ? Object.keys(scramMechanisms).filter(isScramMechanism) : [mechanism]
 
 const setUser = action({
@@ -30,7 +30,7 @@ const setUser = action({
   permissions: () => [['alter', 'cluster']],
   async preview(context, input) {
     const { name, mechanism, iterations } = input
-    const mechanisms: readonly string[] = mechanismsOf(input)
+    const mechanisms: readonly string[] = selectMechanisms(input)
     const [user] = await describeUsers(context.client, [name])
     const unchanged = user?.credentials.filter(each => !mechanisms.includes(each.mechanism)) ?? []
     return {
@@ -53,7 +53,7 @@ const setUser = action({
   },
   async run({ client }, input) {
     const { name, password = '', iterations } = input
-    for (const mechanism of mechanismsOf(input))
+    for (const mechanism of selectMechanisms(input))
       await setCredential(client, name, { mechanism, password, iterations })
     return { sentence: `Set the password of ${name}.` }
   },
@@ -92,7 +92,7 @@ export const userRoutes = {
       const users = await describeUsers(client)
       const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
       return {
-        ...pageOf(rows, page),
+        ...paginate(rows, page),
         whyNot: await whyNot([['alter', 'cluster']]),
         atMs: Date.now(),
       }

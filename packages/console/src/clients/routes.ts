@@ -1,5 +1,5 @@
 import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
-import { oneOf, optional, pageOf, paging, text } from '../input.ts'
+import { oneOf, optional, paginate, paging, text } from '../input.ts'
 import { permissionDenied } from '../http-error.ts'
 import { get } from '../route.ts'
 import { transactionRoutes } from './transactions.ts'
@@ -66,7 +66,7 @@ export const clientRoutes = {
         )
       const omitted = [...nodes.values()].reduce((sum, each) => sum + each.omittedClientCount, 0)
       // `silent` lists the unresponsive nodes, and `unable` those without DescribeNode.
-      return { ...pageOf(rows, page), omitted, silent, unable, atMs: Date.now() }
+      return { ...paginate(rows, page), omitted, silent, unable, atMs: Date.now() }
     },
   }),
   ...transactionRoutes,

@@ -9,11 +9,11 @@ import {
   describeAllTransactions,
 } from '@trimaran/admin/transaction-snapshot'
 import { fenceProducer } from '@trimaran/admin/transactions'
-import { nameOf, partitionName } from '@trimaran/client/partition-name'
+import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { integer, long, optional, pageOf, paging, rowsMax, text } from '../input.ts'
+import { integer, long, optional, paginate, paging, rowsMax, text } from '../input.ts'
 import { permissionDenied, HttpError } from '../http-error.ts'
 import { action, get } from '../route.ts'
 
@@ -34,7 +34,8 @@ const transactions = get({
           state: openTransaction?.state ?? each.state,
           startedMs: openTransaction?.startedMs ?? null,
           timeoutMs: openTransaction?.timeoutMs ?? null,
-          partitions: openTransaction?.partitions.slice(0, partitionsShownMax).map(nameOf) ?? [],
+          partitions:
+            openTransaction?.partitions.slice(0, partitionsShownMax).map(toPartitionName) ?? [],
           partitionCount: openTransaction?.partitions.length ?? 0,
         }
       })
@@ -51,7 +52,7 @@ const transactions = get({
         lastWriteMs: producer?.lastTimestampMs ?? null,
       }))
     return {
-      ...pageOf(rows, page),
+      ...paginate(rows, page),
       /** The open transactions that block the last stable offset of a partition. */
       holds: holds.slice(0, rowsMax),
       holdCount: holds.length,
@@ -85,7 +86,7 @@ const producers = get({
       .toSorted(
         (a, b) => Number(b.hangs) - Number(a.hangs) || b.lastTimestampMs - a.lastTimestampMs,
       )
-    return { ...pageOf(rows, page), silent: round.silent, atMs: Date.now() }
+    return { ...paginate(rows, page), silent: round.silent, atMs: Date.now() }
   },
 })
 
@@ -110,7 +111,7 @@ const abortTransaction = action({
         409,
         `The transaction of ${id} is already completing; only its markers remain to be written.`,
       )
-    const partitionsText = abbreviatedList(found.partitions.map(nameOf))
+    const partitionsText = abbreviatedList(found.partitions.map(toPartitionName))
     return {
       sentences: [
         `Aborts the open transaction of ${id}${partitionsText && ` in ${partitionsText}`}.`,
@@ -178,7 +179,7 @@ const abortHanging = action({
   },
   async run({ client }, _input, { transaction }) {
     await writeAbortMarker(client, transaction)
-    return { sentence: `Aborted the hanging transaction in ${nameOf(transaction)}.` }
+    return { sentence: `Aborted the hanging transaction in ${toPartitionName(transaction)}.` }
   },
 })
 

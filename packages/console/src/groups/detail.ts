@@ -6,11 +6,11 @@ import {
 } from '@trimaran/admin/group-members'
 import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import type { AssignedPartition } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
 import { nodes as nodesText } from '@trimaran/diagnostics/words'
 import { aclOperations } from '@trimaran/protocol'
-import { pageOf } from '../input.ts'
+import { paginate } from '../input.ts'
 import { HttpError, permissionDenied } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
@@ -77,22 +77,22 @@ export async function groupDetail(
     groupSnapshot,
     group,
   )
-  const byName = new Map(groupPartitions.map(each => [nameOf(each), each]))
+  const byName = new Map(groupPartitions.map(each => [toPartitionName(each), each]))
   // A classic group's assignment may include topics that the user is not authorized to describe.
   const visiblePartitions = (partitions: readonly AssignedPartition[]) =>
-    partitions.flatMap(each => byName.get(nameOf(each)) ?? [])
-  const partitionPage = pageOf(groupPartitions, page)
+    partitions.flatMap(each => byName.get(toPartitionName(each)) ?? [])
+  const partitionPage = paginate(groupPartitions, page)
   return {
     atMs: groupSnapshot.atMs,
     silent: groupSnapshot.round.silent,
-    group: lagView.rowOf(group),
+    group: lagView.buildRow(group),
     assignor: group.assignor,
     whyNotReset,
     whyNotDelete,
-    curve: lagView.curveOf(group, historyMs, curveSteps),
+    curve: lagView.buildLagCurve(group, historyMs, curveSteps),
     topics: topicsOf(group).flatMap(topic =>
       withinTopic(group, topic).map(subset => {
-        const { lag, lagMax, behindMs, partitions, owned, outlook } = lagView.rowOf(subset)
+        const { lag, lagMax, behindMs, partitions, owned, outlook } = lagView.buildRow(subset)
         return { topic, lag, lagMax, behindMs, partitions, owned, outlook }
       }),
     ),
@@ -118,7 +118,7 @@ export async function groupDetail(
     partitions: {
       ...partitionPage,
       rows: partitionPage.rows.map(groupPartition => ({
-        ...lagView.partitionLagOf(id, groupPartition),
+        ...lagView.computePartitionLag(id, groupPartition),
         offset: groupPartition.offset,
         end: groupPartition.end,
         member: groupPartition.member && {

@@ -36,7 +36,7 @@ const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
 
-const keyOf = (groupId: string, topic: string): string => `${topic} ${groupId}`
+const toHistoryKey = (groupId: string, topic: string): string => `${topic} ${groupId}`
 
 export class LagHistory {
   /** Ordered by last update, least recent first. */
@@ -56,7 +56,7 @@ export class LagHistory {
     const entries = groups.flatMap(({ groupId, partitions }) =>
       Array.from(
         Map.groupBy(partitions ?? [], each => each.topic),
-        ([topic, places]) => [keyOf(groupId, topic), places] as const,
+        ([topic, places]) => [toHistoryKey(groupId, topic), places] as const,
       ),
     )
     const count = Math.min(seriesMax, Math.max(entries.length, this.#series.size))
@@ -77,7 +77,7 @@ export class LagHistory {
   /** Returns how long the partition has had unread records without a new commit. */
   stalledMs(groupId: string, groupPartition: GroupPartition, nowMs: number): number {
     const stalls = this.#series
-      .get(keyOf(groupId, groupPartition.topic))
+      .get(toHistoryKey(groupId, groupPartition.topic))
       ?.stalls.get(groupPartition.partition)
     return stalls?.offset === groupPartition.offset ? Math.max(0, nowMs - stalls.sinceMs) : 0
   }
@@ -87,7 +87,7 @@ export class LagHistory {
    * history.
    */
   curve(groupId: string, topics: readonly string[], nowMs: number, spanMs: number, steps: number) {
-    const all = topics.flatMap(topic => this.#series.get(keyOf(groupId, topic)) ?? [])
+    const all = topics.flatMap(topic => this.#series.get(toHistoryKey(groupId, topic)) ?? [])
     let [firstMs, pointCount] = [nowMs, 0]
     for (const { points } of all) {
       firstMs = Math.min(firstMs, points[0]?.atMs ?? nowMs)

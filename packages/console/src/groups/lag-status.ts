@@ -65,7 +65,7 @@ const caughtUpWithinMs = 6000
 /** Lag that changes by less than this fraction per minute is considered steady. */
 const steadyFraction = 0.05
 
-export function lagStatusOf(
+export function computeLagStatus(
   group: SurveyedGroup,
   partitionLags: readonly PartitionLag[],
   trend: Trend | null,
@@ -80,7 +80,7 @@ export function lagStatusOf(
   if (!hasMembers && (trend?.readPerSecond ?? 0) === 0) return { kind: 'idle' }
   const records = partitionLags.reduce((sum, each) => sum + each.overtaken, 0)
   if (records > 0) return { kind: 'overtaken', records }
-  const stalled = stallOf(partitionLags)
+  const stalled = findStall(partitionLags)
   if (stalled !== null) return stalled
   if (partitionLags.some(each => each.lagMax === null)) return { kind: 'unknown' }
   if (
@@ -88,7 +88,7 @@ export function lagStatusOf(
     partitionLags.some(each => each.lagMax !== 0)
   )
     return { kind: 'noCommits' }
-  return trendStatusOf(partitionLags.filter(isUnread), trend)
+  return computeTrendStatus(partitionLags.filter(isUnread), trend)
 }
 
 /**
@@ -98,7 +98,7 @@ export function lagStatusOf(
 const isUnread = ({ lag, age }: PartitionLag): boolean =>
   age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)
 
-function stallOf(partitionLags: readonly PartitionLag[]): LagStatus | null {
+function findStall(partitionLags: readonly PartitionLag[]): LagStatus | null {
   const stalled = partitionLags
     .filter(
       each => isUnread(each) && each.stillMs >= (each.isHeld ? blockedAfterMs : stalledAfterMs),
@@ -110,7 +110,7 @@ function stallOf(partitionLags: readonly PartitionLag[]): LagStatus | null {
   return { kind, forMs, topic, partition, count: stalled.length, of: partitionLags.length }
 }
 
-function trendStatusOf(unread: readonly PartitionLag[], trend: Trend | null): LagStatus {
+function computeTrendStatus(unread: readonly PartitionLag[], trend: Trend | null): LagStatus {
   if (unread.length === 0) return { kind: 'keepsUp' }
   const ages = unread.flatMap(({ age }) => (typeof age === 'number' ? age : []))
   if (ages.length > 0 && ages.every(age => age <= caughtUpWithinMs)) return { kind: 'keepsUp' }

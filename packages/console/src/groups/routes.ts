@@ -8,7 +8,7 @@ import {
   type NewOffset,
 } from '@trimaran/admin/offset-reset'
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
@@ -29,7 +29,7 @@ const resetFields = {
   by: optional(long({ min: -Number.MAX_SAFE_INTEGER })),
 }
 
-function targetOf({ to, by, topic, partition }: Input<typeof resetFields>) {
+function resolveResetTarget({ to, by, topic, partition }: Input<typeof resetFields>) {
   if (partition !== undefined && topic === undefined)
     throw new HttpError(400, 'A partition requires a topic.')
   if ((to === undefined) === (by === undefined))
@@ -52,7 +52,7 @@ function activeMembersError({ groupId, members, state }: SurveyedGroup): string 
 }
 
 async function planOffsets(context: RequestContext, input: Input<typeof resetFields>) {
-  const target = targetOf(input)
+  const target = resolveResetTarget(input)
   const [group] = await requireGroup(context, input.group)
   const stored = (group.partitions ?? []).filter(each => each.offset !== null)
   const names =
@@ -63,7 +63,7 @@ async function planOffsets(context: RequestContext, input: Input<typeof resetFie
   )
   if (input.partition !== undefined && partitions.length === 0)
     throw new HttpError(404, `${input.topic} has no partition ${input.partition}.`)
-  const committed = new Map(stored.map(each => [nameOf(each), each.offset ?? 0]))
+  const committed = new Map(stored.map(each => [toPartitionName(each), each.offset ?? 0]))
   const offsets = await planReset(context.client, { partitions, committed, target })
   if (offsets.length === 0)
     throw new HttpError(409, `${input.group} has no matching offsets to reset.`)
@@ -100,7 +100,7 @@ const resetGroup = action({
         ...(skipped > 0 ? [`The group will skip ${counted(skipped, 'unread record')}.`] : []),
         ...(outside.length > 0
           ? [
-              `Offset ${to} is out of range for ${abbreviatedList(outside.map(nameOf))}; the nearest valid offset will be used.`,
+              `Offset ${to} is out of range for ${abbreviatedList(outside.map(toPartitionName))}; the nearest valid offset will be used.`,
             ]
           : []),
       ],

@@ -4,7 +4,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
-import { lagStatusOf, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
+import { computeLagStatus, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
 import type { Age, UnreadPartition } from './time-lag.ts'
 import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './watch.ts'
 
@@ -86,7 +86,7 @@ async function listGroupRows(
     .filter(({ groupId }) => groupId.toLowerCase().includes(searchText))
     .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
   const page = groups
-    .map(group => ({ group, row: lagView.summaryOf(group) }))
+    .map(group => ({ group, row: lagView.summarize(group) }))
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
@@ -95,8 +95,8 @@ async function listGroupRows(
   if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
     await lagView.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
-    ...lagView.rowOf(group),
-    curve: lagView.curveOf(group, curveMs, curveSteps).lags,
+    ...lagView.buildRow(group),
+    curve: lagView.buildLagCurve(group, curveMs, curveSteps).lags,
   }))
   const { atMs, loading, round } = snapshot
   return {
@@ -140,13 +140,13 @@ const groupLag = (lags: readonly Lag[]): Lag =>
  */
 export class GroupLagView {
   readonly #watch: GroupMonitor
-  readonly #ages: ReturnType<GroupMonitor['agesOf']>
+  readonly #ages: ReturnType<GroupMonitor['getTimeLagCache']>
   readonly #snapshot: GroupSnapshot
   readonly #partitionCounts: ReadonlyMap<string | null, number>
 
   constructor(client: ClusterClient, watch: GroupMonitor, snapshot: GroupSnapshot) {
     this.#watch = watch
-    this.#ages = watch.agesOf(client)
+    this.#ages = watch.getTimeLagCache(client)
     this.#snapshot = snapshot
     this.#partitionCounts = new Map(
       snapshot.topics.map(each => [each.name, each.partitions.length]),
@@ -170,7 +170,7 @@ export class GroupLagView {
     await this.#ages.lookUp(round, groupPartitions, atMs)
   }
 
-  partitionLagOf(groupId: string, groupPartition: GroupPartition): PartitionLag {
+  computePartitionLag(groupId: string, groupPartition: GroupPartition): PartitionLag {
     const { atMs } = this.#snapshot
     const { topic, partition, offset, start, stable, end } = groupPartition
     const { lag, lagMax, unread } = consumerLag(groupPartition)
@@ -196,7 +196,7 @@ export class GroupLagView {
     }
   }
 
-  curveOf(group: SurveyedGroup, spanMs: number, steps: number) {
+  buildLagCurve(group: SurveyedGroup, spanMs: number, steps: number) {
     const { history } = this.#watch
     const curve = history.curve(group.groupId, topicsOf(group), this.#snapshot.atMs, spanMs, steps)
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
@@ -206,7 +206,7 @@ export class GroupLagView {
    * Computes the trend and status. Topics that the members no longer consume are ignored, since
    * their offsets remain for days.
    */
-  #trendOf(group: SurveyedGroup, groupPartitions: readonly PartitionLag[]) {
+  #computeTrend(group: SurveyedGroup, groupPartitions: readonly PartitionLag[]) {
     const owned = new Set(
       group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
     )
@@ -219,26 +219,30 @@ export class GroupLagView {
     const isIdle = consumesOnlyOtherTopics && groupPartitions.length > 0
     return {
       trend,
-      outlook: isIdle ? ({ kind: 'idle' } as const) : lagStatusOf(group, consumed, trend),
+      outlook: isIdle ? ({ kind: 'idle' } as const) : computeLagStatus(group, consumed, trend),
     }
   }
 
   /** Computes only the fields needed for sorting, since the list does this for every group. */
-  summaryOf(group: SurveyedGroup): Summary {
+  summarize(group: SurveyedGroup): Summary {
     const groupPartitions = (group.partitions ?? []).map(groupPartition =>
-      this.partitionLagOf(group.groupId, groupPartition),
+      this.computePartitionLag(group.groupId, groupPartition),
     )
     const { lagMax } = groupLag(groupPartitions)
-    return { id: group.groupId, lagMax, outlook: this.#trendOf(group, groupPartitions).outlook }
+    return {
+      id: group.groupId,
+      lagMax,
+      outlook: this.#computeTrend(group, groupPartitions).outlook,
+    }
   }
 
-  rowOf(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
+  buildRow(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
     const { groupId: id, type, protocolType, state, partitions } = group
     const topics = topicsOf(group)
     const groupPartitions = (partitions ?? []).map(groupPartition =>
-      this.partitionLagOf(id, groupPartition),
+      this.computePartitionLag(id, groupPartition),
     )
-    const { trend, outlook } = this.#trendOf(group, groupPartitions)
+    const { trend, outlook } = this.#computeTrend(group, groupPartitions)
     const ages = groupPartitions.flatMap(({ age }) => (typeof age === 'number' ? age : []))
     const isAtEnd = groupPartitions.length > 0 && groupPartitions.every(({ age }) => age === 'none')
     return {

@@ -1,7 +1,7 @@
 import type { GroupPartition } from '@trimaran/admin/group-snapshot'
 import type { NodeRound } from '@trimaran/admin/node-round'
 import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/leader-queries'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 
 /** The age of the first unread record in milliseconds, or the reason why it is unavailable. */
 export type Age = RecordTime
@@ -20,8 +20,8 @@ const lookUpMsMax = 200
 const advancingTtlMs = 3000
 const stalledTtlMs = 30_000
 
-const keyOf = (groupPartition: GroupPartition, groupId: string): string =>
-  `${nameOf(groupPartition)} ${groupId}`
+const toCacheKey = (groupPartition: GroupPartition, groupId: string): string =>
+  `${toPartitionName(groupPartition)} ${groupId}`
 const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
   Math.max(offset ?? 0, start ?? 0)
 
@@ -33,7 +33,7 @@ export class TimeLagCache {
   readonly #entries = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
 
   ageOf(groupId: string, groupPartition: GroupPartition, nowMs: number): Age {
-    const entry = this.#entries.get(keyOf(groupPartition, groupId))
+    const entry = this.#entries.get(toCacheKey(groupPartition, groupId))
     if (entry === undefined) return 'unknown'
     const hasAdvanced = entry.offset !== nextOffsetOf(groupPartition)
     if (typeof entry.time !== 'number') return entry.time
@@ -49,7 +49,7 @@ export class TimeLagCache {
     for (const [key, { atMs }] of this.#entries)
       if (atMs < nowMs - 2 * stalledTtlMs) this.#entries.delete(key)
     const fetchedAtMs = (groupPartition: UnreadPartition): number =>
-      this.#entries.get(keyOf(groupPartition, groupPartition.groupId))?.atMs ?? 0
+      this.#entries.get(toCacheKey(groupPartition, groupPartition.groupId))?.atMs ?? 0
     const expired = groupPartitions.filter(each => this.#isExpired(each, nowMs))
     const untilMs = performance.now() + lookUpMsMax
     const deniedTopics = new Set<string>()
@@ -65,7 +65,7 @@ export class TimeLagCache {
             : await firstRecordTime(round, groupPartition, offset)
           if (read.time === 'denied') deniedTopics.add(groupPartition.topic)
           bytes += read.bytes
-          this.#entries.set(keyOf(groupPartition, groupPartition.groupId), {
+          this.#entries.set(toCacheKey(groupPartition, groupPartition.groupId), {
             offset,
             time: read.time,
             atMs: nowMs,
@@ -76,7 +76,7 @@ export class TimeLagCache {
   }
 
   #isExpired(groupPartition: UnreadPartition, nowMs: number): boolean {
-    const entry = this.#entries.get(keyOf(groupPartition, groupPartition.groupId))
+    const entry = this.#entries.get(toCacheKey(groupPartition, groupPartition.groupId))
     if (entry === undefined) return true
     const isStalled = entry.offset === nextOffsetOf(groupPartition) && entry.time !== 'none'
     return nowMs - entry.atMs >= (isStalled ? stalledTtlMs : advancingTtlMs)

@@ -30,7 +30,7 @@ export class GroupMonitor {
     this.#nowMs = nowMs
   }
 
-  agesOf(client: ClusterClient): TimeLagCache {
+  getTimeLagCache(client: ClusterClient): TimeLagCache {
     const ages = this.#ages.get(client) ?? new TimeLagCache()
     this.#ages.set(client, ages)
     return ages

@@ -11,11 +11,11 @@ import {
   type Resource,
 } from '@trimaran/admin/configs'
 import type { TopicMetadata } from '@trimaran/client'
-import { pageOf, type Page } from '../input.ts'
+import { paginate, type Page } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
-import { quorumOf } from './quorum.ts'
+import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
+import { getAuthorizedQuorum } from './quorum.ts'
 
 /** Children and value are computed lazily, only for the requested path. */
 interface Entry {
@@ -80,8 +80,8 @@ function configEntry(context: RequestContext, resource: Resource, view: Authoriz
   return { value }
 }
 
-function rootOf(context: RequestContext, view: AuthorizedView): Entry {
-  const quorum = quorumOf(view)
+function buildRootEntry(context: RequestContext, view: AuthorizedView): Entry {
+  const quorum = getAuthorizedQuorum(view)
   const live = view.brokers.filter(each => !each.isFenced)
   const topics = (entryOf: (topic: TopicMetadata) => Entry): Entry => ({
     children: () =>
@@ -136,7 +136,7 @@ export async function treeNodeAt(
 ): Promise<TreeNode> {
   const names = input.path.split('/').filter(name => name !== '')
   const path = `/${names.join('/')}`
-  let entry = rootOf(context, await authorizedViewOf(context))
+  let entry = buildRootEntry(context, await loadAuthorizedView(context))
   for (const name of names) {
     const child = new Map((await entry.children?.()) ?? []).get(name)
     if (child === undefined)
@@ -150,5 +150,5 @@ export async function treeNodeAt(
     name,
     hasChildren: child.children !== undefined,
   }))
-  return { ...pageOf(children, input), path, value: (await entry.value?.()) ?? null }
+  return { ...paginate(children, input), path, value: (await entry.value?.()) ?? null }
 }

@@ -33,7 +33,7 @@ export interface QuorumSummary {
 const fetchTimeoutMs = 3000
 
 /** Returns null without DESCRIBE on the cluster, and for a ZooKeeper-based Kafka cluster. */
-export function quorumOf(userView: AuthorizedView): QuorumSummary | null {
+export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | null {
   const facts = new Map<NodeId, NodeFacts>()
   for (const { nodeId } of userView.brokers) {
     const node = userView.node(nodeId)
@@ -56,11 +56,11 @@ export function summarizeQuorum(
         Number(b.role === 'leader') - Number(a.role === 'leader') ||
         b.leaderId - a.leaderId,
     )
-  const view = described === null ? newest : viewOf(described, nowMs)
+  const view = described === null ? newest : toQuorumView(described, nowMs)
   if (view === undefined) return null
   const leaderId = view.leaderId < 0 ? null : view.leaderId
   const hasLeaderReport = described !== null || view.role === 'leader'
-  const voterOf = ({ nodeId }: { readonly nodeId: NodeId }): Voter => {
+  const describeVoter = ({ nodeId }: { readonly nodeId: NodeId }): Voter => {
     const reported = facts.get(nodeId)
     const fetch = view.followers.find(each => each.nodeId === nodeId)
     const isLeader = nodeId === leaderId
@@ -76,7 +76,7 @@ export function summarizeQuorum(
       unreachable: reported?.unreachable.map(each => each.nodeId) ?? [],
     }
   }
-  const voters = view.voters.map(voterOf).sort((a, b) => a.nodeId - b.nodeId)
+  const voters = view.voters.map(describeVoter).sort((a, b) => a.nodeId - b.nodeId)
   return { epoch: view.epoch, leaderId, highWatermark: view.highWatermark, voters }
 }
 
@@ -84,7 +84,7 @@ export function summarizeQuorum(
  * Returns the nodes that the quorum considers alive (its leader and all that fetch from it),
  * whether or not they respond to the console.
  */
-export function quorumContactsOf(
+export function collectQuorumContacts(
   facts: readonly NodeFacts[],
   described: Quorum | null,
   nowMs: number,
@@ -94,14 +94,14 @@ export function quorumContactsOf(
     .filter(({ role }) => role === 'leader' || role === 'follower')
   const all = described && { ...described, voters: [...described.voters, ...described.observers] }
   return new Set(
-    (all === null ? reported : [viewOf(all, nowMs)]).flatMap(({ leaderId, followers }) => [
+    (all === null ? reported : [toQuorumView(all, nowMs)]).flatMap(({ leaderId, followers }) => [
       leaderId,
       ...followers.filter(each => each.fetchedAgoMs < fetchTimeoutMs).map(each => each.nodeId),
     ]),
   )
 }
 
-const viewOf = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs: number) => {
+const toQuorumView = ({ leaderId, leaderEpoch, highWatermark, voters }: Quorum, nowMs: number) => {
   // The leader's own entry carries the leader's current time, which avoids clock skew.
   const leaderMs = Math.max(...voters.map(each => each.lastFetchTimestampMs))
   const leaderFetchMs = voters.find(each => each.id === leaderId)?.lastFetchTimestampMs ?? -1

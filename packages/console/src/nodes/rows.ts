@@ -3,10 +3,10 @@ import type { NodeId } from '@trimaran/common'
 import type { Points } from '../time-series.ts'
 import { unknownRates, type Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
+import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
 import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
 import type { State } from '../topics/states.ts'
-import { quorumOf, type QuorumSummary } from './quorum.ts'
+import { getAuthorizedQuorum, type QuorumSummary } from './quorum.ts'
 
 /**
  * Replica counts for the topics visible to the user. Each replica is in exactly one category;
@@ -77,22 +77,22 @@ const unreachableState: State = { tone: 'plain', text: 'Up, but unreachable from
 
 /** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
 export async function nodeRows(context: RequestContext): Promise<NodeRow[]> {
-  return nodeRowsOf(await authorizedViewOf(context))
+  return buildNodeRows(await loadAuthorizedView(context))
 }
 
-export function nodeRowsOf(view: AuthorizedView): NodeRow[] {
-  const quorum = quorumOf(view)
-  const counts = replicaCountsOf(view)
+export function buildNodeRows(view: AuthorizedView): NodeRow[] {
+  const quorum = getAuthorizedQuorum(view)
+  const counts = countReplicasByNode(view)
   const ids = new Set([
     ...counts.keys(),
     ...[...view.brokers, ...(quorum?.voters ?? [])].map(each => each.nodeId),
   ])
   return [...ids]
     .sort((a, b) => a - b)
-    .map(nodeId => rowOf(view, quorum, nodeId, counts.get(nodeId)))
+    .map(nodeId => buildNodeRow(view, quorum, nodeId, counts.get(nodeId)))
 }
 
-function rowOf(
+function buildNodeRow(
   view: AuthorizedView,
   quorum: QuorumSummary | null,
   nodeId: NodeId,
@@ -106,7 +106,7 @@ function rowOf(
   const isUnresponsive = view.unresponsive.includes(nodeId)
   const waitsFor = facts?.waitsFor ?? []
   const runningHealth = waitsFor.length > 0 ? 'notReady' : 'up'
-  const healthOf = (): NodeHealth => {
+  const deriveNodeHealth = (): NodeHealth => {
     if (!isBroker) return voter?.isWithLeader ? runningHealth : 'silent'
     if (broker === undefined) return 'down'
     if (broker.isFenced && isUnresponsive) return 'down'
@@ -115,7 +115,7 @@ function rowOf(
       return 'cutOff'
     return (
       (facts &&
-        problemOf(
+        findProblem(
           facts,
           view.brokers.filter(
             each => each.nodeId !== nodeId && !view.unresponsive.includes(each.nodeId),
@@ -124,7 +124,7 @@ function rowOf(
       (broker.isFenced ? 'fenced' : runningHealth)
     )
   }
-  const health = healthOf()
+  const health = deriveNodeHealth()
   const fetchedMs = voter?.fetchedAgoMs == null ? null : view.sampledMs - voter.fetchedAgoMs
   return {
     nodeId,
@@ -156,7 +156,7 @@ function rowOf(
  * `others` are the other brokers that respond to the console. If there are none, this node is the
  * only survivor rather than isolated.
  */
-function problemOf(
+function findProblem(
   { brokerState, disk, unreachable }: NodeFacts,
   others: readonly { readonly nodeId: NodeId }[],
 ): NodeHealth | null {
@@ -170,7 +170,7 @@ function problemOf(
 
 const noReplicas = () => ({ leads: 0, refuses: 0, follows: 0, outOfSync: 0 })
 
-function replicaCountsOf(view: AuthorizedView): ReadonlyMap<NodeId, ReplicaCounts> {
+function countReplicasByNode(view: AuthorizedView): ReadonlyMap<NodeId, ReplicaCounts> {
   const counts = new Map<NodeId, ReturnType<typeof noReplicas>>()
   for (const topic of view.topics) {
     const { underMinIsr } = view.statsOf(topic)

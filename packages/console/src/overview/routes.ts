@@ -1,18 +1,18 @@
 /** Routes for the Overview screen, the status in the navigation bar, and the Ctrl-K search. */
 import { NodeRound } from '@trimaran/admin/node-round'
-import { incidentsOf } from '@trimaran/diagnostics/incidents'
+import { buildIncidents } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { listGroups } from '../groups/rows.ts'
 import { optional, text } from '../input.ts'
-import { quorumOf } from '../nodes/quorum.ts'
-import { nodeRowsOf } from '../nodes/rows.ts'
-import { httpErrorOf } from '../http-error.ts'
+import { getAuthorizedQuorum } from '../nodes/quorum.ts'
+import { buildNodeRows } from '../nodes/rows.ts'
+import { toHttpError } from '../http-error.ts'
 import { get, type RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
 import { topicRows, type TopicRow } from '../topics/rows.ts'
 import { healths } from '../topics/states.ts'
-import { diagnosisOf, summaryOf } from './why.ts'
+import { loadDiagnosis, omitSteps } from './why.ts'
 
 const overviewRowsMax = 5
 const recentIncidentsMax = 4
@@ -26,7 +26,7 @@ async function catchExpectedError<T>(part: Promise<T>): Promise<T | { readonly f
   try {
     return await part
   } catch (error) {
-    const rejection = httpErrorOf(error)
+    const rejection = toHttpError(error)
     if (rejection === null) throw error
     return { failure: rejection.message }
   }
@@ -46,24 +46,24 @@ async function worstTopics(context: RequestContext) {
   }
 }
 
-async function overviewOf(context: RequestContext) {
+async function buildOverview(context: RequestContext) {
   const [{ verdict, story, silent }, userView, topics, groups] = await Promise.all([
-    diagnosisOf(context),
-    catchExpectedError(authorizedViewOf(context)),
+    loadDiagnosis(context),
+    catchExpectedError(loadAuthorizedView(context)),
     catchExpectedError(worstTopics(context)),
     catchExpectedError(listGroups(context, { limit: overviewRowsMax })),
   ])
-  const incidents = incidentsOf(story)
+  const incidents = buildIncidents(story)
   return {
     verdict,
     /** The number of events in the incident that explains the cluster status. */
     eventCount: incidents.find(({ id }) => id === verdict.incidentId)?.eventCount ?? 0,
     /** The most recent incidents, newest first. */
-    lately: incidents.slice(-recentIncidentsMax).map(summaryOf).reverse(),
+    lately: incidents.slice(-recentIncidentsMax).map(omitSteps).reverse(),
     /** The nodes whose journal could not be read. */
     silent,
-    nodes: 'failure' in userView ? [] : nodeRowsOf(userView),
-    quorum: 'failure' in userView ? null : quorumOf(userView),
+    nodes: 'failure' in userView ? [] : buildNodeRows(userView),
+    quorum: 'failure' in userView ? null : getAuthorizedQuorum(userView),
     topics,
     groups,
   }
@@ -120,13 +120,13 @@ function rankMatches(names: readonly Name[], search: string): Name[] {
 }
 
 export const overviewRoutes = {
-  overview: get({ input: {}, handle: overviewOf }),
-  verdict: get({ input: {}, handle: async context => (await diagnosisOf(context)).verdict }),
+  overview: get({ input: {}, handle: buildOverview }),
+  verdict: get({ input: {}, handle: async context => (await loadDiagnosis(context)).verdict }),
   /** The other nodes' consoles. The page caches them to offer links if its own node fails. */
   consoles: get({
     input: {},
     async handle(context) {
-      const view = await authorizedViewOf(context)
+      const view = await loadAuthorizedView(context)
       return view.brokers.flatMap(({ nodeId, host }) => {
         const port = view.node(nodeId)?.facts?.consolePort ?? -1
         return port < 0 ? [] : [{ nodeId, host, port }]

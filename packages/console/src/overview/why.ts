@@ -6,23 +6,23 @@ import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterClient } from '@trimaran/client'
 import {
-  incidentsOf,
+  buildIncidents,
   isAbout,
   severities,
   type Incident,
   type Subject,
 } from '@trimaran/diagnostics/incidents'
-import { lanesOf } from '@trimaran/diagnostics/lanes'
+import { buildLanes } from '@trimaran/diagnostics/lanes'
 import { renderReport } from '@trimaran/diagnostics/report'
 import type { EventHistory } from '@trimaran/diagnostics/event-history'
 import { isInternal } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { seriesStepMs } from '../time-series.ts'
-import { type Input, integer, long, optional, pageOf, paging, text } from '../input.ts'
+import { type Input, integer, long, optional, paginate, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
 import { HttpError } from '../http-error.ts'
 import { download, get, type RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
 
 const incidentsMax = 100
 const subjectsMax = 40
@@ -55,7 +55,7 @@ function diagnoseFor(
 /**
  * Concurrent requests from one user (navigation bar, screen, other tabs) share a running diagnosis.
  */
-export function diagnosisOf(context: RequestContext): Promise<Diagnosis> {
+export function loadDiagnosis(context: RequestContext): Promise<Diagnosis> {
   const { client } = context
   const diagnosis =
     diagnosesInFlight.get(client) ??
@@ -64,7 +64,7 @@ export function diagnosisOf(context: RequestContext): Promise<Diagnosis> {
   return diagnosis
 }
 
-export const summaryOf = ({ steps: _steps, ...summary }: Incident) => summary
+export const omitSteps = ({ steps: _steps, ...summary }: Incident) => summary
 
 const subjectFields = {
   topic: optional(text()),
@@ -74,7 +74,7 @@ const subjectFields = {
 }
 const spanFields = { ...subjectFields, spanMs: optional(long({ min: 1000 }), hourMs / 4) }
 
-function subjectOf({
+function parseSubject({
   topic,
   partition,
   group,
@@ -89,7 +89,7 @@ function subjectOf({
 }
 
 /** Returns the filter options: all nodes, and the topics and groups in the most recent events. */
-function subjectsOf({ story, view }: Diagnosis): Subject[] {
+function listFilterSubjects({ story, view }: Diagnosis): Subject[] {
   const newest = story.events.slice(-500).reverse()
   const firstDistinct = (names: readonly string[]): string[] =>
     [...new Set(names)].slice(0, subjectsMax).sort()
@@ -113,9 +113,9 @@ async function writeRateSeries(
   fromMs: number,
   toMs: number,
 ) {
-  const userView = await authorizedViewOf(context)
-  const topics = userView.topics.filter(({ name, isInternal: isOwn }) =>
-    about !== undefined && 'topic' in about ? name === about.topic : !isOwn,
+  const userView = await loadAuthorizedView(context)
+  const topics = userView.topics.filter(({ name, isInternal: isInternalTopic }) =>
+    about !== undefined && 'topic' in about ? name === about.topic : !isInternalTopic,
   )
   const sinceMs = Math.max(fromMs, userView.curvesSinceMs, toMs - hourMs)
   const spanMs = Math.max(seriesStepMs, toMs - sinceMs)
@@ -148,18 +148,18 @@ function defaultIncident(
   incidents: readonly Incident[],
   verdictId: string | null,
 ): Incident | undefined {
-  const weightOf = ({ id, isOngoing, severity }: Incident): number =>
+  const rankIncident = ({ id, isOngoing, severity }: Incident): number =>
     Number(id === verdictId) * 8 + Number(isOngoing) * 4 + Math.max(1, severities.indexOf(severity))
-  return incidents.toSorted((a, b) => weightOf(a) - weightOf(b)).at(-1)
+  return incidents.toSorted((a, b) => rankIncident(a) - rankIncident(b)).at(-1)
 }
 
-function axisStartOf({ events }: EventHistory, spanMs: number, toMs: number): number {
+function computeAxisStart({ events }: EventHistory, spanMs: number, toMs: number): number {
   const ageMs = toMs - events.reduce((first, { time }) => Math.min(first, time), toMs)
   return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
 }
 
 const diagnosisForRange = (context: RequestContext, spanMs: number): Promise<Diagnosis> =>
-  spanMs > hourMs ? diagnoseFor(context, longRangeEventsMax) : diagnosisOf(context)
+  spanMs > hourMs ? diagnoseFor(context, longRangeEventsMax) : loadDiagnosis(context)
 
 const whyFields = { ...spanFields, event: optional(text({ bytesMax: 200 })) }
 
@@ -167,35 +167,35 @@ async function buildWhyResponse(
   context: RequestContext,
   { spanMs, event, ...subject }: Input<typeof whyFields>,
 ) {
-  const about = subjectOf(subject)
+  const about = parseSubject(subject)
   const [diagnosis] = await Promise.all([
     diagnosisForRange(context, spanMs),
-    authorizedViewOf(context),
+    loadAuthorizedView(context),
   ])
   const { story, view, verdict, tellers, silent, isCut } = diagnosis
   const toMs = view.nowMs
-  const fromMs = axisStartOf(story, spanMs, toMs)
-  const incidents = incidentsOf(story, { about, sinceMs: fromMs })
+  const fromMs = computeAxisStart(story, spanMs, toMs)
+  const incidents = buildIncidents(story, { about, sinceMs: fromMs })
   const wanted = story.find(event ?? null)?.id
   // A lane may show an event outside the filter, such as a node failure, so also search unfiltered.
   const [requestedIncident] =
     wanted === undefined
       ? []
       : [about, undefined]
-          .flatMap(each => incidentsOf(story, { about: each, event: wanted }))
+          .flatMap(each => buildIncidents(story, { about: each, event: wanted }))
           .filter(({ steps }) => steps.some(step => step.event.id === wanted))
   return {
     fromMs,
     toMs,
-    lanes: lanesOf(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
+    lanes: buildLanes(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
     writes: await writeRateSeries(context, about, fromMs, toMs),
     incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */
     eventId: wanted ?? null,
     isEventMissing: event !== undefined && wanted === undefined,
-    incidents: incidents.slice(-incidentsMax).map(summaryOf).reverse(),
+    incidents: incidents.slice(-incidentsMax).map(omitSteps).reverse(),
     incidentCount: incidents.length,
-    subjects: subjectsOf(diagnosis),
+    subjects: listFilterSubjects(diagnosis),
     /** The nodes whose journals were read. `silent` lists those that did not respond. */
     tellers,
     silent,
@@ -217,7 +217,7 @@ export const whyRoutes = {
   'why/report': download({
     input: spanFields,
     async file(context, { spanMs, ...subject }) {
-      const about = subjectOf(subject)
+      const about = parseSubject(subject)
       const { story, view, verdict, silent } = await diagnosisForRange(context, spanMs)
       const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
       const missing = [
@@ -248,7 +248,7 @@ export const whyRoutes = {
         events: story,
         about,
         nodes: view.nodes.map(({ id }) => id),
-        sinceMs: axisStartOf(story, spanMs, view.nowMs),
+        sinceMs: computeAxisStart(story, spanMs, view.nowMs),
         untilMs: view.nowMs,
       })
       const name = `trimaran-${new Date(view.nowMs).toISOString().slice(0, 19).replaceAll(':', '')}.html`
@@ -266,7 +266,7 @@ export const whyRoutes = {
       kind: optional(text({ bytesMax: 100 })),
     },
     async handle(context, { sinceMs, untilMs, kind, offset, limit, ...subject }) {
-      const about = subjectOf(subject)
+      const about = parseSubject(subject)
       const {
         events: journalEvents,
         tellers,
@@ -278,7 +278,7 @@ export const whyRoutes = {
         .filter(each => about === undefined || isAbout(each, about))
         .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))
         .sort((a, b) => a.time - b.time)
-      const { rows: events, total } = pageOf(wanted, { offset, limit })
+      const { rows: events, total } = paginate(wanted, { offset, limit })
       return { events, total, offset, tellers, silent, isCut }
     },
   }),

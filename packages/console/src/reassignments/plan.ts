@@ -5,16 +5,16 @@ import { NodeRound } from '@trimaran/admin/node-round'
 import type { Move } from '@trimaran/admin/reassign-plan'
 import { startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
-import { releaseThrottle, topicsOf } from '@trimaran/admin/replication-throttles'
+import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { counted, nodes as nodesText, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { largestReplicaBytes, fetchReplicaSizes, type Sizes } from './sizes.ts'
-import { nodeIdsOf, placedPartitionsOf } from './status.ts'
+import { nodeIdsOf, listPartitionPlacements } from './status.ts'
 
 interface Change {
   readonly topic: string
@@ -37,16 +37,21 @@ export async function requireTopics(client: ClusterClient, names: readonly strin
   }
   // Keep the requested topic order, which determines the striping of a generated plan.
   const topicOrder = new Map<string | null, number>(names.map((name, at) => [name, at]))
-  const orderOf = ({ name }: Metadata['topics'][number]): number => topicOrder.get(name) ?? 0
-  return { ...metadata, topics: metadata.topics.toSorted((a, b) => orderOf(a) - orderOf(b)) }
+  const topicPosition = ({ name }: Metadata['topics'][number]): number => topicOrder.get(name) ?? 0
+  return {
+    ...metadata,
+    topics: metadata.topics.toSorted((a, b) => topicPosition(a) - topicPosition(b)),
+  }
 }
 
-function changesOf(moves: readonly Move[], metadata: Metadata): Omit<Change, 'bytes'>[] {
-  const known = new Map(placedPartitionsOf(metadata.topics).map(each => [nameOf(each), each]))
+function toReplicaChanges(moves: readonly Move[], metadata: Metadata): Omit<Change, 'bytes'>[] {
+  const known = new Map(
+    listPartitionPlacements(metadata.topics).map(each => [toPartitionName(each), each]),
+  )
   const live = nodeIdsOf(metadata)
   const seen = new Set<string>()
   return moves.flatMap(({ topic, partition, replicas: to }) => {
-    const name = nameOf({ topic, partition })
+    const name = toPartitionName({ topic, partition })
     const current = known.get(name)
     if (current === undefined) throw new HttpError(404, `There is no partition ${name}.`)
     if (seen.has(name)) throw new HttpError(400, `${name} is listed twice.`)
@@ -89,17 +94,17 @@ async function replicationFactorWarnings(
 ): Promise<string[]> {
   const reduced = changes.filter(({ from, to }) => to.length < from.length)
   if (reduced.length === 0) return []
-  const resources = topicsOf(reduced).map(topicResource)
+  const resources = distinctTopics(reduced).map(topicResource)
   const results = await describeConfigs(client, resources, { keys: ['min.insync.replicas'] })
   const minIsrs = new Map(results.map(each => [each.resourceName, Number(each.configs[0]?.value)]))
   const below = reduced.filter(({ topic, to }) => to.length < (minIsrs.get(topic) ?? 0))
   const single = reduced.filter(({ to }) => to.length === 1)
   return [
-    `This reduces the replication factor of ${abbreviatedList(reduced.map(nameOf))}.`,
+    `This reduces the replication factor of ${abbreviatedList(reduced.map(toPartitionName))}.`,
     ...(single.length > 0 ? ['With one replica, a single disk failure loses the records.'] : []),
     ...(below.length > 0
       ? [
-          `The new replication factor is below min.insync.replicas of ${abbreviatedList(topicsOf(below))}.`,
+          `The new replication factor is below min.insync.replicas of ${abbreviatedList(distinctTopics(below))}.`,
         ]
       : []),
   ]
@@ -111,9 +116,9 @@ export async function previewReassignment(
   metadata: Metadata,
   throttle: number | undefined,
 ) {
-  const planned = changesOf(moves, metadata)
+  const planned = toReplicaChanges(moves, metadata)
   const inProgress = await listReassignments(client, null)
-  const replaced = moves.map(nameOf).filter(name => inProgress.has(name))
+  const replaced = moves.map(toPartitionName).filter(name => inProgress.has(name))
   if (planned.length === 0 && replaced.length === 0)
     throw new HttpError(409, 'All partitions already have this assignment.')
   const sizes = await fetchReplicaSizes(new NodeRound(client), nodeIdsOf(metadata), planned)
@@ -125,11 +130,13 @@ export async function previewReassignment(
   const incoming = [...incomingBytesByNode(changes).values()]
   const bytes = incoming.reduce((sum, each) => sum + each, 0)
   const isExact = changes.every(each => each.bytes !== null || each.adding.length === 0)
-  const leaderless = changes.filter(each => !each.hasLeader && each.adding.length > 0).map(nameOf)
+  const leaderless = changes
+    .filter(each => !each.hasLeader && each.adding.length > 0)
+    .map(toPartitionName)
   const minutes = Math.ceil(Math.max(0, ...incoming) / (throttle ?? Infinity) / 60)
   return {
     sentences: [
-      `Reassigns ${counted(changes.length, 'partition')} of ${abbreviatedList(topicsOf(moves))}.`,
+      `Reassigns ${counted(changes.length, 'partition')} of ${abbreviatedList(distinctTopics(moves))}.`,
       newReplicaCount === 0
         ? 'No data has to be copied.'
         : `${counted(newReplicaCount, 'new replica')}: ${isExact ? '' : 'at least '}${sizeText(bytes)} to copy.`,
@@ -163,13 +170,13 @@ export async function startReassignment(
   throttle: number | undefined,
 ): Promise<void> {
   const rejected = await startReassignments(client, moves, { throttle })
-  if (throttle !== undefined) await releaseThrottle(client, topicsOf(moves))
+  if (throttle !== undefined) await releaseThrottle(client, distinctTopics(moves))
   const [first] = rejected
   if (first === undefined) return
   const reason = outcomeText(first.errorCode, first.errorMessage)
   const others = rejected.length < moves.length ? ' The other partitions are being reassigned.' : ''
   throw new HttpError(
     400,
-    `${abbreviatedList(rejected.map(nameOf))} cannot be reassigned: ${reason}${others}`,
+    `${abbreviatedList(rejected.map(toPartitionName))} cannot be reassigned: ${reason}${others}`,
   )
 }

@@ -12,10 +12,10 @@ import {
   releaseThrottle,
   removeThrottle,
   setThrottles,
-  topicsOf,
+  distinctTopics,
 } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
 import { counted, nodes as nodesText, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
@@ -26,7 +26,7 @@ import {
   long,
   nullable,
   optional,
-  pageOf,
+  paginate,
   paging,
   shape,
   text,
@@ -40,7 +40,7 @@ import { requireTopics, previewReassignment, startReassignment } from './plan.ts
 import {
   reassignmentStatus,
   nodeIdsOf,
-  placedPartitionsOf,
+  listPartitionPlacements,
   withNonPreferredLeader,
 } from './status.ts'
 
@@ -136,7 +136,7 @@ const reassignPartitions = action({
   },
   permissions: reassignmentPermissions,
   async preview(context, { moves, throttle }) {
-    const metadata = await requireTopics(context.client, topicsOf(moves))
+    const metadata = await requireTopics(context.client, distinctTopics(moves))
     return {
       ...(await previewReassignment(context.client, moves, metadata, throttle)),
       command: reassignCommand(context, moves, throttle),
@@ -173,7 +173,7 @@ const cancelAction = action({
     const operands = topic === undefined ? [] : [topic]
     return {
       sentences: [
-        `Cancels the reassignment of ${abbreviatedList(reassignments.map(nameOf))} and deletes the data copied so far.`,
+        `Cancels the reassignment of ${abbreviatedList(reassignments.map(toPartitionName))} and deletes the data copied so far.`,
         'The original replicas are kept. The throttle is removed once no reassignment is in progress.',
       ],
       command: equivalentCommand(context, 'reassign', operands, { cancel: true, partition }),
@@ -183,7 +183,7 @@ const cancelAction = action({
     const reassignments = await reassignmentsInScope(client, scope)
     const cancelled = await cancelReassignments(client, reassignments)
     for (const each of cancelled) requireSuccess(each)
-    await releaseThrottle(client, topicsOf(reassignments))
+    await releaseThrottle(client, distinctTopics(reassignments))
     return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
   },
 })
@@ -225,7 +225,7 @@ async function partitionsIn(client: ClusterClient, scope: Input<typeof scopeFiel
   const { topics } = await (topic === undefined
     ? client.metadata(null)
     : requireTopics(client, [topic]))
-  const partitions = filterByScope(scope, placedPartitionsOf(topics))
+  const partitions = filterByScope(scope, listPartitionPlacements(topics))
   if (partition !== undefined && partitions.length === 0)
     throw new HttpError(404, `${topic} has no partition ${partition}.`)
   return partitions
@@ -236,8 +236,8 @@ const electPreferred = action({
   permissions: () => [altersCluster],
   async preview(context, scope) {
     const unpreferred = withNonPreferredLeader(await partitionsIn(context.client, scope))
-    const electable = unpreferred.filter(each => each.isElectable).map(nameOf)
-    const outOfSync = unpreferred.filter(each => !each.isElectable).map(nameOf)
+    const electable = unpreferred.filter(each => each.isElectable).map(toPartitionName)
+    const outOfSync = unpreferred.filter(each => !each.isElectable).map(toPartitionName)
     return {
       sentences:
         electable.length === 0
@@ -268,7 +268,7 @@ const electPreferred = action({
     const rest =
       failed.length === 0
         ? ''
-        : ` The preferred leader of ${abbreviatedList(failed.map(nameOf))} is not available yet.`
+        : ` The preferred leader of ${abbreviatedList(failed.map(toPartitionName))} is not available yet.`
     return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
   },
 })
@@ -292,8 +292,11 @@ export const reassignmentRoutes = {
         .filter(name => name.includes(search))
       return {
         nodes: nodeIdsOf(metadata),
-        topics: pageOf(names.toSorted(), page),
-        partitions: pageOf(topic === undefined ? [] : placedPartitionsOf(metadata.topics), page),
+        topics: paginate(names.toSorted(), page),
+        partitions: paginate(
+          topic === undefined ? [] : listPartitionPlacements(metadata.topics),
+          page,
+        ),
       }
     },
   }),

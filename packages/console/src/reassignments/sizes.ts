@@ -1,6 +1,6 @@
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import type { NodeRound } from '@trimaran/admin/node-round'
-import { nameOf, type AssignedPartition } from '@trimaran/client/partition-name'
+import { toPartitionName, type AssignedPartition } from '@trimaran/client/partition-name'
 import { ResponseError } from '@trimaran/admin/client'
 
 export interface NodeSizes {
@@ -24,7 +24,7 @@ export async function fetchReplicaSizes(
     const free = directories.flatMap(each => each.freeBytes ?? [])
     sizes.set(nodeId, {
       freeBytes: free.length === 0 ? null : free.reduce((sum, each) => sum + each),
-      bytesByPartition: new Map(replicas.map(each => [nameOf(each), each.sizeBytes])),
+      bytesByPartition: new Map(replicas.map(each => [toPartitionName(each), each.sizeBytes])),
     })
   }
   await Promise.all(nodeIds.map(nodeId => queryNode(nodeId).catch(ignoreResponseError)))
@@ -41,6 +41,8 @@ export function largestReplicaBytes(
   assigned: AssignedPartition,
   nodeIds: readonly number[],
 ) {
-  const known = nodeIds.flatMap(id => sizes.get(id)?.bytesByPartition.get(nameOf(assigned)) ?? [])
+  const known = nodeIds.flatMap(
+    id => sizes.get(id)?.bytesByPartition.get(toPartitionName(assigned)) ?? [],
+  )
   return known.length === 0 ? null : Math.max(...known)
 }

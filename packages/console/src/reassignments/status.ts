@@ -10,8 +10,8 @@ import {
 } from '@trimaran/admin/reassignments'
 import { rateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
-import { pageOf, type Input, type paging } from '../input.ts'
+import { toPartitionName } from '@trimaran/client/partition-name'
+import { paginate, type Input, type paging } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { largestReplicaBytes, fetchReplicaSizes, type Sizes } from './sizes.ts'
 
@@ -19,7 +19,7 @@ const isScheduledKey = 'auto.leader.rebalance.enable'
 const intervalKey = 'leader.imbalance.check.interval.seconds'
 const unpreferredShownMax = 20
 
-export const placedPartitionsOf = (topics: Metadata['topics']) =>
+export const listPartitionPlacements = (topics: Metadata['topics']) =>
   topics
     .flatMap(({ name, partitions }) =>
       partitions.map(each => ({
@@ -32,7 +32,7 @@ export const placedPartitionsOf = (topics: Metadata['topics']) =>
     )
     .toSorted(byPartition)
 
-export type PlacedPartition = ReturnType<typeof placedPartitionsOf>[number]
+export type PlacedPartition = ReturnType<typeof listPartitionPlacements>[number]
 
 /**
  * Returns the partitions not led by their preferred leader, which can be elected only while it is
@@ -56,7 +56,7 @@ async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
 }
 
 /** Kafka's default rate is the largest 64-bit integer, which means no throttle. */
-function throttleOf(settings: ReadonlyMap<string, string | null>): number | null {
+function readThrottleRate(settings: ReadonlyMap<string, string | null>): number | null {
   const lowest = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
   return lowest <= Number.MAX_SAFE_INTEGER ? lowest : null
 }
@@ -101,25 +101,25 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
     fetchReplicaSizes(round, reassignments.length === 0 ? [] : live, reassignments),
     Promise.all(live.map(nodeId => fetchBrokerConfigs(round, nodeId))),
   ])
-  const partitions = placedPartitionsOf(metadata.topics)
-  const isrs = new Map(partitions.map(each => [nameOf(each), each.isr]))
+  const partitions = listPartitionPlacements(metadata.topics)
+  const isrs = new Map(partitions.map(each => [toPartitionName(each), each.isr]))
   const rows = reassignments.map(move =>
-    reassignmentProgress(move, isrs.get(nameOf(move)), live, sizes),
+    reassignmentProgress(move, isrs.get(toPartitionName(move)), live, sizes),
   )
-  const reassigningNames = new Set(reassignments.map(nameOf))
+  const reassigningNames = new Set(reassignments.map(toPartitionName))
   const unpreferred = withNonPreferredLeader(
-    partitions.filter(each => !reassigningNames.has(nameOf(each))),
+    partitions.filter(each => !reassigningNames.has(toPartitionName(each))),
   )
   // The active controller's config determines the schedule, but only brokers report configs, so
   // fall back to any broker.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
   )
-  const countOf = (predicate: (partition: PlacedPartition) => boolean): number =>
+  const countPartitions = (predicate: (partition: PlacedPartition) => boolean): number =>
     partitions.reduce((sum, each) => sum + Number(predicate(each)), 0)
   const ids = [...new Set([...live, ...partitions.flatMap(each => each.replicas)])]
   return {
-    ...pageOf(rows, page),
+    ...paginate(rows, page),
     totalBytes: rows.reduce((sum, each) => sum + (each.totalBytes ?? 0), 0),
     copiedBytes: rows.reduce((sum, each) => sum + (each.copiedBytes ?? 0), 0),
     nodes: ids
@@ -128,10 +128,10 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
         id,
         isLive: live.includes(id),
         rack: metadata.brokers.find(({ nodeId }) => nodeId === id)?.rack ?? null,
-        replicas: countOf(each => each.replicas.includes(id)),
-        leaders: countOf(each => each.leader === id),
-        preferred: countOf(each => each.replicas[0] === id),
-        throttle: throttleOf(settings[live.indexOf(id)] ?? new Map()),
+        replicas: countPartitions(each => each.replicas.includes(id)),
+        leaders: countPartitions(each => each.leader === id),
+        preferred: countPartitions(each => each.replicas[0] === id),
+        throttle: readThrottleRate(settings[live.indexOf(id)] ?? new Map()),
       })),
     leaders: {
       partitionCount: partitions.length,

@@ -73,18 +73,19 @@ function define(definition: Definition, outer: string, named: Named, depth: numb
   if (typeof name !== 'string') throw new DecodeError(`a ${String(type)} has no name`)
   const isQualified = name.includes('.') || typeof namespace !== 'string' || namespace === ''
   const fullName = isQualified ? name : `${namespace}.${name}`
-  const listOf = (key: string): readonly unknown[] => {
+  const requireArray = (key: string): readonly unknown[] => {
     const list = definition[key]
     if (!Array.isArray(list)) throw new DecodeError(`${quoteName(name)} has no list of ${key}`)
     return list
   }
-  const labelOf = (text: unknown): string => {
+  const requireName = (text: unknown): string => {
     if (typeof text !== 'string')
       throw new DecodeError(`a field or symbol of ${quoteName(name)} has no name`)
     return JSON.stringify(text)
   }
   const register = <T extends AvroType>(created: T): T => (named.set(fullName, created), created)
-  if (type === 'enum') return register({ kind: type, symbols: listOf('symbols').map(labelOf) })
+  if (type === 'enum')
+    return register({ kind: type, symbols: requireArray('symbols').map(requireName) })
   if (type === 'fixed') {
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size < 0)
       throw new DecodeError(`${quoteName(name)} has no size`)
@@ -93,11 +94,11 @@ function define(definition: Definition, outer: string, named: Named, depth: numb
   // Register the record before parsing its fields, since they may refer to it recursively.
   const fields: { label: string; type: AvroType }[] = []
   const record = register({ kind: 'record', fields })
-  const ownNamespace = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
-  for (const field of listOf('fields') as readonly (Definition | null)[])
+  const typeNamespace = fullName.slice(0, Math.max(0, fullName.lastIndexOf('.')))
+  for (const field of requireArray('fields') as readonly (Definition | null)[])
     fields.push({
-      label: labelOf(field?.['name']),
-      type: parseType(field?.['type'], ownNamespace, named, depth + 1),
+      label: requireName(field?.['name']),
+      type: parseType(field?.['type'], typeNamespace, named, depth + 1),
     })
   return record
 }

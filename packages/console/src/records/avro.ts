@@ -144,9 +144,9 @@ function shortestFloat(float: number): number {
 /** Formats dates and timestamps as ISO 8601, unless they are outside the range of `Date`. */
 function integerJson(value: bigint, { logicalType }: Logical): string {
   if (typeof logicalType !== 'string') return String(value)
-  const isoOf = (timeMs: number): string | null => new Date(timeMs).toJSON()
+  const formatIsoTime = (timeMs: number): string | null => new Date(timeMs).toJSON()
   if (logicalType === 'date') {
-    const iso = isoOf(Number(value) * dayMs)
+    const iso = formatIsoTime(Number(value) * dayMs)
     return iso === null ? String(value) : `"${iso.slice(0, iso.indexOf('T'))}"`
   }
   const [, local, unit = ''] = /^(local-)?timestamp-(millis|micros|nanos)$/.exec(logicalType) ?? []
@@ -154,7 +154,7 @@ function integerJson(value: bigint, { logicalType }: Logical): string {
   if (digits === undefined) return String(value)
   const perSecond = 10n ** BigInt(digits)
   const fraction = ((value % perSecond) + perSecond) % perSecond
-  const iso = isoOf(Number((value - fraction) / perSecond) * 1000)
+  const iso = formatIsoTime(Number((value - fraction) / perSecond) * 1000)
   if (iso === null) return String(value)
   return `"${iso.slice(0, -4)}${String(fraction).padStart(digits, '0')}${local ? '' : 'Z'}"`
 }

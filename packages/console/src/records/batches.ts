@@ -2,7 +2,7 @@
  * Reads the records of a fetch response. Batches are decompressed, and records materialized, only
  * when needed.
  */
-import { bufferOf } from '@trimaran/client/encodings'
+import { toBuffer } from '@trimaran/client/encodings'
 import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
 import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import {
@@ -48,7 +48,7 @@ const headersMax = 10_000
  * Splits fetched bytes into batches, or returns an error message if even the first is unreadable.
  * `aborted` is null if transaction outcomes are unknown.
  */
-export function batchesOf(
+export function splitIntoBatches(
   records: Uint8Array,
   aborted: readonly AbortedTransaction[] | null,
 ): Batch[] | string {
@@ -99,7 +99,7 @@ export class DecompressedBatch {
     if (header.recordCount < 0 || header.recordCount > cursor.remaining)
       throw new ProtocolError(`invalid record count ${header.recordCount}`)
     this.#header = header
-    this.#bytes = bufferOf(cursor.bytes)
+    this.#bytes = toBuffer(cursor.bytes)
     this.#starts = new Uint32Array(header.recordCount)
     for (let index = 0; index < header.recordCount; index++) {
       this.#starts[index] = cursor.bytes.length - cursor.remaining

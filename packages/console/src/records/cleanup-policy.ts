@@ -5,7 +5,7 @@ import type { RequestContext } from '../route.ts'
 /**
  * Returns null if the user cannot read the topic's configs. Validation is then left to the broker.
  */
-export async function cleanupPolicyOf(
+export async function fetchCleanupPolicy(
   { client, ceiling }: RequestContext,
   topic: string,
 ): Promise<string | null> {

@@ -69,8 +69,8 @@ export class RecordDecoder {
 
   /** Returns a promise only for the few records that reference a new schema. */
   toFilterRecord(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
-    const keyFrame = frameOf(record, 'key')
-    const valueFrame = frameOf(record, 'value')
+    const keyFrame = parseFrame(record, 'key')
+    const valueFrame = parseFrame(record, 'value')
     const unknown = this.#schemaToLookUp(keyFrame) ?? this.#schemaToLookUp(valueFrame)
     if (unknown !== null)
       return this.#lookUp(unknown).then(() => this.toFilterRecord(partition, record))
@@ -79,8 +79,8 @@ export class RecordDecoder {
       offset: record.offset,
       timeMs: record.timestampMs,
       size: (record.key?.length ?? 0) + (record.value?.length ?? 0),
-      key: this.#contentOf(record, 'key', keyFrame),
-      value: this.#contentOf(record, 'value', valueFrame),
+      key: this.#decodeContent(record, 'key', keyFrame),
+      value: this.#decodeContent(record, 'value', valueFrame),
       headers: record.headers.map(({ key, value }) => ({
         name: key,
         value: value && new Content(value),
@@ -101,7 +101,7 @@ export class RecordDecoder {
     this.#lookupMs += performance.now() - startMs
   }
 
-  #contentOf(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
+  #decodeContent(record: StoredRecord, part: Part, frame: Frame | null): Content | null {
     const bytes = record[part]
     if (bytes === null) return null
     if (internalTopics.has(this.#topic))
@@ -126,7 +126,7 @@ const isAbsent = (schema: Schema): boolean => schema.format === 'none' && schema
 const firstMessage = Buffer.of(0)
 const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
-function frameOf(record: StoredRecord, part: Part): Frame | null {
+function parseFrame(record: StoredRecord, part: Part): Frame | null {
   const bytes = record[part]
   if (bytes === null) return null
   const header = record.headers.findLast(({ key }) => key === headerNames[part])?.value
@@ -134,18 +134,18 @@ function frameOf(record: StoredRecord, part: Part): Frame | null {
     const name = { by: 'guid', name: uuidText(header.subarray(1, 17)) } as const
     return { name, indexes: header.subarray(17), payload: bytes }
   }
-  const inHeader = header ? idOf(header) : null
+  const inHeader = header ? readSchemaId(header) : null
   if (header && inHeader) return { name: inHeader, indexes: header.subarray(5), payload: bytes }
-  const name = idOf(bytes)
+  const name = readSchemaId(bytes)
   return name && { name, indexes: null, payload: bytes.subarray(5) }
 }
 
-function idOf(bytes: Buffer): SchemaName | null {
+function readSchemaId(bytes: Buffer): SchemaName | null {
   const id = bytes[0] === 0 && bytes.length >= 5 ? bytes.readInt32BE(1) : 0
   return id > 0 ? { by: 'id', name: String(id) } : null
 }
 
-function messageOf({ indexes, payload }: Frame): { indexes: number[]; rest: Buffer } {
+function splitMessageIndexes({ indexes, payload }: Frame): { indexes: number[]; rest: Buffer } {
   if (indexes === null) return readMessageIndexes(payload)
   return {
     indexes: indexes.length === 0 ? [0] : readMessageIndexes(indexes).indexes,
@@ -176,7 +176,7 @@ function decode(schema: Schema, frame: Frame): Decoded {
     if (schema.format === 'json') return { ...success, json: payload.toString() }
     if (schema.format === 'avro')
       return { ...success, json: avroToJson(avroTypeOf(schema.type, frame), payload) }
-    const { indexes, rest } = messageOf(frame)
+    const { indexes, rest } = splitMessageIndexes(frame)
     const type = schema.message ?? messageAt(schema.files, indexes)
     const json = protobufToJson(schema.files, type, rest)
     return { ...success, json, schema: `${label}, ${type.typeName}` }
@@ -191,7 +191,7 @@ function decodeWithoutSchema(frame: Frame): Partial<Decoded> {
   const plain = new Content(frame.payload)
   if (plain.format === 'json') return { format: 'json', json: plain.text, problem: null }
   try {
-    const json = rawFields(messageOf(frame).rest)
+    const json = rawFields(splitMessageIndexes(frame).rest)
     return json === null ? {} : { format: 'protobuf', json }
   } catch (error) {
     if (error instanceof DecodeError) return {}

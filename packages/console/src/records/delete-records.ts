@@ -9,7 +9,7 @@ import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
-import { cleanupPolicyOf } from './cleanup-policy.ts'
+import { fetchCleanupPolicy } from './cleanup-policy.ts'
 import { unreadableMessages } from './range.ts'
 import { TopicLog } from './topic-log.ts'
 
@@ -34,7 +34,7 @@ const recordCountText = (ranges: readonly DeletedRange[]): string =>
     'record',
   )}`
 
-async function deletedRangesOf(
+async function fetchDeletedRanges(
   context: RequestContext,
   input: Input<typeof fields>,
 ): Promise<DeletedRange[]> {
@@ -86,8 +86,8 @@ export const deleteRecords = action({
   permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, input) {
     const { topic } = input
-    const ranges = await deletedRangesOf(context, input)
-    if ((await cleanupPolicyOf(context, topic))?.includes('delete') === false)
+    const ranges = await fetchDeletedRanges(context, input)
+    if ((await fetchCleanupPolicy(context, topic))?.includes('delete') === false)
       throw new HttpError(
         400,
         `Records cannot be deleted from ${topic}, because its cleanup.policy does not include "delete".`,

@@ -2,14 +2,14 @@
  * Exports complete records, partition by partition and oldest first, so that producing them again
  * preserves their order.
  */
-import { jsonLineOf } from '@trimaran/client/record-line'
+import { formatJsonLine } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
 import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { parsedBytesMax, type Content } from './content.ts'
-import { cellOf, type FilterRecord } from './filter.ts'
+import { formatCell, type FilterRecord } from './filter.ts'
 import type { ScannedRecord } from './lane.ts'
 import {
   cursorField,
@@ -21,7 +21,7 @@ import {
 } from './range.ts'
 import { Matcher, openDecoder, type Column } from './rows.ts'
 import { Scan } from './scan.ts'
-import { searchEndOf, progressMs, searchBudget, type SearchEnd } from './search.ts'
+import { computeSearchEnd, progressMs, searchBudget, type SearchEnd } from './search.ts'
 import { openForReading } from './topic-log.ts'
 
 const exportRowsMax = 100_000
@@ -55,7 +55,7 @@ export async function* exportRecords(
   const matcher = new Matcher(input.filter)
   const log = await openForReading(context, topic)
   const opened = await resolveRange(log, remainingRange(input), false)
-  const lineOf = (scanned: ScannedRecord, filterRecord: FilterRecord): string | null => {
+  const formatExportLine = (scanned: ScannedRecord, filterRecord: FilterRecord): string | null => {
     const { partition, record } = scanned
     // Limit the size: one byte may need six characters in JSON, and the line is copied twice before
     // it is sent.
@@ -65,8 +65,8 @@ export async function* exportRecords(
     )
     if (size <= parsedBytesMax)
       return format === 'csv'
-        ? csvLineOf(scanned, filterRecord, matcher.columns)
-        : jsonLineOf({ ...record, topic, partition }, asText)
+        ? formatCsvLine(scanned, filterRecord, matcher.columns)
+        : formatJsonLine({ ...record, topic, partition }, asText)
     scan.notice(
       `Skipped offset ${formatNumber(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
     )
@@ -77,14 +77,14 @@ export async function* exportRecords(
       log,
       isBackward: false,
       hidesAborted: input.committed,
-      rowOf: matcher.selectRows(await openDecoder(context, topic), lineOf),
+      toRow: matcher.selectRows(await openDecoder(context, topic), formatExportLine),
       bytesOf: line => line.length,
       signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
     opened.spans,
   )
-  let text = format === 'csv' && input.cursor === undefined ? csvHeadOf(matcher.columns) : ''
+  let text = format === 'csv' && input.cursor === undefined ? formatCsvHeader(matcher.columns) : ''
   let [rows, reportedMs] = [0, 0]
   for await (const lines of scan.steps()) {
     text += lines.join('')
@@ -95,7 +95,7 @@ export async function* exportRecords(
   }
   yield { kind: 'text', text, rows }
   for (const sentence of matcher.takeNotices()) scan.notice(sentence)
-  yield searchEndOf(scan, opened, log, false)
+  yield computeSearchEnd(scan, opened, log, false)
 }
 
 /** Converts the range covered by a search into the range that the export still has to read. */
@@ -121,7 +121,7 @@ export const csvField = (text: string): string =>
 
 const csvLine = (fields: readonly string[]): string => `${fields.map(csvField).join(',')}\r\n`
 
-const csvHeadOf = (columns: readonly Column[]): string =>
+const formatCsvHeader = (columns: readonly Column[]): string =>
   csvLine([
     'time',
     'partition',
@@ -134,14 +134,14 @@ const csvHeadOf = (columns: readonly Column[]): string =>
     'transaction',
   ])
 
-const csvTextOf = (content: Content | null): string =>
+const formatCsvText = (content: Content | null): string =>
   content === null
     ? ''
     : content.format === 'binary'
       ? `0x${content.bytes.toString('hex')}`
       : content.text
 
-const csvLineOf = (
+const formatCsvLine = (
   { batch }: ScannedRecord,
   filterRecord: FilterRecord,
   columns: readonly Column[],
@@ -150,12 +150,12 @@ const csvLineOf = (
     new Date(filterRecord.timeMs).toJSON() ?? String(filterRecord.timeMs),
     String(filterRecord.partition),
     String(filterRecord.offset),
-    csvTextOf(filterRecord.key),
-    ...columns.map(column => cellOf(filterRecord, column) ?? ''),
-    csvTextOf(filterRecord.value),
+    formatCsvText(filterRecord.key),
+    ...columns.map(column => formatCell(filterRecord, column) ?? ''),
+    formatCsvText(filterRecord.value),
     filterRecord.value?.format ?? 'tombstone',
     filterRecord.headers
-      .map(({ name, value }) => (value ? `${name}=${csvTextOf(value)}` : name))
+      .map(({ name, value }) => (value ? `${name}=${formatCsvText(value)}` : name))
       .join('\n'),
     batch.transaction ?? '',
   ])

@@ -77,7 +77,8 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
       : () => true
   if (operator === 'contains')
     return record =>
-      mayMatch(record) && valuesAt(record, path, true).some(each => textOf(each).includes(text))
+      mayMatch(record) &&
+      valuesAt(record, path, true).some(each => stringifyValue(each).includes(text))
   const isSatisfied = orderPredicates[operator]
   const rounded = isNumeral(text) ? Number(text) : NaN
   return record => {
@@ -85,12 +86,16 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
     let values = valuesAt(record, path, false)
     // Rounding preserves order, so the exact digits are needed only to resolve a tie.
     if (values.includes(rounded)) values = valuesAt(record, path, true)
-    return values.some(value => isSatisfied(orderOf(value, literal, rounded)))
+    return values.some(value => isSatisfied(compareWithLiteral(value, literal, rounded)))
   }
 }
 
 /** Returns NaN for incomparable values, which satisfy only `!=`. */
-function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded: number): number {
+function compareWithLiteral(
+  value: unknown,
+  { type, text }: Comparison['literal'],
+  rounded: number,
+): number {
   if (typeof value === 'number') {
     return Number.isNaN(rounded) ? NaN : compare(value, rounded)
   }
@@ -104,7 +109,7 @@ function orderOf(value: unknown, { type, text }: Comparison['literal'], rounded:
   return type === 'constant' && text === 'null' ? NaN : compare(value, text)
 }
 
-const textOf = (value: unknown): string =>
+const stringifyValue = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value)
 
 function valuesAt(record: FilterRecord, { root, steps }: Path, withDigits: boolean): unknown[] {
@@ -142,18 +147,18 @@ function stepInto(values: readonly unknown[], step: Step): unknown[] {
 const columnsMax = 4
 
 /** Returns the fields and headers that a filter references, which become columns. */
-export function columnsOf(condition: Condition | null): Path[] {
-  const pathsOf = (each: Condition): Path[] => {
-    if ('parts' in each) return each.parts.flatMap(pathsOf)
-    if ('part' in each) return pathsOf(each.part)
+export function collectColumns(condition: Condition | null): Path[] {
+  const collectPaths = (each: Condition): Path[] => {
+    if ('parts' in each) return each.parts.flatMap(collectPaths)
+    if ('part' in each) return collectPaths(each.part)
     return 'path' in each && each.path.steps.length > 0 ? [each.path] : []
   }
-  const paths = condition === null ? [] : pathsOf(condition)
+  const paths = condition === null ? [] : collectPaths(condition)
   return [...new Map(paths.map(path => [pathText(path), path])).values()].slice(0, columnsMax)
 }
 
 /** Returns the values at a path as text, or null if the record has none. */
-export function cellOf(record: FilterRecord, path: Path): string | null {
+export function formatCell(record: FilterRecord, path: Path): string | null {
   const values = valuesAt(record, path, true)
-  return values.length === 0 ? null : values.map(textOf).join(', ')
+  return values.length === 0 ? null : values.map(stringifyValue).join(', ')
 }

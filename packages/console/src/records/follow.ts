@@ -112,7 +112,7 @@ class Tail {
         log: this.#log,
         isBackward: false,
         hidesAborted: committed,
-        rowOf: matcher.selectRows(await openDecoder(this.#context, topic), matcher.rowOf),
+        toRow: matcher.selectRows(await openDecoder(this.#context, topic), matcher.toRow),
         signal: this.#context.signal,
         budget: { ...searchBudget, rows, bytes, timeMs: pollMsMax },
       },

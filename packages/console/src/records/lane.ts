@@ -42,7 +42,7 @@ export interface ScanContext<Row> {
   readonly capacity: number
   weightOf(row: Row): number
   /** Returns null for a record that does not match. A row must not retain the record's buffers. */
-  rowOf(scanned: ScannedRecord): Row | null | Promise<Row | null>
+  toRow(scanned: ScannedRecord): Row | null | Promise<Row | null>
   charge(cost: {
     readonly fetched?: number
     readonly compressed?: number
@@ -264,7 +264,7 @@ export class Lane<Row> {
     const [boundary, searched] = [this.#boundary, this.#searched++]
     this.#advanceBoundary(record.offset, record.offset + 1)
     this.#reachedMs = record.timestampMs
-    const row = this.#scan.rowOf({ partition: this.partition, record, batch, gap: this.#gap })
+    const row = this.#scan.toRow({ partition: this.partition, record, batch, gap: this.#gap })
     this.#gap = 0
     if (row === null) return undefined
     const keep = (created: Row | null): undefined => {

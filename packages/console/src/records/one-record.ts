@@ -10,7 +10,7 @@ import type { Content } from './content.ts'
 import type { ScannedRecord } from './lane.ts'
 import { rawFields } from './protobuf.ts'
 import { unreadableMessages } from './range.ts'
-import { truncateUtf8, excerptOf, openDecoder, type Excerpt } from './rows.ts'
+import { truncateUtf8, buildExcerpt, openDecoder, type Excerpt } from './rows.ts'
 import { openForReading, type Bounds, type ReadError } from './topic-log.ts'
 
 export const locationFields = { topic: text(), partition: integer(), offset: long() }
@@ -116,12 +116,12 @@ export async function describeRecord(
     offset: record.offset,
     timeMs: record.timestampMs,
     timestampType,
-    key: key && recordPartOf(key),
-    value: value && recordPartOf(value),
+    key: key && buildRecordPart(key),
+    value: value && buildRecordPart(value),
     headers: headers.slice(0, headersMax).map(header => ({
       name: truncateUtf8(header.name, nameBytesMax).text,
       isNameCut: Buffer.byteLength(header.name) > nameBytesMax,
-      value: header.value && excerptOf(header.value),
+      value: header.value && buildExcerpt(header.value),
     })),
     headerCount: headers.length,
     producerId: producerId < 0 ? null : producerId,
@@ -131,10 +131,10 @@ export async function describeRecord(
   }
 }
 
-function recordPartOf(content: Content): RecordPart {
+function buildRecordPart(content: Content): RecordPart {
   const isBinary = content.format === 'binary'
   return {
-    ...excerptOf(content, isBinary ? 2 * hexBytesMax : textBytesMax),
+    ...buildExcerpt(content, isBinary ? 2 * hexBytesMax : textBytesMax),
     base64: content.bytes.toString('base64', 0, hexBytesMax),
     schema: content.decoded?.schema ?? null,
     problem: content.decoded?.problem ?? null,

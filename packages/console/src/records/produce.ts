@@ -9,7 +9,7 @@ import {
 import { decoded, encodings } from '@trimaran/client/encodings'
 import { withDetails } from '@trimaran/client/error-details'
 import { outcomeText } from '@trimaran/client/outcome'
-import { fieldsOf } from '@trimaran/client/record-line'
+import { encodeBytesFields } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
 import { shellWord } from '@trimaran/common'
 import { counted, formatNumber, sizeText } from '@trimaran/diagnostics/words'
@@ -20,7 +20,7 @@ import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
 import { Content } from './content.ts'
 import { locationFields, readRecord } from './one-record.ts'
-import { cleanupPolicyOf } from './cleanup-policy.ts'
+import { fetchCleanupPolicy } from './cleanup-policy.ts'
 
 const encodedField = nullable(
   shape({
@@ -45,13 +45,17 @@ type Target = Input<typeof target>
 
 const deliveryTimeoutMs = 10_000
 
-const bytesOf = (part: ReturnType<typeof encodedField.read>): Buffer | null =>
+const decodePart = (part: ReturnType<typeof encodedField.read>): Buffer | null =>
   part && decoded(Buffer.from(part.text), part.encoding)
 
-const recordOf = ({ key, value, headers }: Input<typeof newRecordFields>): OutgoingRecord => ({
-  key: bytesOf(key),
-  value: bytesOf(value),
-  headers: headers.map(header => ({ key: header.name, value: bytesOf(header.value) })),
+const toOutgoingRecord = ({
+  key,
+  value,
+  headers,
+}: Input<typeof newRecordFields>): OutgoingRecord => ({
+  key: decodePart(key),
+  value: decodePart(value),
+  headers: headers.map(header => ({ key: header.name, value: decodePart(header.value) })),
 })
 
 const produceCommand = (context: RequestContext, { topic, partition }: Target): string =>
@@ -61,12 +65,15 @@ export const produce = action({
   input: newRecordFields,
   permissions: ({ topic }) => [['write', 'topic', topic]],
   async preview(context, input) {
-    const record = recordOf(input)
+    const record = toOutgoingRecord(input)
     const headers =
-      record.headers?.map(({ key, value }) => ({ key, ...fieldsOf('value', value, 'text') })) ?? []
+      record.headers?.map(({ key, value }) => ({
+        key,
+        ...encodeBytesFields('value', value, 'text'),
+      })) ?? []
     const line = JSON.stringify({
-      ...(record.key && fieldsOf('key', record.key, 'text')),
-      ...fieldsOf('value', record.value, 'text'),
+      ...(record.key && encodeBytesFields('key', record.key, 'text')),
+      ...encodeBytesFields('value', record.value, 'text'),
       ...(headers.length > 0 && { headers }),
     })
     const { sentences, warnings } = await previewProduce(context, input, record)
@@ -76,7 +83,7 @@ export const produce = action({
     const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(context, input)}`
     return { sentences, warnings, command }
   },
-  run: (context, input) => send(context, input, recordOf(input)),
+  run: (context, input) => send(context, input, toOutgoingRecord(input)),
 })
 
 export const produceAgain = action({
@@ -129,7 +136,7 @@ async function previewProduce(
       404,
       `${topic} has no partition ${partition}; the highest is ${partitions.length - 1}.`,
     )
-  const isCompacted = (await cleanupPolicyOf(context, topic))?.includes('compact')
+  const isCompacted = (await fetchCleanupPolicy(context, topic))?.includes('compact')
   if (isCompacted === true && key === null)
     throw new HttpError(400, `${topic} is compacted, so records must have a key.`)
   const keyPartition = key === null ? undefined : partitionForKey(key, partitions.length)

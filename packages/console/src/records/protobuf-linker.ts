@@ -42,7 +42,7 @@ export function linkFiles(files: readonly FileDescriptorProto[]): FileDescriptor
     const scope = file.package === '' ? '' : `.${file.package}`
     for (const [typeName, type] of typesIn(scope, file.messageType, file.enumType))
       definitions.set(typeName, { typeName, type, fileName: name })
-    const resolve = resolverOf(definitions, visible)
+    const resolve = createResolver(definitions, visible)
     file.extension = linkExtensions(file.extension, scope, resolve)
     for (const message of file.messageType) linkMessage(message, scope, resolve)
     linked.push(file)
@@ -64,7 +64,7 @@ function* typesIn(
 }
 
 /** A relative name is searched from the innermost scope outwards. */
-function resolverOf(
+function createResolver(
   definitions: ReadonlyMap<string, Definition>,
   visibleFiles: ReadonlySet<string>,
 ): Resolve {

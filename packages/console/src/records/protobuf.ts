@@ -39,7 +39,7 @@ function orDecodeError<T>(work: () => T): T {
 
 /** Parses the output of `protoc --descriptor_set_out`. The last file in it is the main file. */
 export const parseDescriptorSet = (bytes: Uint8Array): ProtobufSchema =>
-  orDecodeError(() => schemaOf(fromBinary(known.FileDescriptorSetSchema, bytes).file))
+  orDecodeError(() => buildProtobufSchema(fromBinary(known.FileDescriptorSetSchema, bytes).file))
 
 /**
  * Parses individual file descriptors, as returned by a schema registry. The last is the main file.
@@ -48,7 +48,7 @@ export const parseDescriptors = (
   files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
 ): ProtobufSchema =>
   orDecodeError(() =>
-    schemaOf(
+    buildProtobufSchema(
       // Spreading would lose the defaults of unset fields, which are on the prototype.
       files.map(({ name, bytes }) =>
         Object.assign(fromBinary(known.FileDescriptorProtoSchema, bytes), { name }),
@@ -56,7 +56,7 @@ export const parseDescriptors = (
     ),
   )
 
-function schemaOf(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
+function buildProtobufSchema(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
   const registry = createFileRegistry({
     $typeName: 'google.protobuf.FileDescriptorSet',
     file: linkFiles(files),

@@ -6,7 +6,7 @@ import type { Transaction } from './batches.ts'
 import type { Content, Format } from './content.ts'
 import { RecordDecoder } from './decoding.ts'
 import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
-import { cellOf, columnsOf, compileFilter, type FilterRecord } from './filter.ts'
+import { formatCell, collectColumns, compileFilter, type FilterRecord } from './filter.ts'
 import type { ScannedRecord } from './lane.ts'
 import { Schemas } from './schema-sources.ts'
 
@@ -51,7 +51,7 @@ export function truncateUtf8(text: string, bytesMax: number): { text: string; is
   return { text: bytes.toString('utf8', 0, written), isCut: read < text.length }
 }
 
-export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
+export function buildExcerpt(content: Content, bytesMax = excerptBytes): Excerpt {
   const { format, bytes } = content
   if (format !== 'binary')
     return { ...truncateUtf8(content.text, bytesMax), format, bytes: bytes.length }
@@ -60,10 +60,10 @@ export function excerptOf(content: Content, bytesMax = excerptBytes): Excerpt {
   return { text, isCut: bytes.length > shownBytes, format, bytes: bytes.length }
 }
 
-const schemasOf = ({ settings }: Scope): Schemas => new Schemas(settings)
+const createSchemas = ({ settings }: Scope): Schemas => new Schemas(settings)
 
 export const openDecoder = (context: RequestContext, topic: string): Promise<RecordDecoder> =>
-  RecordDecoder.open(context.shared(schemasOf), topic)
+  RecordDecoder.open(context.shared(createSchemas), topic)
 
 /**
  * Applies a filter during a scan. It counts records whose fields could not be decoded, since
@@ -76,12 +76,12 @@ export class Matcher {
   #unsearchedReason = ''
 
   constructor(filter: string) {
-    const condition = conditionOf(filter)
+    const condition = parseFilterInput(filter)
     this.#matches = compileFilter(condition)
-    this.columns = columnsOf(condition).map(path => ({ ...path, text: pathText(path) }))
+    this.columns = collectColumns(condition).map(path => ({ ...path, text: pathText(path) }))
   }
 
-  /** Returns a `rowOf` function for a scan, which passes matching records to `createRow`. */
+  /** Returns a `toRow` function for a scan, which passes matching records to `createRow`. */
   selectRows<Row>(
     decoding: RecordDecoder,
     createRow: (scanned: ScannedRecord, filterRecord: FilterRecord) => Row | null,
@@ -100,17 +100,17 @@ export class Matcher {
     }
   }
 
-  rowOf = (
+  toRow = (
     { partition, record, batch, gap }: ScannedRecord,
     filterRecord: FilterRecord,
   ): RecordRow => ({
     partition,
     offset: record.offset,
     timeMs: record.timestampMs,
-    key: filterRecord.key && excerptOf(filterRecord.key),
-    value: filterRecord.value && excerptOf(filterRecord.value),
+    key: filterRecord.key && buildExcerpt(filterRecord.key),
+    value: filterRecord.value && buildExcerpt(filterRecord.value),
     cells: this.columns.map(column => {
-      const cell = cellOf(filterRecord, column)
+      const cell = formatCell(filterRecord, column)
       if (cell === null) return null
       const { text, isCut } = truncateUtf8(cell, cellBytes)
       return isCut ? `${text}…` : text
@@ -131,7 +131,7 @@ export class Matcher {
   }
 }
 
-function conditionOf(filter: string): Condition | null {
+function parseFilterInput(filter: string): Condition | null {
   try {
     return parseFilter(filter)
   } catch (error) {

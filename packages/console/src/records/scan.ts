@@ -19,7 +19,7 @@ export type PauseReason = 'rows' | 'bytes' | 'time'
 
 export interface ScanOptions<Row> extends Pick<
   ScanContext<Row>,
-  'log' | 'isBackward' | 'hidesAborted' | 'rowOf'
+  'log' | 'isBackward' | 'hidesAborted' | 'toRow'
 > {
   readonly budget: Budget
   readonly signal: AbortSignal

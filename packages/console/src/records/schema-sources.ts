@@ -136,7 +136,7 @@ async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Sche
   const main = isProtobuf
     ? ((await fetchFromRegistry(url, `${path}?${query}`, signal)) ?? plain)
     : plain
-  const used = await referencesOf(main, path =>
+  const used = await collectReferences(main, path =>
     fetchFromRegistry(url, `${path}?deleted=true&${query}`, signal),
   )
   if (!isProtobuf)
@@ -158,7 +158,7 @@ async function fromRegistry(url: string, { by, name }: SchemaName): Promise<Sche
 }
 
 /** Returns the schemas that `main` references, transitively and in dependency order. */
-async function referencesOf(
+async function collectReferences(
   main: RegisteredSchema,
   get: (path: string) => Promise<RegisteredSchema | null>,
 ): Promise<{ name: string; schema: string }[]> {

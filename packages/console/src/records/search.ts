@@ -78,13 +78,13 @@ export async function* search(
   const isBackward = input.order === 'newest'
   const log = await openForReading(context, input.topic)
   const range = await resolveRange(log, input, isBackward)
-  const rowOf = matcher.selectRows(await openDecoder(context, input.topic), matcher.rowOf)
+  const toRow = matcher.selectRows(await openDecoder(context, input.topic), matcher.toRow)
   const scan = new Scan(
     {
       log,
       isBackward,
       hidesAborted: input.committed,
-      rowOf,
+      toRow,
       signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
@@ -96,16 +96,17 @@ export async function* search(
   for await (const found of scan.steps()) {
     rows.push(...found)
     if (scan.tookMs - reportedMs < progressMs) continue
-    yield { kind: 'rows', rows, ...coverageOf(scan, range, log, isBackward) }
+    yield { kind: 'rows', rows, ...computeCoverage(scan, range, log, isBackward) }
     rows = []
     reportedMs = scan.tookMs
   }
-  if (rows.length > 0) yield { kind: 'rows', rows, ...coverageOf(scan, range, log, isBackward) }
+  if (rows.length > 0)
+    yield { kind: 'rows', rows, ...computeCoverage(scan, range, log, isBackward) }
   for (const message of matcher.takeNotices()) scan.notice(message)
-  yield searchEndOf(scan, range, log, isBackward)
+  yield computeSearchEnd(scan, range, log, isBackward)
 }
 
-function coverageOf<Row>(
+function computeCoverage<Row>(
   scan: Scan<Row>,
   range: ResolvedRange,
   log: TopicLog,
@@ -124,7 +125,7 @@ function coverageOf<Row>(
   }
 }
 
-export function searchEndOf<Row>(
+export function computeSearchEnd<Row>(
   scan: Scan<Row>,
   range: ResolvedRange,
   log: TopicLog,
@@ -132,5 +133,5 @@ export function searchEndOf<Row>(
 ): SearchEnd {
   const hasUnreadable = range.unreadable.length + scan.unreadable.length > 0
   const pause = scan.pause ?? (hasUnreadable ? 'unread' : null)
-  return { kind: 'end', pause, ...coverageOf(scan, range, log, isBackward) }
+  return { kind: 'end', pause, ...computeCoverage(scan, range, log, isBackward) }
 }

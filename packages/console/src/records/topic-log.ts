@@ -19,7 +19,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { HttpError } from '../http-error.ts'
 import { firstDenied, isBelowCeiling, permissionText } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
-import { batchesOf, type Batch } from './batches.ts'
+import { splitIntoBatches, type Batch } from './batches.ts'
 
 export interface Bounds {
   readonly start: number
@@ -163,14 +163,14 @@ export class TopicLog {
         const reported = responses.map(result => result.get(partition))
         const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
-        if (errorCode !== undefined) return [partition, this.#readErrorOf(errorCode)]
+        if (errorCode !== undefined) return [partition, this.#toReadError(errorCode)]
         const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
         return [partition, { start, stable, end, atTimes: rest.map(at => (at < 0 ? end : at)) }]
       }),
     )
   }
 
-  #readErrorOf(errorCode: number): ReadError {
+  #toReadError(errorCode: number): ReadError {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
       throw withDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
         errorCode,
@@ -233,9 +233,9 @@ export class TopicLog {
     const response = await leader.request(apis.fetch, request, fetchTimeoutMs)
     const data = response.responses[0]?.partitions[0]
     const errorCode = response.errorCode || (data?.errorCode ?? errorCodes.NONE)
-    if (errorCode !== errorCodes.NONE) return this.#readErrorOf(errorCode)
+    if (errorCode !== errorCodes.NONE) return this.#toReadError(errorCode)
     const records = data?.records ?? new Uint8Array()
-    const batches = batchesOf(records, isStable ? (data?.abortedTransactions ?? []) : null)
+    const batches = splitIntoBatches(records, isStable ? (data?.abortedTransactions ?? []) : null)
     if (typeof batches === 'string') return { why: `offset ${fetchOffset} is in ${batches}` }
     if (batches.length > 0) return { batches, bytes: records.length }
     return {

@@ -18,9 +18,9 @@ import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission, Operation } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
 import { requireValid } from '../topics/checks.ts'
-import { byName, topicRowOf } from '../topics/rows.ts'
+import { byName, buildTopicRow } from '../topics/rows.ts'
 import { dataLossWarning, settingWarnings } from './warnings.ts'
 
 export type Source = keyof typeof configSources | 'unknown'
@@ -44,7 +44,7 @@ const owner = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof owner>
 const change = { ...owner, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
 
-function resourceOf({ of, name }: Owner): Resource {
+function toConfigResource({ of, name }: Owner): Resource {
   if (of === 'topic') return topicResource(name)
   if (name === 'default' || /^\d{1,10}$/.test(name))
     return brokerResource(name === 'default' ? '' : String(Number(name)))
@@ -57,7 +57,7 @@ const permissionsFor =
     of === 'topic' ? [operation, 'topic', name] : [operation, 'cluster'],
   ]
 
-const labelOf = ({ of, name }: Owner): string =>
+const formatResourceLabel = ({ of, name }: Owner): string =>
   of === 'topic' ? name : name === 'default' ? 'all nodes' : `node ${name}`
 
 /** A node's configs must be requested from that node. */
@@ -66,7 +66,7 @@ async function connectionFor(
   { of, name }: Owner,
 ): Promise<KafkaConnection> {
   if (of === 'topic' || name === 'default') return context.client.quickestBroker()
-  const view = await authorizedViewOf(context, [])
+  const view = await loadAuthorizedView(context, [])
   const broker = view.brokers.find(({ nodeId }) => nodeId === Number(name))
   if (broker === undefined) throw new HttpError(404, `There is no broker ${name}.`)
   if (view.unresponsive.includes(broker.nodeId))
@@ -74,7 +74,7 @@ async function connectionFor(
   return context.client.nodeAt(broker)
 }
 
-const sourceOf = (code: number): Source =>
+const toSourceName = (code: number): Source =>
   (Object.keys(configSources) as (keyof typeof configSources)[]).find(
     name => configSources[name] === code,
   ) ?? 'unknown'
@@ -84,31 +84,33 @@ const sourceOf = (code: number): Source =>
  * values, defaults.
  */
 async function fetchSettings(context: RequestContext, settingsOwner: Owner): Promise<SettingRow[]> {
-  const resource = resourceOf(settingsOwner)
+  const resource = toConfigResource(settingsOwner)
   const connection = await connectionFor(context, settingsOwner)
   const results = await describeConfigs(connection, [resource], {
     includeSynonyms: true,
     includeDocumentation: true,
   })
   for (const result of results) requireSuccess(result)
-  const ownSource = overrideSourceOf(resource)
+  const overrideSource = overrideSourceOf(resource)
   const rows = (results[0]?.configs ?? []).map(
     ({ name, value, configSource, readOnly, isSensitive, synonyms, documentation }) => {
       const fallback =
-        configSource === ownSource ? synonyms.find(each => each.source !== ownSource) : undefined
+        configSource === overrideSource
+          ? synonyms.find(each => each.source !== overrideSource)
+          : undefined
       return {
         name,
         value: isSensitive ? null : value,
-        source: sourceOf(configSource),
-        isOwn: configSource === ownSource,
+        source: toSourceName(configSource),
+        isOwn: configSource === overrideSource,
         isReadOnly: readOnly,
         isSecret: isSensitive,
         fallback:
           fallback === undefined
             ? null
             : {
-                value: isSensitive ? null : inUnitOf(name, fallback),
-                source: sourceOf(fallback.source),
+                value: isSensitive ? null : convertToKeyUnit(name, fallback),
+                source: toSourceName(fallback.source),
               },
         documentation,
       }
@@ -119,7 +121,7 @@ async function fetchSettings(context: RequestContext, settingsOwner: Owner): Pro
 }
 
 /** Converts a fallback to the key's unit: `retention.ms` may fall back to `log.retention.hours`. */
-function inUnitOf(
+function convertToKeyUnit(
   key: string,
   { name, value }: { readonly name: string; readonly value: string | null },
 ): string | null {
@@ -132,7 +134,7 @@ const secretKey = /password|secret|jaas|\.key$|credential/i
 const hidden = '(hidden)'
 
 /** Returns null if reading is denied. A user can have ALTER_CONFIGS without DESCRIBE_CONFIGS. */
-async function readableSettingsOf(
+async function fetchReadableSettings(
   context: RequestContext,
   settingsOwner: Owner,
 ): Promise<ReadonlyMap<string, SettingRow> | null> {
@@ -161,13 +163,13 @@ function commandOfChanges(
   )
 }
 
-async function replicationFactorOf(
+async function fetchReplicationFactor(
   context: RequestContext,
   { of, name }: Owner,
 ): Promise<number | null> {
   if (of !== 'topic') return null
-  const view = await authorizedViewOf(context, [name])
-  return view.topics[0] === undefined ? null : topicRowOf(view, view.topics[0]).replicationFactor
+  const view = await loadAuthorizedView(context, [name])
+  return view.topics[0] === undefined ? null : buildTopicRow(view, view.topics[0]).replicationFactor
 }
 
 const changeSettings = action({
@@ -179,14 +181,14 @@ const changeSettings = action({
       throw new HttpError(400, 'settings is empty, so there is nothing to change.')
     const results = await alterConfigs(
       await connectionFor(context, input),
-      [resourceOf(input)],
+      [toConfigResource(input)],
       changes,
       { validateOnly: true },
     )
     await requireValid(context, permissionsFor('alterConfigs')(input), results)
     const [currentSettings, replicas] = await Promise.all([
-      readableSettingsOf(context, input),
-      replicationFactorOf(context, input),
+      fetchReadableSettings(context, input),
+      fetchReplicationFactor(context, input),
     ])
     const isSecret = (key: string): boolean =>
       currentSettings?.get(key)?.isSecret ?? secretKey.test(key)
@@ -207,7 +209,7 @@ const changeSettings = action({
           key.endsWith('policy') ? 'compact,delete' : '0',
         ) !== null
       return {
-        sentence: `${key} of ${labelOf(input)} changes${from} to ${target}.`,
+        sentence: `${key} of ${formatResourceLabel(input)} changes${from} to ${target}.`,
         loss: mayLose
           ? `Records will be deleted if the default of ${key} retains less.`
           : dataLossWarning(key, old?.value ?? null, to ?? null),
@@ -238,13 +240,13 @@ const changeSettings = action({
   async run(context, input, { wayBack }) {
     const results = await alterConfigs(
       await connectionFor(context, input),
-      [resourceOf(input)],
+      [toConfigResource(input)],
       [...input.settings],
     )
     for (const result of results) requireSuccess(result)
     const [only] = input.settings.size === 1 ? input.settings.keys() : []
     return {
-      sentence: `Changed ${only ?? counted(input.settings.size, 'setting')} of ${labelOf(input)}.`,
+      sentence: `Changed ${only ?? counted(input.settings.size, 'setting')} of ${formatResourceLabel(input)}.`,
       wayBack,
     }
   },

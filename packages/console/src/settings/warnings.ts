@@ -54,9 +54,9 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
 }
 
 /** −1 is no limit. */
-const limitOf = (value: string | null): number =>
+const parseLimit = (value: string | null): number =>
   value === null || Number(value) < 0 ? Infinity : Number(value)
-const policiesOf = (value: string | null): string[] =>
+const parsePolicies = (value: string | null): string[] =>
   (value ?? '').split(',').map(each => each.trim())
 
 /**
@@ -68,16 +68,16 @@ export function dataLossWarning(
   from: string | null,
   to: string | null,
 ): string | null {
-  const isLower = limitOf(to) < limitOf(from)
+  const isLower = parseLimit(to) < parseLimit(from)
   switch (asTopicKey(key)) {
     case 'retention.ms':
-      return isLower ? `Records older than ${duration(limitOf(to))} will be deleted.` : null
+      return isLower ? `Records older than ${duration(parseLimit(to))} will be deleted.` : null
     case 'retention.bytes':
       return isLower
-        ? `The oldest records will be deleted from partitions larger than ${sizeText(limitOf(to))}.`
+        ? `The oldest records will be deleted from partitions larger than ${sizeText(parseLimit(to))}.`
         : null
     case 'cleanup.policy': {
-      const added = policiesOf(to).filter(policy => !policiesOf(from).includes(policy))
+      const added = parsePolicies(to).filter(policy => !parsePolicies(from).includes(policy))
       if (added.includes('compact'))
         return 'Only the latest record of each key will be kept. Records without a key will be rejected.'
       return added.includes('delete')

@@ -15,9 +15,9 @@ import { HttpError } from '../http-error.ts'
 import type { Permission } from '../permissions.ts'
 import { action } from '../route.ts'
 import { settingWarnings } from '../settings/warnings.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
 import { requireValid } from './checks.ts'
-import { topicRowOf } from './rows.ts'
+import { buildTopicRow } from './rows.ts'
 
 const newTopic = {
   topic: text(),
@@ -26,7 +26,7 @@ const newTopic = {
   settings: optional(mapOf(text({ mayBeEmpty: true })), new Map()),
 }
 
-const topicSpecsOf = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
+const buildTopicSpecs = ({ topic, settings, ...sizes }: Input<typeof newTopic>) => [
   { name: topic, ...sizes, configs: [...settings] },
 ]
 const createPermissions = ({ topic }: Input<typeof newTopic>): Permission[] => [
@@ -38,7 +38,9 @@ export const createTopic = action({
   permissions: createPermissions,
   async preview(context, input) {
     const { topic, settings } = input
-    const results = await createTopics(context.client, topicSpecsOf(input), { validateOnly: true })
+    const results = await createTopics(context.client, buildTopicSpecs(input), {
+      validateOnly: true,
+    })
     await requireValid(context, createPermissions(input), results)
     const [result] = results
     const ifPositive = (value: number | undefined): number | undefined =>
@@ -71,7 +73,7 @@ export const createTopic = action({
     }
   },
   async run(context, input) {
-    for (const result of await createTopics(context.client, topicSpecsOf(input)))
+    for (const result of await createTopics(context.client, buildTopicSpecs(input)))
       requireSuccess(result)
     return { sentence: `Created ${input.topic}.` }
   },
@@ -81,7 +83,7 @@ const addPartitionsFields = {
   topics: listOf(text(), { min: 1, max: 1000 }),
   partitions: integer({ min: 1 }),
 }
-const partitionSpecsOf = ({ topics, partitions }: Input<typeof addPartitionsFields>) =>
+const buildPartitionSpecs = ({ topics, partitions }: Input<typeof addPartitionsFields>) =>
   [...new Set(topics)].map(name => ({ name, count: partitions, assignments: null }))
 const addPartitionsPermissions = ({ topics }: Input<typeof addPartitionsFields>): Permission[] =>
   topics.map(name => ['alter', 'topic', name])
@@ -91,7 +93,7 @@ export const addPartitions = action({
   permissions: addPartitionsPermissions,
   async preview(context, input) {
     const names = [...new Set(input.topics)]
-    const view = await authorizedViewOf(context, names)
+    const view = await loadAuthorizedView(context, names)
     const counts = names.map(name => [name, view.topic(name).partitions.length] as const)
     for (const [name, count] of counts) {
       if (count >= input.partitions)
@@ -103,7 +105,7 @@ export const addPartitions = action({
     await requireValid(
       context,
       addPartitionsPermissions(input),
-      await createPartitions(context.client, partitionSpecsOf(input), { validateOnly: true }),
+      await createPartitions(context.client, buildPartitionSpecs(input), { validateOnly: true }),
     )
     const more =
       counts.length > 10
@@ -135,7 +137,7 @@ export const addPartitions = action({
     }
   },
   async run(context, input) {
-    const results = await createPartitions(context.client, partitionSpecsOf(input))
+    const results = await createPartitions(context.client, buildPartitionSpecs(input))
     const expanded = results
       .filter(each => each.errorCode === errorCodes.NONE)
       .map(each => each.name)
@@ -154,8 +156,8 @@ export const deleteTopic = action({
   input: { topic: text() },
   permissions: ({ topic }) => [['delete', 'topic', topic]],
   async preview(context, { topic: name }) {
-    const view = await authorizedViewOf(context, [name])
-    const row = topicRowOf(view, view.topic(name))
+    const view = await loadAuthorizedView(context, [name])
+    const row = buildTopicRow(view, view.topic(name))
     const downNodes = row.brokerIds.filter(
       id => view.downNodes.includes(id) || !view.brokers.some(each => each.nodeId === id),
     )

@@ -7,7 +7,7 @@ import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import { nodes } from '@trimaran/diagnostics/words'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
 
 export interface Change {
   readonly eventId: string
@@ -58,7 +58,7 @@ const causeClause = (
     ? `because ${reason.replace('@', removedNodes.length === 0 ? 'a node' : nodes(removedNodes, 'or'))}`
     : null
 
-function changeOf(event: ClusterEvent): Change | null {
+function eventToChange(event: ClusterEvent): Change | null {
   const change = (
     /** The summary of the change, such as `Leader elected`. */
     what: string,
@@ -102,7 +102,7 @@ export async function lastChanges(
     limit,
   }: { readonly topic: string; readonly offset: number; readonly limit: number },
 ) {
-  const view = await authorizedViewOf(context, [topic])
+  const view = await loadAuthorizedView(context, [topic])
   const { partitions } = view.topic(topic)
   const responsive = view.brokers.filter(({ nodeId }) => !view.unresponsive.includes(nodeId))
   const { events } = await describeEvents(context.client, {
@@ -114,8 +114,8 @@ export async function lastChanges(
   // An earlier topic may have had the same name.
   const changeEvents = topicEvents
     .slice(topicEvents.findLastIndex(({ kind }) => kind === 'topic.created') + 1)
-    .filter(event => changeOf(event) !== null)
-  const lastOf = (partition: number) => {
+    .filter(event => eventToChange(event) !== null)
+  const findLastChange = (partition: number) => {
     const partitionEvents = changeEvents.filter(({ about }) =>
       isAboutPartition(about, topic, partition),
     )
@@ -124,14 +124,14 @@ export async function lastChanges(
       partitionEvents.findLast(
         ({ kind, time }) => time === partitionEvents.at(-1)?.time && kind.startsWith('partition.'),
       ) ?? partitionEvents.at(-1)
-    const change = last && changeOf(last)
+    const change = last && eventToChange(last)
     return change ? [{ partition, ...change }] : []
   }
   const election = events.findLast(event => event.kind === 'quorum.leader')
   return {
     nowMs: Date.now(),
     partitions: partitions.flatMap(({ partitionIndex: at }) =>
-      at >= offset && at < offset + limit ? lastOf(at) : [],
+      at >= offset && at < offset + limit ? findLastChange(at) : [],
     ),
     election:
       election === undefined

@@ -5,7 +5,7 @@ import type { NodeReplica } from '@trimaran/admin/nodes'
  * null. A replica that is merely longer in the leader's epoch has not diverged; it was sampled a
  * moment later.
  */
-export function divergenceOf(replica: NodeReplica, leader: NodeReplica | null): number | null {
+export function findDivergence(replica: NodeReplica, leader: NodeReplica | null): number | null {
   if (leader === null) return null
   for (const [at, { epoch, startOffset }] of replica.epochs.entries()) {
     if (epoch >= leader.leaderEpoch) return null

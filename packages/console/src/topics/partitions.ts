@@ -5,14 +5,14 @@ import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { startGroupMonitor } from '../groups/watch.ts'
 import type { Page } from '../input.ts'
-import { quorumOf, type QuorumSummary } from '../nodes/quorum.ts'
-import { nodeRowsOf, type NodeHealth } from '../nodes/rows.ts'
+import { getAuthorizedQuorum, type QuorumSummary } from '../nodes/quorum.ts'
+import { buildNodeRows, type NodeHealth } from '../nodes/rows.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
+import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
 import { ReplicaPoller, type ReplicaState } from './replica-watch.ts'
 import {
-  healthOf,
+  derivePartitionHealth,
   partitionStates,
   type Health,
   type PartitionMetadata,
@@ -47,19 +47,19 @@ export interface PartitionSnapshot extends PartitionRow {
 const frameMs = 250
 const readersMax = 3
 
-function rowsOf(
+function buildPartitionRows(
   view: AuthorizedView,
   topic: TopicMetadata,
   poller: ReplicaPoller,
 ): (PartitionRow & { readonly copies: ReplicaState[] })[] {
   const stats = view.statsOf(topic)
-  const rowOf = (partition: PartitionMetadata) => {
+  const buildPartitionRow = (partition: PartitionMetadata) => {
     const { partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes } = partition
     const copies = poller.replicasOf(partition)
     const ends = poller.logBoundsOf(partition)
     const leaderReplica = copies.find(each => each.nodeId === leaderId)?.replica
-    const health = healthOf(partition, stats, view.downNodes)
-    const replicaLagOf = ({ nodeId, logEndOffset, divergesAt }: ReplicaState) => ({
+    const health = derivePartitionHealth(partition, stats, view.downNodes)
+    const computeReplicaLag = ({ nodeId, logEndOffset, divergesAt }: ReplicaState) => ({
       nodeId,
       records:
         ends === null || logEndOffset === null
@@ -80,11 +80,11 @@ function rowsOf(
       highWatermark: ends?.highWatermark ?? null,
       uncommitted: leaderReplica ? leaderReplica.logEndOffset - leaderReplica.highWatermark : null,
       sizeBytes: leaderReplica && leaderReplica.sizeBytes >= 0 ? leaderReplica.sizeBytes : null,
-      lacks: copies.filter(each => !isrNodes.includes(each.nodeId)).map(replicaLagOf),
+      lacks: copies.filter(each => !isrNodes.includes(each.nodeId)).map(computeReplicaLag),
       copies,
     }
   }
-  return poller.partitionsOf(topic).map(rowOf)
+  return poller.partitionsOf(topic).map(buildPartitionRow)
 }
 
 export async function partitionRows(
@@ -95,18 +95,18 @@ export async function partitionRows(
     limit,
   }: { readonly topic: string; readonly offset: number; readonly limit: number },
 ): Promise<Page<PartitionRow> & { readonly silent: readonly NodeId[] }> {
-  const view = await authorizedViewOf(context, [name])
+  const view = await loadAuthorizedView(context, [name])
   const topic = view.topic(name)
   const poller = new ReplicaPoller(context.client, offset, limit)
   await poller.poll(topic, view.brokers, view.unresponsive, nodeTimeoutMs)
-  const rows = rowsOf(view, topic, poller).map(({ copies: _copies, ...row }) => row)
+  const rows = buildPartitionRows(view, topic, poller).map(({ copies: _copies, ...row }) => row)
   return { rows, offset, total: topic.partitions.length, silent: view.unresponsive }
 }
 
 /**
  * Returns the groups to mark in the diagram: active ones first, then by highest committed offset.
  */
-export async function readersOf(
+export async function fetchPartitionReaders(
   context: RequestContext,
   { topic, partition }: { readonly topic: string; readonly partition: number },
 ) {
@@ -125,25 +125,25 @@ export async function readersOf(
  * Yields four snapshots per second. Nodes are queried separately, so their offsets are from
  * slightly different times.
  */
-export async function* snapshotsOf(
+export async function* streamPartitionSnapshots(
   context: RequestContext,
   name: string,
   partition: number,
 ): AsyncIterable<PartitionSnapshot> {
   const poller = new ReplicaPoller(context.client, partition, 1)
-  let view = await authorizedViewOf(context, [name])
+  let view = await loadAuthorizedView(context, [name])
   let viewLoadedMs = performance.now()
   for (let timeoutMs = nodeTimeoutMs; !context.signal.aborted; timeoutMs = frameMs) {
     const frameDelay = sleep(frameMs)
     const topic = view.topic(name)
     await poller.poll(topic, view.brokers, view.unresponsive, timeoutMs)
-    const [row] = rowsOf(view, topic, poller)
+    const [row] = buildPartitionRows(view, topic, poller)
     if (row === undefined)
       throw new HttpError(
         404,
         `Topic ${name} has no partition ${partition}: it has ${topic.partitions.length}.`,
       )
-    const healths = new Map(nodeRowsOf(view).map(node => [node.nodeId, node.state.health]))
+    const healths = new Map(buildNodeRows(view).map(node => [node.nodeId, node.state.health]))
     yield {
       ...row,
       minInSyncReplicas: view.statsOf(topic).minInSyncReplicas,
@@ -151,7 +151,7 @@ export async function* snapshotsOf(
         ...replicaState,
         health: healths.get(replicaState.nodeId) ?? 'down',
       })),
-      quorum: quorumOf(view),
+      quorum: getAuthorizedQuorum(view),
     }
     await frameDelay
     // Metadata is large for a topic with thousands of partitions, so refresh it less often, unless
@@ -161,7 +161,7 @@ export async function* snapshotsOf(
         !isSilent && replica !== null && replica.leaderEpoch > row.leaderEpoch,
     )
     if (!isOutdated && performance.now() - viewLoadedMs < nodeTimeoutMs - frameMs / 2) continue
-    view = await authorizedViewOf(context, [name])
+    view = await loadAuthorizedView(context, [name])
     viewLoadedMs = performance.now()
   }
 }

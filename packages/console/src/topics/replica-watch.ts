@@ -5,7 +5,7 @@ import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
 import { ConnectionError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { offsetsAt } from '../node-sample.ts'
-import { divergenceOf } from './divergence.ts'
+import { findDivergence } from './divergence.ts'
 import type { PartitionMetadata } from './states.ts'
 
 export interface ReplicaState {
@@ -96,7 +96,7 @@ export class ReplicaPoller {
         ageMs,
         replica,
         logEndOffset: replica?.logEndOffset ?? fetchedUpTo ?? null,
-        divergesAt: replica && divergenceOf(replica, leader),
+        divergesAt: replica && findDivergence(replica, leader),
       }
     })
   }

@@ -1,16 +1,16 @@
 import type { NodeId } from '@trimaran/common'
 import { equivalentCommand } from '../equivalent-command.ts'
-import { flag, integer, oneOf, optional, pageOf, paging, text } from '../input.ts'
+import { flag, integer, oneOf, optional, paginate, paging, text } from '../input.ts'
 import { sum } from '../node-sample.ts'
-import { totalOf } from '../rates.ts'
+import { sumRates } from '../rates.ts'
 import type { Permission } from '../permissions.ts'
 import { get, stream } from '../route.ts'
-import { authorizedViewOf } from '../authorized-view.ts'
-import { chartPointCount, chartSpanMs, chartsOf, meterRowsOf } from '../traffic.ts'
+import { loadAuthorizedView } from '../authorized-view.ts'
+import { chartPointCount, chartSpanMs, buildTrafficCharts, buildMeterRows } from '../traffic.ts'
 import { addPartitions, createTopic, deleteTopic } from './actions.ts'
 import { lastChanges } from './changes.ts'
-import { partitionRows, readersOf, snapshotsOf } from './partitions.ts'
-import { byName, topicRowOf, topicRows, worstFirst, type TopicRow } from './rows.ts'
+import { partitionRows, fetchPartitionReaders, streamPartitionSnapshots } from './partitions.ts'
+import { byName, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
 
 const measures = {
   partitions: row => row.partitionCount,
@@ -58,7 +58,7 @@ const topics = get({
     descending: flag(),
   },
   async handle(context, input) {
-    const [userView, all] = await Promise.all([authorizedViewOf(context), topicRows(context)])
+    const [userView, all] = await Promise.all([loadAuthorizedView(context), topicRows(context)])
     const searchText = input.filter.trim().toLowerCase()
     const isWanted = (name: string): boolean => name.toLowerCase().includes(searchText)
     const matching = all.filter(
@@ -78,10 +78,10 @@ const topics = get({
         awaited: [...new Set(parts.map(each => each.nodeId))].sort((a, b) => a - b),
       }))
     return {
-      ...pageOf(rows, input),
+      ...paginate(rows, input),
       hiddenCount: matching.length - rows.length,
       partitionCount: sum(rows.map(row => row.partitionCount)),
-      rates: totalOf(rows.map(row => row.rates)),
+      rates: sumRates(rows.map(row => row.rates)),
       deletions: deletions.sort(byName).slice(0, input.limit),
       /** The unresponsive nodes. */
       silent: userView.unresponsive,
@@ -97,7 +97,7 @@ const topic = get({
   input: { topic: text() },
   permissions: describePermissions,
   async handle(context, { topic: name }) {
-    const view = await authorizedViewOf(context, [name])
+    const view = await loadAuthorizedView(context, [name])
     const found = view.topic(name)
     const [write, grow, remove, move] = await Promise.all([
       ...(['write', 'alter', 'delete'] as const).map(operation =>
@@ -105,8 +105,8 @@ const topic = get({
       ),
       context.whyNot([['alter', 'cluster']]),
     ])
-    const row = topicRowOf(view, found)
-    const nodeOf = (nodeId: NodeId) => ({
+    const row = buildTopicRow(view, found)
+    const summarizeNode = (nodeId: NodeId) => ({
       nodeId,
       replicaCount: found.partitions.filter(each => each.replicaNodes.includes(nodeId)).length,
       leaderCount: found.partitions.filter(each => each.leaderId === nodeId).length,
@@ -114,9 +114,9 @@ const topic = get({
     })
     return {
       ...row,
-      nodes: row.brokerIds.map(nodeOf),
-      meters: (await context.isTrimaran()) ? meterRowsOf(view.statsOf(found).traffic) : [],
-      ...chartsOf(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
+      nodes: row.brokerIds.map(summarizeNode),
+      meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
+      ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
       silent: view.unresponsive,
       whyNot: {
         write: write ?? null,
@@ -144,12 +144,12 @@ export const topicRoutes = {
   'topic/readers': get({
     input: { topic: text(), partition: integer() },
     permissions: describePermissions,
-    handle: readersOf,
+    handle: fetchPartitionReaders,
   }),
   'topic/replicas': stream({
     input: { topic: text(), partition: integer() },
     permissions: describePermissions,
-    lines: (context, input) => snapshotsOf(context, input.topic, input.partition),
+    lines: (context, input) => streamPartitionSnapshots(context, input.topic, input.partition),
   }),
   'actions/create-topic': createTopic,
   'actions/add-partitions': addPartitions,

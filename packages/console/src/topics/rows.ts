@@ -3,8 +3,8 @@ import type { NodeId } from '@trimaran/common'
 import type { Points } from '../time-series.ts'
 import type { Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
-import { authorizedViewOf, type AuthorizedView } from '../authorized-view.ts'
-import { healthOf, healths, topicStateOf, type Health, type State } from './states.ts'
+import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
+import { derivePartitionHealth, healths, topicStateOf, type Health, type State } from './states.ts'
 
 /**
  * CMAK's metrics of how evenly a topic is distributed over the brokers, as fractions from 0 to 1.
@@ -57,11 +57,11 @@ export const worstFirst = (a: TopicRow, b: TopicRow): number =>
 
 /** Returns the topics that the user is authorized to describe, least healthy first. */
 export async function topicRows(context: RequestContext): Promise<TopicRow[]> {
-  const view = await authorizedViewOf(context)
-  return view.topics.map(topic => topicRowOf(view, topic)).sort(worstFirst)
+  const view = await loadAuthorizedView(context)
+  return view.topics.map(topic => buildTopicRow(view, topic)).sort(worstFirst)
 }
 
-export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow {
+export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): TopicRow {
   const stats = view.statsOf(topic)
   const { partitions } = topic
   const { downNodes } = view
@@ -69,7 +69,7 @@ export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow
     name: topic.name ?? '',
     topicId: topic.topicId,
     isInternal: topic.isInternal,
-    state: topicStateOf(partitions.map(each => healthOf(each, stats, downNodes))),
+    state: topicStateOf(partitions.map(each => derivePartitionHealth(each, stats, downNodes))),
     partitionCount: partitions.length,
     // A partition temporarily has extra replicas during a reassignment.
     replicationFactor: partitions.reduce(
@@ -82,16 +82,19 @@ export function topicRowOf(view: AuthorizedView, topic: TopicMetadata): TopicRow
     rates: stats.rates,
     curve: view.topicRateSeries(topic, sparkSpanMs, sparkPointCount).records,
     brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
-    balance: balanceOf(partitions, view.brokers.length),
+    balance: computeBalance(partitions, view.brokers.length),
   }
 }
 
-export function balanceOf(partitions: TopicMetadata['partitions'], brokerCount: number): Balance {
+export function computeBalance(
+  partitions: TopicMetadata['partitions'],
+  brokerCount: number,
+): Balance {
   const replicas = partitions.flatMap(each => each.replicaNodes)
   const usedCount = new Set(replicas).size
   const fraction = (part: number, denominator: number): number =>
     denominator === 0 ? 0 : Math.min(1, part / denominator)
-  const skewOf = (ids: readonly NodeId[], total: number): number => {
+  const computeSkew = (ids: readonly NodeId[], total: number): number => {
     const overloaded = [...Map.groupBy(ids, id => id).values()].filter(
       same => same.length > Math.ceil(total / usedCount),
     )
@@ -101,8 +104,8 @@ export function balanceOf(partitions: TopicMetadata['partitions'], brokerCount: 
     fraction(partitions.filter(predicate).length, partitions.length)
   return {
     spread: fraction(usedCount, brokerCount),
-    skew: skewOf(replicas, replicas.length),
-    leaderSkew: skewOf(
+    skew: computeSkew(replicas, replicas.length),
+    leaderSkew: computeSkew(
       partitions.map(each => each.leaderId).filter(id => id >= 0),
       partitions.length,
     ),

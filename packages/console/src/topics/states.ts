@@ -18,7 +18,7 @@ export type PartitionMetadata = TopicMetadata['partitions'][number]
 
 export { healths, type Health }
 
-export function healthOf(
+export function derivePartitionHealth(
   { partitionIndex, leaderId, isrNodes, replicaNodes }: PartitionMetadata,
   { underMinIsr, minInSyncReplicas }: TopicStats,
   downNodes: readonly NodeId[],

@@ -4,8 +4,8 @@ import { Content } from '../../src/records/content.ts'
 import { compareNumerals } from '../../src/records/digits.ts'
 import { csvField } from '../../src/records/export.ts'
 import { FilterError, parseFilter, pathText } from '../../src/records/filter-parser.ts'
-import { cellOf, columnsOf, compileFilter } from '../../src/records/filter.ts'
-import { excerptOf } from '../../src/records/rows.ts'
+import { formatCell, collectColumns, compileFilter } from '../../src/records/filter.ts'
+import { buildExcerpt } from '../../src/records/rows.ts'
 
 const seeded = { seed: 38, numRuns: 300 }
 const contentOf = (text: string | null) => (text === null ? null : new Content(Buffer.from(text)))
@@ -143,10 +143,10 @@ test('numbers compare exactly, wherever the decimal point is', () => {
 })
 
 test('the fields of a filter become columns, whose numbers keep their digits', () => {
-  const columns = columnsOf(
+  const columns = collectColumns(
     parseFilter('.id > 1 and (.total > 1 or .id < 5) and .items[*].sku exists and key = a'),
   )
-  expect(columns.map(each => cellOf(subjectOf(order), each))).toEqual([
+  expect(columns.map(each => formatCell(subjectOf(order), each))).toEqual([
     '7314510714175488123',
     '1249.00',
     'a, b',
@@ -154,14 +154,14 @@ test('the fields of a filter become columns, whose numbers keep their digits', (
 })
 
 test('a list carries 1 KiB of a value, and JSON that is too deep or too large is text', () => {
-  const excerpt = excerptOf(contentOf('€'.repeat(1000)))
+  const excerpt = buildExcerpt(contentOf('€'.repeat(1000)))
   expect(excerpt).toEqual({ text: '€'.repeat(341), isCut: true, format: 'text', bytes: 3000 })
   expect(contentOf('['.repeat(100_000) + ']'.repeat(100_000)).format).toBe('text')
   const large = subjectOf(`{"a":1,"b":"${'x'.repeat(2_000_000)}needle"}`)
   expect(compileFilter(parseFilter('value.a = 1'))(large)).toBe(false)
   expect(large.value.searchError).toMatch(/up to 2 MB/)
   expect(compileFilter(parseFilter('needle'))(large)).toBe(true)
-  expect(excerptOf(new Content(Buffer.of(0, 0, 1)))).toMatchObject({
+  expect(buildExcerpt(new Content(Buffer.of(0, 0, 1)))).toMatchObject({
     text: '000001',
     format: 'binary',
   })

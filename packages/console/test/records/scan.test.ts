@@ -2,7 +2,7 @@ import { ConnectionError } from '@trimaran/client'
 import { encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { batchesOf, DecompressedBatch } from '../../src/records/batches.ts'
+import { splitIntoBatches, DecompressedBatch } from '../../src/records/batches.ts'
 import { cursorText, parseCursor } from '../../src/records/range.ts'
 import { Scan } from '../../src/records/scan.ts'
 import { searchBudget } from '../../src/records/search.ts'
@@ -50,12 +50,12 @@ const logOf = (partitions, fetchBytes: number) => ({
       .filter(({ end }) => end > offset)
       .map(({ bytes }) => bytes)
     const records = Buffer.concat(rest).subarray(0, Math.max(fetchBytes, rest[0].length))
-    return { batches: batchesOf(records, []), bytes: records.length }
+    return { batches: splitIntoBatches(records, []), bytes: records.length }
   },
 })
 
 function scanOf(log, spans, options) {
-  const rowOf = ({ partition, record, gap }) => ({
+  const toRow = ({ partition, record, gap }) => ({
     partition,
     offset: record.offset,
     timeMs: record.timestampMs,
@@ -65,7 +65,7 @@ function scanOf(log, spans, options) {
     {
       log,
       isBackward: true,
-      rowOf,
+      toRow,
       signal: new AbortController().signal,
       ...options,
       budget: { ...searchBudget, rows: 500, ...options.budget },
@@ -101,7 +101,7 @@ test('paging by cursor returns each matching record once and in order, for any b
           records.filter(({ offset }) => offset >= spans[at].from && offset < spans[at].to),
         )
         const byTime = (a, b) => (isBackward ? b.timeMs - a.timeMs : a.timeMs - b.timeMs)
-        const rowOf = ({ partition, record }) =>
+        const toRow = ({ partition, record }) =>
           record.offset % every === 0
             ? { partition, offset: record.offset, timeMs: record.timestampMs }
             : null
@@ -111,7 +111,7 @@ test('paging by cursor returns each matching record once and in order, for any b
           const scan = scanOf(logOf(partitions, fetchBytes), spans, {
             isBackward,
             stable,
-            rowOf,
+            toRow,
             budget: { rows, bytes },
           })
           const page = await rowsOf(scan)
@@ -166,7 +166,7 @@ function hugeLog() {
       for (const at of [0, 1])
         stampBatch(bytes, at * batch.length, offset - (offset % 10) + 10 * at, 0)
       log.fetched += bytes.length
-      return { batches: batchesOf(bytes, []), bytes: bytes.length }
+      return { batches: splitIntoBatches(bytes, []), bytes: bytes.length }
     },
   }
   return { log, spans: [{ partition: 0, from: 0, at: 1_000_000, to: 1_000_000 }] }
@@ -175,7 +175,7 @@ function hugeLog() {
 test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched little more', async () => {
   const { log, spans } = hugeLog()
   const scan = scanOf(log, spans, {
-    rowOf: () => null,
+    toRow: () => null,
     budget: { bytesPerSecond: 1e12, timeMs: Infinity },
   })
   expect(await rowsOf(scan)).toEqual([])
@@ -188,11 +188,11 @@ test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched 
 
 test('a search reads at most 32 MB/s, pauses at its time limit, and stops when the client disconnects', async () => {
   const { log, spans } = hugeLog()
-  const scan = scanOf(log, spans, { rowOf: () => null, budget: { timeMs: 150 } })
+  const scan = scanOf(log, spans, { toRow: () => null, budget: { timeMs: 150 } })
   await rowsOf(scan)
   expect(scan.pause).toBe('time')
   expect(log.fetched).toBeLessThan(32_000 * scan.tookMs + 2_500_000)
-  const closed = scanOf(log, spans, { rowOf: () => null, signal: AbortSignal.timeout(10) })
+  const closed = scanOf(log, spans, { toRow: () => null, signal: AbortSignal.timeout(10) })
   await expect(rowsOf(closed)).rejects.toThrow(/abort/)
 })
 
@@ -222,7 +222,7 @@ test('a search pauses in the middle of a large batch at its time limit', async (
   }
   const spans = [{ partition: 0, from: 0, at: 10_000, to: 10_000 }]
   const scan = scanOf(logOf([partitionOf([plan], 0)], 1), spans, {
-    rowOf: () => null,
+    toRow: () => null,
     budget: { timeMs: 0 },
   })
   await rowsOf(scan)
@@ -231,7 +231,7 @@ test('a search pauses in the middle of a large batch at its time limit', async (
 
 test('a record with more than 10,000 headers is reported and skipped', () => {
   const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
-  const [batch] = batchesOf(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
+  const [batch] = splitIntoBatches(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
   expect(DecompressedBatch.of(batch, 3)).toBe(
     'Skipped the batch at offset 0 of partition 3: a record has more than 10,000 headers.',
   )

@@ -15,13 +15,13 @@ import { isSecurityError } from '@trimaran/client/errors'
 import {
   forJava,
   forTrimaranClient,
-  propertiesOf,
+  formatJavaProperties,
   type Login,
 } from '@trimaran/local-cluster/secure/credentials'
 import { usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { errorInfo } from '@trimaran/protocol'
-import { messageOf, printLine } from '@trimaran/terminal/output'
+import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
 import type { Plan } from './plan.ts'
 
@@ -68,8 +68,9 @@ export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
         Math.min(startedMs + availabilityTimeoutMs, rejectedSinceMs + authenticationTimeoutMs)
       )
         throw error
-      if (lastMessage !== messageOf(error)) printLine(`Waiting: ${messageOf(error)}`)
-      lastMessage = messageOf(error)
+      if (lastMessage !== formatErrorMessage(error))
+        printLine(`Waiting: ${formatErrorMessage(error)}`)
+      lastMessage = formatErrorMessage(error)
     }
   }
 }
@@ -112,7 +113,7 @@ export async function clusterRemove(
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-hook-'))
   const file = join(directory, 'client.properties')
-  writeFileSync(file, propertiesOf(forJava(credentials)))
+  writeFileSync(file, formatJavaProperties(forJava(credentials)))
   const command = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
   const code = await run([...command, '--command-config', file])
   rmSync(directory, { recursive: true })

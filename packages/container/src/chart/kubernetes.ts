@@ -90,7 +90,7 @@ const transcode = (data: StringMap, from: BufferEncoding, to: BufferEncoding): S
  * Created objects are labeled as part of `owner`. They omit Helm's release label, which would make
  * Argo CD prune them.
  */
-export function namespaceOf(namespace: string, owner: string): Namespace {
+export function createNamespaceClient(namespace: string, owner: string): Namespace {
   const base = `namespaces/${namespace}`
   const labels = { 'app.kubernetes.io/name': 'trimaran', 'app.kubernetes.io/part-of': owner }
   return {

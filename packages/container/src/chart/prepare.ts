@@ -15,7 +15,7 @@ import {
   type State,
 } from './plan.ts'
 import { managedResources } from './reconcile.ts'
-import { unreadyDuringRollout, upgradeErrorOf } from './upgrade-checks.ts'
+import { unreadyDuringRollout, findUpgradeError } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'
 
 /** How long to wait for a recently replaced pod to become ready. */
@@ -29,22 +29,24 @@ export async function prepare(
 ): Promise<void> {
   // Validate the ACLs before changing anything.
   managedResources(plan)
-  const own = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
-  const listOwn = async (kind: Parameters<Namespace['list']>[0]): Promise<ListedObject[]> =>
-    (await namespace.list(kind)).filter(({ name }) => own.test(name))
-  const hasData = (await listOwn('persistentvolumeclaims')).length > 0
+  const releaseNamePattern = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
+  const listReleaseObjects = async (
+    kind: Parameters<Namespace['list']>[0],
+  ): Promise<ListedObject[]> =>
+    (await namespace.list(kind)).filter(({ name }) => releaseNamePattern.test(name))
+  const hasData = (await listReleaseObjects('persistentvolumeclaims')).length > 0
   const before = hasData ? await readState(namespace, plan) : null
-  const rejection = before && upgradeErrorOf(plan, before, await listOwn('pods'))
+  const rejection = before && findUpgradeError(plan, before, await listReleaseObjects('pods'))
   if (rejection !== null) throw new CliError(rejection)
   if (before !== null && before.podsChecksum !== plan.podsChecksum && !plan.restartWhileUnready)
-    await requireSafeRollout(() => listOwn('pods'), timeoutMs)
+    await requireSafeRollout(() => listReleaseObjects('pods'), timeoutMs)
 
   const secrets = new ReleaseSecrets(namespace, plan)
   const knownPassword = hasData ? await secrets.knownPassword() : undefined
   const hadCredentials = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
   if (
     hadCredentials &&
-    (knownPassword ?? (await secrets.passwordOf(administrator))) === undefined
+    (knownPassword ?? (await secrets.readPassword(administrator))) === undefined
   ) {
     throw new CliError(
       `The PVCs data-${plan.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${plan.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,

@@ -2,7 +2,12 @@
  * Reconciles a cluster's users, ACLs, quotas and topics with the Helm values. Every step is
  * idempotent.
  */
-import { aclText, pairOperations, principalOf, parseAclResources } from '@trimaran/admin/acl-text'
+import {
+  aclText,
+  pairOperations,
+  toUserPrincipal,
+  parseAclResources,
+} from '@trimaran/admin/acl-text'
 import { aclKey, createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { errorMessageOf, type ItemStatus } from '@trimaran/admin/client'
 import {
@@ -25,7 +30,7 @@ import { administrator } from '@trimaran/local-cluster/secure/users'
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { aclPermissions, errorCodes, errorInfo, type Acl } from '@trimaran/protocol'
-import { messageOf, printLine } from '@trimaran/terminal/output'
+import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
 import type { Managed, Plan, DesiredAcl, DesiredTopic } from './plan.ts'
 
 type DesiredState = Pick<Plan, 'users' | 'topics'>
@@ -33,21 +38,21 @@ type DesiredState = Pick<Plan, 'users' | 'topics'>
 /** The controller accepts at most 10,000 records per request. */
 const aclsPerRequest = 1000
 
-const listOf = (words: string | readonly string[] = []): string[] => [words].flat()
+const toArray = (words: string | readonly string[] = []): string[] => [words].flat()
 
-function aclsOf(user: string, rule: DesiredAcl): Acl[] {
+function buildAcls(user: string, rule: DesiredAcl): Acl[] {
   const names = {
-    topic: listOf(rule.topic),
-    group: listOf(rule.group),
-    transactionalId: listOf(rule.transactionalId),
+    topic: toArray(rule.topic),
+    group: toArray(rule.group),
+    transactionalId: toArray(rule.transactionalId),
     cluster: rule.cluster === true,
   }
-  const entry = { principal: principalOf(user), host: '*' }
+  const entry = { principal: toUserPrincipal(user), host: '*' }
   try {
     return (['allow', 'deny'] as const)
       .filter(permission => rule[permission] !== undefined)
       .flatMap(permission =>
-        pairOperations(parseAclResources(names, true), listOf(rule[permission]).join(',')).map(
+        pairOperations(parseAclResources(names, true), toArray(rule[permission]).join(',')).map(
           each => ({
             ...each,
             ...entry,
@@ -56,11 +61,11 @@ function aclsOf(user: string, rule: DesiredAcl): Acl[] {
         ),
       )
   } catch (error) {
-    throw new CliError(`users.${user}.acls: ${messageOf(error)}`)
+    throw new CliError(`users.${user}.acls: ${formatErrorMessage(error)}`)
   }
 }
 
-const configOf = ({ config = {} }: DesiredTopic): [key: string, value: string][] =>
+const toConfigEntries = ({ config = {} }: DesiredTopic): [key: string, value: string][] =>
   Object.entries(config).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]))
 
 /** Throws for an ACL that could never apply. */
@@ -68,12 +73,12 @@ export function managedResources({ users, topics }: DesiredState): Managed {
   const named = Object.entries(users)
   return {
     users: Object.keys(users).filter(user => user !== administrator),
-    acls: named.flatMap(([user, { acls = [] }]) => acls.flatMap(rule => aclsOf(user, rule))),
+    acls: named.flatMap(([user, { acls = [] }]) => acls.flatMap(rule => buildAcls(user, rule))),
     quotas: named.flatMap(([user, { quotas = {} }]) =>
       Object.keys(quotas).map(key => [user, key] as const),
     ),
     configs: Object.entries(topics).flatMap(([name, topic]) =>
-      configOf(topic).map(([key]) => [name, key] as const),
+      toConfigEntries(topic).map(([key]) => [name, key] as const),
     ),
   }
 }
@@ -179,9 +184,10 @@ async function reconcileConfigs(
 ): Promise<string[]> {
   if (wanted.length === 0) return []
   const [described] = await describeConfigs(client, [topicResource(name)])
-  const own = described?.configs.filter(each => each.configSource === configSources.topic) ?? []
+  const topicOverrides =
+    described?.configs.filter(each => each.configSource === configSources.topic) ?? []
   const changes = wanted.filter(
-    ([key, value]) => (own.find(each => each.name === key)?.value ?? null) !== value,
+    ([key, value]) => (topicOverrides.find(each => each.name === key)?.value ?? null) !== value,
   )
   if (changes.length === 0) return []
   const text = changes.map(([key, value]) => `${key}=${value ?? '(default)'}`).join(', ')
@@ -205,7 +211,7 @@ export async function reconcileTopics(
     found.filter(each => each.partitions.length > 0).map(each => [each.name, each]),
   )
   const reconcile = async (name: string, wanted: DesiredTopic): Promise<string[]> => {
-    const [topic, configs] = [existing.get(name), configOf(wanted)]
+    const [topic, configs] = [existing.get(name), toConfigEntries(wanted)]
     if (topic === undefined)
       return collectErrors(
         await createTopics(client, [{ ...wanted, name, configs }]),

@@ -1,13 +1,17 @@
 /** Creates the secrets of a release. Existing keys and passwords are never regenerated. */
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import { forJava, propertiesOf, type Login } from '@trimaran/local-cluster/secure/credentials'
+import {
+  forJava,
+  formatJavaProperties,
+  type Login,
+} from '@trimaran/local-cluster/secure/credentials'
 import { defaultAuthentication } from '@trimaran/local-cluster/secure/node-settings'
 import { administrator, randomPassword } from '@trimaran/local-cluster/secure/users'
 import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { credentialTextOf } from '@trimaran/config/initial-users'
+import { formatCredentialText } from '@trimaran/config/initial-users'
 import { printLine } from '@trimaran/terminal/output'
 import type { Namespace, StringMap } from './kubernetes.ts'
 import type { Plan } from './plan.ts'
@@ -79,7 +83,7 @@ export class ReleaseSecrets {
   }
 
   /** Returns the user's password from `passwordSecret` or from the generated user secret. */
-  async passwordOf(user: string): Promise<string | undefined> {
+  async readPassword(user: string): Promise<string | undefined> {
     const source = this.#plan.users[user]?.passwordSecret
     const { name, key = 'password' } = source ?? { name: `${this.#plan.name}-user-${user}` }
     // `kubectl create secret --from-file` keeps the trailing newline.
@@ -101,7 +105,7 @@ export class ReleaseSecrets {
     // CAs are not included.
     const ca = usesTls(protocol) ? (await this.#read(tlsSecret))['ca.crt'] : undefined
     const ensureUser = async (username: string): Promise<Login> => {
-      const password = (await this.passwordOf(username)) ?? randomPassword()
+      const password = (await this.readPassword(username)) ?? randomPassword()
       const named = usesSasl(protocol) && { username, password }
       const credentials = {
         protocol,
@@ -112,7 +116,7 @@ export class ReleaseSecrets {
         ...named,
         ...(ca && { 'ca.crt': ca }),
         'bootstrap.servers': bootstrapServer,
-        'client.properties': propertiesOf(forJava(credentials)),
+        'client.properties': formatJavaProperties(forJava(credentials)),
       }))
       return credentials
     }
@@ -135,7 +139,7 @@ export class ReleaseSecrets {
     if ((await this.knownPassword()) === password) return
     await this.#ensureSecret('nodes', () => ({
       'admin-password': password,
-      'first-users': credentialTextOf(defaultAuthentication.mechanism, administrator, password),
+      'first-users': formatCredentialText(defaultAuthentication.mechanism, administrator, password),
     }))
   }
 }

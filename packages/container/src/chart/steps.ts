@@ -7,7 +7,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { CommandLine } from '../image/command-line.ts'
-import { labelsOfNode, namespaceOf } from './kubernetes.ts'
+import { labelsOfNode, createNamespaceClient } from './kubernetes.ts'
 import type { Plan } from './plan.ts'
 import { prepare } from './prepare.ts'
 import { provision } from './provision.ts'
@@ -25,7 +25,11 @@ export async function runChartStep(
       `Unknown chart step "${step}". Use the chart version that matches this image.`,
     )
   const plan = JSON.parse(readText(first)) as Plan
-  return { prepare, provision }[step](namespaceOf(plan.namespace, plan.name), plan, cli.run)
+  return { prepare, provision }[step](
+    createNamespaceClient(plan.namespace, plan.name),
+    plan,
+    cli.run,
+  )
 }
 
 async function writeRack(label: string, file: string): Promise<void> {

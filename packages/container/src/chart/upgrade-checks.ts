@@ -2,7 +2,7 @@
 import type { ListedObject } from './kubernetes.ts'
 import type { Plan, State } from './plan.ts'
 
-export function upgradeErrorOf(
+export function findUpgradeError(
   plan: Plan,
   state: State,
   pods: readonly ListedObject[],

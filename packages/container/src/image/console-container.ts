@@ -1,6 +1,6 @@
 import type { Variables } from './environment.ts'
-import { markImageConsole } from './health.ts'
-import { imageOwner } from './owner.ts'
+import { markContainerConsole } from './health.ts'
+import { containerUser } from './owner.ts'
 
 const cmakVariable = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
 const nodeVariable =
@@ -18,14 +18,14 @@ export function isCmakEnvironment(variables: Variables): boolean {
 /**
  * Prepares this process to run as the container's standalone console, and drops root privileges.
  */
-export function prepareImageConsole(given: Variables): void {
+export function prepareContainerConsole(given: Variables): void {
   Object.assign(process.env, given)
-  markImageConsole()
+  markContainerConsole()
   if (process.getuid?.() !== 0) return
   try {
-    process.setgroups?.([imageOwner.gid])
-    process.setgid?.(imageOwner.gid)
-    process.setuid?.(imageOwner.uid)
+    process.setgroups?.([containerUser.gid])
+    process.setgid?.(containerUser.gid)
+    process.setuid?.(containerUser.uid)
   } catch {
     // A root user that cannot change its ids has no capabilities left to drop.
   }

@@ -1,8 +1,8 @@
 import type { CommandLine } from './command-line.ts'
-import { prepareImageConsole, isCmakEnvironment } from './console-container.ts'
+import { prepareContainerConsole, isCmakEnvironment } from './console-container.ts'
 import { readVariables, type Variables } from './environment.ts'
 import { findProgram, execProgram } from './other-program.ts'
-import { redpandaArgumentsOf, translateRedpanda } from './redpanda.ts'
+import { extractRedpandaArguments, translateRedpanda } from './redpanda.ts'
 
 /** Kafka's start script, which many compose files use as their `command`. */
 const kafkaStart = /^(?:.*\/)?kafka-server-start(?:\.sh)?$/
@@ -27,7 +27,7 @@ export async function runContainer(
     name === 'console' ||
     (name === undefined && isCmakEnvironment({ ...environment, ...given }))
   ) {
-    prepareImageConsole(given)
+    prepareContainerConsole(given)
     return cli.run(['console', ...rest.slice(1)])
   }
   if (name === 'security') Object.assign(process.env, given, { TRIMARAN_CONTAINER: 'true' })
@@ -40,7 +40,7 @@ export async function runContainer(
     const { startContainer } = await import('./start.ts')
     return startContainer(rest.slice(1), { ...environment, ...given })
   }
-  const redpanda = redpandaArgumentsOf(rest)
+  const redpanda = extractRedpandaArguments(rest)
   if (redpanda !== null) {
     const { startContainer } = await import('./start.ts')
     const variables = { ...environment, ...given }

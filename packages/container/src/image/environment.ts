@@ -28,7 +28,7 @@ export function preprocessEnvironment(
   const variables: Record<string, string | undefined> = { ...given }
   readFiles(variables)
   readCredentials(variables, secretsDirectory)
-  findBitnamiStores(variables, textOf)
+  findBitnamiStores(variables, readVariableFile)
   findBitnamiJaasFile(variables)
   runCommands(variables)
   return variables
@@ -62,7 +62,7 @@ function readFiles(variables: Record<string, string | undefined>): void {
   for (const [name, path = ''] of Object.entries(variables)) {
     const [, key] = fileVariable.exec(name) ?? []
     if (key === undefined || path === '') continue
-    variables[key] = textOf(name, path)
+    variables[key] = readVariableFile(name, path)
     delete variables[name]
   }
 }
@@ -92,11 +92,11 @@ function readCredentials(
     // Those images use these variables only if a listener is named SSL, so compose files often set
     // both forms.
     if (variables[`KAFKA_SSL_${to}`] && !existsSync(path)) continue
-    variables[`KAFKA_SSL_${to}`] = to.endsWith('_LOCATION') ? path : textOf(name, path)
+    variables[`KAFKA_SSL_${to}`] = to.endsWith('_LOCATION') ? path : readVariableFile(name, path)
   }
 }
 
-function textOf(name: string, path: string): string {
+function readVariableFile(name: string, path: string): string {
   try {
     return decodeTextFile(readFileSync(path)).trim()
   } catch (error) {
@@ -117,7 +117,7 @@ function runCommands(variables: Record<string, string | undefined>): void {
   for (const name of ['HOSTNAME_COMMAND', 'PORT_COMMAND']) {
     const command = variables[name] ?? ''
     if (command === '') continue
-    const value = outputOf(name, command, variables)
+    const value = runVariableCommand(name, command, variables)
     for (const [key, text = ''] of Object.entries(variables)) {
       if (key.startsWith('KAFKA_')) variables[key] = text.replaceAll(`_{${name}}`, value)
     }
@@ -130,11 +130,11 @@ function runCommands(variables: Record<string, string | undefined>): void {
     const command = variables[name] ?? ''
     delete variables[name]
     if (command !== '' && (variables[key] ?? '') === '')
-      variables[key] = outputOf(name, command, variables)
+      variables[key] = runVariableCommand(name, command, variables)
   }
 }
 
-function outputOf(name: string, command: string, variables: Variables): string {
+function runVariableCommand(name: string, command: string, variables: Variables): string {
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', command], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

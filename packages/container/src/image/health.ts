@@ -38,9 +38,9 @@ export function readConsoleLocation(): {
 }
 
 let isMarked = false
-export const markImageConsole = (): void => void (isMarked = true)
+export const markContainerConsole = (): void => void (isMarked = true)
 /** Returns true if the console is the main process of the image's container. */
-export const isImageConsole = (): boolean => isMarked
+export const isContainerConsole = (): boolean => isMarked
 
 /**
  * Logs the readiness lines that Testcontainers and scripts wait for: those of a ZooKeeper-mode

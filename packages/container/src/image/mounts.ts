@@ -50,7 +50,7 @@ interface DataLocation {
 }
 
 /** The image declares a volume here. */
-const ownDirectory = '/var/lib/trimaran/data'
+const defaultVolumeDirectory = '/var/lib/trimaran/data'
 
 /** The data directories of common Kafka images, where existing compose files mount volumes. */
 const dataLocations = (machine: string): readonly DataLocation[] => [
@@ -80,7 +80,7 @@ export function dataDirectory(
   const mounted = dataLocations(machine)
     .filter(({ mounts }) => mounts.some(mount => mountPoints.has(mount)))
     .map(({ directory }) => directory)
-  return [...mounted, ownDirectory].find(hasData) ?? mounted[0] ?? ownDirectory
+  return [...mounted, defaultVolumeDirectory].find(hasData) ?? mounted[0] ?? defaultVolumeDirectory
 }
 
 interface DataDirectoryOptions {

@@ -18,7 +18,7 @@ export interface Owner {
 }
 
 /** The image's user, which takes ownership of root-owned directories. */
-export const imageOwner: Owner = { uid: 1001, gid: 1001 }
+export const containerUser: Owner = { uid: 1001, gid: 1001 }
 
 /** Returns the directory or its nearest existing ancestor. */
 const nearestExisting = (directory: string): string =>
@@ -37,7 +37,7 @@ const ownerOf = (directory: string): Owner => {
 export function takeOwnership(directories: readonly string[]): Owner {
   const [data = '/'] = directories
   const found = ownerOf(resolve(data))
-  const owner = found.uid === 0 ? imageOwner : found
+  const owner = found.uid === 0 ? containerUser : found
   for (const directory of directories) chownIfRootOwned(resolve(directory), owner)
   return owner
 }
@@ -71,7 +71,7 @@ export function dropPrivileges(directories: readonly string[]): void {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error
     throw new CliError(
       `the container runs as root but lacks the capability to switch to the node's user (${(error as Error).message}); ` +
-        `add \`user: "${imageOwner.uid}"\`, or remove \`cap_drop:\``,
+        `add \`user: "${containerUser.uid}"\`, or remove \`cap_drop:\``,
     )
   }
 }
@@ -88,16 +88,16 @@ export function requireWriteAccess(
       access(ancestor, constants.W_OK | constants.X_OK)
     } catch (error) {
       const { uid, gid, mode } = statSync(ancestor)
-      const own = process.getuid?.() ?? uid
+      const processUid = process.getuid?.() ?? uid
       const isReadOnly = (error as NodeJS.ErrnoException).code === 'EROFS'
       const advice = isPod
-        ? `set \`fsGroup: ${imageOwner.gid}\` in the pod's securityContext`
+        ? `set \`fsGroup: ${containerUser.gid}\` in the pod's securityContext`
         : 'omit `user:` so that the container can take ownership of its volume'
       throw new CliError(
         isReadOnly
           ? `${directory} is read-only; mount a writable volume there`
-          : `user ${own} cannot write to ${ancestor}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
-              `${advice}, or run \`chown -R ${own}\` on the volume`,
+          : `user ${processUid} cannot write to ${ancestor}, which belongs to ${uid}:${gid} with mode ${(mode & 0o777).toString(8)}; ` +
+              `${advice}, or run \`chown -R ${processUid}\` on the volume`,
       )
     }
   }

@@ -51,7 +51,7 @@ const configFiles = ['etc/redpanda/redpanda.yaml', 'etc/redpanda/.bootstrap.yaml
 const dataVolume = 'var/lib/redpanda/data'
 
 /** Returns the words after `[rpk] redpanda start`, or null for any other command. */
-export function redpandaArgumentsOf(command: readonly string[]): readonly string[] | null {
+export function extractRedpandaArguments(command: readonly string[]): readonly string[] | null {
   // Compose files often put an option and its value in one list item.
   const [program = '', ...rest] = command.join(' ').trim().split(/\s+/)
   const args = basename(program) === 'rpk' ? rest : [basename(program), ...rest]
@@ -59,7 +59,7 @@ export function redpandaArgumentsOf(command: readonly string[]): readonly string
 }
 
 /** `--set redpanda.KEY=VALUE` becomes the option KEY. */
-function optionsOf(args: readonly string[]): readonly Option[] {
+function parseOptions(args: readonly string[]): readonly Option[] {
   if (args.length === 0) return []
   return args
     .join(' ')
@@ -79,11 +79,11 @@ interface Address {
   readonly port: number
 }
 
-const hostPortOf = ({ host, port }: Address): string => `${host}:${port}`
-const listenersOf = (addresses: readonly Address[]): string =>
-  addresses.map(each => `${each.name}://${hostPortOf(each)}`).join(',')
+const formatHostPort = ({ host, port }: Address): string => `${host}:${port}`
+const formatListeners = (addresses: readonly Address[]): string =>
+  addresses.map(each => `${each.name}://${formatHostPort(each)}`).join(',')
 
-function addressesOf(
+function parseAddresses(
   option: keyof typeof addressVariables,
   options: readonly Option[],
   environment: Variables,
@@ -109,10 +109,11 @@ function translateAddresses(
   options: readonly Option[],
   environment: Variables,
 ): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
-  const read = (option: keyof typeof addressVariables) => addressesOf(option, options, environment)
+  const read = (option: keyof typeof addressVariables) =>
+    parseAddresses(option, options, environment)
   const [listeners, advertised] = [read('--kafka-addr'), read('--advertise-kafka-addr')]
-  const own = [...read('--rpc-addr'), ...read('--advertise-rpc-addr')].map(hostPortOf)
-  if (read('--seeds').some(seed => !own.includes(hostPortOf(seed))))
+  const rpcAddresses = [...read('--rpc-addr'), ...read('--advertise-rpc-addr')].map(formatHostPort)
+  if (read('--seeds').some(seed => !rpcAddresses.includes(formatHostPort(seed))))
     throw new UsageError(
       `redpanda start: --seeds names other nodes, and a cluster needs KAFKA_CONTROLLER_QUORUM_VOTERS; on every node, ${migrationHint}`,
     )
@@ -125,15 +126,15 @@ function translateAddresses(
   )
   return {
     overrides: {
-      ...(listeners.length > 0 && { listeners: listenersOf(listeners) }),
-      ...(advertised.length > 0 && { 'advertised.listeners': listenersOf(advertised) }),
+      ...(listeners.length > 0 && { listeners: formatListeners(listeners) }),
+      ...(advertised.length > 0 && { 'advertised.listeners': formatListeners(advertised) }),
     },
     defaults: {
       // A single node has no peers, so this port need not be reachable from outside.
       'node.listener': `127.0.0.1:${read('--rpc-addr')[0]?.port ?? rpcPort}`,
       ...(listeners.length > 0 && {
         'listener.security.protocol.map': protocols.join(','),
-        'advertised.listeners': listenersOf(local),
+        'advertised.listeners': formatListeners(local),
       }),
     },
   }
@@ -171,7 +172,7 @@ export function translateRedpanda(
   environment: Variables,
   root = '/',
 ): TranslatedCommand {
-  const options = optionsOf(args)
+  const options = parseOptions(args)
   const ignored = options.filter(
     ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressVariables, name),
   )

@@ -59,8 +59,8 @@ export async function startContainer(
     fields: { settings, dataDirectory: config.dataDirectory, uid: process.getuid?.() },
   } as const
   const { runConfiguredNode } = await import('@trimaran/server/run-node')
-  const { consoleConfigOf } = await import('@trimaran/config/console-config')
-  const hasConsole = consoleConfigOf(config) !== null
+  const { parseConsoleConfig } = await import('@trimaran/config/console-config')
+  const hasConsole = parseConsoleConfig(config) !== null
   await runConfiguredNode(
     {
       ...config,

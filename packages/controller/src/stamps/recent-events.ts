@@ -67,8 +67,8 @@ export class RecentEvents {
   }
 
   last<K extends Kind>(kind: K, subject: NodeId | string): RecentEvent<K> | undefined {
-    const own = this.#events.get(`${kind}/${subject}`) as RecentEvent<K> | undefined
-    return own ?? this.#older?.last(kind, subject)
+    const subjectEvent = this.#events.get(`${kind}/${subject}`) as RecentEvent<K> | undefined
+    return subjectEvent ?? this.#older?.last(kind, subject)
   }
 
   /** Returns the latest event of `kind`, unless an event of a kind in `endedBy` came after it. */

@@ -66,7 +66,7 @@ interface OpenChange {
   readonly recordCause: Motive
 }
 
-const keyOf = (change: UnfinishedChange): string =>
+const toChangeKey = (change: UnfinishedChange): string =>
   change.kind === 'elect' ? change.kind : `${change.kind}/${change.brokerId}`
 
 /**
@@ -122,9 +122,9 @@ export class Stamper {
     const first = open?.first ?? nextOffset
     this.#open.delete(key)
     // Pending elections from two triggers merge into one change, which keeps the first one's cause.
-    const hasMoreSteps = unfinished !== undefined && !this.#open.has(keyOf(unfinished))
+    const hasMoreSteps = unfinished !== undefined && !this.#open.has(toChangeKey(unfinished))
     if (hasMoreSteps)
-      this.#open.set(keyOf(unfinished), { first, recordCause: [motives].flat()[0] ?? {} })
+      this.#open.set(toChangeKey(unfinished), { first, recordCause: [motives].flat()[0] ?? {} })
     return (start, end) => ({
       ...base,
       ...(start === 0 && collector.events.length > 0 && { events: collector.events }),
@@ -136,7 +136,7 @@ export class Stamper {
 
   /** Returns the stamp for an entry without records, or null if there are no events to write. */
   stampEmptyEntry(image: Image, trigger: WriteTrigger): Stamp | null {
-    const key = trigger.kind === 'nextStep' ? keyOf(trigger.change) : ''
+    const key = trigger.kind === 'nextStep' ? toChangeKey(trigger.change) : ''
     const open = this.#open.get(key)
     const disk = this.#newDiskReport(image, trigger)
     const changes = this.#log.unreportedChanges()
@@ -320,7 +320,7 @@ const requesterOf = (trigger: WriteTrigger): ChangeOrigin | null =>
 
 /** Returns the key of the open change that `trigger` continues, or ''. */
 function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
-  if (trigger.kind === 'nextStep') return keyOf(trigger.change)
+  if (trigger.kind === 'nextStep') return toChangeKey(trigger.change)
   if ('brokerId' in trigger) return `fence/${trigger.brokerId}`
   if (trigger.kind !== 'heartbeat') return ''
   const { brokerId, wantFence } = trigger.request

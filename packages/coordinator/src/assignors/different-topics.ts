@@ -103,7 +103,7 @@ function addPartitions({ shares }: Topic, holder: MemberLoad, count: number): nu
   return share
 }
 
-function* heapOf(
+function* createHeap(
   holders: Iterable<MemberLoad>,
   isBefore: (a: Entry, b: Entry) => boolean,
   steps: StepCounter,
@@ -120,7 +120,7 @@ function* assignRemaining(topic: Topic, steps: StepCounter): Work<void> {
   let rest = topic.count
   for (const share of topic.shares.values()) rest -= share
   if (rest === 0) return
-  const lightest = yield* heapOf(topic.subscribers, isLessLoaded, steps)
+  const lightest = yield* createHeap(topic.subscribers, isLessLoaded, steps)
   for (; rest > 0; rest--) {
     const recipient = must(lightest.first, 'cannot assign a topic that has no subscribers')
     recipient.load++
@@ -145,8 +145,8 @@ function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
   const donors = topic.subscribers.filter(
     holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
   )
-  const heaviest = yield* heapOf(donors, (a, b) => isLessLoaded(b, a), steps)
-  const lightest = yield* heapOf(topic.subscribers, isLessLoaded, steps)
+  const heaviest = yield* createHeap(donors, (a, b) => isLessLoaded(b, a), steps)
+  const lightest = yield* createHeap(topic.subscribers, isLessLoaded, steps)
   for (let moves = 0; ; moves++) {
     const donor = heaviest.first
     const recipient = lightest.first

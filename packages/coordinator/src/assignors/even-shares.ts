@@ -100,7 +100,7 @@ function* retainPrevious(
   steps: StepCounter,
 ): Work<void> {
   for (const allocation of allocations.toSorted(byRetentionPriority)) {
-    const held = allocation.partitions.filter(({ openSlots: room }) => room > 0)
+    const held = allocation.partitions.filter(({ openSlots: capacity }) => capacity > 0)
     const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
     allocation.partitions = held.filter((_, at) => (at * count) % held.length < count)

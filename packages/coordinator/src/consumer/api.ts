@@ -22,8 +22,8 @@ export function consumerHeartbeat(
   const problem = requestProblem(request)
   if (problem !== null)
     return Promise.resolve(consumerHeartbeatError(errorCodes.INVALID_REQUEST, problem))
-  return coordinator.decide(request.groupId, consumerHeartbeatError, host =>
-    heartbeat(host, request),
+  return coordinator.decide(request.groupId, consumerHeartbeatError, context =>
+    heartbeat(context, request),
   )
 }
 
@@ -33,5 +33,7 @@ export function describeConsumerGroup(
 ): Promise<DescribeConsumerGroupResponse> {
   const errorResponse = (errorCode: number) => consumerGroupError(groupId, errorCode)
   if (groupId === '') return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
-  return coordinator.decide(groupId, errorResponse, host => ({ response: describe(host, groupId) }))
+  return coordinator.decide(groupId, errorResponse, context => ({
+    response: describe(context, groupId),
+  }))
 }

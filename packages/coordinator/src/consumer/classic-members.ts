@@ -9,7 +9,7 @@ import { storedStringLengthMax } from '../config.ts'
 import { newMemberId } from '../group/join.ts'
 import { copyProtocols, rebalanceTimeoutOf } from '../group/member.ts'
 import { joinError, syncError } from '../group/rebalance.ts'
-import type { ClassicMembers, Decision, ModernHost } from '../modern/group-type.ts'
+import type { ClassicMembers, Decision, ModernGroupContext } from '../modern/group-type.ts'
 import type {
   HeartbeatRequest,
   JoinGroupRequest,
@@ -23,7 +23,7 @@ import { encodeAssignment, readClassicMember } from './classic-format.ts'
 import { finishOrDowngrade } from './downgrade.ts'
 import { Draft } from './draft.ts'
 import type { ConsumerGroup } from './group.ts'
-import { partitionsOf } from './member.ts'
+import { mergePartitions } from './member.ts'
 import {
   armRebalanceDeadline,
   armSession,
@@ -79,14 +79,14 @@ function generationErrorCode(group: ConsumerGroup, request: HeartbeatRequest): n
 }
 
 function join(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   request: JoinGroupRequest,
 ): Decision<JoinGroupResponse> {
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   const errorCode = joinErrorCode(draft, request)
   if (errorCode !== errorCodes.NONE) return { response: joinError(errorCode, request.memberId) }
-  const memberId = request.memberId || newMemberId(host, request)
+  const memberId = request.memberId || newMemberId(context, request)
   const groupInstanceId = request.groupInstanceId ?? group.members.get(memberId)?.instanceId ?? null
   if (request.memberId === '' && groupInstanceId === null && request.requireKnownMemberId)
     return { response: joinError(errorCodes.MEMBER_ID_REQUIRED, memberId) }
@@ -119,7 +119,7 @@ function join(
 }
 
 function sync(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   request: SyncGroupRequest,
 ): Decision<SyncGroupResponse> {
@@ -138,25 +138,25 @@ function sync(
   )
     return { response: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
   const { epoch, state, assigned } = group.currentAssignmentOf(memberId)
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   armSession(draft, memberId)
   const isOutdated = epoch < group.targetEpoch && state !== 'unrevoked'
   if (isOutdated || state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'join')
   else cancelRebalanceDeadline(draft, memberId)
   if (isOutdated) return draft.end(syncError(errorCodes.REBALANCE_IN_PROGRESS))
-  const assignment = encodeAssignment(memberMetadata, partitionsOf(assigned), draft.topics)
+  const assignment = encodeAssignment(memberMetadata, mergePartitions(assigned), draft.topics)
   return draft.end({ errorCode, protocolType, protocolName, assignment })
 }
 
 function heartbeat(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   request: HeartbeatRequest,
 ): Decision<{ readonly errorCode: number }> {
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
   if (errorCode !== errorCodes.NONE) return { response: { errorCode } }
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   refreshTarget(draft)
   armSession(draft, memberId)
   if (!mustRejoin(draft, memberId)) return draft.end({ errorCode })
@@ -183,11 +183,11 @@ function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
 
 /** Admin clients also use LeaveGroup to remove members of either protocol. */
 function leave(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   request: LeaveGroupRequest,
 ): Decision<LeaveGroupResponse> {
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = memberId || (group.staticMemberId(groupInstanceId) ?? '')
     const errorCode =

@@ -28,7 +28,7 @@ function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): bo
 const staleEpochError = ({ classic }: MemberMetadata): number =>
   classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
 
-export const commitRulesOf = (group: ConsumerGroup): CommitRules => ({
+export const createCommitRules = (group: ConsumerGroup): CommitRules => ({
   admitCommit(request, topics) {
     // Admin clients may commit only to an empty group.
     if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE

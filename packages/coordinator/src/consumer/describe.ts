@@ -1,8 +1,8 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { ModernHost } from '../modern/group-type.ts'
+import type { ModernGroupContext } from '../modern/group-type.ts'
 import { noPartitions, type Partitions } from '../modern/target.ts'
-import { consumerGroupOf } from './group.ts'
-import { partitionsOf } from './member.ts'
+import { findConsumerGroup } from './group.ts'
+import { mergePartitions } from './member.ts'
 import {
   consumerGroupError,
   type DescribeConsumerGroupResponse,
@@ -11,17 +11,20 @@ import {
 
 const memberTypes = { classic: 0, consumer: 1 } as const
 
-export function describe(host: ModernHost, groupId: string): DescribeConsumerGroupResponse {
-  const group = consumerGroupOf(host, groupId)
+export function describe(
+  context: ModernGroupContext,
+  groupId: string,
+): DescribeConsumerGroupResponse {
+  const group = findConsumerGroup(context, groupId)
   if (group === undefined) {
-    const problem = host.summaryOf(groupId) === null ? 'not found' : 'is not a consumer group'
+    const problem = context.summaryOf(groupId) === null ? 'not found' : 'is not a consumer group'
     return consumerGroupError(
       groupId,
       errorCodes.GROUP_ID_NOT_FOUND,
       `Group ${groupId} ${problem}.`,
     )
   }
-  const topics = host.topics()
+  const topics = context.topics()
   const named = (all: Partitions): DescribedAssignment => ({
     topicPartitions: [...all].flatMap(([topicId, partitions]) => {
       const topicName = topics.byId(topicId)?.name
@@ -35,7 +38,7 @@ export function describe(host: ModernHost, groupId: string): DescribeConsumerGro
     groupState: group.state,
     groupEpoch: group.epoch,
     assignmentEpoch: group.targetEpoch,
-    assignorName: group.preferredAssignor(host.config.settingsOf(groupId).consumer.assignors),
+    assignorName: group.preferredAssignor(context.config.settingsOf(groupId).consumer.assignors),
     members: Array.from(group.members, ([memberId, memberMetadata]) => {
       const { instanceId, rackId, clientId, clientHost, topicNames, pattern, classic } =
         memberMetadata
@@ -49,7 +52,7 @@ export function describe(host: ModernHost, groupId: string): DescribeConsumerGro
         clientHost,
         subscribedTopicNames: topicNames,
         subscribedTopicRegex: pattern,
-        assignment: named(partitionsOf(assigned, revoking)),
+        assignment: named(mergePartitions(assigned, revoking)),
         targetAssignment: named(group.targets.get(memberId) ?? noPartitions),
         memberType: classic === null ? memberTypes.consumer : memberTypes.classic,
       }

@@ -7,7 +7,7 @@ import type { Decision } from '../modern/group-type.ts'
 import { encodeAssignment } from './classic-format.ts'
 import type { Draft } from './draft.ts'
 import { memberFactsOf, emitConverted } from './events.ts'
-import { partitionsOf } from './member.ts'
+import { mergePartitions } from './member.ts'
 
 /**
  * Ends a decision that removed a member. `asClassic` builds the response if the group is
@@ -18,14 +18,14 @@ export function finishOrDowngrade<Response>(
   response: Response,
   asClassic: (metadata: GroupMetadata) => Response = () => response,
 ): Decision<Response> {
-  const { host, group } = draft
+  const { context, group } = draft
   const { groupId } = group
-  const value = classicMetadataOf(draft)
+  const value = buildClassicMetadata(draft)
   const decision = draft.end(response)
   // The tombstones of a very large group may not fit in one batch. It then stays a consumer group.
   if (
     value === null ||
-    host.apply(groupId, [{ kind: 'group', groupId, value }]) !== errorCodes.NONE
+    context.apply(groupId, [{ kind: 'group', groupId, value }]) !== errorCodes.NONE
   )
     return decision
   const { reason = 'converted', member, clientReason } = draft.causes[0] ?? {}
@@ -38,17 +38,17 @@ export function finishOrDowngrade<Response>(
     response: asClassic(value),
     effects: () => {
       draft.writeLog()
-      emitConverted(host, groupId, 'down', value.members.length)
+      emitConverted(context, groupId, 'down', value.members.length)
     },
     ...(value.leader === null && { classicRebalance }),
   }
 }
 
 /** Returns null if the group stays a consumer group. */
-function classicMetadataOf(draft: Draft): GroupMetadata | null {
-  const { host, group, topics } = draft
+function buildClassicMetadata(draft: Draft): GroupMetadata | null {
+  const { context, group, topics } = draft
   const { migrationPolicy } = draft.settings
-  if (!draft.leavesOnlyClassic || group.size > host.config.maxSize) return null
+  if (!draft.leavesOnlyClassic || group.size > context.config.maxSize) return null
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'downgrade') return null
   const [first] = group.members
   const protocolName = first?.[1].classic?.protocols.find(({ name }) =>
@@ -63,7 +63,7 @@ function classicMetadataOf(draft: Draft): GroupMetadata | null {
     protocolName,
     // A null leader makes the group rebalance when it is loaded.
     leader: isReconciled ? first[0] : null,
-    currentStateTimestampMs: host.wallMs(),
+    currentStateTimestampMs: context.wallMs(),
     members: Array.from(group.members, ([memberId, memberMetadata]) => {
       const {
         instanceId: groupInstanceId,
@@ -82,7 +82,7 @@ function classicMetadataOf(draft: Draft): GroupMetadata | null {
         sessionTimeoutMs: classic?.sessionTimeoutMs ?? 0,
         subscription:
           classic?.protocols.find(({ name }) => name === protocolName)?.metadata ?? emptyBytes,
-        assignment: encodeAssignment(memberMetadata, partitionsOf(assigned, revoking), topics),
+        assignment: encodeAssignment(memberMetadata, mergePartitions(assigned, revoking), topics),
       }
     }),
   }

@@ -1,9 +1,14 @@
 import { assert, type LogEvent } from '@trimaran/common'
 import type { ConsumerGroupSettings } from '@trimaran/metadata'
-import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import {
+  type Deadline,
+  type Decision,
+  type ModernGroupContext,
+  noDecision,
+} from '../modern/group-type.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import { type EpochBumpCause, rebalanceEmitter } from './events.ts'
-import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import { forEachOwned, type CurrentAssignment } from './member.ts'
 import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
 
@@ -14,7 +19,7 @@ import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
  * must end within the operation that created it.
  */
 export class Draft {
-  readonly host: ModernHost
+  readonly context: ModernGroupContext
   readonly group: ConsumerGroup
   readonly topics: TopicsView
   readonly settings: ConsumerGroupSettings
@@ -31,11 +36,11 @@ export class Draft {
   readonly #wasAllClassic: boolean
   #isEpochBumped = false
 
-  constructor(host: ModernHost, group: ConsumerGroup) {
-    this.host = host
+  constructor(context: ModernGroupContext, group: ConsumerGroup) {
+    this.context = context
     this.group = group
-    this.topics = host.topics()
-    this.settings = host.config.settingsOf(group.groupId).consumer
+    this.topics = context.topics()
+    this.settings = context.config.settingsOf(group.groupId).consumer
     this.#hadUnsealedTargets = group.hasUnsealedTargets
     this.#sizeBefore = group.size
     this.#wasAllClassic = group.classicMemberCount === group.size
@@ -90,14 +95,14 @@ export class Draft {
 
   /** Runs `start` right after the log has accepted or rejected this decision. */
   afterAppend(start: (group: ConsumerGroup) => void): void {
-    const { host } = this
+    const { context } = this
     const { groupId } = this.group
     const decide = () => {
-      const group = consumerGroupOf(host, groupId)
+      const group = findConsumerGroup(context, groupId)
       if (group !== undefined) start(group)
       return noDecision
     }
-    void host.run(groupId, () => {}, decide)
+    void context.run(groupId, () => {}, decide)
   }
 
   /** Queues a log line to be written once the records are committed. */
@@ -110,7 +115,7 @@ export class Draft {
   }
 
   writeLog(): void {
-    for (const line of this.#logLines) this.host.logEvent(...line)
+    for (const line of this.#logLines) this.context.logEvent(...line)
   }
 
   end<Response>(response: Response): Decision<Response> {
@@ -119,7 +124,7 @@ export class Draft {
     const isChanged = records.length > 0
     if (this.#logLines.length > 0) effects.push(() => this.writeLog())
     if (isChanged || this.causes.length > 0)
-      effects.push(rebalanceEmitter(this.host, group, this.causes, this.#sizeBefore))
+      effects.push(rebalanceEmitter(this.context, group, this.causes, this.#sizeBefore))
     for (const record of this.#overwritten.toReversed()) group.replay(record)
     group.hasUnsealedTargets = this.#hadUnsealedTargets
     return {

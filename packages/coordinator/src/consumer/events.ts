@@ -5,8 +5,8 @@
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
 import { truncate, memberEventFacts, removedMax } from '../group/group-events.ts'
-import type { ModernHost } from '../modern/group-type.ts'
-import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import type { ModernGroupContext } from '../modern/group-type.ts'
+import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import type { MemberMetadata } from './member.ts'
 
 export interface EpochBumpCause {
@@ -32,7 +32,7 @@ export const memberFactsOf = ({
  * commit.
  */
 export function rebalanceEmitter(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   causes: readonly EpochBumpCause[],
   membersBefore: number,
@@ -41,7 +41,7 @@ export function rebalanceEmitter(
   const about = { group: groupId }
   return () => {
     // A group's first decision is drafted on a temporary instance, so look up the stored one.
-    const { transient } = consumerGroupOf(host, groupId) ?? group
+    const { transient } = findConsumerGroup(context, groupId) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
       const memberFacts = member === undefined ? null : memberFactsOf(member)
       if (transient.rebalance === null) {
@@ -53,10 +53,10 @@ export function rebalanceEmitter(
           member: memberFacts,
           clientReason: clientReason ? truncate(clientReason) : null,
         }
-        const eventId = host.emit({ kind: 'group.rebalancing', about, cause, facts })
+        const eventId = context.emit({ kind: 'group.rebalancing', about, cause, facts })
         transient.rebalance = {
           eventId,
-          sinceMs: host.monotonicMs(),
+          sinceMs: context.monotonicMs(),
           membersBefore,
           facts,
           removed: [],
@@ -71,7 +71,7 @@ export function rebalanceEmitter(
     const { rebalance } = transient
     if (rebalance === null || (state !== 'Stable' && state !== 'Empty')) return
     transient.rebalance = null
-    host.emit({
+    context.emit({
       kind: 'group.rebalanced',
       about,
       cause: rebalance.eventId,
@@ -82,26 +82,33 @@ export function rebalanceEmitter(
         membersBefore: rebalance.membersBefore,
         removed: rebalance.removed,
       },
-      cost: { pauseMs: Math.round(host.monotonicMs() - rebalance.sinceMs) },
+      cost: { pauseMs: Math.round(context.monotonicMs() - rebalance.sinceMs) },
     })
   }
 }
 
-export const emitCoordinatorMoved = (host: ModernHost, { groupId, size }: ConsumerGroup): EventId =>
-  host.emit({
+export const emitCoordinatorMoved = (
+  context: ModernGroupContext,
+  { groupId, size }: ConsumerGroup,
+): EventId =>
+  context.emit({
     kind: 'group.moved',
     about: { group: groupId },
-    facts: { type, members: size, partition: host.partition },
+    facts: { type, members: size, partition: context.partition },
   })
 
 export function emitConverted(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   direction: 'up' | 'down' | 'empty',
   members: number,
 ): void {
   const [from, to] = direction === 'down' ? [type, 'classic'] : ['classic', type]
-  host.logEvent('info', 'group converted', { groupId, direction, type: to })
+  context.logEvent('info', 'group converted', { groupId, direction, type: to })
   if (direction !== 'empty')
-    host.emit({ kind: 'group.converted', about: { group: groupId }, facts: { from, to, members } })
+    context.emit({
+      kind: 'group.converted',
+      about: { group: groupId },
+      facts: { from, to, members },
+    })
 }

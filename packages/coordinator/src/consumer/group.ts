@@ -1,9 +1,9 @@
 import type { TopicId } from '@trimaran/common'
 import type { CommitRules, TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
-import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
+import type { ModernGroup, ModernGroupContext } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'
-import { commitRulesOf } from './commit-rules.ts'
+import { createCommitRules } from './commit-rules.ts'
 import {
   forEachOwned,
   hasName,
@@ -71,7 +71,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly type = 'consumer'
   readonly protocolType = 'consumer'
   readonly groupId: string
-  readonly commitRules: CommitRules = commitRulesOf(this)
+  readonly commitRules: CommitRules = createCommitRules(this)
   readonly transient: TransientState = new TransientState()
   /**
    * True if a member's target was written after the last target epoch. A draft restores this flag
@@ -346,7 +346,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 }
 
 /** Returns undefined if the group does not exist or is of another type. */
-export function consumerGroupOf(host: ModernHost, groupId: string): ConsumerGroup | undefined {
-  const summary = host.summaryOf(groupId)
+export function findConsumerGroup(
+  context: ModernGroupContext,
+  groupId: string,
+): ConsumerGroup | undefined {
+  const summary = context.summaryOf(groupId)
   return summary instanceof ConsumerGroup ? summary : undefined
 }

@@ -4,11 +4,11 @@
  */
 import { randomUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { patternProblem } from '../patterns/pattern.ts'
 import { finishOrDowngrade } from './downgrade.ts'
 import { Draft } from './draft.ts'
-import { ConsumerGroup, consumerGroupOf } from './group.ts'
+import { ConsumerGroup, findConsumerGroup } from './group.ts'
 import {
   staticLeaveEpoch,
   forEachOwned,
@@ -18,7 +18,7 @@ import {
   toTopicPartitions,
   noOwnedPartitions,
   assignmentEpochOf,
-  partitionsOf,
+  mergePartitions,
   type MemberMetadata,
   sameOwned,
   sortedNames,
@@ -62,18 +62,19 @@ const reject = ({ errorCode, message }: MemberRejection): Decision<Response> => 
 })
 
 /** Handles a request that has passed `requestProblem` validation. */
-export function heartbeat(host: ModernHost, received: Request): Decision<Response> {
+export function heartbeat(context: ModernGroupContext, received: Request): Decision<Response> {
   const request =
-    received.memberId === '' ? { ...received, memberId: randomUuid(host.random) } : received
+    received.memberId === '' ? { ...received, memberId: randomUuid(context.random) } : received
   const { groupId, memberEpoch, serverAssignor } = request
-  const assignors: readonly string[] = host.config.settingsOf(groupId).consumer.assignors
+  const assignors: readonly string[] = context.config.settingsOf(groupId).consumer.assignors
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
     const message = `ServerAssignor ${serverAssignor} is not supported. Supported assignors: ${assignors.join(', ')}.`
     return reject({ errorCode: errorCodes.UNSUPPORTED_ASSIGNOR, message })
   }
-  const group = consumerGroupOf(host, groupId)
-  if (group === undefined && memberEpoch !== joinEpoch) return reject(missingGroup(host, request))
-  const draft = new Draft(host, group ?? new ConsumerGroup(groupId))
+  const group = findConsumerGroup(context, groupId)
+  if (group === undefined && memberEpoch !== joinEpoch)
+    return reject(missingGroup(context, request))
+  const draft = new Draft(context, group ?? new ConsumerGroup(groupId))
   const rejection =
     memberEpoch < joinEpoch
       ? identityRejection(draft.group, request.memberId, request.instanceId)
@@ -88,10 +89,10 @@ export function heartbeat(host: ModernHost, received: Request): Decision<Respons
 }
 
 function missingGroup(
-  host: ModernHost,
+  context: ModernGroupContext,
   { groupId, memberId, memberEpoch }: Request,
 ): MemberRejection {
-  const other = host.summaryOf(groupId)
+  const other = context.summaryOf(groupId)
   // The group may have been downgraded because this member's session expired. Clients rejoin only
   // after UNKNOWN_MEMBER_ID.
   if (memberEpoch > joinEpoch && other?.type === 'classic' && other.protocolType === 'consumer')
@@ -234,7 +235,7 @@ function joinOrUpdate(draft: Draft, request: Request): Response {
     ),
     assignment:
       hasChanged || isBehind || mayHaveMissed || isFullRequest(request)
-        ? { topicPartitions: toTopicPartitions(partitionsOf(assigned)) }
+        ? { topicPartitions: toTopicPartitions(mergePartitions(assigned)) }
         : null,
   }
 }
@@ -283,14 +284,14 @@ function nextHeartbeatIntervalMs(
   awaitsOwner: boolean,
   awaitsCoordinator: boolean,
 ): number {
-  const { host, group, settings } = draft
+  const { context, group, settings } = draft
   const configuredMs = settings.heartbeatIntervalMs
   const minMs = librdkafkaSoftware.test(clientSoftware)
     ? librdkafkaIntervalMinMs
     : fastIntervalMinMs
   const fastMs = Math.max(minMs, group.size * fastIntervalMsPerMember)
   const clamp = (ms: number) => Math.min(configuredMs, Math.max(fastMs, Math.ceil(ms)))
-  const targetAgeMs = Math.abs(host.wallMs() - group.targetTimestampMs)
+  const targetAgeMs = Math.abs(context.wallMs() - group.targetTimestampMs)
   // The current owner is asked to revoke within one interval. If it takes much longer it is stuck,
   // so stop polling fast.
   if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return clamp(0)

@@ -92,7 +92,7 @@ export const assignmentEpochOf = (
 ): number | undefined =>
   assigned.get(topicId)?.get(partition) ?? revoking.get(topicId)?.get(partition)
 
-export function partitionsOf(...parts: readonly OwnedPartitions[]): Partitions {
+export function mergePartitions(...parts: readonly OwnedPartitions[]): Partitions {
   const all = new Map<TopicId, number[]>()
   for (const owned of parts) {
     for (const [topicId, partitions] of owned)

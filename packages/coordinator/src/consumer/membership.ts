@@ -3,9 +3,9 @@
  */
 import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { Draft } from './draft.ts'
-import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import { initialAssignment, type MemberMetadata, sameNames } from './member.ts'
 import { finishOrDowngrade } from './downgrade.ts'
 
@@ -194,14 +194,14 @@ export const sessionName = (memberId: string): string => `session ${memberId}`
 const rebalanceName = (memberId: string): string => `rebalance ${memberId}`
 
 function fence(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   memberId: string,
   deadlineKind: keyof typeof reasons,
 ): Decision<void> {
-  const group = consumerGroupOf(host, groupId)
+  const group = findConsumerGroup(context, groupId)
   if (group?.members.has(memberId) !== true) return noDecision
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   removeMember(draft, memberId, reasons[deadlineKind])
   draft.log('info', 'member fenced', { memberId, reason: deadlineKind })
   return finishOrDowngrade(draft, undefined)
@@ -213,9 +213,9 @@ function arm(
   deadlineKind: keyof typeof reasons,
   afterMs: number,
 ): void {
-  const { host } = draft
+  const { context } = draft
   const { groupId } = draft.group
-  const expired = () => fence(host, groupId, memberId, deadlineKind)
+  const expired = () => fence(context, groupId, memberId, deadlineKind)
   draft.deadlines.push({
     name: (deadlineKind === 'session' ? sessionName : rebalanceName)(memberId),
     afterMs,
@@ -237,8 +237,8 @@ export function armRebalanceDeadline(draft: Draft, memberId: string, action: Pen
   arm(draft, memberId, action, rebalanceTimeoutMs)
 }
 
-export const hasRebalanceDeadline = ({ host, group }: Draft, memberId: string): boolean =>
-  host.isArmed(group.groupId, rebalanceName(memberId))
+export const hasRebalanceDeadline = ({ context, group }: Draft, memberId: string): boolean =>
+  context.isArmed(group.groupId, rebalanceName(memberId))
 
 export function cancelRebalanceDeadline(draft: Draft, memberId: string): void {
   draft.deadlines.push({ name: rebalanceName(memberId), afterMs: null })

@@ -1,12 +1,12 @@
 /** Resolves regex subscriptions against all topic names, outside the group's mailbox. */
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
 import { namesMatching, PatternError } from '../patterns/pattern.ts'
 import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
 import type { EpochBumpCause } from './events.ts'
-import { type ConsumerGroup, consumerGroupOf, type PatternResolution } from './group.ts'
+import { type ConsumerGroup, findConsumerGroup, type PatternResolution } from './group.ts'
 import { joinEpoch, sameNames, sortedNames } from './member.ts'
 
 /**
@@ -31,12 +31,12 @@ export interface Subscriber {
   readonly mayDescribe: (topic: string) => boolean
 }
 
-function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean {
+function isDue(context: ModernGroupContext, group: ConsumerGroup, pattern: string): boolean {
   if (!group.usesPattern(pattern)) return false
   const last = group.transient.patternResolutions.get(pattern)
   if (last === undefined) return true
-  const sinceMs = host.monotonicMs() - last.endedMs
-  const isOutdated = last.topicsVersion !== host.topics().version
+  const sinceMs = context.monotonicMs() - last.endedMs
+  const isOutdated = last.topicsVersion !== context.topics().version
   return (
     sinceMs >= (isOutdated ? Math.max(backoffMinMs, backoffFactor * last.durationMs) : refreshMs)
   )
@@ -44,12 +44,12 @@ function isDue(host: ModernHost, group: ConsumerGroup, pattern: string): boolean
 
 /** Starts resolving the pattern if that is due. Returns true if a result is pending. */
 export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
-  const { host, group } = draft
+  const { context, group } = draft
   const { pattern } = subscriber
-  if (!isDue(host, group, pattern))
+  if (!isDue(context, group, pattern))
     return group.transient.patternResolutions.get(pattern)?.endedMs === Infinity
   draft.afterAppend(stored => {
-    if (!isDue(host, stored, pattern)) return
+    if (!isDue(context, stored, pattern)) return
     const { transient } = stored
     const resolution: PatternResolution = {
       topicsVersion: -1,
@@ -59,36 +59,36 @@ export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
     }
     transient.patternResolutions.set(pattern, resolution)
     transient.lastResolution = transient.lastResolution.then(() =>
-      resolve(host, stored, subscriber, resolution),
+      resolve(context, stored, subscriber, resolution),
     )
   })
   return true
 }
 
 async function resolve(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ConsumerGroup,
   subscriber: Subscriber,
   resolution: PatternResolution,
 ): Promise<void> {
   const { pattern } = subscriber
   const isStillCurrent = () =>
-    consumerGroupOf(host, group.groupId) === group &&
+    findConsumerGroup(context, group.groupId) === group &&
     group.transient.patternResolutions.get(pattern) === resolution
   if (!isStillCurrent()) return
-  const startedMs = host.monotonicMs()
-  const topics = host.topics()
-  const result = await runInSlices(host, visibleMatches(subscriber, topics.names()))
-  resolution.durationMs = host.monotonicMs() - startedMs
+  const startedMs = context.monotonicMs()
+  const topics = context.topics()
+  const result = await runInSlices(context, visibleMatches(subscriber, topics.names()))
+  resolution.durationMs = context.monotonicMs() - startedMs
   const decide = (topicNames: readonly string[]): Decision<number> => {
     const before = group.matches.get(pattern)
     if (!isStillCurrent() || (before !== undefined && sameNames(before.topicNames, topicNames)))
       return { response: errorCodes.NONE }
-    const draft = new Draft(host, group)
+    const draft = new Draft(context, group)
     draft.write('consumerPattern', pattern, {
       topicNames,
       version: topics.version,
-      timestampMs: host.wallMs(),
+      timestampMs: context.wallMs(),
     })
     // As in Kafka, a new pattern without matches changes no assignment and keeps the group epoch.
     if (before !== undefined) draft.bumpGroupEpoch({ reason: 'topicsChanged' })
@@ -101,13 +101,13 @@ async function resolve(
     if (isTooLarge)
       resolution.problem = 'it matches more topics than fit into a record of __consumer_offsets'
     if (isTooLarge || errorCode === errorCodes.NONE) resolution.topicsVersion = topics.version
-    resolution.endedMs = host.monotonicMs()
+    resolution.endedMs = context.monotonicMs()
   }
   if (result instanceof PatternError) {
     resolution.problem = result.message
     finishResolution(errorCodes.NONE)
   } else
-    void host
+    void context
       .run(
         group.groupId,
         errorCode => errorCode,

@@ -12,7 +12,7 @@ import {
   type OwnedPartitions,
   OwnedPartitionsBuilder,
   noOwnedPartitions,
-  partitionsOf,
+  mergePartitions,
   type MemberMetadata,
   type CurrentAssignment,
   sameOwned,
@@ -109,7 +109,7 @@ function effectiveTarget(
   // A partly written target would move partitions within the previous target's epoch, so wait for
   // the next one.
   const target = group.isTargetPartlyWritten
-    ? partitionsOf(group.currentAssignmentOf(memberId).assigned)
+    ? mergePartitions(group.currentAssignmentOf(memberId).assigned)
     : (group.targets.get(memberId) ?? noPartitions)
   const isSubscribed = (topicId: TopicId) => {
     const topic = topics.byId(topicId)

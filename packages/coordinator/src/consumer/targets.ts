@@ -1,13 +1,13 @@
 /** Schedules, computes and stores the target assignment of a consumer group. */
 import { assert, must, type TopicId } from '@trimaran/common'
 import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
-import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
-import { type ConsumerGroup, consumerGroupOf } from './group.ts'
+import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import type { MemberMetadata } from './member.ts'
 import { sessionName } from './membership.ts'
 
@@ -35,10 +35,10 @@ interface ComputedTarget {
   readonly targets: Targets
 }
 
-export function nextTargetInMs({ host, group, settings }: Draft): number {
+export function nextTargetInMs({ context, group, settings }: Draft): number {
   const floorMs = group.size <= smallGroupSizeMax ? 0 : Math.ceil(group.size * intervalMsPerMember)
   const intervalMs = Math.max(settings.assignmentIntervalMs, floorMs)
-  return targetDelayMs(group.targetTimestampMs, intervalMs, host.wallMs())
+  return targetDelayMs(group.targetTimestampMs, intervalMs, context.wallMs())
 }
 
 /**
@@ -46,17 +46,17 @@ export function nextTargetInMs({ host, group, settings }: Draft): number {
  * assignment interval has passed.
  */
 export function refreshTarget(draft: Draft): void {
-  const { host, group } = draft
+  const { context, group } = draft
   bumpEpochIfTopicsChanged(draft)
   if (!group.needsTarget) return
   const delayMs = nextTargetInMs(draft)
-  if (delayMs > 0 || host.monotonicMs() < group.transient.nextTargetMs) {
+  if (delayMs > 0 || context.monotonicMs() < group.transient.nextTargetMs) {
     if (draft.isEpochBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
-  const first = group.size <= smallGroupSizeMax ? compute(host, group).next() : undefined
+  const first = group.size <= smallGroupSizeMax ? compute(context, group).next() : undefined
   if (first?.done === true) store(draft, first.value)
-  else draft.afterAppend(stored => void computeInSlices(host, stored))
+  else draft.afterAppend(stored => void computeInSlices(context, stored))
 }
 
 /**
@@ -77,11 +77,13 @@ function bumpEpochIfTopicsChanged(draft: Draft): void {
 }
 
 /** Snapshots the group in the first slice, so the group may change during later ones. */
-function* compute(host: ModernHost, group: ConsumerGroup): Work<ComputedTarget> {
-  const topics = host.topics()
+function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<ComputedTarget> {
+  const topics = context.topics()
   const { epoch } = group
   const hash = metadataHash(group.topicNames(), topics)
-  const assignor = group.preferredAssignor(host.config.settingsOf(group.groupId).consumer.assignors)
+  const assignor = group.preferredAssignor(
+    context.config.settingsOf(group.groupId).consumer.assignors,
+  )
   const [metadataByMember, before, matches] = [
     new Map(group.members),
     new Map(group.targets),
@@ -110,7 +112,7 @@ function* compute(host: ModernHost, group: ConsumerGroup): Work<ComputedTarget> 
       target: before.get(memberId) ?? noPartitions,
       // The member whose session expires first has the oldest heartbeat, so its next one is due
       // first.
-      nextHeartbeatOrder: host.deadlineMs(group.groupId, sessionName(memberId)),
+      nextHeartbeatOrder: context.deadlineMs(group.groupId, sessionName(memberId)),
     })
     if (steps.shouldYield(stepsPerEntry)) yield
   }
@@ -156,28 +158,28 @@ function* assertCovers(
  * The result is stored even if the group epoch has advanced. Otherwise a group with constant churn
  * would never get a target.
  */
-async function computeInSlices(host: ModernHost, group: ConsumerGroup): Promise<void> {
+async function computeInSlices(context: ModernGroupContext, group: ConsumerGroup): Promise<void> {
   const { groupId, transient } = group
   if (transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const computed = await runInSlices(host, compute(host, group))
+  const computed = await runInSlices(context, compute(context, group))
   const decide = (): Decision<void> => {
-    if (group !== consumerGroupOf(host, groupId) || computed.epoch <= group.targetEpoch)
+    if (group !== findConsumerGroup(context, groupId) || computed.epoch <= group.targetEpoch)
       return noDecision
-    const draft = new Draft(host, group)
+    const draft = new Draft(context, group)
     store(draft, computed)
     return draft.end(undefined)
   }
   let backoffMs = 0
-  await host.run(groupId, () => void (backoffMs = retryMs), decide)
-  transient.nextTargetMs = host.monotonicMs() + backoffMs
+  await context.run(groupId, () => void (backoffMs = retryMs), decide)
+  transient.nextTargetMs = context.monotonicMs() + backoffMs
 }
 
 /**
  * Writes the target epoch last, so that the next coordinator recomputes a partly written target.
  */
 function store(draft: Draft, computed: ComputedTarget): void {
-  const { group, host } = draft
+  const { group, context } = draft
   const { epoch, metadataHash: hash, assignor } = computed
   assert(
     group.targetEpoch < epoch && epoch <= group.epoch,
@@ -196,6 +198,6 @@ function store(draft: Draft, computed: ComputedTarget): void {
     draft.write('consumerTarget', memberId, target)
     changed++
   }
-  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: host.wallMs() })
+  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })
   draft.log('info', 'target computed', { assignor, epoch, members: next.size, changed })
 }

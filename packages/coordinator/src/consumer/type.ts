@@ -1,8 +1,13 @@
-import { type Decision, type GroupType, type ModernHost, noDecision } from '../modern/group-type.ts'
+import {
+  type Decision,
+  type GroupType,
+  type ModernGroupContext,
+  noDecision,
+} from '../modern/group-type.ts'
 import { classicMembers } from './classic-members.ts'
 import { Draft } from './draft.ts'
 import { emitCoordinatorMoved } from './events.ts'
-import { ConsumerGroup, consumerGroupOf } from './group.ts'
+import { ConsumerGroup, findConsumerGroup } from './group.ts'
 import { armAllDeadlines } from './membership.ts'
 import {
   consumerKeyTypes,
@@ -22,13 +27,17 @@ export const consumerType: GroupType<ConsumerRecord, ConsumerGroup> = {
   classicMembers,
 }
 
-function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
-  const draft = new Draft(host, group)
-  const eventId = group.isEmpty ? undefined : emitCoordinatorMoved(host, group)
+function onLoaded(context: ModernGroupContext, group: ConsumerGroup): Decision<void> {
+  const draft = new Draft(context, group)
+  const eventId = group.isEmpty ? undefined : emitCoordinatorMoved(context, group)
   if (eventId !== undefined && group.state !== 'Stable')
     draft.causes.push({ reason: 'coordinatorMoved', eventId })
   armAllDeadlines(draft)
-  draft.deadlines.push({ name: 'repair', afterMs: 0, expired: () => repair(host, group.groupId) })
+  draft.deadlines.push({
+    name: 'repair',
+    afterMs: 0,
+    expired: () => repair(context, group.groupId),
+  })
   return draft.end(undefined)
 }
 
@@ -37,10 +46,10 @@ function onLoaded(host: ModernHost, group: ConsumerGroup): Decision<void> {
  * `delete.retention.ms` may miss tombstones, and any record may be missing from a repaired log.
  * Without the repair, a removed member could own its partitions forever, and epochs could decrease.
  */
-function repair(host: ModernHost, groupId: string): Decision<void> {
-  const group = consumerGroupOf(host, groupId)
+function repair(context: ModernGroupContext, groupId: string): Decision<void> {
+  const group = findConsumerGroup(context, groupId)
   if (group === undefined) return noDecision
-  const draft = new Draft(host, group)
+  const draft = new Draft(context, group)
   const orphans = group
     .tombstones()
     .filter(({ kind, key }) =>

@@ -13,7 +13,7 @@ import { firstEpoch } from './group.ts'
 import {
   OwnedPartitionsBuilder,
   initialAssignment,
-  partitionsOf,
+  mergePartitions,
   type MemberMetadata,
   type TopicPartitions,
 } from './member.ts'
@@ -24,11 +24,11 @@ import { armAllDeadlines, type MemberRejection } from './membership.ts'
  * consumer group.
  */
 export function createGroup(draft: Draft): MemberRejection | null {
-  const { host } = draft
+  const { context } = draft
   const { groupId } = draft.group
   const rejection = (message: string) => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, message })
-  const classic = host.classicOf(groupId)
-  if (classic === undefined && host.summaryOf(groupId) !== null)
+  const classic = context.findClassicGroup(groupId)
+  if (classic === undefined && context.summaryOf(groupId) !== null)
     return rejection(`Group ${groupId} is not a consumer group.`)
   const members = classic?.size ?? 0
   if (classic === undefined || members === 0)
@@ -39,7 +39,9 @@ export function createGroup(draft: Draft): MemberRejection | null {
       return rejection(`Classic group ${groupId} cannot become a consumer group: ${problem}.`)
   }
   if (classic !== undefined)
-    draft.effects.push(() => emitConverted(host, groupId, members === 0 ? 'empty' : 'up', members))
+    draft.effects.push(() =>
+      emitConverted(context, groupId, members === 0 ? 'empty' : 'up', members),
+    )
   return null
 }
 
@@ -109,7 +111,7 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     isReconciled &&= state === 'stable'
     // In this order no two target records are adjacent, so the batch is never split.
     draft.write('consumerMember', memberId, memberMetadata)
-    draft.write('consumerTarget', memberId, partitionsOf(assigned))
+    draft.write('consumerTarget', memberId, mergePartitions(assigned))
     draft.write('consumerCurrentAssignment', memberId, {
       ...initialAssignment,
       epoch,

@@ -4,7 +4,7 @@
  */
 import type { EventId, GroupMemberFacts, LocalFacts, RebalanceReason } from '@trimaran/common'
 import type { ClassicGroup } from './group.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import type { Member } from './member.ts'
 
 export interface RebalanceCause {
@@ -46,7 +46,11 @@ export const memberEventFacts = ({
   groupInstanceId: groupInstanceId && truncate(groupInstanceId),
 })
 
-export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+export function emitRebalancing(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  cause: RebalanceCause,
+): void {
   const { reason, member, clientReason = null } = cause
   const facts = {
     type,
@@ -56,7 +60,7 @@ export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
     member: member === undefined ? null : memberEventFacts(member),
     clientReason: clientReason && truncate(clientReason),
   }
-  const eventId = host.emit({
+  const eventId = context.emit({
     kind: 'group.rebalancing',
     about: { group: group.groupId },
     cause: group.rebalance?.eventId ?? cause.eventId ?? null,
@@ -64,7 +68,7 @@ export function emitRebalancing(host: GroupHost, group: ClassicGroup, cause: Reb
     details: { generationId: group.generation },
   })
   const membersBefore = group.stored.metadata?.members.length ?? 0
-  group.rebalance ??= { eventId, sinceMs: host.monotonicMs(), membersBefore, facts, removed: [] }
+  group.rebalance ??= { eventId, sinceMs: context.monotonicMs(), membersBefore, facts, removed: [] }
 }
 
 export function recordRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
@@ -73,24 +77,24 @@ export function recordRemoval(group: ClassicGroup, member: Member, reason: Rebal
     removed.push({ ...memberEventFacts(member), reason })
 }
 
-export function emitRebalanced(host: GroupHost, group: ClassicGroup): void {
+export function emitRebalanced(context: ClassicGroupContext, group: ClassicGroup): void {
   const { rebalance, generation, size: members } = group
   if (rebalance === null) return
   group.rebalance = null
   const { eventId, sinceMs, membersBefore, facts, removed } = rebalance
-  host.emit({
+  context.emit({
     kind: 'group.rebalanced',
     about: { group: group.groupId },
     cause: eventId,
     facts: { ...facts, generation, members, membersBefore, removed },
-    cost: { pauseMs: Math.round(host.monotonicMs() - sinceMs) },
+    cost: { pauseMs: Math.round(context.monotonicMs() - sinceMs) },
     details: { generationId: generation },
   })
 }
 
-export const emitCoordinatorMoved = (host: GroupHost, group: ClassicGroup): EventId =>
-  host.emit({
+export const emitCoordinatorMoved = (context: ClassicGroupContext, group: ClassicGroup): EventId =>
+  context.emit({
     kind: 'group.moved',
     about: { group: group.groupId },
-    facts: { type, members: group.size, partition: host.partition },
+    facts: { type, members: group.size, partition: context.partition },
   })

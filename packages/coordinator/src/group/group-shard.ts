@@ -9,7 +9,7 @@ import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
 import { failParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
 import {
@@ -39,7 +39,7 @@ interface GroupShardOptions extends ShardContext {
 /**
  * Holds the groups of one partition of `__consumer_offsets` while this broker leads that partition.
  */
-export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
+export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements ClassicGroupContext {
   readonly config: GroupConfig
   readonly random: Random
   readonly emit: EmitEvent

@@ -5,7 +5,7 @@ import type { ClassicGroup } from './group.ts'
 import type { GroupRecord } from './records.ts'
 
 /** The shard services that a classic group uses. */
-export interface GroupHost {
+export interface ClassicGroupContext {
   readonly config: GroupConfig
   readonly random: Random
   readonly timers: TimerQueue

@@ -11,7 +11,7 @@ import {
 import type { JoinGroupRequest, JoinGroupResponse } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import {
   type Member,
   memberFromRequest,
@@ -72,48 +72,56 @@ interface JoinCall {
 }
 
 export function join(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   request: JoinGroupRequest,
   reply: Reply<JoinGroupResponse>,
 ): void {
   const { memberId } = request
   const joining = { request, reply }
-  if (!hasCapacityFor(host, group, memberId)) {
+  if (!hasCapacityFor(context, group, memberId)) {
     reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ''))
-    removeExcessMember(host, group, memberId)
+    removeExcessMember(context, group, memberId)
   } else if (!group.supports(request.protocolType, request.protocols)) {
     reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, memberId))
   } else if (memberId === '') {
-    joinNew(host, group, joining)
-  } else if (request.groupInstanceId === null && removePendingMember(host, group, memberId)) {
-    addMember(host, group, joining, memberId)
+    joinNew(context, group, joining)
+  } else if (request.groupInstanceId === null && removePendingMember(context, group, memberId)) {
+    addMember(context, group, joining, memberId)
   } else {
-    joinExisting(host, group, joining)
+    joinExisting(context, group, joining)
   }
 }
 
 /** Removes an existing or pending member that does not fit in a full group. */
-function removeExcessMember(host: GroupHost, group: ClassicGroup, memberId: string): void {
+function removeExcessMember(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  memberId: string,
+): void {
   const member = group.member(memberId)
-  if (member !== undefined) removeMember(host, group, member, 'groupFull')
-  else if (removePendingMember(host, group, memberId)) maybeCompleteJoin(host, group)
+  if (member !== undefined) removeMember(context, group, member, 'groupFull')
+  else if (removePendingMember(context, group, memberId)) maybeCompleteJoin(context, group)
 }
 
 /** Removes a pending member ID. Returns false if it was not pending. */
 export function removePendingMember(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   memberId: string,
 ): boolean {
   const timer = group.pendingMembers.get(memberId)
   if (timer === undefined) return false
-  host.timers.cancel(timer)
+  context.timers.cancel(timer)
   return group.pendingMembers.delete(memberId)
 }
 
-function hasCapacityFor(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
-  const { maxSize } = host.config
+function hasCapacityFor(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  memberId: string,
+): boolean {
+  const { maxSize } = context.config
   switch (group.state) {
     case 'Empty':
     case 'Dead':
@@ -130,27 +138,27 @@ function hasCapacityFor(host: GroupHost, group: ClassicGroup, memberId: string):
   }
 }
 
-function joinNew(host: GroupHost, group: ClassicGroup, joining: JoinCall): void {
+function joinNew(context: ClassicGroupContext, group: ClassicGroup, joining: JoinCall): void {
   const { request, reply } = joining
-  const memberId = newMemberId(host, request)
+  const memberId = newMemberId(context, request)
   if (request.groupInstanceId !== null) {
     const oldMemberId = group.staticMemberId(request.groupInstanceId)
     if (oldMemberId === undefined) {
-      addMember(host, group, joining, memberId)
+      addMember(context, group, joining, memberId)
     } else {
-      rejoinStatic(host, group, joining, { oldMemberId, memberId })
+      rejoinStatic(context, group, joining, { oldMemberId, memberId })
     }
   } else if (request.requireKnownMemberId) {
     if (group.pendingMembers.size >= pendingMembersMax) {
       reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ''))
       return
     }
-    const timer = host.timer(group, () => onPendingDeadline(host, group, memberId))
+    const timer = context.timer(group, () => onPendingDeadline(context, group, memberId))
     group.pendingMembers.set(memberId, timer)
-    host.timers.arm(timer, request.sessionTimeoutMs)
+    context.timers.arm(timer, request.sessionTimeoutMs)
     reply(joinError(errorCodes.MEMBER_ID_REQUIRED, memberId))
   } else {
-    addMember(host, group, joining, memberId)
+    addMember(context, group, joining, memberId)
   }
 }
 
@@ -158,8 +166,11 @@ function joinNew(host: GroupHost, group: ClassicGroup, joining: JoinCall): void 
  * Generates a member ID: the instance or client ID, which is useful in tools, followed by a random
  * UUID.
  */
-export function newMemberId(host: Pick<GroupHost, 'random'>, request: JoinGroupRequest): string {
-  const bytes = host.random.bytes(16)
+export function newMemberId(
+  context: Pick<ClassicGroupContext, 'random'>,
+  request: JoinGroupRequest,
+): string {
+  const bytes = context.random.bytes(16)
   // These bits make it a version 4 UUID (RFC 9562), like those of Java.
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80
@@ -174,28 +185,32 @@ export function newMemberId(host: Pick<GroupHost, 'random'>, request: JoinGroupR
   return `${request.groupInstanceId ?? request.clientId}-${uuid.join('-')}`
 }
 
-function newSession(host: GroupHost, group: ClassicGroup, memberId: string): Member['session'] {
-  return host.timer(group, () => onSessionDeadline(host, group, memberId))
+function newSession(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  memberId: string,
+): Member['session'] {
+  return context.timer(group, () => onSessionDeadline(context, group, memberId))
 }
 
 function addMember(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   joining: JoinCall,
   memberId: string,
 ): void {
   const { request, reply } = joining
-  const member = memberFromRequest(request, memberId, newSession(host, group, memberId))
+  const member = memberFromRequest(request, memberId, newSession(context, group, memberId))
   member.isNew = true
   member.parkedJoin = { reply, carriesNewMemberId: request.memberId === '' }
   if (group.size === 0) group.protocolType = request.protocolType
   group.add(member)
   if (group.initialDelayLeftMs !== null) group.joinedDuringDelay = true
-  host.timers.arm(member.session, newMemberJoinTimeoutMs)
-  maybePrepareRebalance(host, group, { reason: 'joined', member, clientReason: request.reason })
+  context.timers.arm(member.session, newMemberJoinTimeoutMs)
+  maybePrepareRebalance(context, group, { reason: 'joined', member, clientReason: request.reason })
 }
 
-function joinExisting(host: GroupHost, group: ClassicGroup, joining: JoinCall): void {
+function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining: JoinCall): void {
   const { request, reply } = joining
   const { memberId } = request
   const errorCode = group.checkMember(memberId, request.groupInstanceId)
@@ -208,7 +223,7 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: JoinCall): 
   switch (group.state) {
     case 'PreparingRebalance':
       parkRejoin(group, member, joining)
-      maybeCompleteJoin(host, group)
+      maybeCompleteJoin(context, group)
       break
     case 'CompletingRebalance':
       if (hasSameProtocols(member, request.protocols)) {
@@ -216,14 +231,14 @@ function joinExisting(host: GroupHost, group: ClassicGroup, joining: JoinCall): 
         reply(joinResponse(group, member))
       } else {
         parkRejoin(group, member, joining)
-        prepareRebalance(host, group, rejoined)
+        prepareRebalance(context, group, rejoined)
       }
       break
     case 'Stable':
       if (group.leaderId === memberId || !hasSameProtocols(member, request.protocols)) {
         // A leader rejoins to trigger a rebalance when it sees the topic metadata change.
         parkRejoin(group, member, joining)
-        prepareRebalance(host, group, rejoined)
+        prepareRebalance(context, group, rejoined)
       } else {
         reply(joinResponse(group, member))
       }
@@ -252,32 +267,32 @@ function parkRejoin(group: ClassicGroup, member: Member, { request, reply }: Joi
  * assignment without a rebalance.
  */
 function rejoinStatic(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   joining: JoinCall,
   { oldMemberId, memberId }: { readonly oldMemberId: string; readonly memberId: string },
 ): void {
   const { request, reply } = joining
-  const successor = memberFromRequest(request, memberId, newSession(host, group, memberId))
+  const successor = memberFromRequest(request, memberId, newSession(context, group, memberId))
   successor.assignment = group.mustMember(oldMemberId).assignment
   if (
     group.state === 'Stable' &&
     group.selectProtocol({ memberId: oldMemberId, by: successor }) === group.protocolName
   ) {
-    takeOverAssignment(host, group, joining, { oldMemberId, successor })
+    takeOverAssignment(context, group, joining, { oldMemberId, successor })
     return
   }
   assert(group.state !== 'Empty', 'an empty group must not have a static member')
-  fenceAndReplace(host, group, oldMemberId, successor)
+  fenceAndReplace(context, group, oldMemberId, successor)
   group.parkJoin(successor, { reply, carriesNewMemberId: true })
-  armSession(host, successor)
+  armSession(context, successor)
   // In CompletingRebalance the leader may be assigning partitions to the old ID, so rebalance
   // again.
-  maybePrepareRebalance(host, group, { reason: 'replaced', member: successor })
+  maybePrepareRebalance(context, group, { reason: 'replaced', member: successor })
 }
 
 function takeOverAssignment(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   { request, reply }: JoinCall,
   { oldMemberId, successor }: { readonly oldMemberId: string; readonly successor: Member },
@@ -287,22 +302,22 @@ function takeOverAssignment(
   const members = [...group.members()].map(each =>
     each.memberId === oldMemberId ? successor : each,
   )
-  const record = generationRecord(host, group, {
+  const record = generationRecord(context, group, {
     generation: group.generation,
     protocolName: group.protocolName,
     assignments: new Map(members.map(each => [each.memberId, each.assignment])),
     members,
     leader: isLeader ? successor.memberId : oldLeaderId,
   })
-  host.write(group.groupId, [record], {
+  context.write(group.groupId, [record], {
     stalled: errorCode => reply(joinError(errorCode, successor.memberId)),
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         reply(joinError(coordinatorError(errorCode), successor.memberId))
         return
       }
-      fenceAndReplace(host, group, oldMemberId, successor)
-      armSession(host, successor)
+      fenceAndReplace(context, group, oldMemberId, successor)
+      armSession(context, successor)
       const skipAssignment = request.supportsSkippingAssignment && isLeader
       reply({
         ...joinResponse(group, successor),
@@ -317,20 +332,20 @@ function takeOverAssignment(
 }
 
 function fenceAndReplace(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   oldMemberId: string,
   successor: Member,
 ): void {
   const old = group.mustMember(oldMemberId)
-  host.timers.cancel(old.session)
+  context.timers.cancel(old.session)
   group.takeParkedJoin(old)?.reply(joinError(errorCodes.FENCED_INSTANCE_ID, oldMemberId))
   old.parkedSync?.(syncError(errorCodes.FENCED_INSTANCE_ID))
   old.parkedSync = null
   const wasPendingSync = group.pendingSync.has(oldMemberId)
   group.replace(oldMemberId, successor)
   if (wasPendingSync) group.pendingSync.add(successor.memberId)
-  host.logEvent('info', 'static group member replaced', {
+  context.logEvent('info', 'static group member replaced', {
     groupId: group.groupId,
     groupInstanceId: successor.groupInstanceId,
     oldMemberId,

@@ -10,7 +10,7 @@ import type {
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
 import { type RebalanceCause, emitRebalanced } from './group-events.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import { removePendingMember } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {
@@ -25,7 +25,7 @@ import {
 } from './rebalance.ts'
 
 export function sync(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   request: SyncGroupRequest,
   reply: Reply<SyncGroupResponse>,
@@ -49,11 +49,11 @@ export function sync(
       member.parkedSync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS))
       member.parkedSync = reply
       group.pendingSync.delete(member.memberId)
-      if (group.leaderId === member.memberId) storeAssignments(host, group, request)
+      if (group.leaderId === member.memberId) storeAssignments(context, group, request)
       break
     case 'Stable':
       group.pendingSync.delete(member.memberId)
-      armSession(host, member)
+      armSession(context, member)
       reply(syncResponse(group, member))
       break
     default:
@@ -74,19 +74,23 @@ function syncRequestError(group: ClassicGroup, request: SyncGroupRequest): numbe
  * Assignments are sent only after they are committed, so that a coordinator failover cannot undo
  * them.
  */
-function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGroupRequest): void {
+function storeAssignments(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  request: SyncGroupRequest,
+): void {
   const assignments = new Map<string, Uint8Array>()
   for (const { memberId, assignment } of request.assignments) {
     // Assignments for members that are not in the group are ignored.
     if (group.member(memberId) !== undefined) assignments.set(memberId, assignment.slice())
   }
   const { generation, protocolName } = group
-  const record = generationRecord(host, group, { generation, protocolName, assignments })
-  host.write(group.groupId, [record], {
+  const record = generationRecord(context, group, { generation, protocolName, assignments })
+  context.write(group.groupId, [record], {
     settled: writeError => {
       if (writeError !== errorCodes.NONE) {
-        failSyncs(host, group, coordinatorError(writeError))
-        prepareRebalance(host, group, { reason: 'notStored' })
+        failSyncs(context, group, coordinatorError(writeError))
+        prepareRebalance(context, group, { reason: 'notStored' })
         return
       }
       group.transitionTo('Stable')
@@ -95,10 +99,10 @@ function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGro
         const reply = member.parkedSync
         member.parkedSync = null
         if (reply === null) continue
-        armSession(host, member)
+        armSession(context, member)
         reply(syncResponse(group, member))
       }
-      emitRebalanced(host, group)
+      emitRebalanced(context, group)
     },
   })
 }
@@ -110,7 +114,11 @@ const syncResponse = (group: ClassicGroup, member: Member): SyncGroupResponse =>
   assignment: member.assignment,
 })
 
-export function heartbeat(host: GroupHost, group: ClassicGroup, request: HeartbeatRequest): number {
+export function heartbeat(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  request: HeartbeatRequest,
+): number {
   const errorCode = group.checkGeneration(request)
   if (errorCode !== errorCodes.NONE) return errorCode
   switch (group.state) {
@@ -118,11 +126,11 @@ export function heartbeat(host: GroupHost, group: ClassicGroup, request: Heartbe
     case 'Dead':
       return errorCodes.UNKNOWN_MEMBER_ID
     case 'PreparingRebalance':
-      armSession(host, group.mustMember(request.memberId))
+      armSession(context, group.mustMember(request.memberId))
       return errorCodes.REBALANCE_IN_PROGRESS
     case 'CompletingRebalance':
     case 'Stable':
-      armSession(host, group.mustMember(request.memberId))
+      armSession(context, group.mustMember(request.memberId))
       return errorCodes.NONE
     default:
       return group.state satisfies never
@@ -131,7 +139,7 @@ export function heartbeat(host: GroupHost, group: ClassicGroup, request: Heartbe
 
 /** Since v3 a request can list several members. They leave together and cause one rebalance. */
 export function leave(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   request: LeaveGroupRequest,
   reply: Reply<LeaveGroupResponse>,
@@ -140,16 +148,16 @@ export function leave(
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = findLeaving(group, memberId, groupInstanceId)
     if (typeof leaving !== 'number') {
-      dropMember(host, group, leaving, 'left', reason)
+      dropMember(context, group, leaving, 'left', reason)
       left.push({ reason: 'left', member: leaving, clientReason: reason })
       return { memberId, groupInstanceId, errorCode: errorCodes.NONE as number }
     }
-    const errorCode = removePendingMember(host, group, memberId) ? errorCodes.NONE : leaving
+    const errorCode = removePendingMember(context, group, memberId) ? errorCodes.NONE : leaving
     return { memberId, groupInstanceId, errorCode }
   })
-  if (left[0] !== undefined) afterRemoval(host, group, left[0])
-  else maybeCompleteJoin(host, group)
-  host.afterWrite(group.groupId, errorCode =>
+  if (left[0] !== undefined) afterRemoval(context, group, left[0])
+  else maybeCompleteJoin(context, group)
+  context.afterWrite(group.groupId, errorCode =>
     reply({ errorCode, members: errorCode === errorCodes.NONE ? members : [] }),
   )
 }

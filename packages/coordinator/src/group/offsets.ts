@@ -10,7 +10,7 @@ import type {
   TransactionalCommitRequest,
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import type { GroupPendingOffsets } from './pending-offsets.ts'
 import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
@@ -20,14 +20,14 @@ import type { StoredGroup } from './stored-groups.ts'
 
 /** Returns NONE if the sender may commit offsets for the group, and renews its session. */
 export function admitCommit(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   request: CommitOffsetsRequest,
 ): number {
   const { modern } = group.stored
   if (modern !== null)
     return (
-      modern.commitRules?.admitCommit(request, host.config.topics()) ??
+      modern.commitRules?.admitCommit(request, context.config.topics()) ??
       errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
@@ -44,7 +44,7 @@ export function admitCommit(
   if (errorCode !== errorCodes.NONE) return errorCode
   // This generation has no assignment yet, so the member cannot own the partitions that it commits.
   if (group.state === 'CompletingRebalance') return errorCodes.REBALANCE_IN_PROGRESS
-  armSession(host, group.mustMember(memberId))
+  armSession(context, group.mustMember(memberId))
   return errorCodes.NONE
 }
 
@@ -54,14 +54,14 @@ export function admitCommit(
  * REBALANCE_IN_PROGRESS.
  */
 export function admitTransactionalCommit(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   request: TransactionalCommitRequest,
 ): number {
   const { modern } = group.stored
   if (modern !== null)
     return (
-      modern.commitRules?.admitTransactionalCommit(request, host.config.topics()) ??
+      modern.commitRules?.admitTransactionalCommit(request, context.config.topics()) ??
       errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
@@ -205,10 +205,12 @@ function metadataTombstones({
   groupId,
   stored: { metadata, modern, modernStates },
 }: ClassicGroup): GroupRecord[] {
-  const ofModern = modernStates.flatMap(state => state.tombstones())
-  const ofClassic: GroupRecord[] =
+  const modernTombstones = modernStates.flatMap(state => state.tombstones())
+  const classicTombstones: GroupRecord[] =
     metadata === null ? [] : [{ kind: 'group', groupId, value: null }]
-  return modern === null ? [...ofModern, ...ofClassic] : [...ofClassic, ...ofModern]
+  return modern === null
+    ? [...modernTombstones, ...classicTombstones]
+    : [...classicTombstones, ...modernTombstones]
 }
 
 /**

@@ -9,7 +9,7 @@ import {
   emitRebalanced,
   emitRebalancing,
 } from './group-events.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import { type Member, metadataFor, toMemberRecord } from './member.ts'
 import type { GroupRecord } from './records.ts'
 
@@ -26,74 +26,74 @@ import type { GroupRecord } from './records.ts'
 const emptyGroupRetryMs = 1000
 
 export function maybePrepareRebalance(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   cause: RebalanceCause,
 ): void {
-  if (group.state === 'PreparingRebalance') maybeCompleteJoin(host, group)
-  else prepareRebalance(host, group, cause)
+  if (group.state === 'PreparingRebalance') maybeCompleteJoin(context, group)
+  else prepareRebalance(context, group, cause)
 }
 
 export function prepareRebalance(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   cause: RebalanceCause,
 ): void {
   if (group.state === 'CompletingRebalance')
-    failSyncs(host, group, errorCodes.REBALANCE_IN_PROGRESS)
-  host.timers.cancel(group.syncTimer)
+    failSyncs(context, group, errorCodes.REBALANCE_IN_PROGRESS)
+  context.timers.cancel(group.syncTimer)
   group.pendingSync.clear()
   const isInitial = group.state === 'Empty'
   group.transitionTo('PreparingRebalance')
-  emitRebalancing(host, group, cause)
-  if (isInitial && host.config.initialRebalanceDelayMs > 0) {
-    const delayMs = host.config.initialRebalanceDelayMs
+  emitRebalancing(context, group, cause)
+  if (isInitial && context.config.initialRebalanceDelayMs > 0) {
+    const delayMs = context.config.initialRebalanceDelayMs
     group.initialDelayLeftMs = Math.max(group.rebalanceTimeoutMs - delayMs, 0)
     group.joinedDuringDelay = false
-    host.timers.arm(group.joinTimer, delayMs)
+    context.timers.arm(group.joinTimer, delayMs)
   } else {
-    host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
-    maybeCompleteJoin(host, group)
+    context.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
+    maybeCompleteJoin(context, group)
   }
 }
 
-export function maybeCompleteJoin(host: GroupHost, group: ClassicGroup): void {
+export function maybeCompleteJoin(context: ClassicGroupContext, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance' || group.initialDelayLeftMs !== null) return
-  if (group.hasAllMembersJoined) completeJoin(host, group)
+  if (group.hasAllMembersJoined) completeJoin(context, group)
 }
 
 /**
  * Handles the PreparingRebalance timeout. The initial rebalance delay is extended while members
  * keep joining.
  */
-export function onJoinDeadline(host: GroupHost, group: ClassicGroup): void {
+export function onJoinDeadline(context: ClassicGroupContext, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance') return
   const leftMs = group.initialDelayLeftMs
   if (leftMs !== null && leftMs > 0 && group.joinedDuringDelay) {
-    const delayMs = Math.min(host.config.initialRebalanceDelayMs, leftMs)
+    const delayMs = Math.min(context.config.initialRebalanceDelayMs, leftMs)
     group.joinedDuringDelay = false
     group.initialDelayLeftMs = leftMs - delayMs
-    host.timers.arm(group.joinTimer, delayMs)
+    context.timers.arm(group.joinTimer, delayMs)
   } else {
-    completeJoin(host, group)
+    completeJoin(context, group)
   }
 }
 
-function completeJoin(host: GroupHost, group: ClassicGroup): void {
-  host.timers.cancel(group.joinTimer)
+function completeJoin(context: ClassicGroupContext, group: ClassicGroup): void {
+  context.timers.cancel(group.joinTimer)
   group.initialDelayLeftMs = null
   for (const member of group.members()) {
     if (member.parkedJoin === null && member.groupInstanceId === null) {
-      dropMember(host, group, member, 'joinTimeout')
+      dropMember(context, group, member, 'joinTimeout')
     }
   }
   if (group.size === 0) {
-    becomeEmpty(host, group)
+    becomeEmpty(context, group)
   } else if (electJoinedLeader(group)) {
-    startGeneration(host, group)
+    startGeneration(context, group)
   } else {
     // Only static members that have not rejoined are left. They stay until their sessions expire.
-    host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
+    context.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
   }
 }
 
@@ -112,32 +112,35 @@ function electJoinedLeader(group: ClassicGroup): boolean {
   return false
 }
 
-function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
-  const record = generationRecord(host, group, {
+function becomeEmpty(context: ClassicGroupContext, group: ClassicGroup): void {
+  const record = generationRecord(context, group, {
     generation: group.generation + 1,
     protocolName: null,
   })
-  host.write(group.groupId, [record], {
+  context.write(group.groupId, [record], {
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {
-        host.timers.arm(group.joinTimer, emptyGroupRetryMs)
+        context.timers.arm(group.joinTimer, emptyGroupRetryMs)
         return
       }
       group.transitionTo('Empty')
       group.leaderId = null
-      emitRebalanced(host, group)
+      emitRebalanced(context, group)
     },
   })
 }
 
-function startGeneration(host: GroupHost, group: ClassicGroup): void {
+function startGeneration(context: ClassicGroupContext, group: ClassicGroup): void {
   const generation = group.generation + 1
-  const record = generationRecord(host, group, { generation, protocolName: group.selectProtocol() })
-  host.write(group.groupId, [record], {
+  const record = generationRecord(context, group, {
+    generation,
+    protocolName: group.selectProtocol(),
+  })
+  context.write(group.groupId, [record], {
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {
-        failJoins(host, group, coordinatorError(errorCode))
-        host.timers.arm(group.joinTimer, Math.max(group.rebalanceTimeoutMs, emptyGroupRetryMs))
+        failJoins(context, group, coordinatorError(errorCode))
+        context.timers.arm(group.joinTimer, Math.max(group.rebalanceTimeoutMs, emptyGroupRetryMs))
         return
       }
       group.transitionTo('CompletingRebalance')
@@ -145,12 +148,12 @@ function startGeneration(host: GroupHost, group: ClassicGroup): void {
         group.pendingSync.add(member.memberId)
         const join = group.takeParkedJoin(member)
         // A static member that has not rejoined keeps its current session deadline.
-        if (join !== null || member.isNew) armSession(host, member)
+        if (join !== null || member.isNew) armSession(context, member)
         member.isNew = false
         join?.reply(joinResponse(group, member))
       }
-      host.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)
-      host.logEvent('info', 'group generation started', {
+      context.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)
+      context.logEvent('info', 'group generation started', {
         groupId: group.groupId,
         generationId: group.generation,
         members: group.size,
@@ -161,7 +164,7 @@ function startGeneration(host: GroupHost, group: ClassicGroup): void {
 }
 
 export function generationRecord(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   next: {
     readonly generation: number
@@ -181,7 +184,7 @@ export function generationRecord(
       generation,
       protocolName,
       leader: members.length === 0 ? null : (next.leader ?? group.leaderId),
-      currentStateTimestampMs: host.wallMs(),
+      currentStateTimestampMs: context.wallMs(),
       members: members.map(member =>
         toMemberRecord(member, protocolName, assignments?.get(member.memberId) ?? emptyBytes),
       ),
@@ -229,20 +232,20 @@ export const syncError = (errorCode: number): SyncGroupResponse => ({
   assignment: emptyBytes,
 })
 
-export function armSession(host: GroupHost, member: Member): void {
-  host.timers.arm(member.session, member.sessionTimeoutMs)
+export function armSession(context: ClassicGroupContext, member: Member): void {
+  context.timers.arm(member.session, member.sessionTimeoutMs)
 }
 
 /**
  * Fails all parked JoinGroup requests. Members that never received their ID are removed, because
  * they cannot rejoin with it.
  */
-function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): void {
+function failJoins(context: ClassicGroupContext, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     const join = group.takeParkedJoin(member)
     if (join === null) continue
-    if (join.carriesNewMemberId && member.isNew) dropMember(host, group, member, 'notStored')
-    else armSession(host, member)
+    if (join.carriesNewMemberId && member.isNew) dropMember(context, group, member, 'notStored')
+    else armSession(context, member)
     join.reply(joinError(errorCode, member.memberId))
   }
 }
@@ -255,32 +258,36 @@ export function failParked(group: ClassicGroup, errorCode: number): void {
   }
 }
 
-export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: number): void {
+export function failSyncs(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  errorCode: number,
+): void {
   for (const member of group.members()) {
     const reply = member.parkedSync
     member.parkedSync = null
     if (reply === null) continue
-    armSession(host, member)
+    armSession(context, member)
     reply(syncError(errorCode))
   }
 }
 
 /** Removes a member and fails its parked requests. The caller decides whether to rebalance. */
 export function dropMember(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   member: Member,
   reason: RebalanceReason,
   clientReason: string | null = null,
 ): void {
-  host.timers.cancel(member.session)
+  context.timers.cancel(member.session)
   // The member may only be slow, so ask it to rejoin with a new ID.
   group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))
   member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
   member.parkedSync = null
   group.remove(member.memberId)
   recordRemoval(group, member, reason)
-  host.logEvent('info', 'group member removed', {
+  context.logEvent('info', 'group member removed', {
     groupId: group.groupId,
     memberId: member.memberId,
     groupInstanceId: member.groupInstanceId,
@@ -291,23 +298,27 @@ export function dropMember(
 
 /** Removes a member and rebalances the rest of the group. */
 export function removeMember(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   member: Member,
   reason: RebalanceReason,
 ): void {
-  dropMember(host, group, member, reason)
-  afterRemoval(host, group, { reason, member })
+  dropMember(context, group, member, reason)
+  afterRemoval(context, group, { reason, member })
 }
 
-export function afterRemoval(host: GroupHost, group: ClassicGroup, cause: RebalanceCause): void {
+export function afterRemoval(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  cause: RebalanceCause,
+): void {
   switch (group.state) {
     case 'Stable':
     case 'CompletingRebalance':
-      prepareRebalance(host, group, cause)
+      prepareRebalance(context, group, cause)
       break
     case 'PreparingRebalance':
-      maybeCompleteJoin(host, group)
+      maybeCompleteJoin(context, group)
       break
     case 'Empty':
     case 'Dead':
@@ -317,25 +328,33 @@ export function afterRemoval(host: GroupHost, group: ClassicGroup, cause: Rebala
   }
 }
 
-export function onSessionDeadline(host: GroupHost, group: ClassicGroup, memberId: string): void {
+export function onSessionDeadline(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  memberId: string,
+): void {
   const member = group.member(memberId)
   if (member === undefined) return
   // A member with a parked request counts as alive. Only a first join has a deadline of its own.
   const isParked = member.parkedJoin !== null || member.parkedSync !== null
   if (isParked && !member.isNew) return
-  removeMember(host, group, member, 'sessionExpired')
+  removeMember(context, group, member, 'sessionExpired')
 }
 
-export function onPendingDeadline(host: GroupHost, group: ClassicGroup, memberId: string): void {
+export function onPendingDeadline(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  memberId: string,
+): void {
   if (!group.pendingMembers.delete(memberId)) return
-  maybeCompleteJoin(host, group)
+  maybeCompleteJoin(context, group)
 }
 
 /** Removes members that joined the generation but never sent SyncGroup. */
-export function onSyncDeadline(host: GroupHost, group: ClassicGroup): void {
+export function onSyncDeadline(context: ClassicGroupContext, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
   if (group.pendingSync.size === 0) return
   const late = [...group.pendingSync].map(memberId => group.mustMember(memberId))
-  for (const member of late) dropMember(host, group, member, 'syncTimeout')
-  prepareRebalance(host, group, { reason: 'syncTimeout', member: late[0] })
+  for (const member of late) dropMember(context, group, member, 'syncTimeout')
+  prepareRebalance(context, group, { reason: 'syncTimeout', member: late[0] })
 }

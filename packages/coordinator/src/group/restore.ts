@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from './group.ts'
 import { emitCoordinatorMoved, emitRebalancing } from './group-events.ts'
-import type { GroupHost } from './host.ts'
+import type { ClassicGroupContext } from './host.ts'
 import { memberFromRecord } from './member.ts'
 import { failParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
 import type { GroupMetadata } from './records.ts'
@@ -11,17 +11,21 @@ import type { GroupMetadata } from './records.ts'
  * continue to heartbeat. Without assignments, the previous coordinator failed mid-rebalance and the
  * members must rejoin. The same applies to a group without a leader, which a downgrade can produce.
  */
-export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
-  restoreMembers(host, group, metadata)
-  const eventId = emitCoordinatorMoved(host, group)
+export function restoreGroup(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  metadata: GroupMetadata,
+): void {
+  restoreMembers(context, group, metadata)
+  const eventId = emitCoordinatorMoved(context, group)
   if (metadata.leader !== null && metadata.members.some(member => member.assignment.length > 0)) {
     group.restore('Stable')
-    if (group.size > host.config.maxSize)
-      prepareRebalance(host, group, { reason: 'groupFull', eventId })
+    if (group.size > context.config.maxSize)
+      prepareRebalance(context, group, { reason: 'groupFull', eventId })
   } else {
     group.restore('PreparingRebalance')
-    emitRebalancing(host, group, { reason: 'coordinatorMoved', eventId })
-    host.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
+    emitRebalancing(context, group, { reason: 'coordinatorMoved', eventId })
+    context.timers.arm(group.joinTimer, group.rebalanceTimeoutMs)
   }
 }
 
@@ -30,11 +34,11 @@ export function restoreGroup(host: GroupHost, group: ClassicGroup, metadata: Gro
  * assignments.
  */
 export function restoreConverted(
-  host: GroupHost,
+  context: ClassicGroupContext,
   group: ClassicGroup,
   metadata: GroupMetadata,
 ): void {
-  restoreMembers(host, group, metadata)
+  restoreMembers(context, group, metadata)
   group.restore(group.size === 0 ? 'Empty' : 'Stable')
 }
 
@@ -42,14 +46,14 @@ export function restoreConverted(
  * Clears a classic group that was converted to a consumer or share group. Members with parked
  * requests get REBALANCE_IN_PROGRESS, so that they rejoin.
  */
-export function clearConvertedGroup(host: GroupHost, group: ClassicGroup): void {
+export function clearConvertedGroup(context: ClassicGroupContext, group: ClassicGroup): void {
   failParked(group, errorCodes.REBALANCE_IN_PROGRESS)
   for (const { memberId, session } of group.members()) {
-    host.timers.cancel(session)
+    context.timers.cancel(session)
     group.remove(memberId)
   }
   for (const timer of [...group.pendingMembers.values(), group.joinTimer, group.syncTimer])
-    host.timers.cancel(timer)
+    context.timers.cancel(timer)
   group.pendingMembers.clear()
   group.protocolType = null
   group.initialDelayLeftMs = null
@@ -57,14 +61,18 @@ export function clearConvertedGroup(host: GroupHost, group: ClassicGroup): void 
   group.restore('Empty')
 }
 
-function restoreMembers(host: GroupHost, group: ClassicGroup, metadata: GroupMetadata): void {
+function restoreMembers(
+  context: ClassicGroupContext,
+  group: ClassicGroup,
+  metadata: GroupMetadata,
+): void {
   group.protocolType = metadata.protocolType || null
   for (const record of metadata.members) {
     const { memberId } = record
-    const session = host.timer(group, () => onSessionDeadline(host, group, memberId))
+    const session = context.timer(group, () => onSessionDeadline(context, group, memberId))
     const member = memberFromRecord(record, metadata.protocolName, session)
     group.add(member)
-    armSession(host, member)
+    armSession(context, member)
   }
   const leader = metadata.leader === null ? undefined : group.member(metadata.leader)
   if (leader !== undefined) group.leaderId = leader.memberId

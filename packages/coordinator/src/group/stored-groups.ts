@@ -96,7 +96,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
   }
 
   replay(record: GroupRecord, producer?: RecordProducer, timestampMs = -1): void {
-    const group = this.#groupOf(record.groupId)
+    const group = this.#getOrCreateGroup(record.groupId)
     if (isModernRecord(record)) {
       replayModern(group, record)
       group.changedMs = timestampMs
@@ -120,7 +120,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
     for (const { groupId, topic, partition, value, isSuperseded } of ended) {
       if (!isCommit) this.#dropIfVacant(groupId)
       else if (isSuperseded) supersededCount++
-      else replayOffset(this.#groupOf(groupId), topic, partition, value)
+      else replayOffset(this.#getOrCreateGroup(groupId), topic, partition, value)
     }
     return supersededCount
   }
@@ -135,7 +135,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
     if (openEpoch !== undefined && openEpoch < producerEpoch) this.replayMarker(producerId, false)
   }
 
-  #groupOf(groupId: string): MutableGroup {
+  #getOrCreateGroup(groupId: string): MutableGroup {
     let group = this.#groups.get(groupId)
     if (group === undefined) {
       group = newGroup()

@@ -10,7 +10,7 @@ import type { GroupRecord } from '../group/records.ts'
 import { clearConvertedGroup, restoreConverted } from '../group/restore.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import { Deadlines } from './deadlines.ts'
-import type { Decision, ModernHost } from './group-type.ts'
+import type { Decision, ModernGroupContext } from './group-type.ts'
 import { isModernRecord, typeOfRecord } from './group-types.ts'
 import type { TopicsView } from './topics.ts'
 
@@ -27,13 +27,13 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
  * rebalance takes about as many batches for 5,000 members as for 500, and the delay stays far below
  * the heartbeat interval.
  */
-const lingerMsOf = (size: number): number => Math.min(100, Math.floor(size / 50))
+const computeLingerMs = (size: number): number => Math.min(100, Math.floor(size / 50))
 
 /**
  * Executes the decisions of a shard's consumer groups (KIP-848) and share groups, in this order:
  * records, deadlines, effects, response.
  */
-export class Decisions implements ModernHost {
+export class Decisions implements ModernGroupContext {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
@@ -77,10 +77,10 @@ export class Decisions implements ModernHost {
   }
 
   summaryOf(groupId: string): GroupSummary | null {
-    return this.#shard.stored.get(groupId).modern ?? this.classicOf(groupId) ?? null
+    return this.#shard.stored.get(groupId).modern ?? this.findClassicGroup(groupId) ?? null
   }
 
-  classicOf(groupId: string): ClassicGroup | undefined {
+  findClassicGroup(groupId: string): ClassicGroup | undefined {
     const group = this.#shard.peek(groupId)
     return group.isVacant || group.stored.modern !== null ? undefined : group
   }
@@ -117,7 +117,7 @@ export class Decisions implements ModernHost {
       groupId,
       all,
       isBetweenTargets,
-      lingerMsOf(before?.size ?? 0),
+      computeLingerMs(before?.size ?? 0),
     )
     const { modern, metadata } = shard.stored.get(groupId)
     if (modern !== before) {

@@ -68,16 +68,16 @@ export interface GroupType<
   readonly targetKind: Rec['kind']
   newGroup(groupId: string): Group
   /** Starts the timers of a group after a load. */
-  onLoaded(host: ModernHost, group: Group): Decision<void>
+  onLoaded(context: ModernGroupContext, group: Group): Decision<void>
   /**
    * Called for every group of this type. To catch deletions during a coordinator failover, also
    * check in `onLoaded`.
    */
-  onTopicDeleted?(host: ModernHost, group: Group, topic: DeletedTopic): Decision<void>
+  onTopicDeleted?(context: ModernGroupContext, group: Group, topic: DeletedTopic): Decision<void>
   /** Cleanup to run before an empty group's tombstones are written. */
   readonly deletion?: {
     /** Deletes the group's state outside the shard. Runs outside the mailbox, and never rejects. */
-    prepare(host: ModernHost, groupId: string): Promise<number>
+    prepare(context: ModernGroupContext, groupId: string): Promise<number>
     /** True if nothing is left outside the shard. */
     isPrepared(group: Group): boolean
   }
@@ -98,14 +98,26 @@ export interface DeletedTopic {
  * to a classic group instead.
  */
 export interface ClassicMembers<Group> {
-  join(host: ModernHost, group: Group, request: JoinGroupRequest): Decision<JoinGroupResponse>
-  sync(host: ModernHost, group: Group, request: SyncGroupRequest): Decision<SyncGroupResponse>
+  join(
+    context: ModernGroupContext,
+    group: Group,
+    request: JoinGroupRequest,
+  ): Decision<JoinGroupResponse>
+  sync(
+    context: ModernGroupContext,
+    group: Group,
+    request: SyncGroupRequest,
+  ): Decision<SyncGroupResponse>
   heartbeat(
-    host: ModernHost,
+    context: ModernGroupContext,
     group: Group,
     request: HeartbeatRequest,
   ): Decision<{ readonly errorCode: number }>
-  leave(host: ModernHost, group: Group, request: LeaveGroupRequest): Decision<LeaveGroupResponse>
+  leave(
+    context: ModernGroupContext,
+    group: Group,
+    request: LeaveGroupRequest,
+  ): Decision<LeaveGroupResponse>
 }
 
 /**
@@ -119,7 +131,7 @@ export interface Decision<Response> {
    */
   readonly response: Response
   /**
-   * One batch, replayed as soon as the log accepts it. See `ModernHost.apply` for a change of type.
+   * One batch, replayed as soon as the log accepts it. See `ModernGroupContext.apply` for a change of type.
    */
   readonly records?: readonly GroupRecord[]
   /**
@@ -153,7 +165,7 @@ export type Deadline =
   | { readonly name: string; readonly afterMs: null }
 
 /** The shard services that consumer groups and share groups use. */
-export interface ModernHost {
+export interface ModernGroupContext {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
@@ -177,7 +189,7 @@ export interface ModernHost {
    */
   summaryOf(groupId: string): GroupSummary | null
   /** Returns the classic group with this ID. The caller must not modify or retain it. */
-  classicOf(groupId: string): ClassicGroup | undefined
+  findClassicGroup(groupId: string): ClassicGroup | undefined
   isArmed(groupId: string, deadlineName: string): boolean
   /** The monotonic time of a deadline, or Infinity if there is none. */
   deadlineMs(groupId: string, deadlineName: string): number

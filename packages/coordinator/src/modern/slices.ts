@@ -1,42 +1,45 @@
 import { Timer } from '@trimaran/common'
 import type { Work } from '../work.ts'
-import type { ModernHost } from './group-type.ts'
+import type { ModernGroupContext } from './group-type.ts'
 
 /** A slice takes about a millisecond, so long work gets at most half of the event loop. */
 const pauseMs = 1
 
 /** Runs a shard's long computations round-robin, one time slice at a time. */
 class Slices {
-  readonly #host: ModernHost
+  readonly #context: ModernGroupContext
   /** Each function does one slice, and returns true if it was the last. */
   readonly #queue: (() => boolean)[] = []
   readonly #timer = new Timer(() => this.#next())
 
-  constructor(host: ModernHost) {
-    this.#host = host
+  constructor(context: ModernGroupContext) {
+    this.#context = context
   }
 
   add(slice: () => boolean): void {
     this.#queue.push(slice)
-    if (!this.#timer.isArmed) this.#host.timers.arm(this.#timer, pauseMs)
+    if (!this.#timer.isArmed) this.#context.timers.arm(this.#timer, pauseMs)
   }
 
   #next(): void {
     const slice = this.#queue.shift()
     if (slice?.() === false) this.#queue.push(slice)
-    if (this.#queue.length > 0) this.#host.timers.arm(this.#timer, pauseMs)
+    if (this.#queue.length > 0) this.#context.timers.arm(this.#timer, pauseMs)
   }
 }
 
-const slicesOf = new WeakMap<ModernHost, Slices>()
+const slicesByContext = new WeakMap<ModernGroupContext, Slices>()
 
 /**
  * Runs the work in time slices, outside any mailbox. If the shard closes, the work is dropped and
  * the promise never settles.
  */
-export function runInSlices<Result>(host: ModernHost, work: Work<Result>): Promise<Result> {
-  const slices = slicesOf.get(host) ?? new Slices(host)
-  slicesOf.set(host, slices)
+export function runInSlices<Result>(
+  context: ModernGroupContext,
+  work: Work<Result>,
+): Promise<Result> {
+  const slices = slicesByContext.get(context) ?? new Slices(context)
+  slicesByContext.set(context, slices)
   return new Promise(resolve =>
     slices.add(() => {
       const step = work.next()

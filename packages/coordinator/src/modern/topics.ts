@@ -22,7 +22,7 @@ export interface TopicsView {
 const toTopicInfo = (topic: TopicImage | undefined): TopicInfo | undefined =>
   topic && { id: topic.id, name: topic.name, partitionCount: topic.partitions.length }
 
-export function topicsViewOf({ endOffset, topicsByName, topicsById }: Image): TopicsView {
+export function buildTopicsView({ endOffset, topicsByName, topicsById }: Image): TopicsView {
   return {
     version: endOffset,
     byName: name => toTopicInfo(topicsByName.get(name)),

@@ -166,7 +166,7 @@ export abstract class Shard<Rec, Subject> {
 
   /** Queues the operation. It runs synchronously if the mailbox is idle. */
   enqueue(key: string, operation: Operation<Subject>, place: 'first' | 'last' = 'last'): void {
-    if (this.#phase === 'active') this.#mailboxOf(key).enqueue(operation, place)
+    if (this.#phase === 'active') this.#getOrCreateMailbox(key).enqueue(operation, place)
     else operation.reject?.(this.availability)
   }
 
@@ -203,7 +203,7 @@ export abstract class Shard<Rec, Subject> {
     return this.#mailboxes.get(key)?.isIdle ?? true
   }
 
-  #mailboxOf(key: string): Mailbox<Subject> {
+  #getOrCreateMailbox(key: string): Mailbox<Subject> {
     let mailbox = this.#mailboxes.get(key)
     if (mailbox === undefined) {
       const subject = this.newSubject(key)
@@ -218,7 +218,7 @@ export abstract class Shard<Rec, Subject> {
   /** Returns undefined if the shard has closed. */
   #hold(key: string): Mailbox<Subject> | undefined {
     if (this.#phase !== 'active') return undefined
-    const mailbox = this.#mailboxOf(key)
+    const mailbox = this.#getOrCreateMailbox(key)
     mailbox.hold()
     return mailbox
   }
@@ -318,7 +318,7 @@ export abstract class Shard<Rec, Subject> {
    * it.
    */
   protected writeConcurrently(key: string, append: Append): void {
-    const mailbox = this.#mailboxOf(key)
+    const mailbox = this.#getOrCreateMailbox(key)
     mailbox.beginConcurrentWrite()
     let isStalled = false
     this.appends.add({

@@ -15,7 +15,7 @@ import {
   type StoredShareState,
   withUpdateApplied,
 } from './records.ts'
-import { completeCountOf, advancingBatches } from './state-batches.ts'
+import { countCompleteRecords, advancingBatches } from './state-batches.ts'
 import { effectiveCheckpoint, truncateState } from './truncation.ts'
 
 /** The result is returned once the record, if any, is committed. */
@@ -71,7 +71,7 @@ export function decide(
       if (leaderEpoch < value.leaderEpoch) return withoutRecord(FENCED_LEADER_EPOCH)
       if (rewound !== null) {
         const after = { ...rewound, leaderEpoch }
-        const record = snapshotOf(key, after, context.nowMs)
+        const record = buildSnapshotRecord(key, after, context.nowMs)
         return { record, result: toResult(after, operation) }
       }
       // Write even if the epoch is unchanged: only a commit proves that no other coordinator has
@@ -90,7 +90,7 @@ export function decide(
   }
 }
 
-export const snapshotOf = (
+export const buildSnapshotRecord = (
   key: SharePartitionKey,
   value: ShareSnapshot,
   nowMs: number,
@@ -152,12 +152,12 @@ function applyUpdate(
     ),
     'the state batches of a share partition must be sorted and not below its start offset',
   )
-  const deliveryCompleteCount = Math.min(completeCountOf(stateBatches), int32Max)
+  const deliveryCompleteCount = Math.min(countCompleteRecords(stateBatches), int32Max)
   const after = { ...uncounted, deliveryCompleteCount }
   return {
     record:
       updateCount >= updatesPerSnapshot && stateBatches.length <= batchesPerSnapshotMax
-        ? snapshotOf(key, after, nowMs)
+        ? buildSnapshotRecord(key, after, nowMs)
         : { kind: 'update', key, value: { ...change, deliveryCompleteCount } },
     result: toResult(after, operation),
   }

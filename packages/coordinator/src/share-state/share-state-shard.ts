@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
-import { decide, snapshotOf } from './decisions.ts'
+import { decide, buildSnapshotRecord } from './decisions.ts'
 import { shareStateError, type ShareStateOperation, type ShareStateResult } from './operations.ts'
 import type { ShareCoordinatorOptions } from './ports.ts'
 import {
@@ -180,7 +180,9 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     if (size === 0 && offset < bounds.logEndOffset) return
     this.#isPruning = true
     this.#writesSincePruning = 0
-    if (await this.#rewriteAll(({ key, value }) => snapshotOf(key, value, this.wallMs()))) {
+    if (
+      await this.#rewriteAll(({ key, value }) => buildSnapshotRecord(key, value, this.wallMs()))
+    ) {
       await log.deleteBefore(partition, leaderEpoch, offset)
       this.logEvent('debug', 'share state pruned', { partition, offset, snapshots: size })
     }

@@ -39,7 +39,7 @@ export function advancingBatches(
   )
 }
 
-export function completeCountOf(batches: readonly StateBatch[]): number {
+export function countCompleteRecords(batches: readonly StateBatch[]): number {
   let count = 0
   for (const batch of batches) {
     if (isComplete(batch)) count += batch.lastOffset - batch.firstOffset + 1

@@ -1,7 +1,7 @@
 /** Rewinds the state of a share partition after its log has been truncated. */
 import { type LogCheckpoint, type LogTruncation, stateEndOf } from './operations.ts'
 import type { ShareSnapshot } from './records.ts'
-import { completeCountOf } from './state-batches.ts'
+import { countCompleteRecords } from './state-batches.ts'
 
 /**
  * State written by release 0.3.0 has no checkpoint. If a leader has used the state, the log once
@@ -32,7 +32,10 @@ export function truncateState(
     ...state,
     startOffset: Math.min(state.startOffset, offset),
     stateBatches,
-    deliveryCompleteCount: Math.min(completeCountOf(stateBatches), state.deliveryCompleteCount),
+    deliveryCompleteCount: Math.min(
+      countCompleteRecords(stateBatches),
+      state.deliveryCompleteCount,
+    ),
     checkpoint: { endOffset: offset, epochs: epochs.filter(each => each.startOffset < offset) },
   }
 }

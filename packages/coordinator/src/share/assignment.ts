@@ -4,23 +4,23 @@
  */
 import { assert, type TopicId } from '@trimaran/common'
 import { type AssignorMember, simple, type Targets } from '../assignors/index.ts'
-import { type ModernHost, noDecision } from '../modern/group-type.ts'
+import { type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import { StepCounter, type Work } from '../work.ts'
 import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 import { runStep } from './state-changes.ts'
 
 /**
  * Returns the time until the next target assignment is allowed. A group with no assigned partitions
  * does not wait.
  */
-export function nextTargetInMs(host: ModernHost, group: ShareGroup): number {
-  const { assignmentIntervalMs } = host.config.settingsOf(group.groupId).share
-  const delayMs = targetDelayMs(group.assignmentTimestampMs, assignmentIntervalMs, host.wallMs())
+export function nextTargetInMs(context: ModernGroupContext, group: ShareGroup): number {
+  const { assignmentIntervalMs } = context.config.settingsOf(group.groupId).share
+  const delayMs = targetDelayMs(group.assignmentTimestampMs, assignmentIntervalMs, context.wallMs())
   return delayMs > 0 && [...group.targets.values()].some(target => target.size > 0) ? delayMs : 0
 }
 
@@ -33,14 +33,14 @@ export interface Target {
 
 /** Snapshots the group in the first slice, so the group may change during later ones. */
 export function* computeTarget(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
   epoch: number,
 ): Work<Target> {
   const { topics } = group
   const before = new Map(group.targets)
-  const view = host.topics()
+  const view = context.topics()
   const assignable = new Map<TopicId, readonly number[]>()
   for (const [topicId, { initialized }] of topics) {
     if (initialized.length > 0 && view.byId(topicId) !== undefined)
@@ -66,7 +66,7 @@ export function* computeTarget(
  * target.
  */
 export function storeTarget(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   { epoch, byMember }: Pick<Target, 'epoch' | 'byMember'>,
 ): { readonly records: ShareRecord[]; readonly effects: () => void } {
@@ -83,12 +83,12 @@ export function storeTarget(
     members: byMember.size,
     changed: records.length,
   }
-  const value = { assignmentEpoch: epoch, assignmentTimestamp: host.wallMs() }
+  const value = { assignmentEpoch: epoch, assignmentTimestamp: context.wallMs() }
   records.push({ kind: 'shareTargetEpoch', groupId, value })
   const isLatest = epoch >= group.epoch
   const effects = () => {
-    host.logEvent('info', 'target computed', fields)
-    if (isLatest) emitRebalanced(host, groupId, epoch, byMember.size)
+    context.logEvent('info', 'target computed', fields)
+    if (isLatest) emitRebalanced(context, groupId, epoch, byMember.size)
   }
   return { records, effects }
 }
@@ -98,20 +98,20 @@ export function storeTarget(
  * left meanwhile. Otherwise a group with constant churn would never get one.
  */
 export async function finishTarget(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   work: Work<Target>,
 ): Promise<void> {
-  const transient = shareGroupOf(host, groupId)?.transient
+  const transient = findShareGroup(context, groupId)?.transient
   if (transient === undefined || transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const { epoch, topics, byMember } = await runInSlices(host, work)
-  await runStep(host, groupId, group => {
+  const { epoch, topics, byMember } = await runInSlices(context, work)
+  await runStep(context, groupId, group => {
     const isOutdated =
       group.transient !== transient || topics !== group.topics || epoch <= group.assignmentEpoch
     if (isOutdated) return noDecision
     const present = new Map([...byMember].filter(([memberId]) => group.members.has(memberId)))
-    return { ...storeTarget(host, group, { epoch, byMember: present }), response: undefined }
+    return { ...storeTarget(context, group, { epoch, byMember: present }), response: undefined }
   })
   transient.nextTargetMs = -Infinity
 }

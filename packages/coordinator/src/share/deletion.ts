@@ -4,9 +4,9 @@
  */
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { type ShareRecord, emptyTopicState } from './records.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
@@ -20,7 +20,7 @@ const { NONE } = errorCodes
 
 /** Returns the records that unassign these topics and mark their state for deletion. */
 export function markDeleting(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   topicIds: ReadonlySet<TopicId>,
 ): ShareRecord[] {
@@ -31,7 +31,7 @@ export function markDeleting(
     )
   return markedTopics.length === 0
     ? []
-    : [group.epochBumpRecord(), topicsRecord(host, group, markedTopics)]
+    : [group.epochBumpRecord(), topicsRecord(context, group, markedTopics)]
 }
 
 /**
@@ -39,54 +39,54 @@ export function markDeleting(
  * by topic.
  */
 export async function finishDeleting(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
 ): Promise<ReadonlyMap<TopicId, number>> {
   const markedTopics = (group: ShareGroup | undefined) =>
     [...(group?.topics ?? [])]
       .filter(([, { isDeleting }]) => isDeleting)
       .map(([topicId]) => topicId)
-  const topicIds = markedTopics(shareGroupOf(host, groupId))
+  const topicIds = markedTopics(findShareGroup(context, groupId))
   const allFail = (errorCode: number) => new Map(topicIds.map(topicId => [topicId, errorCode]))
   if (topicIds.length === 0) return new Map()
   // The commit of the record that marks the topics may have timed out. Wait for it before deleting
   // any state.
-  const errorCode = await runStep<number>(host, groupId, () => ({ response: NONE }))
+  const errorCode = await runStep<number>(context, groupId, () => ({ response: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
   const commands = topicIds.flatMap(topicId => {
-    const length = host.topics().byId(topicId)?.partitionCount ?? 0
+    const length = context.topics().byId(topicId)?.partitionCount ?? 0
     return Array.from({ length }, (_, partition): StateCommand => ({
       kind: 'delete',
       topicId,
       partition,
     }))
   })
-  const failed = failedTopics(commands, await sendCommands(host, groupId, commands))
+  const failed = failedTopics(commands, await sendCommands(context, groupId, commands))
   const deleted = topicIds
     .filter(topicId => !failed.has(topicId))
     .map(topicId => [topicId, null] as const)
   if (deleted.length === 0) return failed
-  const outcome = await runStep<number>(host, groupId, group => ({
+  const outcome = await runStep<number>(context, groupId, group => ({
     response: NONE,
-    records: [topicsRecord(host, group, deleted)],
+    records: [topicsRecord(context, group, deleted)],
   }))
   return outcome === NONE ? failed : allFail(outcome)
 }
 
 /** Deletes all state of a group without members, so that its tombstones can follow. */
-export function deleteAllState(host: ModernHost, groupId: string): Promise<number> {
+export function deleteAllState(context: ModernGroupContext, groupId: string): Promise<number> {
   return runSerially(
-    host,
+    context,
     groupId,
     errorCode => errorCode,
     async () => {
-      const errorCode = await runStep<number>(host, groupId, group =>
+      const errorCode = await runStep<number>(context, groupId, group =>
         group.isEmpty
-          ? { response: NONE, records: markDeleting(host, group, new Set(group.topics.keys())) }
+          ? { response: NONE, records: markDeleting(context, group, new Set(group.topics.keys())) }
           : { response: errorCodes.NON_EMPTY_GROUP },
       )
       if (errorCode !== NONE) return errorCode
-      const [failure = NONE] = (await finishDeleting(host, groupId)).values()
+      const [failure = NONE] = (await finishDeleting(context, groupId)).values()
       return failure
     },
   )
@@ -95,8 +95,8 @@ export function deleteAllState(host: ModernHost, groupId: string): Promise<numbe
 /**
  * Share coordinators delete a removed topic's state themselves, so the group only drops its entry.
  */
-export function dropDeletedTopics(host: ModernHost, group: ShareGroup): Decision<void> {
-  const view = host.topics()
+export function dropDeletedTopics(context: ModernGroupContext, group: ShareGroup): Decision<void> {
+  const view = context.topics()
   if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision
-  return { response: undefined, records: [topicsRecord(host, group)] }
+  return { response: undefined, records: [topicsRecord(context, group)] }
 }

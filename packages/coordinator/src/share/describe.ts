@@ -1,16 +1,16 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { ModernHost } from '../modern/group-type.ts'
+import type { ModernGroupContext } from '../modern/group-type.ts'
 import { noPartitions } from '../modern/target.ts'
 import { toTopicPartitions } from './records.ts'
-import { type DescribedShareGroup, outcomeOf } from './requests.ts'
-import { notFoundMessage, shareGroupOf } from './share-group.ts'
+import { type DescribedShareGroup, toShareOutcome } from './requests.ts'
+import { notFoundMessage, findShareGroup } from './share-group.ts'
 
 export const describeGroupError = (
   groupId: string,
   errorCode: number,
   errorMessage: string | null = null,
 ): DescribedShareGroup => ({
-  ...outcomeOf(errorCode, errorMessage),
+  ...toShareOutcome(errorCode, errorMessage),
   groupId,
   groupState: '',
   groupEpoch: 0,
@@ -19,15 +19,18 @@ export const describeGroupError = (
   members: [],
 })
 
-export function describeShareGroup(host: ModernHost, groupId: string): DescribedShareGroup {
-  const group = shareGroupOf(host, groupId)
+export function describeShareGroup(
+  context: ModernGroupContext,
+  groupId: string,
+): DescribedShareGroup {
+  const group = findShareGroup(context, groupId)
   if (group === undefined)
     return describeGroupError(
       groupId,
       errorCodes.GROUP_ID_NOT_FOUND,
-      notFoundMessage(host, groupId),
+      notFoundMessage(context, groupId),
     )
-  const view = host.topics()
+  const view = context.topics()
   const members = Array.from(group.members, ([memberId, member]) => {
     const current = group.currentAssignments.get(memberId)
     const topicPartitions = toTopicPartitions(current?.assigned ?? noPartitions).flatMap(topic => {
@@ -42,7 +45,7 @@ export function describeShareGroup(host: ModernHost, groupId: string): Described
     }
   })
   return {
-    ...outcomeOf(errorCodes.NONE),
+    ...toShareOutcome(errorCodes.NONE),
     groupId,
     groupState: group.state,
     groupEpoch: group.epoch,

@@ -4,9 +4,9 @@
  */
 import type { RebalanceReason } from '@trimaran/common'
 import { memberEventFacts, removedMax } from '../group/group-events.ts'
-import type { ModernHost } from '../modern/group-type.ts'
+import type { ModernGroupContext } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 import type { StateCommand } from './state-changes.ts'
 
 interface Change {
@@ -20,45 +20,49 @@ const type = 'share'
  * Captures the group's state before a decision, and returns a callback that emits the change's
  * events on commit.
  */
-export function changeEmitter(host: ModernHost, before: ShareGroup, change: Change): () => void {
+export function changeEmitter(
+  context: ModernGroupContext,
+  before: ShareGroup,
+  change: Change,
+): () => void {
   const { groupId, epoch, size: membersBefore } = before
   const { reason } = change
   const isRemoval = reason === 'left' || reason === 'sessionExpired'
   const members = membersBefore + (reason === 'joined' ? 1 : 0) - (isRemoval ? 1 : 0)
   return () => {
-    const transient = shareGroupOf(host, groupId)?.transient
+    const transient = findShareGroup(context, groupId)?.transient
     if (transient === undefined) return
     const member = change.member
       ? memberEventFacts({ ...change.member, groupInstanceId: null })
       : null
     if (transient.rebalance === null) {
       const facts = { type, generation: epoch, members, reason, member, clientReason: null }
-      const eventId = host.emit({ kind: 'group.rebalancing', about: { group: groupId }, facts })
+      const eventId = context.emit({ kind: 'group.rebalancing', about: { group: groupId }, facts })
       transient.rebalance = {
         eventId,
-        sinceMs: host.monotonicMs(),
+        sinceMs: context.monotonicMs(),
         membersBefore,
         facts,
         removed: [],
       }
     } else if (isRemoval && member !== null && transient.rebalance.removed.length < removedMax)
       transient.rebalance.removed.push({ ...member, reason })
-    if (members === 0) emitRebalanced(host, groupId, epoch + 1, members)
+    if (members === 0) emitRebalanced(context, groupId, epoch + 1, members)
   }
 }
 
 /** The event has no cost, because share group members keep consuming during a rebalance. */
 export function emitRebalanced(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   generation: number,
   members: number,
 ): void {
-  const transient = shareGroupOf(host, groupId)?.transient
+  const transient = findShareGroup(context, groupId)?.transient
   if (!transient?.rebalance) return
   const { eventId, membersBefore, facts, removed } = transient.rebalance
   transient.rebalance = null
-  host.emit({
+  context.emit({
     kind: 'group.rebalanced',
     about: { group: groupId },
     cause: eventId,
@@ -67,14 +71,14 @@ export function emitRebalanced(
 }
 
 export function reportLostState(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   lost: readonly StateCommand[],
 ): void {
   for (const [topicId, commands] of Map.groupBy(lost, command => command.topicId)) {
-    const name = host.topics().byId(topicId)?.name ?? topicId
+    const name = context.topics().byId(topicId)?.name ?? topicId
     const partitions = commands.map(({ partition }) => [partition, partition] as const)
-    host.emit({
+    context.emit({
       kind: 'share.reset',
       about: { group: groupId, topics: [{ name, partitions }] },
       facts: { reason: 'stateLost', fromOffset: null, toOffset: null },
@@ -84,9 +88,9 @@ export function reportLostState(
 }
 
 export function emitCoordinatorMoved(
-  host: ModernHost,
+  context: ModernGroupContext,
   { groupId, size: members }: ShareGroup,
 ): void {
-  const facts = { type, members, partition: host.partition }
-  if (members > 0) host.emit({ kind: 'group.moved', about: { group: groupId }, facts })
+  const facts = { type, members, partition: context.partition }
+  if (members > 0) context.emit({ kind: 'group.moved', about: { group: groupId }, facts })
 }

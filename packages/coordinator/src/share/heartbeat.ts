@@ -1,7 +1,7 @@
 /** Handles ShareGroupHeartbeat: joins, leaves and assignment updates. */
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { noPartitions, samePartitions } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
 import {
@@ -29,7 +29,7 @@ import {
   sortedNames,
 } from './records.ts'
 import type { ShareHeartbeatRequest, ShareHeartbeatResponse } from './requests.ts'
-import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
+import { notFoundMessage, ShareGroup, findShareGroup } from './share-group.ts'
 
 const joinEpoch = 0
 const leaveEpoch = -1
@@ -43,7 +43,7 @@ const backgroundTargetIntervalMs = 100
  * after a timeout.
  */
 export interface DeferredHeartbeat {
-  readonly deferredOn: ModernHost
+  readonly deferredOn: ModernGroupContext
 }
 
 export const heartbeatError = (
@@ -72,23 +72,23 @@ export function validateRequest(request: ShareHeartbeatRequest): string | null {
 }
 
 export function heartbeat(
-  host: ModernHost,
+  context: ModernGroupContext,
   request: ShareHeartbeatRequest,
 ): Decision<ShareHeartbeatResponse | DeferredHeartbeat> {
   const { groupId, memberId, memberEpoch } = request
-  const isNew = memberEpoch === joinEpoch && host.summaryOf(groupId) === null
-  const group = isNew ? new ShareGroup(groupId) : shareGroupOf(host, groupId)
+  const isNew = memberEpoch === joinEpoch && context.summaryOf(groupId) === null
+  const group = isNew ? new ShareGroup(groupId) : findShareGroup(context, groupId)
   if (group === undefined)
     return {
-      response: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId)),
+      response: heartbeatError(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(context, groupId)),
     }
-  const rejection = memberRejection(host, group, request)
+  const rejection = memberRejection(context, group, request)
   if (rejection !== null) return { response: rejection }
   if (memberEpoch === leaveEpoch) {
     const response = { ...heartbeatError(errorCodes.NONE), memberId, memberEpoch }
-    return { ...removeMember(host, group, memberId, 'left'), response }
+    return { ...removeMember(context, group, memberId, 'left'), response }
   }
-  const decision = new HeartbeatDecision(host, group, request, updatedMember(group, request))
+  const decision = new HeartbeatDecision(context, group, request, updatedMember(group, request))
   return decision.mustWait ? decision.defer() : decision.respond()
 }
 
@@ -96,20 +96,21 @@ export function heartbeat(
  * Completes a held heartbeat. It uses the stored member, which a later heartbeat may have updated.
  */
 export function resumeHeartbeat(
-  host: ModernHost,
+  context: ModernGroupContext,
   request: ShareHeartbeatRequest,
 ): Decision<ShareHeartbeatResponse> {
-  const group = shareGroupOf(host, request.groupId)
+  const group = findShareGroup(context, request.groupId)
   const member = group?.members.get(request.memberId)
   if (group === undefined || member === undefined) return { response: unknownMember(request) }
-  return new HeartbeatDecision(host, group, request, member).respond()
+  return new HeartbeatDecision(context, group, request, member).respond()
 }
 
 /** True if some of the group's subscribed partitions still have no share state. */
-export function isStateMissing(host: ModernHost, groupId: string): boolean {
-  const group = shareGroupOf(host, groupId)
+export function isStateMissing(context: ModernGroupContext, groupId: string): boolean {
+  const group = findShareGroup(context, groupId)
   return (
-    group !== undefined && hasUninitializedPartitions(host, group, group.subscribedTopics().keys())
+    group !== undefined &&
+    hasUninitializedPartitions(context, group, group.subscribedTopics().keys())
   )
 }
 
@@ -126,14 +127,14 @@ const unassigned: CurrentAssignment = {
 }
 
 function memberRejection(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   request: ShareHeartbeatRequest,
 ): ShareHeartbeatResponse | null {
   const { groupId, memberId, memberEpoch: epoch } = request
   if (!group.members.has(memberId)) {
     if (epoch !== joinEpoch) return unknownMember(request)
-    const { maxSize } = host.config.settingsOf(groupId).share
+    const { maxSize } = context.config.settingsOf(groupId).share
     const message = `Group ${groupId} has ${group.size} members, and group.share.max.size is ${maxSize}.`
     return group.size < maxSize ? null : heartbeatError(errorCodes.GROUP_MAX_SIZE_REACHED, message)
   }
@@ -170,7 +171,7 @@ function updatedMember(group: ShareGroup, request: ShareHeartbeatRequest): Share
  * members or topics.
  */
 class HeartbeatDecision {
-  readonly #host: ModernHost
+  readonly #context: ModernGroupContext
   readonly #group: ShareGroup
   readonly #request: ShareHeartbeatRequest
   readonly #member: ShareMember
@@ -182,22 +183,22 @@ class HeartbeatDecision {
   #hasUninitialized = false
 
   constructor(
-    host: ModernHost,
+    context: ModernGroupContext,
     group: ShareGroup,
     request: ShareHeartbeatRequest,
     member: ShareMember,
   ) {
-    this.#host = host
+    this.#context = context
     this.#group = group
     this.#request = request
     this.#member = member
     this.#groupEpoch = group.epoch
     const { groupId, memberId } = request
-    this.#heartbeatIntervalMs = host.config.settingsOf(groupId).share.heartbeatIntervalMs
+    this.#heartbeatIntervalMs = context.config.settingsOf(groupId).share.heartbeatIntervalMs
     const stored = group.members.get(memberId)
     if (member !== stored)
       this.#records.push({ kind: 'shareMember', groupId, memberId, value: member })
-    if (member !== stored || group.transient.verifiedTopicsVersion !== host.topics().version)
+    if (member !== stored || group.transient.verifiedTopicsVersion !== context.topics().version)
       this.#checkSubscriptions(stored)
   }
 
@@ -209,16 +210,16 @@ class HeartbeatDecision {
     const { transient } = this.#group
     const isJoining = this.#request.memberEpoch === joinEpoch
     const isNeeded =
-      this.#hasUninitialized || (isJoining && !isStateConfirmed(this.#host, this.#group))
-    return isNeeded && this.#host.monotonicMs() >= transient.retryAtMs
+      this.#hasUninitialized || (isJoining && !isStateConfirmed(this.#context, this.#group))
+    return isNeeded && this.#context.monotonicMs() >= transient.retryAtMs
   }
 
   defer(): Decision<DeferredHeartbeat> {
-    return this.#decision({ deferredOn: this.#host })
+    return this.#decision({ deferredOn: this.#context })
   }
 
   respond(): Decision<ShareHeartbeatResponse> {
-    const host = this.#host
+    const context = this.#context
     const { groupId, memberId, memberEpoch: knownEpoch, subscribedTopicNames } = this.#request
     const before = this.#group.currentAssignments.get(memberId) ?? unassigned
     const target = this.#refreshTarget()
@@ -227,8 +228,8 @@ class HeartbeatDecision {
         ? this.#reconcile(before, this.#group.assignmentEpoch, this.#group.targets.get(memberId))
         : this.#reconcile(before, target.epoch, target.byMember.get(memberId))
     if (this.#hasUninitialized) this.#shortenInterval(initializationRetryMs)
-    if (this.#hasUninitialized || !isStateConfirmed(host, this.#group))
-      this.#effects.push(() => void initialize(host, groupId))
+    if (this.#hasUninitialized || !isStateConfirmed(context, this.#group))
+      this.#effects.push(() => void initialize(context, groupId))
     // A member with an old epoch may have missed the response with its assignment.
     const sendsAssignment =
       knownEpoch !== before.memberEpoch ||
@@ -246,15 +247,15 @@ class HeartbeatDecision {
   }
 
   #checkSubscriptions(stored: ShareMember | undefined): void {
-    const host = this.#host
+    const context = this.#context
     const group = this.#group
     const member = this.#member
     const { memberId } = this.#request
     const names = group.subscribedWith(memberId, member.subscribedTopicNames)
-    const hash = metadataHash(names, host.topics())
+    const hash = metadataHash(names, context.topics())
     const hasNewSubscription =
       stored === undefined || !sameNames(stored.subscribedTopicNames, member.subscribedTopicNames)
-    this.#hasUninitialized = hasUninitializedPartitions(host, group, names)
+    this.#hasUninitialized = hasUninitializedPartitions(context, group, names)
     if (hasNewSubscription || hash !== group.metadataHash) {
       this.#records.push(group.epochBumpRecord(hash))
       this.#groupEpoch++
@@ -262,7 +263,7 @@ class HeartbeatDecision {
       const reason = stored === undefined ? 'joined' : 'subscriptionChanged'
       this.#effects.push(
         changeEmitter(
-          host,
+          context,
           group,
           hasNewSubscription
             ? { reason, member: { ...member, memberId } }
@@ -270,37 +271,37 @@ class HeartbeatDecision {
         ),
       )
     } else if (!this.#hasUninitialized)
-      group.transient.verifiedTopicsVersion = host.topics().version
+      group.transient.verifiedTopicsVersion = context.topics().version
   }
 
   /** Returns the new target, or null if the stored one stays for now. */
   #refreshTarget(): Target | null {
-    const host = this.#host
+    const context = this.#context
     const group = this.#group
     const { groupId, memberId } = this.#request
     if (group.assignmentEpoch === this.#groupEpoch) return null
-    const nowMs = host.monotonicMs()
+    const nowMs = context.monotonicMs()
     const delayMs =
       nowMs < group.transient.nextTargetMs
         ? backgroundTargetIntervalMs
-        : nextTargetInMs(host, group)
+        : nextTargetInMs(context, group)
     if (delayMs > 0) {
       this.#shortenInterval(Math.ceil(delayMs))
       if (this.#isEpochNew)
-        this.#effects.push(() => host.logEvent('debug', 'target delayed', { groupId, delayMs }))
+        this.#effects.push(() => context.logEvent('debug', 'target delayed', { groupId, delayMs }))
       return null
     }
     const members = new Map(group.members).set(memberId, this.#member)
-    const work = computeTarget(host, group, members, this.#groupEpoch)
+    const work = computeTarget(context, group, members, this.#groupEpoch)
     const first = work.next()
     if (first.done !== true) {
       // Continue only after the new epoch is committed, because the log may still reject it.
       group.transient.nextTargetMs = nowMs + backgroundTargetIntervalMs
       this.#shortenInterval(backgroundTargetIntervalMs)
-      this.#effects.push(() => void finishTarget(host, groupId, work))
+      this.#effects.push(() => void finishTarget(context, groupId, work))
       return null
     }
-    const { records, effects } = storeTarget(host, group, first.value)
+    const { records, effects } = storeTarget(context, group, first.value)
     this.#records.push(...records)
     this.#effects.push(effects)
     return first.value
@@ -323,7 +324,7 @@ class HeartbeatDecision {
     assert(memberEpoch <= this.#groupEpoch, 'a member epoch must not exceed the share group epoch')
     const mayDiffer = this.#isEpochNew || this.#request.subscribedTopicNames !== null
     if (memberEpoch === before.memberEpoch && !mayDiffer) return before
-    const subscribed = filterToSubscribed(target, this.#member, this.#host.topics())
+    const subscribed = filterToSubscribed(target, this.#member, this.#context.topics())
     const assigned = samePartitions(subscribed, before.assigned) ? before.assigned : subscribed
     if (memberEpoch === before.memberEpoch && assigned === before.assigned) return before
     const { groupId, memberId, memberEpoch: knownEpoch } = this.#request
@@ -338,7 +339,7 @@ class HeartbeatDecision {
     const effects = this.#effects
     return {
       response,
-      deadlines: [sessionDeadline(this.#host, groupId, memberId)],
+      deadlines: [sessionDeadline(this.#context, groupId, memberId)],
       ...(this.#records.length > 0 && { records: this.#records }),
       ...(effects.length > 0 && { effects: () => effects.forEach(effect => effect()) }),
     }

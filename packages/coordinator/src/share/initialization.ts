@@ -4,12 +4,12 @@
  */
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import type { TopicInfo } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
 import { reportLostState, changeEmitter } from './events.ts'
 import { sortedUnique, emptyTopicState, type TopicState } from './records.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
@@ -31,20 +31,20 @@ export const initializationRetryMs = 1000
  */
 const confirmationIntervalMs = 300_000
 
-export const isStateConfirmed = (host: ModernHost, { transient }: ShareGroup): boolean =>
-  host.monotonicMs() < transient.confirmedMs + confirmationIntervalMs
+export const isStateConfirmed = (context: ModernGroupContext, { transient }: ShareGroup): boolean =>
+  context.monotonicMs() < transient.confirmedMs + confirmationIntervalMs
 
-const topicsNamed = (host: ModernHost, names: Iterable<string>): TopicInfo[] =>
-  [...names].flatMap(name => host.topics().byName(name) ?? [])
+const topicsNamed = (context: ModernGroupContext, names: Iterable<string>): TopicInfo[] =>
+  [...names].flatMap(name => context.topics().byName(name) ?? [])
 
 const isInitialized = (group: ShareGroup, { id, partitionCount }: TopicInfo): boolean =>
   (group.topics.get(id)?.initialized.length ?? 0) >= partitionCount
 
 export const hasUninitializedPartitions = (
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   names: Iterable<string>,
-): boolean => topicsNamed(host, names).some(topic => !isInitialized(group, topic))
+): boolean => topicsNamed(context, names).some(topic => !isInitialized(group, topic))
 
 /** Returns the topic's state with every uninitialized partition marked as initializing. */
 export function withAllPartitions(group: ShareGroup, topic: TopicInfo): TopicState {
@@ -76,7 +76,7 @@ export function initializeCommands(
 
 /** Marks the initializing partitions of these topics as initialized. */
 export function markInitialized(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   topicIds: readonly TopicId[],
 ): Decision<number> {
@@ -87,12 +87,12 @@ export function markInitialized(
     return [[topicId, { ...state, initializing: [], initialized }] as const]
   })
   if (changes.length === 0) return { response: NONE }
-  const records = [group.epochBumpRecord(), topicsRecord(host, group, changes)]
+  const records = [group.epochBumpRecord(), topicsRecord(context, group, changes)]
   if (group.isEmpty) return { response: NONE, records }
   return {
     response: NONE,
     records,
-    effects: changeEmitter(host, group, { reason: 'topicsChanged' }),
+    effects: changeEmitter(context, group, { reason: 'topicsChanged' }),
   }
 }
 
@@ -100,41 +100,41 @@ export function markInitialized(
  * Starts an initialization, or joins the one in progress. Does nothing during the backoff after a
  * failure.
  */
-export function initialize(host: ModernHost, groupId: string): Promise<void> {
-  const group = shareGroupOf(host, groupId)
-  if (group === undefined || host.monotonicMs() < group.transient.retryAtMs)
+export function initialize(context: ModernGroupContext, groupId: string): Promise<void> {
+  const group = findShareGroup(context, groupId)
+  if (group === undefined || context.monotonicMs() < group.transient.retryAtMs)
     return Promise.resolve()
   const { transient } = group
-  const verifiesState = !isStateConfirmed(host, group)
+  const verifiesState = !isStateConfirmed(context, group)
   const onEnd = (errorCode: number): void => {
     const isFirstFailure = errorCode !== NONE && transient.retryAtMs === -Infinity
-    if (isFirstFailure && host.isActive)
-      host.logEvent('warn', 'share state not initialized', { groupId, errorCode })
+    if (isFirstFailure && context.isActive)
+      context.logEvent('warn', 'share state not initialized', { groupId, errorCode })
     if (errorCode === NONE && verifiesState && !group.isEmpty)
-      transient.confirmedMs = host.monotonicMs()
+      transient.confirmedMs = context.monotonicMs()
     transient.retryAtMs =
-      errorCode === NONE ? -Infinity : host.monotonicMs() + initializationRetryMs
+      errorCode === NONE ? -Infinity : context.monotonicMs() + initializationRetryMs
     transient.initialization = null
   }
   transient.initialization ??= runSerially(
-    host,
+    context,
     groupId,
     code => code,
-    () => initializeAll(host, groupId, verifiesState),
+    () => initializeAll(context, groupId, verifiesState),
   ).then(onEnd)
   return transient.initialization
 }
 
 async function initializeAll(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   verifiesState: boolean,
 ): Promise<number> {
-  const failedDeletions = await finishDeleting(host, groupId)
-  const planned = await runStep(host, groupId, group => plan(host, group, verifiesState))
+  const failedDeletions = await finishDeleting(context, groupId)
+  const planned = await runStep(context, groupId, group => plan(context, group, verifiesState))
   if (typeof planned === 'number') return planned
   const { commands, confirmationCount } = planned
-  const results = await sendCommands(host, groupId, commands)
+  const results = await sendCommands(context, groupId, commands)
   // State that survived has an older epoch than this plan's, or has been read by a leader.
   const lost = commands.filter(
     ({ stateEpoch }, at) =>
@@ -142,14 +142,14 @@ async function initializeAll(
       results[at]?.stateEpoch === stateEpoch &&
       results[at]?.leaderEpoch === -1,
   )
-  reportLostState(host, groupId, lost)
+  reportLostState(context, groupId, lost)
   const failed = failedTopics(commands, results)
   const done = [...new Set(commands.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
-  const errorCode = await runStep(host, groupId, group => markInitialized(host, group, done))
+  const errorCode = await runStep(context, groupId, group => markInitialized(context, group, done))
   const failures = [...failedDeletions, ...failed].filter(
-    ([topicId]) => host.topics().byId(topicId) !== undefined,
+    ([topicId]) => context.topics().byId(topicId) !== undefined,
   )
   return errorCode || (failures[0]?.[1] ?? NONE)
 }
@@ -160,11 +160,15 @@ interface Plan {
   readonly confirmationCount: number
 }
 
-function plan(host: ModernHost, group: ShareGroup, verifiesState: boolean): Decision<Plan> {
+function plan(
+  context: ModernGroupContext,
+  group: ShareGroup,
+  verifiesState: boolean,
+): Decision<Plan> {
   const changes: [TopicId, TopicState][] = []
   const commands: StateCommand[][] = []
   const confirmations: StateCommand[][] = []
-  for (const topic of topicsNamed(host, group.subscribedTopics().keys())) {
+  for (const topic of topicsNamed(context, group.subscribedTopics().keys())) {
     const before = group.topics.get(topic.id)
     if (before?.isDeleting === true) continue
     const state = withAllPartitions(group, topic)
@@ -181,6 +185,6 @@ function plan(host: ModernHost, group: ShareGroup, verifiesState: boolean): Deci
       commands: [...confirmations, ...commands].flat(),
       confirmationCount: confirmations.flat().length,
     },
-    records: changes.length === 0 ? [] : [topicsRecord(host, group, changes)],
+    records: changes.length === 0 ? [] : [topicsRecord(context, group, changes)],
   }
 }

@@ -1,27 +1,36 @@
 /** Session timeouts and removal of share group members. */
-import { type Deadline, type Decision, type ModernHost, noDecision } from '../modern/group-type.ts'
+import {
+  type Deadline,
+  type Decision,
+  type ModernGroupContext,
+  noDecision,
+} from '../modern/group-type.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { changeEmitter } from './events.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 
 const sessionName = (memberId: string): string => `session ${memberId}`
 
-export function sessionDeadline(host: ModernHost, groupId: string, memberId: string): Deadline {
+export function sessionDeadline(
+  context: ModernGroupContext,
+  groupId: string,
+  memberId: string,
+): Deadline {
   return {
     name: sessionName(memberId),
-    afterMs: host.config.settingsOf(groupId).share.sessionTimeoutMs,
+    afterMs: context.config.settingsOf(groupId).share.sessionTimeoutMs,
     expired: () => {
-      const group = shareGroupOf(host, groupId)
+      const group = findShareGroup(context, groupId)
       return group === undefined
         ? noDecision
-        : removeMember(host, group, memberId, 'sessionExpired')
+        : removeMember(context, group, memberId, 'sessionExpired')
     },
   }
 }
 
 /** Removes a member. The next heartbeat from another member computes the new target. */
 export function removeMember(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   memberId: string,
   reason: 'left' | 'sessionExpired',
@@ -29,15 +38,15 @@ export function removeMember(
   const { groupId } = group
   const member = group.members.get(memberId)
   if (member === undefined) return noDecision
-  const hash = metadataHash(group.subscribedWith(memberId, []), host.topics())
-  const change = changeEmitter(host, group, { reason, member: { ...member, memberId } })
+  const hash = metadataHash(group.subscribedWith(memberId, []), context.topics())
+  const change = changeEmitter(context, group, { reason, member: { ...member, memberId } })
   return {
     response: undefined,
     records: [...group.memberTombstones(memberId), group.epochBumpRecord(hash)],
     deadlines: [{ name: sessionName(memberId), afterMs: null }],
     effects: () => {
       if (reason === 'sessionExpired')
-        host.logEvent('info', 'member fenced', { groupId, memberId, reason: 'session' })
+        context.logEvent('info', 'member fenced', { groupId, memberId, reason: 'session' })
       change()
     },
   }

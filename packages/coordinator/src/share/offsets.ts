@@ -1,7 +1,7 @@
 /** Admin operations on share group offsets: describe, alter and delete. */
 import { partitionKey, type TopicId, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import type { TopicInfo } from '../modern/topics.ts'
 import { shareStateError } from '../share-state/operations.ts'
 import { finishDeleting, markDeleting } from './deletion.ts'
@@ -14,10 +14,10 @@ import {
   type DeleteShareOffsetsResponse,
   type DescribeShareOffsetsRequest,
   type DescribeShareOffsetsResponse,
-  outcomeOf,
+  toShareOutcome,
   type ShareOutcome,
 } from './requests.ts'
-import { notFoundMessage, ShareGroup, shareGroupOf } from './share-group.ts'
+import { notFoundMessage, ShareGroup, findShareGroup } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
@@ -30,32 +30,32 @@ import {
 const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 
 export const describeError = (errorCode: number): DescribeShareOffsetsResponse => ({
-  ...outcomeOf(errorCode),
+  ...toShareOutcome(errorCode),
   topics: [],
 })
 export const changeError = (errorCode: number, errorMessage: string | null = null) => ({
-  ...outcomeOf(errorCode, errorMessage),
+  ...toShareOutcome(errorCode, errorMessage),
   responses: [],
 })
 
 /** An unknown group, topic or partition returns offset −1 without an error. */
 export async function describeOffsets(
-  host: ModernHost,
+  context: ModernGroupContext,
   { groupId, topics: named }: DescribeShareOffsetsRequest,
 ): Promise<DescribeShareOffsetsResponse> {
-  const states = await runStep(host, groupId, group => ({ response: group.topics }))
+  const states = await runStep(context, groupId, group => ({ response: group.topics }))
   if (typeof states === 'number' && states !== errorCodes.GROUP_ID_NOT_FOUND)
     return describeError(states)
   const initialized = [...(typeof states === 'number' ? [] : states)]
     .map(([topicId, state]) => ({ topicId, topicName: state.name, partitions: state.initialized }))
     .filter(
       ({ topicId, partitions }) =>
-        partitions.length > 0 && host.topics().byId(topicId) !== undefined,
+        partitions.length > 0 && context.topics().byId(topicId) !== undefined,
     )
   const topics =
     named?.map(topic => ({
       ...topic,
-      topicId: host.topics().byName(topic.topicName)?.id ?? zeroUuid,
+      topicId: context.topics().byName(topic.topicName)?.id ?? zeroUuid,
     })) ?? initialized
   const requested = new Set(
     topics.flatMap(({ topicId, partitions }) =>
@@ -67,7 +67,7 @@ export async function describeOffsets(
       .filter(partition => requested.has(partitionKey(topicId, partition)))
       .map((partition): StateCommand => ({ kind: 'summarize', topicId, partition })),
   )
-  const results = await sendCommands(host, groupId, commands)
+  const results = await sendCommands(context, groupId, commands)
   const byKey = new Map(
     commands.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
   )
@@ -81,7 +81,7 @@ export async function describeOffsets(
     } = byKey.get(partitionKey(topicId, partitionIndex)) ?? shareStateError(NONE)
     // Kafka shows epoch 0 for a partition that no leader has read.
     return {
-      ...outcomeOf(errorCode),
+      ...toShareOutcome(errorCode),
       partitionIndex,
       startOffset,
       leaderEpoch: Math.max(leaderEpoch, 0),
@@ -90,7 +90,7 @@ export async function describeOffsets(
     }
   }
   return {
-    ...outcomeOf(NONE),
+    ...toShareOutcome(NONE),
     topics: topics.map(topic => ({
       ...topic,
       partitions: topic.partitions.map(each => describePartition(topic.topicId, each)),
@@ -99,16 +99,22 @@ export async function describeOffsets(
 }
 
 /** Returns the group if its offsets may be changed; otherwise the error. */
-function requireEmptyGroup(host: ModernHost, groupId: string): ShareGroup | ShareOutcome {
-  const group = shareGroupOf(host, groupId)
+function requireEmptyGroup(
+  context: ModernGroupContext,
+  groupId: string,
+): ShareGroup | ShareOutcome {
+  const group = findShareGroup(context, groupId)
   if (group === undefined)
-    return outcomeOf(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(host, groupId))
+    return toShareOutcome(errorCodes.GROUP_ID_NOT_FOUND, notFoundMessage(context, groupId))
   if (group.isEmpty) return group
-  return outcomeOf(errorCodes.NON_EMPTY_GROUP, `Group ${groupId} has members. Stop them first.`)
+  return toShareOutcome(
+    errorCodes.NON_EMPTY_GROUP,
+    `Group ${groupId} has members. Stop them first.`,
+  )
 }
 
 const unknownTopic = (topicName: string): ShareOutcome =>
-  outcomeOf(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
+  toShareOutcome(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
 
 function positionError(
   topic: TopicInfo,
@@ -116,12 +122,12 @@ function positionError(
   startOffset: number,
 ): ShareOutcome | null {
   if (partition < 0 || partition >= topic.partitionCount)
-    return outcomeOf(
+    return toShareOutcome(
       UNKNOWN_TOPIC_OR_PARTITION,
       `Topic ${topic.name} has no partition ${partition}.`,
     )
   if (startOffset >= -1 && startOffset < Number.MAX_SAFE_INTEGER) return null
-  return outcomeOf(
+  return toShareOutcome(
     errorCodes.INVALID_REQUEST,
     `${startOffset} is not a valid offset. Use -1 to apply share.auto.offset.reset again.`,
   )
@@ -129,15 +135,15 @@ function positionError(
 
 /** Creates the group if it does not exist. */
 export function alterOffsets(
-  host: ModernHost,
+  context: ModernGroupContext,
   request: AlterShareOffsetsRequest,
 ): Promise<AlterShareOffsetsResponse> {
   const { groupId } = request
-  return runSerially<AlterShareOffsetsResponse>(host, groupId, changeError, async () => {
-    const failedDeletions = await finishDeleting(host, groupId)
+  return runSerially<AlterShareOffsetsResponse>(context, groupId, changeError, async () => {
+    const failedDeletions = await finishDeleting(context, groupId)
     const topics = request.topics.map(topic => ({
       ...topic,
-      topicInfo: host.topics().byName(topic.topicName),
+      topicInfo: context.topics().byName(topic.topicName),
     }))
     const startOffsets: StartOffsets = new Map()
     for (const { topicInfo, partitions } of topics) {
@@ -152,15 +158,17 @@ export function alterOffsets(
       }
       if (entry.offsets.size > 0) startOffsets.set(topicInfo.id, entry)
     }
-    const commands = await host.run(
+    const commands = await context.run(
       groupId,
-      code => outcomeOf(code),
-      () => planReset(host, groupId, startOffsets),
+      code => toShareOutcome(code),
+      () => planReset(context, groupId, startOffsets),
     )
     if ('errorCode' in commands) return changeError(commands.errorCode, commands.errorMessage)
-    const failed = failedTopics(commands, await sendCommands(host, groupId, commands))
+    const failed = failedTopics(commands, await sendCommands(context, groupId, commands))
     const done = [...startOffsets.keys()].filter(topicId => !failed.has(topicId))
-    const errorCode = await runStep(host, groupId, group => markInitialized(host, group, done))
+    const errorCode = await runStep(context, groupId, group =>
+      markInitialized(context, group, done),
+    )
     if (errorCode !== NONE) return changeError(errorCode)
     const responses = topics.map(({ topicName, topicInfo, partitions }) => ({
       topicName,
@@ -170,10 +178,10 @@ export function alterOffsets(
         ...(topicInfo === undefined
           ? unknownTopic(topicName)
           : (positionError(topicInfo, partitionIndex, startOffset) ??
-            outcomeOf(failedDeletions.get(topicInfo.id) ?? failed.get(topicInfo.id) ?? NONE))),
+            toShareOutcome(failedDeletions.get(topicInfo.id) ?? failed.get(topicInfo.id) ?? NONE))),
       })),
     }))
-    return { ...outcomeOf(NONE), responses }
+    return { ...toShareOutcome(NONE), responses }
   })
 }
 
@@ -187,12 +195,14 @@ type StartOffsets = Map<
 
 /** Bumps the state epoch, so that a leader with the old state is fenced on its next write. */
 function planReset(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   startOffsets: StartOffsets,
 ): Decision<readonly StateCommand[] | ShareOutcome> {
   const group =
-    host.summaryOf(groupId) === null ? new ShareGroup(groupId) : requireEmptyGroup(host, groupId)
+    context.summaryOf(groupId) === null
+      ? new ShareGroup(groupId)
+      : requireEmptyGroup(context, groupId)
   if ('errorCode' in group) return { response: group }
   const stateEpoch = group.epoch + 1
   const changes: [TopicId, TopicState][] = []
@@ -213,41 +223,41 @@ function planReset(
   })
   return {
     response: commands,
-    records: [group.epochBumpRecord(), topicsRecord(host, group, changes)],
+    records: [group.epochBumpRecord(), topicsRecord(context, group, changes)],
   }
 }
 
 export function deleteOffsets(
-  host: ModernHost,
+  context: ModernGroupContext,
   request: DeleteShareOffsetsRequest,
 ): Promise<DeleteShareOffsetsResponse> {
   const { groupId } = request
-  return runSerially<DeleteShareOffsetsResponse>(host, groupId, changeError, async () => {
+  return runSerially<DeleteShareOffsetsResponse>(context, groupId, changeError, async () => {
     const topics = request.topics.map(({ topicName }) => ({
       topicName,
-      topicId: host.topics().byName(topicName)?.id ?? zeroUuid,
+      topicId: context.topics().byName(topicName)?.id ?? zeroUuid,
     }))
     const decide = (): Decision<ReadonlySet<TopicId> | ShareOutcome> => {
-      const group = requireEmptyGroup(host, groupId)
+      const group = requireEmptyGroup(context, groupId)
       if ('errorCode' in group) return { response: group }
       const topicIds = new Set(
         topics.map(({ topicId }) => topicId).filter(topicId => group.topics.has(topicId)),
       )
-      return { response: topicIds, records: markDeleting(host, group, topicIds) }
+      return { response: topicIds, records: markDeleting(context, group, topicIds) }
     }
-    const marked = await host.run(groupId, code => outcomeOf(code), decide)
+    const marked = await context.run(groupId, code => toShareOutcome(code), decide)
     if ('errorCode' in marked) return changeError(marked.errorCode, marked.errorMessage)
-    const failed = await finishDeleting(host, groupId)
+    const failed = await finishDeleting(context, groupId)
     const outcome = (topicId: TopicId, topicName: string): ShareOutcome => {
       if (topicId === zeroUuid) return unknownTopic(topicName)
-      if (marked.has(topicId)) return outcomeOf(failed.get(topicId) ?? NONE)
-      return outcomeOf(
+      if (marked.has(topicId)) return toShareOutcome(failed.get(topicId) ?? NONE)
+      return toShareOutcome(
         UNKNOWN_TOPIC_OR_PARTITION,
         `Group ${groupId} has no offsets for topic ${topicName}.`,
       )
     }
     return {
-      ...outcomeOf(NONE),
+      ...toShareOutcome(NONE),
       responses: topics.map(topic => ({ ...topic, ...outcome(topic.topicId, topic.topicName) })),
     }
   })

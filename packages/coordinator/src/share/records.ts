@@ -96,7 +96,7 @@ export const sortedUnique = (numbers: Iterable<number>): number[] =>
 
 export const sortedNames = (names: readonly string[]): string[] => [...new Set(names)].sort()
 
-const partitionsOf = (list: readonly TopicPartitions[]): Partitions =>
+const toPartitionMap = (list: readonly TopicPartitions[]): Partitions =>
   new Map(
     list
       .filter(({ partitions }) => partitions.length > 0)
@@ -191,7 +191,7 @@ export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): Sh
       return {
         kind: 'shareTarget',
         ...targetSchema.decodeKey(key),
-        value: value && partitionsOf(targetSchema.decodeValue(value).topicPartitions),
+        value: value && toPartitionMap(targetSchema.decodeValue(value).topicPartitions),
       }
     case currentSchema.type:
       return {
@@ -217,7 +217,7 @@ function decodeMember(bytes: Uint8Array): ShareMember {
 
 function decodeCurrent(bytes: Uint8Array): CurrentAssignment {
   const { memberEpoch, previousMemberEpoch, assignedPartitions } = currentSchema.decodeValue(bytes)
-  return { memberEpoch, previousMemberEpoch, assigned: partitionsOf(assignedPartitions) }
+  return { memberEpoch, previousMemberEpoch, assigned: toPartitionMap(assignedPartitions) }
 }
 
 export const emptyTopicState = (name: string): TopicState => ({

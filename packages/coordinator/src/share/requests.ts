@@ -8,7 +8,10 @@ export interface ShareOutcome {
   readonly errorMessage: string | null
 }
 
-export const outcomeOf = (errorCode: number, errorMessage: string | null = null): ShareOutcome => ({
+export const toShareOutcome = (
+  errorCode: number,
+  errorMessage: string | null = null,
+): ShareOutcome => ({
   errorCode,
   errorMessage,
 })

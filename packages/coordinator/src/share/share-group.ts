@@ -1,6 +1,6 @@
 import type { TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
-import type { ModernGroup, ModernHost } from '../modern/group-type.ts'
+import type { ModernGroup, ModernGroupContext } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'
 import type {
   CurrentAssignment,
@@ -196,13 +196,16 @@ function put<Value>(map: Map<string, Value>, key: string, value: Value | null): 
 }
 
 /** Returns undefined if the group does not exist or is of another type. */
-export function shareGroupOf(host: ModernHost, groupId: string): ShareGroup | undefined {
-  const summary = host.summaryOf(groupId)
+export function findShareGroup(
+  context: ModernGroupContext,
+  groupId: string,
+): ShareGroup | undefined {
+  const summary = context.summaryOf(groupId)
   return summary instanceof ShareGroup ? summary : undefined
 }
 
-/** The error message for a failed `shareGroupOf` lookup. */
-export const notFoundMessage = (host: ModernHost, groupId: string): string =>
-  host.summaryOf(groupId) === null
+/** The error message for a failed `findShareGroup` lookup. */
+export const notFoundMessage = (context: ModernGroupContext, groupId: string): string =>
+  context.summaryOf(groupId) === null
     ? `Group ${groupId} not found.`
     : `Group ${groupId} is not a share group.`

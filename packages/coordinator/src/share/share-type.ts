@@ -14,16 +14,16 @@ export const shareType: GroupType<ShareRecord, ShareGroup> = {
   encode: encodeShareRecord,
   decode: decodeShareRecord,
   newGroup: groupId => new ShareGroup(groupId),
-  onLoaded: (host, group) => ({
+  onLoaded: (context, group) => ({
     response: undefined,
     deadlines: Array.from(group.members.keys(), memberId =>
-      sessionDeadline(host, group.groupId, memberId),
+      sessionDeadline(context, group.groupId, memberId),
     ),
     effects: () => {
-      emitCoordinatorMoved(host, group)
+      emitCoordinatorMoved(context, group)
       // Use a separate decision, so that the sessions are started even if the log rejects this
       // write.
-      void runStep(host, group.groupId, loaded => dropDeletedTopics(host, loaded))
+      void runStep(context, group.groupId, loaded => dropDeletedTopics(context, loaded))
     },
   }),
   onTopicDeleted: dropDeletedTopics,

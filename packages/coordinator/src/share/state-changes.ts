@@ -5,35 +5,37 @@
  */
 import type { Offset, TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Decision, ModernHost } from '../modern/group-type.ts'
+import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import type {
   LogCheckpoint,
   ShareStateOperation,
   ShareStateResult,
 } from '../share-state/operations.ts'
 import type { ShareRecord, TopicState } from './records.ts'
-import { type ShareGroup, shareGroupOf } from './share-group.ts'
+import { type ShareGroup, findShareGroup } from './share-group.ts'
 
 /**
  * Each group's latest change. It is kept outside the group, which a change may create or outlive.
  */
-const lastChanges = new WeakMap<ModernHost, Map<string, Promise<unknown>>>()
+const lastChanges = new WeakMap<ModernGroupContext, Map<string, Promise<unknown>>>()
 
 /**
  * Runs the change after the group's earlier ones. It is rejected if it waited longer than the
  * commit timeout.
  */
 export function runSerially<Result>(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   errorResponse: (errorCode: number) => Result,
   change: () => Promise<Result>,
 ): Promise<Result> {
-  const byGroup = lastChanges.get(host) ?? new Map<string, Promise<unknown>>()
-  lastChanges.set(host, byGroup)
-  const deadlineMs = host.monotonicMs() + host.config.offsetsCommitTimeoutMs
+  const byGroup = lastChanges.get(context) ?? new Map<string, Promise<unknown>>()
+  lastChanges.set(context, byGroup)
+  const deadlineMs = context.monotonicMs() + context.config.offsetsCommitTimeoutMs
   const run = () =>
-    host.monotonicMs() < deadlineMs ? change() : errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    context.monotonicMs() < deadlineMs
+      ? change()
+      : errorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
   const queued: Promise<Result> = Promise.resolve(byGroup.get(groupId))
     .then(run)
     .finally(() => {
@@ -48,15 +50,15 @@ export function runSerially<Result>(
  * code.
  */
 export function runStep<Response>(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   decide: (group: ShareGroup) => Decision<Response | number>,
 ): Promise<Response | number> {
-  return host.run<Response | number>(
+  return context.run<Response | number>(
     groupId,
     errorCode => errorCode,
     () => {
-      const group = shareGroupOf(host, groupId)
+      const group = findShareGroup(context, groupId)
       return group === undefined ? { response: errorCodes.GROUP_ID_NOT_FOUND } : decide(group)
     },
   )
@@ -67,11 +69,11 @@ export function runStep<Response>(
  * removed.
  */
 export function topicsRecord(
-  host: ModernHost,
+  context: ModernGroupContext,
   group: ShareGroup,
   changes: Iterable<readonly [TopicId, TopicState | null]> = [],
 ): ShareRecord {
-  const view = host.topics()
+  const view = context.topics()
   const topics = new Map<TopicId, TopicState>()
   for (const [topicId, topic] of new Map([...group.topics, ...changes])) {
     if (topic !== null && view.byId(topicId) !== undefined) topics.set(topicId, topic)
@@ -99,11 +101,11 @@ const commandsPerChunk = 2000
  * codes that admin clients expect.
  */
 export async function sendCommands(
-  host: ModernHost,
+  context: ModernGroupContext,
   groupId: string,
   commands: readonly StateCommand[],
 ): Promise<ShareStateResult[]> {
-  const { leaderEpoch, config } = host
+  const { leaderEpoch, config } = context
   const defaults = { groupId, leaderEpoch, stateEpoch: -1, startOffset: -1, batches: [] }
   const results: ShareStateResult[] = []
   let unavailable: ShareStateResult | undefined

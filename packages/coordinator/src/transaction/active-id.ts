@@ -15,7 +15,7 @@ import { isPrepared, isIdleState, isValidTransition, type Transaction } from './
 /** An event names at most this many partitions. */
 const eventPartitionsMax = 20
 
-interface Host extends Shard<TransactionRecord, TransactionStateMachine> {
+interface TransactionShardContext extends Shard<TransactionRecord, TransactionStateMachine> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
   armCheck(timer: Timer, intervalMs: number, afterMs: number): void
@@ -28,7 +28,7 @@ interface Host extends Shard<TransactionRecord, TransactionStateMachine> {
  */
 export class TransactionStateMachine {
   readonly #id: string
-  readonly #shard: Host
+  readonly #shard: TransactionShardContext
   readonly #waiting: WaitingRequest[] = []
   readonly #timeoutTimer = new Timer(() => this.#onTimeout())
   readonly #stepTimer = new Timer(() => this.#scheduleStep())
@@ -38,7 +38,7 @@ export class TransactionStateMachine {
   #isTimedOut = false
   #isStepScheduled = false
 
-  constructor(transactionalId: string, shard: Host) {
+  constructor(transactionalId: string, shard: TransactionShardContext) {
     this.#id = transactionalId
     this.#shard = shard
   }

@@ -6,7 +6,7 @@
 import type { LogLevel, ProducerId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { partitionsBytesMax, type TransactionConfig } from './config.ts'
-import { hasPartition, noPartitions, storedBytesOf, withPartitions } from './partition-set.ts'
+import { hasPartition, noPartitions, estimateStoredBytes, withPartitions } from './partition-set.ts'
 import type {
   AddPartitionsRequest,
   AddPartitionsResponse,
@@ -176,7 +176,7 @@ export function decideAdd(
     return confirmByRewrite(current, codes)
   }
   const partitions = withPartitions(known, request.partitions)
-  if (storedBytesOf(partitions) > partitionsBytesMax) {
+  if (estimateStoredBytes(partitions) > partitionsBytesMax) {
     const diagnostic: Diagnostic = ['warn', 'transaction has too many partitions to add more']
     return { ...confirmByRewrite(current, forAll(errorCodes.INVALID_REQUEST)), diagnostic }
   }

@@ -33,7 +33,7 @@ export const listPartitions = (set: PartitionSet): TransactionPartition[] =>
  * Estimates the encoded size: per topic, its name, up to 6 bytes for lengths and tags, and 4 bytes
  * per partition.
  */
-export function storedBytesOf(set: PartitionSet): number {
+export function estimateStoredBytes(set: PartitionSet): number {
   let bytes = 0
   for (const [topic, partitions] of set) bytes += topic.length + 6 + 4 * partitions.size
   return bytes

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
-  completeCountOf,
+  countCompleteRecords,
   overlayBatches,
   advancingBatches,
 } from '../../src/share-state/state-batches.ts'
@@ -43,7 +43,7 @@ test('whatever is written in any order, batches stay disjoint and joined, and no
         expect(complete.length > 0 ? complete : [0]).toContain(deliveryState)
         expect(complete.length > 0 ? counts : [Math.max(...counts)]).toContain(deliveryCount)
       }
-      expect(completeCountOf(state)).toBe(
+      expect(countCompleteRecords(state)).toBe(
         found.filter(([, each]) => each.deliveryState !== 0).length,
       )
       const isJoinable = (a, b) =>

@@ -24,7 +24,7 @@ const actionTexts = new Map(
   }),
 )
 
-function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
+function formatSentence(event: EventOfKind<KindsOf<'fault'>>): string {
   const { tool, action } = event.facts
   const node = `node ${affectedNodeOf(event)}`
   const actionText =
@@ -34,6 +34,6 @@ function sentenceOf(event: EventOfKind<KindsOf<'fault'>>): string {
 }
 
 export const faultDescribers: Describers<KindsOf<'fault'>> = {
-  'fault.injected': event => ({ sentence: sentenceOf(event), severity: 'warn' }),
-  'fault.ended': event => ({ sentence: sentenceOf(event) }),
+  'fault.injected': event => ({ sentence: formatSentence(event), severity: 'warn' }),
+  'fault.ended': event => ({ sentence: formatSentence(event) }),
 }

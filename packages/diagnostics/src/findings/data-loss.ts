@@ -6,7 +6,7 @@ import type { HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { counted, partitionCount, partitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
-import { replicaProblemsOf, topicsOf } from './replicas.ts'
+import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
 /** A loss is a single event, so it stays in the verdict long enough for an operator to see it. */
 export const lossReportedForMs = 3_600_000
@@ -50,8 +50,10 @@ function relatedDeletions(
 
 /** Returns the recent losses, except those that `trimaran strays restore` has undone. */
 function recentLosses(cluster: ClusterState): HistoryEvent[] {
-  const restored = replicaProblemsOf(cluster, 'restored')
-  const outstanding = { topics: topicsOf(replicaProblemsOf(cluster, 'quarantined')) }
+  const restored = collectReplicaProblems(cluster, 'restored')
+  const outstanding = {
+    topics: groupProblemsByTopic(collectReplicaProblems(cluster, 'quarantined')),
+  }
   const isRestored = (loss: HistoryEvent): boolean => {
     // Corrupt and missing records are in no stray folder.
     if (loss.kind === 'replica.salvaged' || sharesPartition(loss.about, outstanding)) return false
@@ -61,7 +63,7 @@ function recentLosses(cluster: ClusterState): HistoryEvent[] {
     )
     return (
       folders.some(({ timeMs }) => timeMs >= lastTimeOf(loss) - clockSlackMs) &&
-      partitionCount(topicsOf(folders)) >= partitionCount(loss.about.topics)
+      partitionCount(groupProblemsByTopic(folders)) >= partitionCount(loss.about.topics)
     )
   }
   return cluster.history.events.filter(

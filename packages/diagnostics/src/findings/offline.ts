@@ -29,9 +29,9 @@ const blockerTexts = new Map<string, (names: string) => string>([
 
 function blockerText(cluster: ClusterState): string | null {
   const blockers = offlinePartitions(cluster).flatMap(each => each.blockers ?? [])
-  for (const [reason, textOf] of blockerTexts) {
+  for (const [reason, formatText] of blockerTexts) {
     const blocker = blockers.find(each => each.reason === reason)
-    if (blocker !== undefined) return textOf(nodes(blocker.nodes))
+    if (blocker !== undefined) return formatText(nodes(blocker.nodes))
   }
   return null
 }

@@ -2,7 +2,7 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { ReplicaProblem } from '../health-snapshot.ts'
-import { isAboutPartition, rangesOf } from '@trimaran/journal/partition-ranges'
+import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { sortedUnique, nodes, partitions, partitionsWithVerb } from '../words.ts'
@@ -10,7 +10,7 @@ import type { HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }
 
-export const replicaProblemsOf = (
+export const collectReplicaProblems = (
   { snapshot }: ClusterState,
   kind: 'corrupt' | 'quarantined' | 'restored',
 ): NodeProblem[] =>
@@ -18,39 +18,42 @@ export const replicaProblemsOf = (
     replicaProblems.filter(each => each.kind === kind).map(each => ({ ...each, node: id })),
   )
 
-export const topicsOf = (problems: readonly ReplicaProblem[]): TopicPartitions[] =>
+export const groupProblemsByTopic = (problems: readonly ReplicaProblem[]): TopicPartitions[] =>
   Array.from(
     Map.groupBy(problems, ({ topic }) => topic),
-    ([name, same]) => ({ name, partitions: rangesOf(same.map(({ partition }) => partition)) }),
+    ([name, same]) => ({
+      name,
+      partitions: toPartitionRanges(same.map(({ partition }) => partition)),
+    }),
   )
 
 const nodesOf = (problems: readonly NodeProblem[]): NodeId[] =>
   sortedUnique(problems.map(({ node }) => node))
 
 function describeCorruption({ history }: ClusterState, problems: readonly NodeProblem[]) {
-  const about = { topics: topicsOf(problems) }
+  const about = { topics: groupProblemsByTopic(problems) }
   const ids = nodesOf(problems)
-  const eventOf = (node: NodeId): HistoryEvent | undefined =>
+  const findEvent = (node: NodeId): HistoryEvent | undefined =>
     history.events.findLast(
       each =>
         each.kind === 'replica.damaged' && each.node === node && sharesPartition(each.about, about),
     )
   return {
     sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} corrupt, unreadable or missing data on ${nodes(ids)}.`,
-    symptoms: ids.flatMap(node => eventOf(node) ?? []),
+    symptoms: ids.flatMap(node => findEvent(node) ?? []),
   }
 }
 
 /** Describes the corrupt replicas of these partitions; null if they have none. */
 export function corruptionIn(cluster: ClusterState, topics: readonly TopicPartitions[]) {
-  const problems = replicaProblemsOf(cluster, 'corrupt').filter(({ topic, partition }) =>
+  const problems = collectReplicaProblems(cluster, 'corrupt').filter(({ topic, partition }) =>
     isAboutPartition({ topics }, topic, partition),
   )
   return problems.length === 0 ? null : describeCorruption(cluster, problems)
 }
 
 export const corrupt: HealthRule = (cluster, remedies) => {
-  const problems = replicaProblemsOf(cluster, 'corrupt')
+  const problems = collectReplicaProblems(cluster, 'corrupt')
   if (cluster.snapshot === null || problems.length === 0) return null
   const keys = new Set(
     problems.map(({ node, topic, partition }) => `${node} ${topic} ${partition}`),
@@ -77,13 +80,13 @@ export const corrupt: HealthRule = (cluster, remedies) => {
 }
 
 export const quarantined: HealthRule = (cluster, remedies) => {
-  const problems = replicaProblemsOf(cluster, 'quarantined')
+  const problems = collectReplicaProblems(cluster, 'quarantined')
   if (problems.length === 0) return null
   return {
     rule: 'quarantined',
     severity: 'bad',
     label: 'Records quarantined',
-    sentence: `${partitionsWithVerb(topicsOf(problems), 'is', 'are')} missing committed records that are quarantined on ${nodes(nodesOf(problems))}.`,
+    sentence: `${partitionsWithVerb(groupProblemsByTopic(problems), 'is', 'are')} missing committed records that are quarantined on ${nodes(nodesOf(problems))}.`,
     symptoms: [],
     remedies: [
       {

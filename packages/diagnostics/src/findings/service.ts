@@ -32,8 +32,10 @@ const replicasOf = (
   topics: readonly TopicPartitions[],
 ): Set<NodeId> => {
   const names = new Set(topics.map(({ name }) => name))
-  const own = (snapshot?.topics ?? []).filter(({ name }) => names.has(name))
-  return new Set(own.flatMap(each => each.partitions.flatMap(({ replicas }) => replicas)))
+  const matchingTopics = (snapshot?.topics ?? []).filter(({ name }) => names.has(name))
+  return new Set(
+    matchingTopics.flatMap(each => each.partitions.flatMap(({ replicas }) => replicas)),
+  )
 }
 
 export const isolatedNode: HealthRule = (cluster, remedies) => {

@@ -9,10 +9,10 @@ import type { ClusterState } from '../cluster-state.ts'
 import { nodes, partitions } from '../words.ts'
 import { isLossEvent, lossReportedForMs } from './data-loss.ts'
 
-const reasonOf = ({ answers, hasController, unchecked }: NodeSnapshot) =>
+const uncheckedReason = ({ answers, hasController, unchecked }: NodeSnapshot) =>
   answers === false ? 'unreachable' : hasController ? unchecked : 'stale'
 
-const texts: Record<NonNullable<ReturnType<typeof reasonOf>>, (names: string) => string> = {
+const texts: Record<NonNullable<ReturnType<typeof uncheckedReason>>, (names: string) => string> = {
   unreachable: names => `${names} (no response)`,
   stale: names => `whether the metadata on ${names} is current (no contact with the controller)`,
   unauthorized: () =>
@@ -32,7 +32,7 @@ export function listUnchecked(cluster: ClusterState): string[] {
   const isJustRecovered =
     quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < lossReportedForMs
   return [
-    ...[...Map.groupBy(snapshot.nodes, reasonOf)].flatMap(([reason, same]) =>
+    ...[...Map.groupBy(snapshot.nodes, uncheckedReason)].flatMap(([reason, same]) =>
       reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),

@@ -13,7 +13,7 @@ import {
   tagged,
   uint16,
 } from '@trimaran/protocol'
-import { keyed, keyedOf, keyMessage, type KeyedMessages } from './keyed-messages.ts'
+import { keyed, toKeyedMessages, keyMessage, type KeyedMessages } from './keyed-messages.ts'
 
 const groupKey = { groupId: string }
 const memberKey = { groupId: string, memberId: string }
@@ -63,7 +63,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
       value: groupMetadataValue,
     },
   ],
-  ...groupRecordSchemas.map(keyedOf),
+  ...groupRecordSchemas.map(toKeyedMessages),
   keyed(17, 'StreamsGroupMetadata', groupKey, {
     epoch: int32,
     metadataHash: int64,

@@ -32,5 +32,9 @@ export const keyed = (
 ]
 
 /** Reuses the schemas of a record type that Trimaran also writes. */
-export const keyedOf = ({ type, name, key, value }: RecordSchema): [number, KeyedMessages] =>
-  keyed(type, name, key.fields, value.fields)
+export const toKeyedMessages = ({
+  type,
+  name,
+  key,
+  value,
+}: RecordSchema): [number, KeyedMessages] => keyed(type, name, key.fields, value.fields)

@@ -14,7 +14,7 @@ import {
 } from '@trimaran/protocol'
 import { atMostOneOf } from '../actions.ts'
 import { printNotice, type ScriptOptions } from '../options.ts'
-import { principalsOf } from './principals.ts'
+import { parsePrincipals } from './principals.ts'
 
 export type AclEntry = Omit<Acl, keyof AclResource>
 
@@ -37,13 +37,13 @@ const typesByOption = {
 
 export const resourceOptions = [...Object.keys(typesByOption), 'cluster', 'resource-pattern-type']
 
-export const patternTypeOf = (options: ScriptOptions): number =>
+export const parsePatternType = (options: ScriptOptions): number =>
   patternTypes[
     options.choice('resource-pattern-type', ['any', 'match', 'literal', 'prefixed']) ?? 'literal'
   ]
 
-export function resourcesOf(options: ScriptOptions): AclResource[] {
-  const patternType = patternTypeOf(options)
+export function parseResources(options: ScriptOptions): AclResource[] {
+  const patternType = parsePatternType(options)
   const named = Object.entries(typesByOption).flatMap(([option, resourceType]) =>
     [...new Set(options.all(option))].map(name => ({
       resourceType,
@@ -63,9 +63,9 @@ export function resourcesOf(options: ScriptOptions): AclResource[] {
 }
 
 /** Reads the options of --add and --remove. */
-export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
+export function parseResourceAcls(options: ScriptOptions): ResourceAcls[] {
   checkRoles(options)
-  const resources = resourcesOf(options)
+  const resources = parseResources(options)
   if (resources.length === 0)
     throw new UsageError(
       'You must provide at least one resource: --topic <topic> or --cluster or --group <group> or --delegation-token <Delegation Token ID>',
@@ -78,7 +78,7 @@ export function resourceAclsOf(options: ScriptOptions): ResourceAcls[] {
   return resources.flatMap(resource => {
     const { resourceType } = resource
     const operations = hasRole ? roleOperations(options, resourceType) : namedOperations(options)
-    const entries = validateEntries(entriesOf(options, operations), resourceType)
+    const entries = validateEntries(buildAclEntries(options, operations), resourceType)
     if (operations.length > 0) return [{ resource, entries, operations }]
     printNotice(`This role needs no ACL on a ${aclCodeName(resourceTypes, resourceType)}.`)
     return []
@@ -159,12 +159,12 @@ function namedOperations(options: ScriptOptions): number[] {
   return [...new Set(operations)]
 }
 
-const entriesOf = (options: ScriptOptions, operations: readonly number[]): AclEntry[] =>
+const buildAclEntries = (options: ScriptOptions, operations: readonly number[]): AclEntry[] =>
   permissions.flatMap(permission => {
     const hosts = new Set(options.all(`${permission}-host`).map(host => host.trim()))
     if (hosts.size === 0) hosts.add('*')
     const permissionType = aclPermissions[permission]
-    return principalsOf(options, `${permission}-principal`).flatMap(principal =>
+    return parsePrincipals(options, `${permission}-principal`).flatMap(principal =>
       operations.flatMap(operation =>
         [...hosts].map(host => ({ principal, host, operation, permissionType })),
       ),

@@ -26,13 +26,13 @@ import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } f
 import type { Script } from '../script.ts'
 import {
   type AclEntry,
-  patternTypeOf,
+  parsePatternType,
   removalFilters,
-  resourceAclsOf,
+  parseResourceAcls,
   resourceOptions,
-  resourcesOf,
+  parseResources,
 } from './acl-options.ts'
-import { principalsOf } from './principals.ts'
+import { parsePrincipals } from './principals.ts'
 
 const changeOptions = [
   ...resourceOptions,
@@ -127,8 +127,8 @@ function printAcls(all: readonly Acl[]): void {
 }
 
 const list: Action = options => {
-  const resources = resourcesOf(options)
-  const principals = principalsOf(options, 'principal')
+  const resources = parseResources(options)
+  const principals = parsePrincipals(options, 'principal')
   return async client => {
     const all = await describeAcls(client, resources.length === 0 ? [{}] : resources)
     if (principals.length === 0) printAcls(all)
@@ -140,12 +140,12 @@ const list: Action = options => {
 }
 
 const add: Action = options => {
-  const patternType = patternTypeOf(options)
+  const patternType = parsePatternType(options)
   if (patternType !== patternTypes.literal && patternType !== patternTypes.prefixed)
     throw new UsageError(
       `A '--resource-pattern-type' value of '${aclCodeName(patternTypes, patternType)}' is not valid when adding acls.`,
     )
-  const wanted = resourceAclsOf(options)
+  const wanted = parseResourceAcls(options)
   if (wanted.some(({ entries }) => entries.length === 0))
     throw new UsageError(
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
@@ -168,7 +168,7 @@ const add: Action = options => {
 }
 
 const remove: Action = options => {
-  const unwanted = resourceAclsOf(options)
+  const unwanted = parseResourceAcls(options)
   if (!options.has('force') && process.stdin.isTTY !== true)
     throw new CliError(
       'Cannot ask for confirmation without a terminal. Use --force to remove without confirmation.',

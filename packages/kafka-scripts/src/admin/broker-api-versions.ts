@@ -67,7 +67,7 @@ async function describeBroker(
         softwareOf(clientId),
         timeoutMs,
       )
-      return `${title}(\n${linesOf(apiKeys).join(',\n')}\n)`
+      return `${title}(\n${formatApiVersions(apiKeys).join(',\n')}\n)`
     } finally {
       connection.close()
     }
@@ -83,13 +83,15 @@ interface ApiVersionRange {
 }
 
 /** Returns one line per API known to Kafka's client or to the broker, sorted by API key. */
-function linesOf(supported: readonly ApiVersionRange[]): string[] {
+function formatApiVersions(supported: readonly ApiVersionRange[]): string[] {
   const byKey = new Map(supported.map(each => [each.apiKey, each]))
   const keys = new Set([...kafkaApis.keys(), ...byKey.keys()])
-  return [...keys].toSorted((a, b) => a - b).map(key => `\t${lineOf(key, byKey.get(key))}`)
+  return [...keys]
+    .toSorted((a, b) => a - b)
+    .map(key => `\t${formatApiVersion(key, byKey.get(key))}`)
 }
 
-function lineOf(key: number, supported: ApiVersionRange | undefined): string {
+function formatApiVersion(key: number, supported: ApiVersionRange | undefined): string {
   const known = kafkaApis.get(key)
   const name = `${known?.name ?? 'UNKNOWN'}(${key}): `
   if (supported === undefined) return `${name}UNSUPPORTED`

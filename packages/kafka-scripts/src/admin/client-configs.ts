@@ -37,7 +37,7 @@ export type ClientPart = Entity & { readonly type: keyof typeof quotaTypes }
 
 export const isClientPart = (entity: Entity): entity is ClientPart => entity.type in quotaTypes
 
-const filterOf = (parts: readonly ClientPart[]): QuotaFilter =>
+const buildQuotaFilter = (parts: readonly ClientPart[]): QuotaFilter =>
   parts.map(({ type, name }) => [quotaTypes[type], name === '' ? null : name])
 
 function entityText(entity: QuotaEntity): string {
@@ -54,7 +54,7 @@ export async function describeClient(
   client: ClusterClient,
   parts: readonly ClientPart[],
 ): Promise<void> {
-  for (const { entity, values } of await describeQuotas(client, filterOf(parts), true)) {
+  for (const { entity, values } of await describeQuotas(client, buildQuotaFilter(parts), true)) {
     const texts = Object.entries(values).map(([key, value]) => `${key}=${javaDecimal(value)}`)
     printLine(printable(`Quota configs for ${entityText(entity)} are ${texts.join(', ')}`))
   }
@@ -76,7 +76,12 @@ export async function alterClient(
 ): Promise<void> {
   const { type, name = '' } = must(parts[0], 'an entity must have at least one part')
   if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, parts, changes)
-  else await alterQuotas(client, Object.fromEntries(filterOf(parts)), quotasOf(type, changes))
+  else
+    await alterQuotas(
+      client,
+      Object.fromEntries(buildQuotaFilter(parts)),
+      parseQuotas(type, changes),
+    )
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`
@@ -84,7 +89,7 @@ export async function alterClient(
   )
 }
 
-function quotasOf(type: ClientPart['type'], changes: readonly ConfigChange[]) {
+function parseQuotas(type: ClientPart['type'], changes: readonly ConfigChange[]) {
   const keys: readonly string[] = type === 'ips' ? [ipQuotaKey] : clientQuotaKeys
   return changes.map(([key, text]) => {
     if (!keys.includes(key))
@@ -107,7 +112,7 @@ async function alterScram(
       'SCRAM credentials require a single user: --entity-type users --entity-name.',
     )
   const steps = changes.map(([key, text]) => {
-    if (isScramMechanism(key)) return text === null ? key : credentialOf(key, text)
+    if (isScramMechanism(key)) return text === null ? key : parseCredential(key, text)
     throw new UsageError(
       "Cannot alter both quota and SCRAM credential configs simultaneously for 'users'.",
     )
@@ -118,7 +123,7 @@ async function alterScram(
   }
 }
 
-function credentialOf(mechanism: ScramMechanism, text: string): NewCredential {
+function parseCredential(mechanism: ScramMechanism, text: string): NewCredential {
   const [, count, password] = /^(?:iterations=(-?\d+),)?password=(.*)$/s.exec(text) ?? []
   if (password === undefined)
     throw new UsageError(

@@ -2,7 +2,7 @@ import { apis } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { commandOf } from '../actions.ts'
+import { selectSubcommand } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, hosts, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -33,7 +33,7 @@ export const clusterTool: Script = {
     'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },
   run: async (options, context) => {
-    const command = commandOf(options, commands)
+    const command = selectSubcommand(options, commands)
     await withCluster(options, context, async client => {
       if (command === 'cluster-id')
         return printLine(`Cluster ID: ${(await client.metadata([])).clusterId}`)

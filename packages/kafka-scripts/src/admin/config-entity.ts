@@ -39,9 +39,12 @@ export const entityOptions = [
  * Returns the entities selected by the options. --alter requires exactly one, or a user and client
  * id pair.
  */
-export function entitiesOf(options: ScriptOptions, args: readonly string[]): Entity[] {
+export function parseEntities(options: ScriptOptions, args: readonly string[]): Entity[] {
   const short = shortEntities(options)
-  const requested = [...options.all('entity-type').map(typeOf), ...short.map(({ type }) => type)]
+  const requested = [
+    ...options.all('entity-type').map(parseEntityType),
+    ...short.map(({ type }) => type),
+  ]
   const [type] = requested
   if (type === undefined) throw new UsageError('At least one entity type must be specified')
   if (new Set(requested).size < requested.length)
@@ -67,7 +70,7 @@ export function entitiesOf(options: ScriptOptions, args: readonly string[]): Ent
   return names.length === 0 ? [{ type, name: undefined }] : names.map(name => ({ type, name }))
 }
 
-function typeOf(text: string): EntityType {
+function parseEntityType(text: string): EntityType {
   const type = types.find(each => each === text)
   if (type !== undefined) return type
   throw new UsageError(

@@ -9,11 +9,11 @@ import { printLine, printWarning } from '@trimaran/terminal/output'
 import { printable } from '@trimaran/common/printable'
 import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
-import { exceptionText, KafkaApiError, apiErrorOf, throwIfError } from '../errors.ts'
+import { exceptionText, KafkaApiError, toApiError, throwIfError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { alterClient, describeClient, isClientPart } from './client-configs.ts'
-import { entitiesOf, entityOptions, singular, type Entity } from './config-entity.ts'
+import { parseEntities, entityOptions, singular, type Entity } from './config-entity.ts'
 import {
   topicResource,
   brokerResource,
@@ -66,8 +66,8 @@ export const configs: Script = {
     'zk-tls-config-file': noEffect(single('ZooKeeper is not used.')),
   },
   run: async (options, context) => {
-    const entities = entitiesOf(options, context.args)
-    const changes = options.has('alter') ? changesOf(options) : null
+    const entities = parseEntities(options, context.args)
+    const changes = options.has('alter') ? parseConfigChanges(options) : null
     try {
       await withCluster(options, context, async client => {
         const parts = entities.filter(isClientPart)
@@ -96,7 +96,7 @@ export const configs: Script = {
 const withoutSecrets = (arg: string): string =>
   arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
 
-const resourceOf = (type: Entity['type'], name: string): Resource =>
+const toConfigResource = (type: Entity['type'], name: string): Resource =>
   type === 'topics'
     ? topicResource(name)
     : type === 'groups'
@@ -114,12 +114,12 @@ function checkSupported({ type }: Entity): void {
   if (reason !== undefined) throw new CliError(`Configs for ${type} are not supported: ${reason}.`)
 }
 
-function changesOf(options: ScriptOptions): ConfigChange[] {
+function parseConfigChanges(options: ScriptOptions): ConfigChange[] {
   atMostOneOf(options, ['add-config', 'add-config-file'])
   const file = options.value('add-config-file')
   const settings = [
     ...(file === undefined ? [] : parseProperties(readText(file))),
-    ...settingsOf(options.value('add-config')),
+    ...parseConfigList(options.value('add-config')),
   ]
   const removed = options.all('delete-config').flatMap(text => text.split(','))
   const changes = [...settings, ...removed.map(key => toDefault(key.trim()))]
@@ -131,7 +131,7 @@ function changesOf(options: ScriptOptions): ConfigChange[] {
 }
 
 /** Reads `a=1,b=[x,y]`. Brackets enclose a value that has commas in it. */
-function settingsOf(text: string | undefined): [string, string][] {
+function parseConfigList(text: string | undefined): [string, string][] {
   if (text === undefined) return []
   return text.split(/,(?=[^\]]*(?:\[|$))/).map(part => {
     const at = part.indexOf('=')
@@ -170,7 +170,7 @@ async function alter(
   checkSupported(entity)
   const { type, name = '' } = entity
   const broker = await connectionFor(client, entity)
-  const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
+  const responses = await alterConfigs(broker, [toConfigResource(type, name)], changes)
   for (const each of responses) throwIfError(each)
   const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
   for (const warning of staticAccessWarnings(setKeys)) printWarning(warning)
@@ -251,7 +251,7 @@ async function describeOne(
     printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
     return
   }
-  const resource = resourceOf(type, name)
+  const resource = toConfigResource(type, name)
   const broker = await connectionFor(client, entity)
   const [result] = await describeConfigs(broker, [resource], { includeSynonyms: true })
   if (result?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
@@ -259,7 +259,7 @@ async function describeOne(
     return
   }
   if (result === undefined || result.errorCode !== errorCodes.NONE)
-    throw apiErrorOf(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR })
+    throw toApiError(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR })
   const isAll = options.has('all')
   printLine(
     name === ''

@@ -1,13 +1,13 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { printLine, messageOf } from '@trimaran/terminal/output'
+import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
 import { byPartition } from '@trimaran/admin/partitions'
-import { actionOf, atMostOneOf } from '../actions.ts'
+import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
@@ -15,7 +15,7 @@ import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
-import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
+import { parseListFilter, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
 import { scenarioOptions, scenarios } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
@@ -73,7 +73,7 @@ export const consumerGroups: Script = {
     'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x.')),
   },
   run: async (options, context) => {
-    const action = actionOf(options, actions)
+    const action = selectAction(options, actions)
     if (action === 'validate-regex') return printLine(validateRegex(options.require(action)))
     const work = parseOperation(action, options)
     const timeoutMs = options.wholeNumber('timeout')
@@ -88,7 +88,7 @@ export const consumerGroups: Script = {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
-      const reason = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
+      const reason = action === 'reset-offsets' ? formatErrorMessage(error) : exceptionText(error)
       printLine(`\nError: Executing consumer group command failed due to ${printable(reason)}`)
       if (error instanceof KafkaApiError && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
         process.stderr.write(
@@ -140,7 +140,7 @@ function validateRegex(text: string): string {
     new RegExp(text)
     return `${title} valid.`
   } catch (error) {
-    return `${title} invalid: ${messageOf(error)}.`
+    return `${title} invalid: ${formatErrorMessage(error)}.`
   }
 }
 
@@ -148,8 +148,8 @@ const states = 'PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigni
 const types = 'Consumer,Classic'
 
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const wantedStates = filterOf(options, 'state', states)
-  const wantedTypes = filterOf(options, 'type', types)
+  const wantedStates = parseListFilter(options, 'state', states)
+  const wantedTypes = parseListFilter(options, 'type', types)
   const groups = (await listedGroups(client))
     .filter(isConsumerGroup)
     .filter(
@@ -205,7 +205,7 @@ async function removeOffsets(
   }
   if (options.has('dry-run'))
     return printLine(
-      `Without --dry-run the offsets of these partitions would be deleted: ${partitions.map(nameOf).join(', ')}`,
+      `Without --dry-run the offsets of these partitions would be deleted: ${partitions.map(toPartitionName).join(', ')}`,
     )
   const { errorCode, outcomes } = await deleteOffsets(client, groupId, partitions)
   for (const { errorCode: code, ...topicPartition } of outcomes)

@@ -9,7 +9,7 @@ import { exceptionText } from '../errors.ts'
 import { flag, repeatable, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
-import { principalsOf } from './principals.ts'
+import { parsePrincipals } from './principals.ts'
 
 export const delegationTokens: Script = {
   purpose: 'Creates, renews, expires and describes delegation tokens.',
@@ -91,8 +91,8 @@ function printTokens(tokens: readonly Token[]): void {
 }
 
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const renewers = principalsOf(options, 'renewer-principal')
-  const [owner, other] = principalsOf(options, 'owner-principal').map(principalOnWire)
+  const renewers = parsePrincipals(options, 'renewer-principal')
+  const [owner, other] = parsePrincipals(options, 'owner-principal').map(principalOnWire)
   if (other !== undefined)
     printNotice('A token can have only one owner; using the first --owner-principal.')
   const maxLifetimeMs = options.wholeNumber('max-life-time-period') ?? -1
@@ -116,7 +116,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   printTokens([{ ...created, ...times, renewers: request.renewers }])
 }
 
-function hmacOf(options: ScriptOptions): Uint8Array {
+function parseHmac(options: ScriptOptions): Uint8Array {
   const text = options.require('hmac')
   if (/^[A-Za-z0-9+/]+={0,2}$/.test(text)) return Buffer.from(text, 'base64')
   throw new UsageError('--hmac is not base64. Use the value in the HMAC column of --describe.')
@@ -124,7 +124,7 @@ function hmacOf(options: ScriptOptions): Uint8Array {
 
 async function renew(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const renewPeriodMs = options.wholeNumber('renew-time-period') ?? -1
-  const request = { hmac: hmacOf(options), renewPeriodMs }
+  const request = { hmac: parseHmac(options), renewPeriodMs }
   printLine(
     `Calling renew token operation with hmac :${options.require('hmac')} , renew-time-period :${renewPeriodMs}`,
   )
@@ -137,7 +137,7 @@ async function renew(client: ClusterClient, options: ScriptOptions): Promise<voi
 
 async function expire(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const expiryTimePeriodMs = options.wholeNumber('expiry-time-period') ?? -1
-  const request = { hmac: hmacOf(options), expiryTimePeriodMs }
+  const request = { hmac: parseHmac(options), expiryTimePeriodMs }
   printLine(
     `Calling expire token operation with hmac :${options.require('hmac')} , expire-time-period :${expiryTimePeriodMs}`,
   )
@@ -149,7 +149,7 @@ async function expire(client: ClusterClient, options: ScriptOptions): Promise<vo
 }
 
 async function describe(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const owners = principalsOf(options, 'owner-principal')
+  const owners = parsePrincipals(options, 'owner-principal')
   const ownersText = owners.length === 0 ? 'current user.' : `owners: ${listText(owners)}`
   printLine(`Calling describe token operation for ${ownersText}`)
   const request = { owners: owners.length === 0 ? null : owners.map(principalOnWire) }

@@ -42,7 +42,7 @@ async function removeFrom(
   name: string,
   requests: readonly PartitionOffset[],
 ): Promise<string[]> {
-  const lineOf = (partition: number, outcome: string): string =>
+  const formatResultLine = (partition: number, outcome: string): string =>
     `partition: ${partitionName(name, partition)}\t${outcome}`
   try {
     const topic = await requireTopic(client, name)
@@ -57,7 +57,7 @@ async function removeFrom(
     return requests.map(({ partition }) => {
       const { errorCode = errorCodes.UNKNOWN_TOPIC_OR_PARTITION, lowWatermark = -1 } =
         results.get(partition) ?? {}
-      return lineOf(
+      return formatResultLine(
         partition,
         errorCode === errorCodes.NONE
           ? `low_watermark: ${lowWatermark}`
@@ -66,6 +66,8 @@ async function removeFrom(
     })
   } catch (error) {
     if (!(error instanceof KafkaApiError)) throw error
-    return requests.map(({ partition }) => lineOf(partition, `error: ${exceptionText(error)}`))
+    return requests.map(({ partition }) =>
+      formatResultLine(partition, `error: ${exceptionText(error)}`),
+    )
   }
 }

@@ -3,9 +3,9 @@ import { type ClusterClient, softwareOf } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine, printNotice } from '@trimaran/terminal/output'
-import { commandOf } from '../actions.ts'
+import { selectSubcommand } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { apiErrorOf } from '../errors.ts'
+import { toApiError } from '../errors.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import {
@@ -55,7 +55,7 @@ export const features: Script = {
     'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {
-    const command = commandOf(options, commands)
+    const command = selectSubcommand(options, commands)
     if (command === 'version-mapping')
       return printMapping(options.value('release-version') ?? newestRelease)
     if (command === 'feature-dependencies') return printDependencies(options.all('feature'))
@@ -68,11 +68,11 @@ export const features: Script = {
   },
 }
 
-const featuresOf = (requested: Pick<ClusterClient, 'request'>) =>
+const fetchFeatures = (requested: Pick<ClusterClient, 'request'>) =>
   requested.request(apis.apiVersions, softwareOf('kafka-features'))
 
 async function describe(client: ClusterClient, nodeId: number | undefined): Promise<void> {
-  const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await featuresOf(
+  const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = await fetchFeatures(
     nodeId === undefined ? client : await client.broker(nodeId),
   )
   const levels = new Map(finalizedFeatures.map(each => [each.name, each.maxVersionLevel]))
@@ -81,9 +81,9 @@ async function describe(client: ClusterClient, nodeId: number | undefined): Prom
   )) {
     const text = (level: number): string =>
       name === metadataVersion ? (releaseOf(level) ?? `UNKNOWN ${level}`) : String(level)
-    const levelOf = (level: number): string => text(level).padEnd(levelWidth)
+    const formatLevel = (level: number): string => text(level).padEnd(levelWidth)
     printLine(
-      `Feature: ${name.padEnd(nameWidth)}SupportedMinVersion: ${levelOf(minVersion)}SupportedMaxVersion: ${levelOf(maxVersion)}FinalizedVersionLevel: ${levelOf(levels.get(name) ?? 0)}Epoch: ${finalizedFeaturesEpoch < 0 ? '-' : finalizedFeaturesEpoch}`,
+      `Feature: ${name.padEnd(nameWidth)}SupportedMinVersion: ${formatLevel(minVersion)}SupportedMaxVersion: ${formatLevel(maxVersion)}FinalizedVersionLevel: ${formatLevel(levels.get(name) ?? 0)}Epoch: ${finalizedFeaturesEpoch < 0 ? '-' : finalizedFeaturesEpoch}`,
     )
   }
 }
@@ -141,7 +141,7 @@ async function change(
     const target = command === 'disable' ? '' : ` to ${level}`
     const line = isDone
       ? `${name} ${validateOnly ? 'can be' : 'was'} ${command}d${target}.`
-      : `${validateOnly ? 'Can' : 'Could'} not ${command} ${name}${target}. ${apiErrorOf(outcome).message}`
+      : `${validateOnly ? 'Can' : 'Could'} not ${command} ${name}${target}. ${toApiError(outcome).message}`
     printLine(printable(line))
   }
   if (!isDone) throw new CliError(`${levels.length} out of ${levels.length} operation(s) failed.`)
@@ -152,7 +152,7 @@ async function dropUnsupported(
   client: ClusterClient,
   levels: ReadonlyMap<string, number>,
 ): Promise<[string, number][]> {
-  const known = new Set((await featuresOf(client)).supportedFeatures.map(({ name }) => name))
+  const known = new Set((await fetchFeatures(client)).supportedFeatures.map(({ name }) => name))
   const absent = [...levels.keys()].filter(name => !known.has(name))
   if (absent.length > 0)
     printNotice(`Skipping features that the cluster does not support: ${absent.join(', ')}`)

@@ -32,10 +32,10 @@ export const getOffsets: Script = {
   run: async (options, context) => {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
       throw toolError('--topic-partitions cannot be used with --topic or --partitions')
-    const timestamp = timestampOf(options.value('time') ?? 'latest')
-    const isWanted = filterOf(options)
+    const timestamp = parseTimestamp(options.value('time') ?? 'latest')
+    const isWanted = parsePartitionFilter(options)
     await withCluster(options, context, async client => {
-      const found = await partitionsOf(client, options, isWanted)
+      const found = await fetchMatchingPartitions(client, options, isWanted)
       if (found.length === 0)
         throw toolError('Could not match any topic-partitions with the specified filters')
       const offsets = await logOffsetsSkippingOffline(client, found, timestamp)
@@ -70,7 +70,7 @@ const times: Readonly<Record<string, number>> = {
   'earliest-pending-upload': -6,
 }
 
-function timestampOf(text: string): number {
+function parseTimestamp(text: string): number {
   const timestamp = Object.hasOwn(times, text) ? times[text] : Number(text.trim() || Number.NaN)
   if (timestamp !== undefined && Number.isSafeInteger(timestamp)) return timestamp
   throw toolError(
@@ -80,10 +80,10 @@ function timestampOf(text: string): number {
 
 type Filter = (partition: AssignedPartition) => boolean
 
-function filterOf(options: ScriptOptions): Filter {
+function parsePartitionFilter(options: ScriptOptions): Filter {
   const rules = options.value('topic-partitions')
   if (rules !== undefined) {
-    const filters = rules.split(',').map(ruleOf)
+    const filters = rules.split(',').map(parseRule)
     return partition => filters.some(filter => filter(partition))
   }
   const pattern = topicPattern(options.value('topic') ?? '.*')
@@ -100,7 +100,7 @@ function filterOf(options: ScriptOptions): Filter {
 /**
  * Parses `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`. The end of a range is excluded.
  */
-function ruleOf(text: string): Filter {
+function parseRule(text: string): Filter {
   const match = /^([^:]*)(?::(\d*)(-?)(\d*))?$/.exec(text.trim())
   if (match === null) throw toolError(`Invalid rule specification: ${text}`)
   const [, topics = '', from = '', dash = '', to = ''] = match
@@ -111,7 +111,7 @@ function ruleOf(text: string): Filter {
   return ({ topic, partition }) => pattern.test(topic) && partition >= first && partition < end
 }
 
-async function partitionsOf(
+async function fetchMatchingPartitions(
   client: ClusterClient,
   options: ScriptOptions,
   isWanted: Filter,

@@ -66,7 +66,7 @@ export async function partitionsNamed(
  * Parses a comma-separated filter case-insensitively against `known`. Returns null if it is not
  * set.
  */
-export function filterOf(
+export function parseListFilter(
   options: ScriptOptions,
   name: string,
   known: string,

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { atMostOneOf } from '../actions.ts'
@@ -63,7 +63,8 @@ export const preferredReplicaElection: Script = {
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, 'PREFERRED', partitions)
       const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode))
-      const names = (list: readonly PartitionOutcome[]): string => list.map(nameOf).join(', ')
+      const names = (list: readonly PartitionOutcome[]): string =>
+        list.map(toPartitionName).join(', ')
       const elected = outcomes.filter(({ errorCode }) => !isFailure(errorCode))
       printLine(`Successfully started preferred replica election for partitions ${names(elected)}`)
       if (failed.length > 0)
@@ -103,7 +104,7 @@ function printResult(type: string, outcomes: readonly PartitionOutcome[]): void 
   const namesWith = (code: number): string =>
     outcomes
       .filter(({ errorCode }) => errorCode === code)
-      .map(nameOf)
+      .map(toPartitionName)
       .join(', ')
   const elected = namesWith(errorCodes.NONE)
   if (elected !== '')
@@ -113,7 +114,7 @@ function printResult(type: string, outcomes: readonly PartitionOutcome[]): void 
   for (const outcome of outcomes.filter(({ errorCode }) => isFailure(errorCode))) {
     const why = new KafkaApiError(outcome.errorCode, outcome.errorMessage).asException
     printLine(
-      `Error completing leader election (${type}) for partition: ${nameOf(outcome)}: ${why}`,
+      `Error completing leader election (${type}) for partition: ${toPartitionName(outcome)}: ${why}`,
     )
   }
 }

@@ -21,16 +21,19 @@ export const logDirs: Script = {
   run: async (options, context) => {
     const topics = options.list('topic-list')
     await withCluster(options, context, async client => {
-      const ids = await brokersOf(client, options.list('broker-list'))
+      const ids = await resolveBrokerIds(client, options.list('broker-list'))
       printLine('Querying brokers for log directories information')
-      const brokers = await Promise.all(ids.map(id => directoriesOf(client, id, topics)))
+      const brokers = await Promise.all(ids.map(id => fetchLogDirs(client, id, topics)))
       printLine(`Received log directory information from brokers ${ids.join(',')}`)
       printLine(JSON.stringify({ brokers, version: 1 }))
     })
   },
 }
 
-async function brokersOf(client: ClusterClient, wanted: readonly string[]): Promise<number[]> {
+async function resolveBrokerIds(
+  client: ClusterClient,
+  wanted: readonly string[],
+): Promise<number[]> {
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
   const unknown = wanted.filter(id => !ids.map(String).includes(id))
@@ -41,7 +44,7 @@ async function brokersOf(client: ClusterClient, wanted: readonly string[]): Prom
   return wanted.length === 0 ? ids : [...new Set(wanted)].map(Number)
 }
 
-async function directoriesOf(
+async function fetchLogDirs(
   client: ClusterClient,
   broker: number,
   topics: readonly string[],

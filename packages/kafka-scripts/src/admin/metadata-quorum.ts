@@ -2,7 +2,7 @@ import { zeroUuid } from '@trimaran/common'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { commandOf } from '../actions.ts'
+import { selectSubcommand } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -37,7 +37,7 @@ export const metadataQuorum: Script = {
     'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {
-    const command = commandOf(options, commands)
+    const command = selectSubcommand(options, commands)
     if (command === 'describe') checkDescribe(options)
     await withCluster(options, context, async client => {
       if (command !== 'describe') {
@@ -104,7 +104,7 @@ function printReplication(quorum: Quorum, isHuman: boolean): void {
     isHuman && timestampMs >= 0 ? `${Math.max(0, nowMs - timestampMs)} ms ago` : `${timestampMs}`
   const voters = leaderFirst(quorum)
   const end = voters[0]?.logEndOffset ?? 0
-  const rowOf = (member: QuorumMember, status: string): string[] => [
+  const formatMemberRow = (member: QuorumMember, status: string): string[] => [
     String(member.id),
     member.directoryId,
     String(member.logEndOffset),
@@ -117,8 +117,10 @@ function printReplication(quorum: Quorum, isHuman: boolean): void {
     'NodeId DirectoryId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp Status'.split(' ')
   const rows = [
     head,
-    ...voters.map(each => rowOf(each, each.id === quorum.leaderId ? 'Leader' : 'Follower')),
-    ...quorum.observers.map(each => rowOf(each, 'Observer')),
+    ...voters.map(each =>
+      formatMemberRow(each, each.id === quorum.leaderId ? 'Leader' : 'Follower'),
+    ),
+    ...quorum.observers.map(each => formatMemberRow(each, 'Observer')),
   ]
   printLine(tabbedTable(rows))
 }

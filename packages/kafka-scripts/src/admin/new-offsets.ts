@@ -1,6 +1,6 @@
 /** The offset reset options shared by kafka-consumer-groups and kafka-streams-application-reset. */
 import { earliest, latest, type ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { UsageError } from '@trimaran/common/tool'
 import {
   planReset,
@@ -8,7 +8,7 @@ import {
   type Reset,
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
-import { leadersOf } from '@trimaran/admin/partitions'
+import { fetchLeaders } from '@trimaran/admin/partitions'
 import { readText } from '../cluster.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import { durationMs, parseDateTimeMs } from './times.ts'
@@ -71,7 +71,7 @@ export function resetFromLines(
   groupId: string,
 ): Pick<Reset, 'partitions' | 'target'> {
   const partitions = lines.filter(line => (line.groupId ?? groupId) === groupId)
-  const offsets = new Map(partitions.map(each => [nameOf(each), each.offset]))
+  const offsets = new Map(partitions.map(each => [toPartitionName(each), each.offset]))
   return { partitions, target: { kind: 'listed', offsets } }
 }
 
@@ -80,13 +80,13 @@ export function resetFromLines(
  * that has no committed offset.
  */
 export async function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
-  const uncommitted = reset.partitions.map(nameOf).find(name => !reset.committed.has(name))
+  const uncommitted = reset.partitions.map(toPartitionName).find(name => !reset.committed.has(name))
   if (reset.target.kind === 'shift' && uncommitted !== undefined)
     throw new UsageError(
       `Cannot shift offset for partition ${uncommitted} since there is no current committed offset`,
     )
-  const leaders = await leadersOf(client, reset.partitions)
-  const leaderless = reset.partitions.map(nameOf).filter(name => leaders.get(name) === -1)
+  const leaders = await fetchLeaders(client, reset.partitions)
+  const leaderless = reset.partitions.map(toPartitionName).filter(name => leaders.get(name) === -1)
   if (leaderless.length > 0)
     throw new Error(`Error getting offsets of ${leaderless.join(', ')}: there is no leader`)
   return planReset(client, reset)

@@ -30,7 +30,7 @@ const headerRow = /^(?:group,)?topic,partition,(?:new-)?offset$/i
  * rejects the file, because a partial reset is worse than none.
  */
 export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] {
-  const parses = separators.map(separator => rowsOf(text, separator))
+  const parses = separators.map(separator => parseCsv(text, separator))
   const all = parses.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? parses[0] ?? []
   const rows = all.filter(({ fields }, at) => at > 0 || !headerRow.test(fields.join(',')))
   const [first] = rows
@@ -45,23 +45,23 @@ export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] 
       throw invalidLine(`"${fields.join(',')}" is not ${form}${like}`)
     }
     const [topic = '', partition, offset] = fields.slice(-3)
-    const numberOf = (fieldName: string, digits = ''): number => {
+    const parseNumber = (fieldName: string, digits = ''): number => {
       if (/^-?\d+$/.test(digits)) return Number(digits)
       throw invalidLine(`the ${fieldName} "${digits}" is not an integer; use digits only`)
     }
     if (topic === '') throw invalidLine('the topic is missing')
     const groupId = hasGroups ? (fields[0] ?? '') : null
-    const entry = { groupId, topic, partition: numberOf('partition', partition) }
+    const entry = { groupId, topic, partition: parseNumber('partition', partition) }
     const key = JSON.stringify(entry)
     if (lines.has(key))
       throw invalidLine(`${topic}-${entry.partition} already appears in line ${lines.get(key)}`)
     lines.set(key, line)
-    return { ...entry, offset: numberOf('offset', offset) }
+    return { ...entry, offset: parseNumber('offset', offset) }
   })
 }
 
 /** Parses RFC 4180 CSV with any line endings. Empty rows and trailing empty cells are dropped. */
-function rowsOf(text: string, separator: string): Row[] {
+function parseCsv(text: string, separator: string): Row[] {
   const cell = new RegExp(
     `(?: *"((?:[^"]|"")*)" *|([^${separator}\\r\\n]*))(${separator}|\\r\\n?|\\n|$)`,
     'gy',

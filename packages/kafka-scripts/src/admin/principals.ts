@@ -2,7 +2,7 @@ import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 
 /** Reads the values of an option as principals, such as `User:alice`. */
-export const principalsOf = (options: ScriptOptions, name: string): string[] =>
+export const parsePrincipals = (options: ScriptOptions, name: string): string[] =>
   [...new Set(options.all(name).map(text => text.trim()))].map(text => {
     if (text.includes(':')) return text
     throw new UsageError(

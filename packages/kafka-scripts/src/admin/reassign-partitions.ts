@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import {
   currentAssignments,
@@ -11,15 +11,15 @@ import {
   parseJsonList,
   type Move,
 } from '@trimaran/admin/reassign-plan'
-import { printLine, messageOf } from '@trimaran/terminal/output'
-import { actionOf } from '../actions.ts'
+import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
+import { selectAction } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
 import { flag, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { requireTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
-import { clearThrottles, setThrottles, topicsOf } from '@trimaran/admin/replication-throttles'
+import { clearThrottles, setThrottles, distinctTopics } from '@trimaran/admin/replication-throttles'
 import { reassignmentState, startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
 import { permittedTopics } from '@trimaran/admin/client'
@@ -71,14 +71,14 @@ export const reassignPartitions: Script = {
     ),
   },
   run: async (options, context) => {
-    const action = actionOf(options, actions)
+    const action = selectAction(options, actions)
     for (const name of numbers) options.wholeNumber(name)
     try {
       await withCluster(options, context, client => executeAction(action, client, options))
       return 0
     } catch (error) {
       // Kafka's tool prints errors to stdout, where scripts look for them.
-      printLine(`Error: ${messageOf(error)}`)
+      printLine(`Error: ${formatErrorMessage(error)}`)
       return 1
     }
   },
@@ -104,7 +104,7 @@ const namesDirectories = (plan: string): boolean =>
     [(item as { log_dirs?: unknown }).log_dirs ?? []].flat().some(each => each !== 'any'),
   )
 
-const names = (moves: readonly Move[]): string => moves.map(nameOf).join(',')
+const names = (moves: readonly Move[]): string => moves.map(toPartitionName).join(',')
 const plural = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
 
 /** Kafka's plans also name directories; `any` leaves the choice to the broker. */
@@ -122,7 +122,7 @@ const planText = (moves: readonly Move[]): string =>
 async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const file = options.require('topics-to-move-json-file')
   const wanted = parseTopicsToMove(readText(file), file)
-  const topics = await Promise.all(wanted.map(name => topicOf(client, name)))
+  const topics = await Promise.all(wanted.map(name => fetchTopic(client, name)))
   const current = currentAssignments(topics)
   const brokers = parseBrokers('--broker-list', options.require('broker-list'))
   const live = (await client.metadata([])).brokers
@@ -134,7 +134,7 @@ async function generate(client: ClusterClient, options: ScriptOptions): Promise<
   printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
 }
 
-async function topicOf(client: ClusterClient, name: string): ReturnType<typeof requireTopic> {
+async function fetchTopic(client: ClusterClient, name: string): ReturnType<typeof requireTopic> {
   try {
     return await requireTopic(client, name)
   } catch (error) {
@@ -149,8 +149,8 @@ async function fetchCurrentReplicas(
   client: ClusterClient,
   plan: readonly Move[],
 ): Promise<ReadonlyMap<string, Move>> {
-  const topics = await permittedTopics(client, topicsOf(plan))
-  return new Map(currentAssignments(topics).map(move => [nameOf(move), move]))
+  const topics = await permittedTopics(client, distinctTopics(plan))
+  return new Map(currentAssignments(topics).map(move => [toPartitionName(move), move]))
 }
 
 async function execute(
@@ -167,9 +167,9 @@ async function execute(
   const unknown = plan.flatMap(({ replicas }) => replicas).find(id => !live.includes(id))
   if (unknown !== undefined) throw new CliError(`Unknown broker id ${unknown}`)
   const now = await fetchCurrentReplicas(client, plan)
-  const absent = plan.filter(move => !now.has(nameOf(move)))
+  const absent = plan.filter(move => !now.has(toPartitionName(move)))
   if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
-  const before = plan.flatMap(move => now.get(nameOf(move)) ?? [])
+  const before = plan.flatMap(move => now.get(toPartitionName(move)) ?? [])
   printLine(
     `Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
   )
@@ -191,7 +191,10 @@ async function execute(
 function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): void {
   const failed = outcomes
     .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
-    .map(each => `${nameOf(each)}: ${new KafkaApiError(each.errorCode, each.errorMessage).message}`)
+    .map(
+      each =>
+        `${toPartitionName(each)}: ${new KafkaApiError(each.errorCode, each.errorMessage).message}`,
+    )
   if (failed.length > 0) throw new CliError(`${title}\n${failed.join('\n')}`)
 }
 
@@ -204,7 +207,7 @@ async function verify(
   const now = await fetchCurrentReplicas(client, plan)
   printLine('Status of partition reassignment:')
   for (const move of plan) {
-    const name = nameOf(move)
+    const name = toPartitionName(move)
     const current = now.get(name)?.replicas ?? []
     const state = reassignmentState(move.replicas, current, inProgress.has(name))
     if (state === 'moving') printLine(`Reassignment of partition ${name} is still in progress.`)
@@ -225,7 +228,7 @@ async function cancel(
   options: ScriptOptions,
 ): Promise<void> {
   const inProgress = await listReassignments(client, plan)
-  const active = plan.filter(move => inProgress.has(nameOf(move)))
+  const active = plan.filter(move => inProgress.has(toPartitionName(move)))
   if (active.length === 0) printLine('None of the specified partition reassignments are active.')
   else {
     // Unlike `cancelReassignments`, Kafka's tool fails for a reassignment that has just completed.
@@ -250,13 +253,13 @@ async function list(client: ClusterClient): Promise<void> {
     const part = (label: string, ids: readonly number[]): string =>
       ids.length === 0 ? '' : ` ${label}: ${ids.join(',')}.`
     printLine(
-      `${nameOf(topicPartition)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}`,
+      `${toPartitionName(topicPartition)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}`,
     )
   }
 }
 
 async function removeThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
-  const topics = topicsOf(plan)
+  const topics = distinctTopics(plan)
   const ids = await clearThrottles(client, topics)
   printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)
   printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)

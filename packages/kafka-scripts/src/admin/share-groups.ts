@@ -2,18 +2,18 @@ import type { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { messageOf, printLine } from '@trimaran/terminal/output'
+import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
 import { assignmentText } from '@trimaran/admin/group-members'
 import { deleteGroup, describeGroup, type DescribedGroup } from '@trimaran/admin/groups'
 import { executeReset } from '@trimaran/admin/offset-reset'
 import { deleteShareOffsets, fetchShareOffsets } from '@trimaran/admin/share-offsets'
-import { actionOf, atMostOneOf } from '../actions.ts'
+import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, single, optional, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { missing, paddedTable, without, type Row } from './columns.ts'
-import { filterOf, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
+import { parseListFilter, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
 import { parseResetStrategy, fallbackWarnings, newOffsets, scenarioOptions } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
@@ -65,7 +65,7 @@ export const shareGroups: Script = {
     timeout: single('How long to wait for the cluster, in milliseconds.'),
   },
   run: async (options, context) => {
-    const action = actionOf(options, actions)
+    const action = selectAction(options, actions)
     const work = parseOperation(action, options)
     const waitMs = options.wholeNumber('timeout')
     try {
@@ -74,7 +74,7 @@ export const shareGroups: Script = {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool exits with 0 here, and cleanup scripts rely on that.
-      const reason = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
+      const reason = action === 'reset-offsets' ? formatErrorMessage(error) : exceptionText(error)
       printLine(`\nError: Executing share group command failed due to ${printable(reason)}`)
     }
     return 0
@@ -108,7 +108,7 @@ function parseOperation(action: keyof typeof actions, options: ScriptOptions): W
 }
 
 function listOperation(options: ScriptOptions): Work {
-  const wanted = filterOf(options, 'state', 'Stable,Dead,Empty')
+  const wanted = parseListFilter(options, 'state', 'Stable,Dead,Empty')
   return async client => {
     const groups = (await listedShareGroups(client)).filter(
       ({ state }) => wanted?.includes(state) ?? true,
@@ -222,7 +222,7 @@ async function remove(
   if (options.has('dry-run'))
     return printLine(`Without --dry-run these share groups would be deleted: ${quoted(groupIds)}`)
   const known = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
-  const failureOf = async (groupId: string): Promise<string | null> => {
+  const tryDeleteGroup = async (groupId: string): Promise<string | null> => {
     if (!known.has(groupId))
       return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`
     const errorCode = await deleteGroup(client, groupId)
@@ -230,7 +230,10 @@ async function remove(
     const message = isInUse ? `Share group '${groupId}' is not EMPTY.` : undefined
     return errorCode === errorCodes.NONE ? null : new KafkaApiError(errorCode, message).asException
   }
-  const outcomes = groupIds.map(async groupId => ({ groupId, failure: await failureOf(groupId) }))
+  const outcomes = groupIds.map(async groupId => ({
+    groupId,
+    failure: await tryDeleteGroup(groupId),
+  }))
   printDeletions('share', await Promise.all(outcomes))
 }
 

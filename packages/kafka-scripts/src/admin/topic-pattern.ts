@@ -61,7 +61,8 @@ function translateJavaRegex(expression: string, flags: string): string {
   for (const [token, literal] of expression.matchAll(tokenPattern)) {
     if (literal !== undefined) add(quoted(literal))
     else if (token === '[') open.push('')
-    else if (token === ']' && open.length > 1) addClass(membersOf(open.pop() ?? '', flags))
+    else if (token === ']' && open.length > 1)
+      addClass(expandCharacterClass(open.pop() ?? '', flags))
     else if (/^\\p./i.test(token)) addClass(membersOfProperty(token, flags))
     else if (Object.hasOwn(otherEscapes, token)) add(otherEscapes[token] ?? '')
     else if (/^\\(?![bBdDsSwWxutnrfk])[a-zA-Z]/.test(token) || (token === '{' && open.length === 1))
@@ -73,7 +74,7 @@ function translateJavaRegex(expression: string, flags: string): string {
 }
 
 /** Expands the body of a character class, including Java's `&&` intersection. */
-function membersOf(body: string, flags: string): string[] {
+function expandCharacterClass(body: string, flags: string): string[] {
   const parts = body.replace(/^\^/, '').split('&&')
   const classes = parts.map(part => new RegExp(`[\\s${part}]`, flags))
   return alphabet.filter(each => classes.every(one => one.test(each)) !== body.startsWith('^'))

@@ -28,7 +28,7 @@ interface Config {
   readonly isDefault: boolean
 }
 
-async function configsOf(
+async function fetchConfigs(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, readonly Config[]>> {
@@ -58,7 +58,7 @@ export async function describeTopics(
 ): Promise<void> {
   const names = found.map(({ name }) => name ?? '')
   const [configs, details, { brokers }] = await Promise.all([
-    configsOf(client, names),
+    fetchConfigs(client, names),
     partitionDetails(client, names),
     client.metadata([]),
   ])
@@ -72,7 +72,7 @@ export async function describeTopics(
     )
     const partitions = topic.partitions
       .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-      .map(partition => rowOf(topic, partition, details))
+      .map(partition => buildPartitionRow(topic, partition, details))
     const isListed = !options.has('topics-with-overrides') || overrides.length > 0
     if (!hasFilter(options) && isListed) lines.push(topicLine(topic, partitions, overrides))
     if (options.has('topics-with-overrides')) continue
@@ -118,7 +118,7 @@ interface Row {
   readonly replicationFactor: number
 }
 
-function rowOf(
+function buildPartitionRow(
   { name }: TopicMetadata,
   partition: Partition,
   { described, moves }: Awaited<ReturnType<typeof partitionDetails>>,

@@ -2,14 +2,14 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { UsageError } from '@trimaran/common/tool'
-import { actionOf, atMostOneOf } from '../actions.ts'
+import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, throwIfError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { describeTopics, filters } from './topics-describe.ts'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 import { topicResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 
@@ -84,7 +84,7 @@ export const topics: Script = {
     'disable-rack-aware': noEffect(flag('The controller places the replicas.')),
   },
   run: async (options, context) => {
-    const action = actionOf(options, actions)
+    const action = selectAction(options, actions)
     if (action === 'describe') checkDescribe(options)
     if (action === 'alter') checkAlter(options)
     try {
@@ -92,7 +92,7 @@ export const topics: Script = {
       return 0
     } catch (error) {
       if (error instanceof UsageError) throw error
-      const message = messageOf(error)
+      const message = formatErrorMessage(error)
       process.stdout.write(`Error while executing topic command : ${message}\n`)
       process.stderr.write(`ERROR ${exceptionText(error)}\n`)
       return 1
@@ -169,8 +169,8 @@ async function matchingTopics(
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const name = options.require('topic')
   const assignments = parseAssignment(options.value('replica-assignment')?.trim() || undefined)
-  const partitions = countOf(options, 'partitions')
-  const replicationFactor = countOf(options, 'replication-factor')
+  const partitions = parsePositiveCount(options, 'partitions')
+  const replicationFactor = parsePositiveCount(options, 'replication-factor')
   atMostOneOf(options, ['replica-assignment', 'partitions'])
   atMostOneOf(options, ['replica-assignment', 'replication-factor'])
   if (/[._]/.test(name)) {
@@ -181,7 +181,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   // Wait until a broker can host replicas. A new broker accepts connections slightly earlier, and
   // startup scripts create topics immediately.
   await client.metadata([])
-  const configs = options.all('config').map(settingOf)
+  const configs = options.all('config').map(parseSetting)
   const wanted = { name, partitions, replicationFactor, assignments, configs }
   for (const topic of await createTopics(client, [wanted])) {
     const exists = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
@@ -191,14 +191,14 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   }
 }
 
-function countOf(options: ScriptOptions, name: string): number | undefined {
+function parsePositiveCount(options: ScriptOptions, name: string): number | undefined {
   const count = options.wholeNumber(name)
   if (count !== undefined && count < 1)
     throw new UsageError(`--${name} must be greater than 0, and ${count} is not.`)
   return count
 }
 
-function settingOf(text: string): [key: string, value: string] {
+function parseSetting(text: string): [key: string, value: string] {
   const at = text.indexOf('=')
   if (at <= 0)
     throw new Error(
@@ -217,10 +217,10 @@ async function alter(
   options: ScriptOptions,
 ): Promise<void> {
   const changes = [
-    ...options.all('config').map(settingOf),
+    ...options.all('config').map(parseSetting),
     ...options.all('delete-config').map(toDefault),
   ]
-  const count = countOf(options, 'partitions')
+  const count = parsePositiveCount(options, 'partitions')
   const added = parseAssignment(options.value('replica-assignment')?.trim() || undefined)
   if (changes.length > 0) {
     const resources = found.map(({ name }) => topicResource(name ?? ''))

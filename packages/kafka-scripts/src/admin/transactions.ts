@@ -1,5 +1,5 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
-import { nameOf } from '@trimaran/client/partition-name'
+import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
   describeProducers,
@@ -9,7 +9,7 @@ import {
 } from '@trimaran/admin/partition-producers'
 import { describeTransaction, fenceProducer, listTransactions } from '@trimaran/admin/transactions'
 import { printLine } from '@trimaran/terminal/output'
-import { commandOf } from '../actions.ts'
+import { selectSubcommand } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
@@ -71,7 +71,7 @@ export const transactions: Script = {
     ),
   },
   run: (options, context) => {
-    const command = commands[commandOf(options, commands)]
+    const command = commands[selectSubcommand(options, commands)]
     return withCluster(options, context, client => command.run(client, options))
   },
 }
@@ -112,7 +112,7 @@ async function describe(client: ClusterClient, options: ScriptOptions): Promise<
   const { coordinator, producerId, producerEpoch, state, timeoutMs, startedMs, partitions } =
     await describeTransaction(client, id)
   const times = startedMs === null ? ['None', 'None'] : [startedMs, Date.now() - startedMs]
-  const partitionList = partitions.map(nameOf).join()
+  const partitionList = partitions.map(toPartitionName).join()
   printTable(
     'CoordinatorId TransactionalId ProducerId ProducerEpoch TransactionState TransactionTimeoutMs ' +
       'CurrentTransactionStartTimeMs TransactionDurationMs TopicPartitions',
@@ -178,7 +178,7 @@ async function abort(client: ClusterClient, options: ScriptOptions): Promise<voi
     )
     if (found !== undefined) return writeAbortMarker(client, found)
     throw new CliError(
-      `Could not find any open transactions starting at offset ${startOffset} on partition ${nameOf(topicPartition)}`,
+      `Could not find any open transactions starting at offset ${startOffset} on partition ${toPartitionName(topicPartition)}`,
     )
   }
   if (!options.has('producer-id'))

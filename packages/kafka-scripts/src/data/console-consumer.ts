@@ -15,9 +15,9 @@ import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 import { pollWithRetry } from './poll-retry.ts'
 import { RecordPrinter } from './record-printer.ts'
-import { settingsOf } from './settings.ts'
+import { collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 
 const files = ['consumer.config', 'command-config'] as const
 const lines = ['consumer-property', 'command-property'] as const
@@ -73,8 +73,8 @@ export const consoleConsumer: Script = {
     'metrics-dir': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
-    const settings = settingsOf(options, { files, lines })
-    const format = await formatterOf(options)
+    const settings = collectProperties(options, { files, lines })
+    const format = await resolveFormatter(options)
     const printer = new RecordPrinter(format, options.has('skip-message-on-error'))
     const stop = stopSignal()
     await consume({ options, context, settings, printer, stop })
@@ -82,8 +82,8 @@ export const consoleConsumer: Script = {
   },
 }
 
-export function formatterOf(options: ScriptOptions): Promise<Formatter> {
-  const typed = settingsOf(options, {
+export function resolveFormatter(options: ScriptOptions): Promise<Formatter> {
+  const typed = collectProperties(options, {
     files: ['formatter-config'],
     lines: ['property', 'formatter-property'],
   })
@@ -118,7 +118,7 @@ async function consume({ options, context, settings, printer, stop }: Work): Pro
       printer.print(records, record => source.done(record))
     await printAll({ poll: waitMs => source.poll(waitMs), print }, stop, limits)
   } finally {
-    await source.close().catch(error => logLine('ERROR', messageOf(error)))
+    await source.close().catch(error => logLine('ERROR', formatErrorMessage(error)))
     await client.close()
     printSummary(options, printer.count)
   }

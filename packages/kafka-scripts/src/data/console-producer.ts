@@ -1,13 +1,13 @@
 import { ClusterClient, type Delivery } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { linesOf } from '@trimaran/terminal/lines'
+import { readLines } from '@trimaran/terminal/lines'
 import { clusterFor, clusterOptions } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
 import { logLine } from './log.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
-import { settingsOf } from './settings.ts'
+import { collectProperties } from './settings.ts'
 import { stopSignal, untilStopped, type StopSignal } from '@trimaran/terminal/stop-signal'
 
 /** Options that are aliases for producer properties. */
@@ -96,7 +96,7 @@ function printFailed(topic: string, { records, error }: Delivery): void {
 }
 
 function producerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
-  const settings = settingsOf(options, {
+  const settings = collectProperties(options, {
     files: ['producer.config', 'command-config'],
     lines: ['producer-property', 'command-property'],
   })
@@ -116,7 +116,7 @@ function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
       `The line reader ${className} is a Java class and cannot be loaded. Only LineMessageReader is supported.`,
     )
   }
-  return settingsOf(options, {
+  return collectProperties(options, {
     files: ['reader-config'],
     lines: ['property', 'reader-property'],
   })
@@ -127,7 +127,7 @@ async function sendLines(
   stop: StopSignal,
 ): Promise<void> {
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true
-  const lines = linesOf(untilStopped(process.stdin, stop))
+  const lines = readLines(untilStopped(process.stdin, stop))
   try {
     for (let lineNumber = 1; ; lineNumber++) {
       if (isTerminal) process.stdout.write('>')

@@ -7,16 +7,16 @@ import {
   ShareConsumer,
 } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { messageOf, writeOut } from '@trimaran/terminal/output'
+import { formatErrorMessage, writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { formatterOf, formatterOptions, printAll, printSummary } from './console-consumer.ts'
-import { groupOf } from './consumer-source.ts'
+import { resolveFormatter, formatterOptions, printAll, printSummary } from './console-consumer.ts'
+import { resolveGroupId } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
-import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
+import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { namedTopics } from './topic-search.ts'
 
 const files = ['consumer-config', 'command-config'] as const
@@ -45,14 +45,14 @@ export const consoleShareConsumer: Script = {
   },
   run: async (options, context) => {
     const topic = options.require('topic')
-    const settings = settingsOf(options, { files, lines })
-    const groupId = groupOf(options, settings) ?? defaultName
+    const settings = collectProperties(options, { files, lines })
+    const groupId = resolveGroupId(options, settings) ?? defaultName
     checkSettings(settings, groupId)
     const limits = {
       messages: options.limit('max-messages'),
       timeoutMs: options.limit('timeout-ms'),
     }
-    const printer = new ShareRecordPrinter(await formatterOf(options), options)
+    const printer = new ShareRecordPrinter(await resolveFormatter(options), options)
     const clientOptions = {
       ...(await clusterFor(options, context, settings)),
       clientId: settings.get('client.id') ?? defaultName,
@@ -135,7 +135,10 @@ class ShareRecordPrinter {
           texts.set(record, this.#format(record))
         } catch (error) {
           if (!this.#rejectsOnError) throw error
-          logLine('ERROR', `Error processing message, rejecting this message: ${messageOf(error)}`)
+          logLine(
+            'ERROR',
+            `Error processing message, rejecting this message: ${formatErrorMessage(error)}`,
+          )
           consumer.acknowledge(record, 'reject')
         }
       }

@@ -6,7 +6,7 @@ import { clusterFor, clusterOptions, waitForBroker, type ScriptCluster } from '.
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
+import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -38,7 +38,7 @@ export const consumerPerfTest: Script = {
     'new-consumer': noEffect(flag('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
-    const settings = settingsOf(options, {
+    const settings = collectProperties(options, {
       files: ['consumer.config', 'command-config'],
       lines: ['command-property'],
     })
@@ -48,7 +48,7 @@ export const consumerPerfTest: Script = {
     options.wholeNumber('reporting-interval')
     const numRecords = options.wholeNumber('num-records') ?? options.wholeNumber('messages')
     if (numRecords === undefined) throw new UsageError('Missing required argument "[num-records]"')
-    const topics = await topicsOf(cluster, options)
+    const topics = await resolveTopics(cluster, options)
     if (!options.has('hide-header')) printHeader(options)
     const stop = stopSignal()
     const limitMs = options.wholeNumber('timeout') ?? timeoutMs
@@ -88,7 +88,7 @@ export const consumerPerfTest: Script = {
   },
 }
 
-async function topicsOf(
+async function resolveTopics(
   cluster: ScriptCluster,
   options: ScriptOptions,
 ): Promise<readonly string[]> {

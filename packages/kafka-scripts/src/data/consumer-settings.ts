@@ -16,7 +16,7 @@ export const groupSettings = [
   'session.timeout.ms',
 ]
 
-export function startAtOf(policy: string): StartAt {
+export function parseOffsetResetPolicy(policy: string): StartAt {
   const text = policy.trim()
   if (text === 'earliest') return earliest
   if (text === 'latest') return latest
@@ -36,7 +36,7 @@ const assignorByClass: Readonly<Record<string, AssignorName>> = {
   CooperativeStickyAssignor: 'cooperative-sticky',
 }
 
-function assignorOf(className: string): AssignorName {
+function parseAssignor(className: string): AssignorName {
   const name = className.trim().replace('org.apache.kafka.clients.consumer.', '')
   if (Object.hasOwn(assignorByClass, name)) return assignorByClass[name] as AssignorName
   throw new UsageError(
@@ -50,7 +50,7 @@ const ignoredByProtocol = {
   consumer: ['partition.assignment.strategy', 'session.timeout.ms'],
 }
 
-export function groupOptionsOf(settings: ReadonlyMap<string, string>): GroupOptions {
+export function parseGroupOptions(settings: ReadonlyMap<string, string>): GroupOptions {
   const typed = settings.get('group.protocol') ?? 'classic'
   const protocol = typed.trim().toLowerCase()
   if (protocol !== 'classic' && protocol !== 'consumer')
@@ -60,7 +60,7 @@ export function groupOptionsOf(settings: ReadonlyMap<string, string>): GroupOpti
     logLine('WARN', `Ignored with group.protocol=${protocol}: ${ignored.join(', ')}.`)
   return {
     protocol,
-    assignors: settings.get('partition.assignment.strategy')?.split(',').map(assignorOf),
+    assignors: settings.get('partition.assignment.strategy')?.split(',').map(parseAssignor),
     sessionTimeoutMs: integerSetting(settings, 'session.timeout.ms'),
     remoteAssignor: settings.get('group.remote.assignor')?.trim(),
     onUnsupported: reason => logLine('WARN', `${reason} Falling back to the classic protocol.`),

@@ -11,7 +11,7 @@ import {
 import { type StartAt, Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
-import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
+import { groupSettings, parseGroupOptions, parseOffsetResetPolicy } from './consumer-settings.ts'
 import { logLine } from './log.ts'
 import { booleanSetting, isReadCommitted, warnUnsupported, integerSetting } from './settings.ts'
 import { withPlaceholderGroup } from './placeholder-group.ts'
@@ -27,7 +27,7 @@ export interface RecordSource {
 type Settings = ReadonlyMap<string, string>
 
 const autoCommitMs = 5000
-const ownSettings = [
+const handledSettings = [
   'auto.commit.interval.ms',
   'client.id',
   'enable.auto.commit',
@@ -45,20 +45,20 @@ export function recordSource(
   options: ScriptOptions,
   settings: Settings,
 ): RecordSource {
-  warnUnsupported(settings, [...groupSettings, ...ownSettings])
-  const [startAt, member] = [resetOf(options, settings), groupOptionsOf(settings)]
-  const groupId = groupOf(options, settings)
+  warnUnsupported(settings, [...groupSettings, ...handledSettings])
+  const [startAt, member] = [resolveOffsetReset(options, settings), parseGroupOptions(settings)]
+  const groupId = resolveGroupId(options, settings)
   const partition = options.wholeNumber('partition')
   if (partition === undefined && options.has('offset'))
     throw new UsageError('The partition is required when offset is specified.')
-  const findTopics = topicsOf(client, options, settings)
+  const findTopics = resolveTopics(client, options, settings)
   const readCommitted = isReadCommitted(
     options.value('isolation-level') ?? settings.get('isolation.level'),
   )
   if (partition !== undefined) {
     if (groupId !== null)
       throw new UsageError('Options group and partition cannot be specified together.')
-    const start = startOf(options)
+    const start = parseStartOffset(options)
     return new OnePartition(client, {
       topic: options.require('topic'),
       partition,
@@ -81,7 +81,7 @@ export function recordSource(
   return groupId !== null
     ? subscription
     : withPlaceholderGroup(subscription, clientOptions, member, other =>
-        topicsOf(other, options, settings)(),
+        resolveTopics(other, options, settings)(),
       )
 }
 
@@ -95,7 +95,7 @@ export function logOffsetReset(
   )
 }
 
-function topicsOf(
+function resolveTopics(
   client: ClusterClient,
   options: ScriptOptions,
   settings: Settings,
@@ -114,7 +114,7 @@ function topicsOf(
 }
 
 /** Returns null if the consumer reads without a group. */
-export function groupOf(options: ScriptOptions, settings: Settings): string | null {
+export function resolveGroupId(options: ScriptOptions, settings: Settings): string | null {
   const typed = options.value('group')
   const configured = settings.get('group.id')
   if (typed !== undefined && configured !== undefined && typed !== configured) {
@@ -125,7 +125,7 @@ export function groupOf(options: ScriptOptions, settings: Settings): string | nu
   return typed ?? configured ?? null
 }
 
-function resetOf(options: ScriptOptions, settings: Settings): StartAt {
+function resolveOffsetReset(options: ScriptOptions, settings: Settings): StartAt {
   const reset = settings.get('auto.offset.reset')?.trim()
   const fromBeginning = options.has('from-beginning')
   if (fromBeginning && reset !== undefined && reset !== 'earliest') {
@@ -133,10 +133,10 @@ function resetOf(options: ScriptOptions, settings: Settings): StartAt {
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     )
   }
-  return fromBeginning ? earliest : startAtOf(reset ?? 'latest')
+  return fromBeginning ? earliest : parseOffsetResetPolicy(reset ?? 'latest')
 }
 
-function startOf(options: ScriptOptions): number {
+function parseStartOffset(options: ScriptOptions): number {
   const text = options.value('offset')
   if (text !== undefined && options.has('from-beginning'))
     throw new UsageError('Options from-beginning and offset cannot be specified together.')

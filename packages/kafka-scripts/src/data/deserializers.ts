@@ -3,7 +3,7 @@ import { javaDecimal } from '@trimaran/dump/java-decimal'
 /** Turns the bytes of a key, a value or a header into what is printed. */
 export type Deserializer = (bytes: Uint8Array) => Uint8Array
 
-const viewOf = (bytes: Uint8Array): DataView =>
+const toDataView = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 
 const number =
@@ -11,7 +11,7 @@ const number =
   bytes => {
     if (bytes.length !== size)
       throw new Error(`Size of data received by ${name}Deserializer is not ${size}`)
-    return Buffer.from(read(viewOf(bytes)))
+    return Buffer.from(read(toDataView(bytes)))
   }
 
 /** Formats a 32-bit float with the fewest digits that round-trip. */
@@ -52,7 +52,7 @@ const deserializers: Readonly<Record<string, Deserializer>> = {
 }
 
 /** Returns undefined for classes that are not Kafka's. */
-export function deserializerOf(className: string): Deserializer | undefined {
+export function resolveDeserializer(className: string): Deserializer | undefined {
   const name = className.trim().replace(/^org\.apache\.kafka\.common\.serialization\./, '')
   return Object.hasOwn(deserializers, name) ? deserializers[name] : undefined
 }

@@ -4,7 +4,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { clientSettings, clusterAt, clusterOptions, waitForBroker } from '../cluster.ts'
 import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { producerOptionsOf } from './producer-settings.ts'
+import { parseProducerOptions } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { createTopics } from '@trimaran/admin/topics'
 import { throwIfError } from '../errors.ts'
@@ -29,14 +29,14 @@ export const e2eLatency: Script = {
     'record-header-size': noEffect(single('Records have no key or headers.')),
   },
   run: async options => {
-    const wanted = argumentsOf(options)
+    const wanted = parseArguments(options)
     const client = new ClusterClient(await clusterAt(wanted['bootstrap-server'], wanted.settings))
     try {
       await waitForBroker(client)
       const { topic } = wanted
       await ensureTopic(client, topic)
       const settings = new Map([...wanted.settings, ['acks', wanted['producer-acks']]])
-      const producer = new Producer(client, { topic, ...producerOptionsOf(settings) })
+      const producer = new Producer(client, { topic, ...parseProducerOptions(settings) })
       await producer.open()
       const counts = [wanted['num-records'], wanted['record-size']].map(Number)
       const stop = stopSignal()
@@ -70,7 +70,7 @@ type Arguments = Readonly<Record<(typeof names)[number], string>> & {
 }
 
 /** Accepts positional arguments (until Kafka 4.1) or named options (later releases). */
-function argumentsOf(options: ScriptOptions): Arguments {
+function parseArguments(options: ScriptOptions): Arguments {
   const { rest } = options
   const values = names.map((name, at) => options.value(name) ?? rest[at])
   const missing = names.filter((_, at) => values[at] === undefined)
@@ -106,7 +106,7 @@ async function measure(
   reader.assign([{ topic, partition: 0, nextOffset, highWatermark: -1 }])
   const latencies: number[] = []
   while (latencies.length < count) {
-    const latencyMs = await stop.race(latencyOf(producer, reader, size))
+    const latencyMs = await stop.race(measureLatency(producer, reader, size))
     if (latencyMs === 'stopped') break
     if (latencies.length % reportEvery === 0)
       process.stdout.write(`${latencies.length}\t${latencyMs}\n`)
@@ -116,7 +116,7 @@ async function measure(
 }
 
 /** Returns the time from sending a record until it has been read. */
-async function latencyOf(
+async function measureLatency(
   producer: Producer,
   reader: PartitionReader,
   size: number,

@@ -5,15 +5,15 @@ import { messageFormatter, timestampText, type Formatter } from './message-forma
 type Settings = ReadonlyMap<string, string>
 
 const none = new Uint8Array()
-const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
+const decodeText = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
 function loggingFormatter(settings: Settings): Formatter {
   const format = messageFormatter(settings)
   return record => {
     const { key, value } = record
     const timestamp = record.timestampMs < 0 ? '' : `${timestampText(record)}, `
-    const keyText = key === null ? 'null ' : `${textOf(key)}, `
-    const valueText = value === null ? 'null' : textOf(value)
+    const keyText = key === null ? 'null ' : `${decodeText(key)}, `
+    const valueText = value === null ? 'null' : decodeText(value)
     logLine('INFO', `${timestamp}key:${keyText}value:${valueText} (LoggingMessageFormatter)`)
     return format(record)
   }

@@ -29,13 +29,13 @@ const defaults = {
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   warnUnsupported(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
-  const textOf = (name: string): string | undefined =>
+  const readSetting = (name: string): string | undefined =>
     settings.get(name) ?? defaults[name as keyof typeof defaults]
   for (const [one, other] of distinctPairs) {
-    if (textOf(one) !== undefined && textOf(one) === textOf(other))
+    if (readSetting(one) !== undefined && readSetting(one) === readSetting(other))
       throw new Error(`${one} and ${other} may not be equal`)
   }
-  const separator = (name: keyof typeof defaults): Buffer => Buffer.from(textOf(name) ?? '')
+  const separator = (name: keyof typeof defaults): Buffer => Buffer.from(readSetting(name) ?? '')
   const ignoresErrors = isOn(settings, 'ignore.error')
   const nullMarker = settings.get('null.marker')
   const orNull = (bytes: Buffer): Buffer | null =>
@@ -58,7 +58,7 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
     const key = hasKey ? take('key.separator', 'key separator') : null
     const known = headerText === null ? null : orNull(headerText)
     const headers = splitBy(known, separator('headers.separator')).map(pair =>
-      headerOf(pair, separator('headers.key.separator'), { lineNumber, ignoresErrors, orNull }),
+      parseHeader(pair, separator('headers.key.separator'), { lineNumber, ignoresErrors, orNull }),
     )
     return { key: key === null ? null : orNull(key), value: orNull(rest), headers }
   }
@@ -78,7 +78,7 @@ function splitBy(text: Buffer | null, separator: Buffer): Buffer[] {
   return parts
 }
 
-function headerOf(
+function parseHeader(
   pair: Buffer,
   separator: Buffer,
   parsing: {

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '@trimaran/client'
-import { deserializerOf, type Deserializer } from './deserializers.ts'
+import { resolveDeserializer, type Deserializer } from './deserializers.ts'
 import { logLine } from './log.ts'
 import { isOn, warnUnsupported } from './settings.ts'
 
@@ -20,7 +20,7 @@ function deserializerFor(
 ): Deserializer | undefined {
   const wanted = settings.get(name)
   if (wanted === undefined || wanted === '') return undefined
-  const found = deserializerOf(wanted)
+  const found = resolveDeserializer(wanted)
   if (found === undefined)
     logLine('ERROR', `Unknown deserializer ${wanted}; printing the raw bytes.`)
   return found
@@ -37,12 +37,12 @@ const textSettings = [
  * tabs.
  */
 export function messageFormatter(settings: ReadonlyMap<string, string>): Formatter {
-  const bytesOf = (name: string, otherwise: string): Buffer =>
+  const readBytesSetting = (name: string, otherwise: string): Buffer =>
     Buffer.from(settings.get(name) ?? otherwise)
-  const separator = bytesOf('key.separator', '\t')
-  const lineEnd = bytesOf('line.separator', '\n')
-  const headerSeparator = bytesOf('headers.separator', ',')
-  const nullLiteral = bytesOf('null.literal', 'null')
+  const separator = readBytesSetting('key.separator', '\t')
+  const lineEnd = readBytesSetting('line.separator', '\n')
+  const headerSeparator = readBytesSetting('headers.separator', ',')
+  const nullLiteral = readBytesSetting('null.literal', 'null')
   const read = (name: string): ((bytes: Uint8Array | null) => Uint8Array) => {
     const deserialize = deserializerFor(settings, name) ?? (bytes => bytes)
     return bytes => (bytes === null ? nullLiteral : deserialize(bytes))
@@ -50,7 +50,7 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
   const keyBytes = read('key.deserializer')
   const valueBytes = read('value.deserializer')
   const headerBytes = read('headers.deserializer')
-  const headersOf = ({ headers }: ConsumedRecord): Uint8Array[] =>
+  const formatHeaders = ({ headers }: ConsumedRecord): Uint8Array[] =>
     headers.length === 0
       ? [Buffer.from('NO_HEADERS')]
       : headers.flatMap(({ key, value }, at) => [
@@ -70,7 +70,7 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
       'print.epoch',
       ({ leaderEpoch }) => [Buffer.from(`Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`)],
     ],
-    ['print.headers', headersOf],
+    ['print.headers', formatHeaders],
     ['print.key', ({ key }) => [keyBytes(key)]],
     ['print.value', ({ value }) => [valueBytes(value)]],
   ]

@@ -8,7 +8,7 @@ import { logOffsetReset } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import { pollWithRetry } from './poll-retry.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
-import { isReadCommitted, settingsOf } from './settings.ts'
+import { isReadCommitted, collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
 
@@ -40,10 +40,10 @@ export const mirrorMaker: Script = {
       if (options.has(name))
         throw new UsageError(`--${name} is not supported, because Java classes cannot be loaded.`)
     }
-    const from = settingsOf(options, { files: ['consumer.config'], lines: [] })
-    const to = settingsOf(options, { files: ['producer.config'], lines: [] })
-    const source = await clientOf(from, 'consumer.config')
-    const target = await clientOf(to, 'producer.config')
+    const from = collectProperties(options, { files: ['consumer.config'], lines: [] })
+    const to = collectProperties(options, { files: ['producer.config'], lines: [] })
+    const source = await createClient(from, 'consumer.config')
+    const target = await createClient(to, 'producer.config')
     const stop = stopSignal()
     const subscription = new Subscription(source, {
       findTopics: matchingTopics(source, includedBy(options), false),
@@ -86,7 +86,7 @@ function includedBy(options: ScriptOptions): string {
   return expression
 }
 
-async function clientOf(
+async function createClient(
   settings: ReadonlyMap<string, string>,
   option: string,
 ): Promise<ClusterClient> {

@@ -1,6 +1,6 @@
 import { RetriableError, ConnectionError } from '@trimaran/client'
 import { CliError, exitCodes } from '@trimaran/common/tool'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 import { logLine } from './log.ts'
 import type { StopSignal } from '@trimaran/terminal/stop-signal'
 
@@ -19,7 +19,7 @@ export async function pollWithRetry<T>(
     return await stop.race(poll())
   } catch (error) {
     if (!isOutage(error)) throw error
-    logLine('WARN', `${messageOf(error)} Retrying.`)
+    logLine('WARN', `${formatErrorMessage(error)} Retrying.`)
     return []
   }
 }

@@ -10,7 +10,7 @@ import { clusterFor, clusterOptions, readText, waitForBroker } from '../cluster.
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, warnUnsupported, integerSetting } from './settings.ts'
+import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
 /**
@@ -47,10 +47,10 @@ export const producerPerfTest: Script = {
     ),
   },
   run: async (options, context) => {
-    const load = await loadOf(options, context)
+    const load = await buildProduceOptions(options, context)
     await ensureTopic(load)
     const stop = stopSignal()
-    const payload = payloadOf(options)
+    const payload = parsePayloadOptions(options)
     const warmUp = options.wholeNumber('warmup-records') ?? 0
     const numRecords = (load.numRecords ?? 0) - warmUp
     if (numRecords <= 0)
@@ -71,7 +71,8 @@ export const producerPerfTest: Script = {
         runProduce({ ...load, ...payload.options, numRecords, signal, onProgress }),
       )
       printReport(report, warmUp > 0)
-      if (options.has('print-metrics')) printMetrics('perf-producer-client', metricsOf(report))
+      if (options.has('print-metrics'))
+        printMetrics('perf-producer-client', toProducerMetrics(report))
     } finally {
       payload.remove()
     }
@@ -79,8 +80,11 @@ export const producerPerfTest: Script = {
   },
 }
 
-async function loadOf(options: ScriptOptions, context: ScriptContext): Promise<ProduceOptions> {
-  const settings = settingsOf(options, {
+async function buildProduceOptions(
+  options: ScriptOptions,
+  context: ScriptContext,
+): Promise<ProduceOptions> {
+  const settings = collectProperties(options, {
     files: ['producer.config', 'command-config'],
     lines: ['producer-props', 'command-property'],
   })
@@ -156,7 +160,7 @@ interface Payload {
   readonly remove: () => void
 }
 
-function payloadOf(options: ScriptOptions): Payload {
+function parsePayloadOptions(options: ScriptOptions): Payload {
   const recordSizeBytes = options.wholeNumber('record-size')
   const file = options.value('payload-file')
   const payloadOptions = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
@@ -190,7 +194,7 @@ function printReport(report: ProduceReport, isSteady: boolean): void {
   )
 }
 
-const metricsOf = (report: ProduceReport): Record<string, number> => ({
+const toProducerMetrics = (report: ProduceReport): Record<string, number> => ({
   'producer-metrics:record-retry-total': report.retries,
   'producer-metrics:record-send-rate': report.recordsPerSecond,
   'producer-metrics:record-send-total': report.totalRecords,

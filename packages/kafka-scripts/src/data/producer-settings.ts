@@ -5,13 +5,13 @@ import { integerSetting } from './settings.ts'
 
 const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
 
-function acksOf(text: string): -1 | 0 | 1 {
+function parseAcks(text: string): -1 | 0 | 1 {
   const name = text.trim().toLowerCase()
   if (Object.hasOwn(acksByName, name)) return acksByName[name as keyof typeof acksByName]
   throw new UsageError(`acks must be all, -1, 0 or 1, not "${text}".`)
 }
 
-function compressionOf(text: string): Compression {
+function parseCompression(text: string): Compression {
   const found = compressions.find(name => name === text.trim().toLowerCase())
   if (found !== undefined) return found
   throw new UsageError(`Unknown compression name: ${text}. Supported: ${compressions.join(', ')}.`)
@@ -33,15 +33,15 @@ export function isRoundRobin(settings: ReadonlyMap<string, string>): boolean {
 export const producerSettings = ['acks', 'batch.size', 'compression.type', 'delivery.timeout.ms']
 
 /** Converts the properties in `producerSettings` to options of Trimaran's producer. */
-export function producerOptionsOf(
+export function parseProducerOptions(
   settings: ReadonlyMap<string, string>,
 ): Omit<ProducerOptions, 'topic'> {
   const compression = settings.get('compression.type')
   const batchBytes = integerSetting(settings, 'batch.size')
   const deliveryTimeoutMs = integerSetting(settings, 'delivery.timeout.ms')
   return {
-    acks: acksOf(settings.get('acks') ?? 'all'),
-    ...(compression === undefined ? {} : { compression: compressionOf(compression) }),
+    acks: parseAcks(settings.get('acks') ?? 'all'),
+    ...(compression === undefined ? {} : { compression: parseCompression(compression) }),
     ...(batchBytes === undefined ? {} : { batchBytes }),
     ...(deliveryTimeoutMs === undefined ? {} : { deliveryTimeoutMs }),
   }

@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConsumedRecord } from '@trimaran/client'
-import { writeOut, messageOf } from '@trimaran/terminal/output'
+import { writeOut, formatErrorMessage } from '@trimaran/terminal/output'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 
@@ -38,7 +38,10 @@ export class RecordPrinter {
           texts.push(this.#format(record))
         } catch (error) {
           if (!this.#skipsErrors) throw error
-          logLine('ERROR', `Error processing message, skipping this message: ${messageOf(error)}`)
+          logLine(
+            'ERROR',
+            `Error processing message, skipping this message: ${formatErrorMessage(error)}`,
+          )
         }
       }
     } finally {

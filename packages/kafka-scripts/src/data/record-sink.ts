@@ -1,8 +1,8 @@
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import { waitForBroker } from '../cluster.ts'
-import { isRoundRobin, producerOptionsOf, producerSettings } from './producer-settings.ts'
+import { isRoundRobin, parseProducerOptions, producerSettings } from './producer-settings.ts'
 import { warnUnsupported, integerSetting } from './settings.ts'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 
 /** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
 export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>
@@ -30,7 +30,7 @@ export class RecordSink {
     onDelivery: (delivery: Delivery) => void,
   ) {
     // Validate the properties now, before the user types the first line.
-    producerOptionsOf(settings)
+    parseProducerOptions(settings)
     isRoundRobin(settings)
     warnUnsupported(settings, [
       ...producerSettings,
@@ -66,13 +66,13 @@ export class RecordSink {
     await waitForBroker(this.#client, maxBlockMsOf(this.#settings))
     const producer = new Producer(this.#client, {
       topic: this.#topic,
-      ...producerOptionsOf(this.#settings),
+      ...parseProducerOptions(this.#settings),
       onDelivery: this.#onDelivery,
     })
     try {
       await producer.open()
     } catch (error) {
-      throw new Error(`Topic ${this.#topic} cannot be written to: ${messageOf(error)}`)
+      throw new Error(`Topic ${this.#topic} cannot be written to: ${formatErrorMessage(error)}`)
     }
     if (isRoundRobin(this.#settings))
       this.#partitionCount = (await this.#client.topic(this.#topic)).partitions.length

@@ -13,7 +13,7 @@ import type { Script } from '../script.ts'
 import { logLine, timeText } from './log.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 
 /** With this replica id, followers also serve the fetch. */
 const debuggingReplicaId = -2
@@ -40,7 +40,11 @@ export const replicaVerification: Script = {
         options.value('topics-include') ?? options.value('topic-white-list') ?? '.*'
       const topics = await matchingTopics(client, expression, true)()
       if (topics.length === 0) throw new Error(`No topics found that match ${expression}.`)
-      const partitions = await partitionsOf(client, topics, options.wholeNumber('time') ?? latest)
+      const partitions = await fetchPartitions(
+        client,
+        topics,
+        options.wholeNumber('time') ?? latest,
+      )
       process.stdout.write(`${timeText()}: verification process is started\n`)
       const stop = stopSignal()
       await verify(client, partitions, options, stop)
@@ -64,7 +68,7 @@ interface ReplicaBatches {
   readonly batches: readonly BatchHeader[]
 }
 
-async function partitionsOf(
+async function fetchPartitions(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   time: number,
@@ -197,7 +201,7 @@ async function fetchReplicas(
       }
     }
   } catch (error) {
-    logLine('WARN', `Cannot fetch from broker ${replica}: ${messageOf(error)}`)
+    logLine('WARN', `Cannot fetch from broker ${replica}: ${formatErrorMessage(error)}`)
   }
   return found
 }

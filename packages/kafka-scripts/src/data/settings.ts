@@ -15,7 +15,7 @@ function parseProperty(text: string): readonly [name: string, value: string] {
  * Collects properties from files and from the command line, which wins. Each Kafka release names
  * the options differently.
  */
-export function settingsOf(
+export function collectProperties(
   options: ScriptOptions,
   names: { readonly files: readonly string[]; readonly lines: readonly string[] },
 ): Map<string, string> {

@@ -5,7 +5,7 @@ import { flag, repeatable, noEffect, single } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logOffsetReset } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
-import { settingsOf } from './settings.ts'
+import { collectProperties } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
 /** kafka-simple-consumer-shell.sh reads one partition from any offset. Kafka had it until 1.x. */
@@ -32,7 +32,7 @@ export const simpleConsumerShell: Script = {
     const partition = options.wholeNumber('partition') ?? 0
     const format = await formatterFor(
       options.value('formatter') ?? 'DefaultMessageFormatter',
-      settingsOf(options, { files: [], lines: ['property'] }),
+      collectProperties(options, { files: [], lines: ['property'] }),
     )
     let left = options.limit('max-messages')
     return withCluster(options, context, async client => {

@@ -1,7 +1,7 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { topicPattern } from '../admin/topic-pattern.ts'
-import { apiErrorOf } from '../errors.ts'
+import { toApiError } from '../errors.ts'
 import { logLine } from './log.ts'
 
 const exists = ({ errorCode, partitions }: TopicMetadata): boolean =>
@@ -23,7 +23,7 @@ export function namedTopics(
     for (const topic of topics) {
       const { name, errorCode } = topic
       if (exists(topic)) continue
-      if (errorCode !== errorCodes.NONE && !errorInfo(errorCode).retriable) throw apiErrorOf(topic)
+      if (errorCode !== errorCodes.NONE && !errorInfo(errorCode).retriable) throw toApiError(topic)
       if (performance.now() < reportAtMs) continue
       reportAtMs = Infinity
       logLine(

@@ -8,11 +8,11 @@ import { Subscription } from '@trimaran/client/subscription'
 import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { groupSettings, groupOptionsOf, startAtOf } from './consumer-settings.ts'
+import { groupSettings, parseGroupOptions, parseOffsetResetPolicy } from './consumer-settings.ts'
 import { logOffsetReset } from './consumer-source.ts'
 import { printEvent } from './events.ts'
 import { pollWithRetry } from './poll-retry.ts'
-import { isReadCommitted, settingsOf, warnUnsupported } from './settings.ts'
+import { isReadCommitted, collectProperties, warnUnsupported } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { namedTopics } from './topic-search.ts'
 
@@ -48,7 +48,7 @@ export const verifiableConsumer: Script = {
   run: async (options, context) => {
     const topic = options.require('topic')
     const groupId = options.require('group-id')
-    const settings = settingsOf(options, {
+    const settings = collectProperties(options, {
       files: ['consumer.config', 'command-config'],
       lines: [],
     })
@@ -67,8 +67,8 @@ export const verifiableConsumer: Script = {
       findTopics: namedTopics(client, [topic]),
       groupId,
       readCommitted: isReadCommitted(settings.get('isolation.level')),
-      startAt: startAtOf(settings.get('auto.offset.reset') ?? 'earliest'),
-      member: groupOptionsOf(settings),
+      startAt: parseOffsetResetPolicy(settings.get('auto.offset.reset') ?? 'earliest'),
+      member: parseGroupOptions(settings),
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
       onOffsetReset: logOffsetReset,
       onAssigned: printPartitions('partitions_assigned'),
@@ -100,7 +100,7 @@ async function consume(
     const records = polled.slice(0, limit - consumed)
     consumed += records.length
     if (options.has('verbose')) records.forEach(printRecord)
-    printEvent('records_consumed', { count: records.length, partitions: summaryOf(records) })
+    printEvent('records_consumed', { count: records.length, partitions: summarizeRecords(records) })
     for (const record of records) subscription.done(record)
     if (options.has('enable-autocommit')) continue
     const offsets = await subscription.commit()
@@ -108,15 +108,15 @@ async function consume(
   }
 }
 
-const textOf = (bytes: Uint8Array | null): string | null =>
+const decodeText = (bytes: Uint8Array | null): string | null =>
   bytes === null ? null : Buffer.from(bytes).toString()
 
 function printRecord({ key, value, topic, partition, offset }: ConsumedRecord): void {
-  const texts = { key: textOf(key), value: textOf(value) }
+  const texts = { key: decodeText(key), value: decodeText(value) }
   printEvent('record_data', { ...texts, topic, partition, offset })
 }
 
-const summaryOf = (records: readonly ConsumedRecord[]): object[] =>
+const summarizeRecords = (records: readonly ConsumedRecord[]): object[] =>
   [...Map.groupBy(records, ({ topic, partition }) => partitionName(topic, partition)).values()].map(
     group => {
       const [first, last] = [group[0] as ConsumedRecord, group.at(-1) as ConsumedRecord]

@@ -5,7 +5,7 @@ import { single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printEvent } from './events.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
-import { settingsOf } from './settings.ts'
+import { collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 
 /** Yield to the event loop after this many records, so that broker responses are processed. */
@@ -28,7 +28,7 @@ export const verifiableProducer: Script = {
   },
   run: async (options, context) => {
     const topic = options.require('topic')
-    const settings = settingsOf(options, {
+    const settings = collectProperties(options, {
       files: ['producer.config', 'command-config'],
       lines: [],
     })

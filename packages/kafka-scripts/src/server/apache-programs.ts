@@ -61,7 +61,7 @@ function printHelp(purpose: string, usage: string): number {
   return 0
 }
 
-function scriptOf(program: JavaProgram, purpose: string, usage: string): Script {
+function createScript(program: JavaProgram, purpose: string, usage: string): Script {
   return {
     purpose,
     options: {},
@@ -76,25 +76,25 @@ function scriptOf(program: JavaProgram, purpose: string, usage: string): Script 
   }
 }
 
-export const connectStandalone = scriptOf(
+export const connectStandalone = createScript(
   standalone,
   "Starts one worker of Apache's Kafka Connect, which keeps its offsets in a file.",
   '[-daemon] connect-standalone.properties [connector.properties]*',
 )
 
-export const connectDistributed = scriptOf(
+export const connectDistributed = createScript(
   distributed,
   "Starts a worker of Apache's Kafka Connect, which shares its connectors with the others of its group.",
   '[-daemon] connect-distributed.properties',
 )
 
-export const connectMirrorMaker = scriptOf(
+export const connectMirrorMaker = createScript(
   mirror,
   "Starts Apache's MirrorMaker 2, which copies topics, their settings and the offsets of groups.",
   '[-daemon] connect-mirror-maker.properties [--clusters NAME…]',
 )
 
-export const connectPluginPath = scriptOf(
+export const connectPluginPath = createScript(
   pluginPath,
   "Lists the plugins of Kafka Connect, or writes their manifests, with Apache's tool.",
   'list|sync-manifests --plugin-path PATH',

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { messageOf } from '@trimaran/terminal/output'
+import { formatErrorMessage } from '@trimaran/terminal/output'
 import type { ScriptContext } from '../script.ts'
 import { siblingOfBin } from './folders.ts'
 
@@ -48,7 +48,7 @@ ${dependencies.join('\n')}
 /**
  * Returns the entries of CLASSPATH, and then the jars in `libs`, in the order of Kafka's scripts.
  */
-export function classPathOf(context: ScriptContext): string[] {
+export function buildClassPath(context: ScriptContext): string[] {
   const given = (context.environment['CLASSPATH'] ?? '').split(delimiter)
   return [...given.filter(entry => entry !== ''), join(siblingOfBin(context, 'libs'), '*')]
 }
@@ -83,7 +83,7 @@ export function fetchCommand(libs: string): string {
     writeFileSync(file, pom)
   } catch (error) {
     throw new CliError(
-      `The Apache Kafka jars are not in ${libs}, which is not writable (${messageOf(error)}). Add them to CLASSPATH, or install the scripts in a writable directory: trimaran scripts kafka/bin`,
+      `The Apache Kafka jars are not in ${libs}, which is not writable (${formatErrorMessage(error)}). Add them to CLASSPATH, or install the scripts in a writable directory: trimaran scripts kafka/bin`,
     )
   }
   // Maven resolves the output directory relative to the POM.

@@ -9,7 +9,7 @@ import { CliError } from '@trimaran/common/tool'
 import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
 import { siblingOfBin, logDirectory } from './folders.ts'
-import { classPathOf, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
+import { buildClassPath, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
 
 type Environment = ScriptContext['environment']
 
@@ -41,7 +41,7 @@ export async function launch(
   context: ScriptContext,
 ): Promise<number> {
   const java = findJava(context.environment)
-  const classPath = classPathOf(context)
+  const classPath = buildClassPath(context)
   const hasJars = program.artifact === null || hasJar(classPath, program.artifact)
   if (java === null || !hasJars)
     throw new CliError(missingText(program, { hasJava: java !== null, hasJars }, context))
@@ -179,6 +179,6 @@ function missingText(
     return hasJars ? `${text}\n${install}.` : withCommand(`${install}, and then run:`, fetch)
   }
   const install = installer[needsMaven ? 'maven' : 'java']
-  const own = process.getuid?.() === 0 ? install.replaceAll('sudo ', '') : install
-  return withCommand('To install them, run:', [own, ...fetch])
+  const installCommand = process.getuid?.() === 0 ? install.replaceAll('sudo ', '') : install
+  return withCommand('To install them, run:', [installCommand, ...fetch])
 }

@@ -1,7 +1,7 @@
 import { CliError } from '@trimaran/common/tool'
 import type { Script, ScriptContext } from '../script.ts'
 import { apachePrograms } from './apache-programs.ts'
-import { classPathOf, namesOn } from './jars.ts'
+import { buildClassPath, namesOn } from './jars.ts'
 import { launch, type JavaProgram } from './java.ts'
 
 /**
@@ -70,8 +70,8 @@ function parse(all: readonly string[]) {
   throw new CliError(`No class was specified. ${usage}`)
 }
 
-function programOf(className: string, context: ScriptContext): JavaProgram {
-  if (namesOn(classPathOf(context)).length === 0) {
+function resolveProgram(className: string, context: ScriptContext): JavaProgram {
+  if (namesOn(buildClassPath(context)).length === 0) {
     const known = Object.keys(scriptOfClass).join(', ')
     throw new CliError(
       `Cannot run ${className}: there are no jars in libs or CLASSPATH. These classes are built in: ${known}.`,
@@ -106,7 +106,7 @@ export const runClass: Script = {
     const script = apache === undefined ? scriptFor(className) : undefined
     if (script !== undefined)
       return context.runScript(script, isDaemon ? ['-daemon', ...args] : args)
-    const program = apache ?? programOf(className, context)
+    const program = apache ?? resolveProgram(className, context)
     return launch({ ...program, name: name ?? program.name }, { args, isDaemon }, context)
   },
 }

@@ -15,7 +15,7 @@ import { flag, repeatable, single } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './folders.ts'
-import { formatArgumentsOf } from '@trimaran/config/format-arguments'
+import { readFormatArguments } from '@trimaran/config/format-arguments'
 import {
   usesZookeeperDiscovery,
   noticeOfOtherMachines,
@@ -95,7 +95,9 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
     await sleep(pollEveryMs)
   }
   const last = readFileSync(outFile, 'utf8').trimEnd().split('\n').at(-1) ?? ''
-  process.stderr.write(`The node exited: ${logMessageOf(last)}\nSee ${outFile} for the full log.\n`)
+  process.stderr.write(
+    `The node exited: ${parseLogMessage(last)}\nSee ${outFile} for the full log.\n`,
+  )
   return 1
 }
 
@@ -115,7 +117,7 @@ async function printIfWaiting({
 }
 
 /** Extracts the human-readable message from a JSON log line. */
-function logMessageOf(line: string): string {
+function parseLogMessage(line: string): string {
   try {
     const { err, msg } = JSON.parse(line) as { err?: { message?: string }; msg?: string }
     return err?.message ?? msg ?? line
@@ -152,7 +154,7 @@ async function runInForeground({
       ...(!usesDiscovery && { 'zookeeper.connect': '' }),
     },
     // Kafka itself does not take settings from the environment; only its images do.
-    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
+    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: readFormatArguments(given) },
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {

@@ -7,11 +7,11 @@ import { saveCredentials, parseCredential } from '@trimaran/config/initial-users
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticResolver } from '@trimaran/config/provider-references'
 import { CliError } from '@trimaran/common/tool'
-import { atMostOneOf, commandOf } from '../actions.ts'
+import { atMostOneOf, selectSubcommand } from '../actions.ts'
 import { readText } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { dataDirectoryOf, saveFormatArguments } from '@trimaran/config/format-arguments'
+import { resolveDataDirectory, saveFormatArguments } from '@trimaran/config/format-arguments'
 
 const release = '4.3-IV0'
 
@@ -54,7 +54,7 @@ export const storage: Script = {
     },
   },
   run: async options => {
-    const command = commandOf(options, commands)
+    const command = selectSubcommand(options, commands)
     if (command === 'random-uuid') process.stdout.write(`${randomUuid(systemRandom())}\n`)
     else if (command === 'format') format(options)
     else return info(options)
@@ -62,7 +62,7 @@ export const storage: Script = {
   },
 }
 
-function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
+function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, string> {
   // An init container that formats the directory may not have the node's secrets.
   return new StaticResolver(parseProperties(readText(options.require('config')))).properties(key =>
     /^(?:log\.dirs?|(?:node|broker)\.id)$/.test(key),
@@ -71,13 +71,13 @@ function settingsOf(options: ScriptOptions): ReadonlyMap<string, string> {
 
 function format(options: ScriptOptions): void {
   atMostOneOf(options, quorumOptions)
-  const settings = settingsOf(options)
+  const settings = loadServerProperties(options)
   const clusterId = options.require('cluster-id')
   const resolver = new StaticResolver(settings)
   const credentials = options
     .all('add-scram')
     .map(text => parseCredential('--add-scram', resolver.credential('--add-scram', text)))
-  const directory = dataDirectoryOf(settings)
+  const directory = resolveDataDirectory(settings)
   if (existsSync(join(directory, 'meta.properties'))) {
     if (!options.has('ignore-formatted'))
       throw new CliError(
@@ -106,7 +106,7 @@ function format(options: ScriptOptions): void {
 }
 
 function info(options: ScriptOptions): number {
-  const directory = dataDirectoryOf(settingsOf(options))
+  const directory = resolveDataDirectory(loadServerProperties(options))
   if (!existsSync(directory)) {
     process.stdout.write(`Found problem:\n  ${directory} does not exist\n\n`)
     return 1

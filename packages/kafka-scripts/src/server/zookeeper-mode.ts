@@ -30,19 +30,19 @@ const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.ser
 export async function usesZookeeperDiscovery(given: ReadonlyMap<string, string>): Promise<boolean> {
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
-  const { directoriesOf } = await import('@trimaran/config/server-config')
-  const { ensembleOf, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
-  const { isNew, role } = storedDiscoveryState(directoriesOf(given))
+  const { resolveDirectories } = await import('@trimaran/config/server-config')
+  const { readEnsembleAddress, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
+  const { isNew, role } = storedDiscoveryState(resolveDirectories(given))
   if (!isNew) return role !== null
-  const [peer] = nodesOf(zookeeper)
+  const [peer] = findEnsembleNodes(zookeeper)
   if (peer !== undefined) return peer.hasMet === true
-  const address = ensembleOf(given)
+  const address = readEnsembleAddress(given)
   if (address === null) return false
   const { Ensemble } = await import('@trimaran/server/zookeeper-discovery/ensemble')
   return new Ensemble(address).isReachable()
 }
 
-const nodesOf = (zookeeper: string): readonly RunningNode[] =>
+const findEnsembleNodes = (zookeeper: string): readonly RunningNode[] =>
   runningNodes().filter(
     node => node.zookeeper !== null && isSameEnsemble(node.zookeeper, zookeeper),
   )
@@ -57,7 +57,7 @@ export async function localPeerSettings(
   const zookeeper = given.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return {}
   const nodeListener = { 'node.listener': `127.0.0.1:${nodePortOf(given)}` }
-  const peers = await peersOf(zookeeper, given.get('broker.id') ?? given.get('node.id') ?? '1')
+  const peers = await findPeers(zookeeper, given.get('broker.id') ?? given.get('node.id') ?? '1')
   const [first] = peers
   if (first === undefined) return nodeListener
   return {
@@ -75,12 +75,12 @@ export async function localPeerSettings(
 export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): string | null {
   if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
   const addresses = Object.values(networkInterfaces()).flatMap(each => each ?? [])
-  const own = new Set(['localhost', hostname(), ...addresses.map(({ address }) => address)])
+  const localHosts = new Set(['localhost', hostname(), ...addresses.map(({ address }) => address)])
   const [hosts = ''] = (given.get('zookeeper.connect') ?? '').split('/')
   const others = hosts
     .split(',')
     .map(each => each.trim().replace(/:\d+$/, ''))
-    .filter(host => host !== '' && !own.has(host))
+    .filter(host => host !== '' && !localHosts.has(host))
   if (others.length === 0) return null
   return (
     `notice: this node does not use the ZooKeeper on ${others.join(', ')}, which was unreachable when its cluster was created. Only brokers on this ` +
@@ -93,10 +93,12 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
  * Returns the cluster's other nodes, or none for the node that bootstraps it. Nodes that start
  * concurrently wait for that node.
  */
-async function peersOf(zookeeper: string, ownId: string): Promise<readonly RunningNode[]> {
+async function findPeers(zookeeper: string, localNodeId: string): Promise<readonly RunningNode[]> {
   const deadlineMs = performance.now() + firstNodeTimeoutMs
   for (;;) {
-    const peers = nodesOf(zookeeper).filter(({ nodeId }) => String(nodeId) !== ownId)
+    const peers = findEnsembleNodes(zookeeper).filter(
+      ({ nodeId }) => String(nodeId) !== localNodeId,
+    )
     if (peers.length > 0 || tryBootstrapLock(zookeeper)) return peers
     if (performance.now() > deadlineMs)
       throw new CliError(

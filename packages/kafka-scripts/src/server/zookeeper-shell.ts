@@ -4,7 +4,7 @@ import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 
 /** Returns the znode at a commonly inspected path, in the format that Kafka stored in ZooKeeper. */
-async function entryOf(client: ClusterClient, path: string): Promise<unknown> {
+async function emulateZnode(client: ClusterClient, path: string): Promise<unknown> {
   const { brokers, topics, controllerId } = await client.metadata(null)
   const [, first, second, third, fourth] = path.replace(/\/+$/, '').split('/')
   const topic = topics.find(({ name }) => name === third)
@@ -45,7 +45,7 @@ export const zookeeperShell: Script = {
       return command === '' ? 0 : 1
     }
     return withCluster(parseOptions(clusterOptions, []), context, async client => {
-      const entry = await entryOf(client, path)
+      const entry = await emulateZnode(client, path)
       if (entry === undefined) {
         process.stderr.write(`Node does not exist: ${path}\n`)
         return 1

@@ -10,7 +10,7 @@ import type {
 } from '../processes/managed-cluster.ts'
 import { fatalMessage, lastEventLinesMax } from '../processes/node-log.ts'
 import { until } from '../processes/wait-until.ts'
-import { addressesOf, inspect, type NodeContainer } from './compose-project.ts'
+import { formatAddresses, inspect, type NodeContainer } from './compose-project.ts'
 import { docker, DockerError, dockerSync } from './docker.ts'
 
 /**
@@ -45,7 +45,7 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   get bootstrapServers(): string {
-    return addressesOf(this.nodes)
+    return formatAddresses(this.nodes)
   }
 
   /** True if every node serves the fault injection routes. */

@@ -118,14 +118,17 @@ export async function findComposeBrokers(
     const nodes = await findNodeContainers(directory, timeoutMs)
     if (nodes.every(({ state }) => state === 'down')) return null
     await waitWhileStarting(nodes, timeoutMs)
-    return { addresses: addressesOf(nodes), clientProperties: nodes[0]?.clientProperties ?? null }
+    return {
+      addresses: formatAddresses(nodes),
+      clientProperties: nodes[0]?.clientProperties ?? null,
+    }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
     if (error.reason === 'absent') return null
     const ports = defaultPorts.map(
       (port, at) => Number(process.env[`TRIMARAN_PORT_${at + 1}`]) || port,
     )
-    const fallbackAddresses = addressesOf(ports.map(port => ({ port })))
+    const fallbackAddresses = formatAddresses(ports.map(port => ({ port })))
     if (error.reason === 'timeout')
       process.stderr.write(`${error.message} Trying ${fallbackAddresses}.\n`)
     return { addresses: fallbackAddresses, clientProperties: null }
@@ -155,7 +158,7 @@ async function waitWhileStarting(
   )
 }
 
-export const addressesOf = (nodes: readonly { readonly port: number }[]): string =>
+export const formatAddresses = (nodes: readonly { readonly port: number }[]): string =>
   nodes.map(({ port }) => `localhost:${port}`).join(',')
 
 export async function inspect(

@@ -11,12 +11,16 @@ export function containerLog(containerId: string, firstLines: number): LogReader
   return async () => {
     const range = seenUntil === '' ? ['--tail', String(firstLines)] : ['--since', seenUntil]
     const { stdout, stderr } = await dockerOutput(['logs', '--timestamps', ...range, containerId])
-    const timeOf = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
+    const extractTimestamp = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
     const lines = `${stdout}\n${stderr}`
       .split(/\r?\n/)
-      .filter(line => timeOf(line) > seenUntil)
-      .toSorted((a, b) => Number(timeOf(a) > timeOf(b)) - Number(timeOf(a) < timeOf(b)))
-    seenUntil = timeOf(lines.at(-1) ?? `${seenUntil} `)
+      .filter(line => extractTimestamp(line) > seenUntil)
+      .toSorted(
+        (a, b) =>
+          Number(extractTimestamp(a) > extractTimestamp(b)) -
+          Number(extractTimestamp(a) < extractTimestamp(b)),
+      )
+    seenUntil = extractTimestamp(lines.at(-1) ?? `${seenUntil} `)
     return lines.map(line => line.slice(line.indexOf(' ') + 1))
   }
 }

@@ -4,7 +4,7 @@ import { EventHistory } from '@trimaran/diagnostics/event-history'
 import type { NodeStatus } from '@trimaran/server'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import { explainStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
-import { healthOf, type Health } from '@trimaran/diagnostics/health'
+import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'
 import type { ProcessState } from './state.ts'
@@ -105,7 +105,7 @@ export async function fetchViewWithHealth(
   const events = observations.flatMap(({ status }) => status?.events ?? [])
   const paused = observations.filter(({ state }) => state === 'paused').map(({ id }) => id)
   const eventHistory = new EventHistory(events, { paused, nowMs })
-  const health = healthOf(snapshotOfStatuses(observed, nowMs), eventHistory, includesTopic)
+  const health = computeHealth(snapshotOfStatuses(observed, nowMs), eventHistory, includesTopic)
   return { ...buildView(cluster, observations, includesTopic), health }
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import {
-  bootstrapServersOf,
+  formatBootstrapServers,
   clientPropertiesFile,
   defaultDirectory,
   readPid,
@@ -13,11 +13,11 @@ export const kafkaDefault = 'localhost:9092'
  * Returns the addresses of all nodes of the local cluster, so that clients can connect whichever
  * node is down. Returns null if no node is running.
  */
-export function runningBootstrapOf(directory = defaultDirectory): string | null {
+export function findRunningBootstrapServers(directory = defaultDirectory): string | null {
   try {
     const nodes = readState(directory)?.nodes ?? []
     const isUp = nodes.some(({ id }) => readPid(directory, id) !== null)
-    return isUp ? bootstrapServersOf(nodes) : null
+    return isUp ? formatBootstrapServers(nodes) : null
   } catch {
     // Only the `cluster` commands report a corrupt state file. Other commands ignore it.
     return null
@@ -30,6 +30,6 @@ export function clientPropertiesIn(directory = defaultDirectory): string | null 
   return existsSync(file) ? file : null
 }
 
-/** Like `runningBootstrapOf`, but falls back to Kafka's default address. */
-export const bootstrapOf = (directory?: string): string =>
-  runningBootstrapOf(directory) ?? kafkaDefault
+/** Like `findRunningBootstrapServers`, but falls back to Kafka's default address. */
+export const resolveBootstrapServers = (directory?: string): string =>
+  findRunningBootstrapServers(directory) ?? kafkaDefault

@@ -9,13 +9,13 @@ import type {
   StatusPath,
 } from './managed-cluster.ts'
 import { requireUsableConfig } from './node-config.ts'
-import { fatalErrorOf } from './node-log.ts'
+import { readFatalError } from './node-log.ts'
 import { fetchStatus } from './node-status.ts'
 import { signal, spawnNode, stopNodes, waitUntilGone } from './processes.ts'
 import { printIgnored } from './shell-environment.ts'
 import { waitUntilReady } from './startup.ts'
 import {
-  bootstrapServersOf,
+  formatBootstrapServers,
   processState,
   readPid,
   requireNode,
@@ -48,7 +48,7 @@ export class LocalNodes implements ManagedCluster {
   }
 
   get bootstrapServers(): string {
-    return bootstrapServersOf(this.nodes)
+    return formatBootstrapServers(this.nodes)
   }
 
   async stateOf(id: number): Promise<NodeProcessState> {
@@ -63,7 +63,7 @@ export class LocalNodes implements ManagedCluster {
         const isRunning = processState(this.directory, id) === 'running'
         const status = isRunning ? await fetchStatus(node, statusTimeoutMs, path) : null
         const { state, pid } = await this.stateOf(id)
-        const fatalError = state === 'down' ? fatalErrorOf(this.directory, id) : null
+        const fatalError = state === 'down' ? readFatalError(this.directory, id) : null
         return { id, port, state, pid, status, lastWords: fatalError }
       }),
     )

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
-import { settingsOf } from './settings.ts'
+import { mergeNodeSettings } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
@@ -101,7 +101,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
     }
     const { isPublic } = await import('@trimaran/config/known-keys')
     const nodeOverrides = new Map(Object.entries(node.settings ?? {}))
-    const before = settingsOf(state, node)
+    const before = mergeNodeSettings(state, node)
     for (const [key, value] of edited) {
       if (value !== undefined && before.get(key) === value) continue
       const problem =

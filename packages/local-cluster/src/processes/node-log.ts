@@ -43,9 +43,9 @@ export function fileLog(directory: string, id: number, firstLines: number): LogR
   let position: number | null = null
   return async () => {
     if (position === null) {
-      const { lines, end } = lastLinesOf(path, firstLines)
+      const { lines, end } = readLastLines(path, firstLines)
       position = end
-      return [...lastLinesOf(`${path}.1`, firstLines - lines.length).lines, ...lines]
+      return [...readLastLines(`${path}.1`, firstLines - lines.length).lines, ...lines]
     }
     const isRotated = fileSize(path) < position
     const older = isRotated ? completeLines(`${path}.1`, position).lines : []
@@ -65,7 +65,7 @@ function completeLines(path: string, position: number): { lines: string[]; end: 
   }
 }
 
-function lastLinesOf(path: string, count: number): ReturnType<typeof completeLines> {
+function readLastLines(path: string, count: number): ReturnType<typeof completeLines> {
   for (let bytes = tailBytes; ; bytes *= 8) {
     const position = Math.max(0, fileSize(path) - bytes)
     const { lines, end } = completeLines(path, position)
@@ -78,7 +78,7 @@ function lastLinesOf(path: string, count: number): ReturnType<typeof completeLin
 const fatalLevel = 60
 
 /** Returns the fatal error that terminated a node, or null if it was stopped or killed. */
-export const fatalErrorOf = (directory: string, id: number): string | null =>
+export const readFatalError = (directory: string, id: number): string | null =>
   fatalMessage(lastLogLines(directory, id, lastEventLinesMax))
 
 /** Enough lines to include the last event in a text log, where a stack trace follows the event. */

@@ -3,7 +3,7 @@ import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { signal } from './processes.ts'
-import { bootstrapServersOf, readPid, type LocalCluster } from './state.ts'
+import { formatBootstrapServers, readPid, type LocalCluster } from './state.ts'
 import type { PendingCondition } from './wait-until.ts'
 
 /** Restricts a health check to part of the cluster. By default, the whole cluster is checked. */
@@ -34,7 +34,7 @@ export class ProcessCluster {
   }
 
   get bootstrapServers(): string {
-    return bootstrapServersOf(this.state.nodes)
+    return formatBootstrapServers(this.state.nodes)
   }
 
   /** Throws if the node is not running. */

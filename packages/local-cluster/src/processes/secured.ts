@@ -6,7 +6,7 @@ import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
 import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
-import { aclsOf, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
+import { buildAcls, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
 import { clientPropertiesFile, type LocalCluster, nodeDirectory, secretsIn } from './state.ts'
 
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
@@ -63,7 +63,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
 /** The default users have only ALLOW ACLs with literal patterns. */
 const initialAcls = (): string =>
   Object.entries(defaultUsers)
-    .flatMap(([name, user]) => aclsOf(name, user))
+    .flatMap(([name, user]) => buildAcls(name, user))
     .map(
       ({ principal, operation, resourceType, resourceName }) =>
         `ALLOW ${principal} ${aclCodeName(aclOperations, operation)} ${aclCodeName(resourceTypes, resourceType)}:${resourceName}`,

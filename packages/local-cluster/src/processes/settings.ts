@@ -6,7 +6,10 @@ import type { LocalCluster, LocalNode } from './state.ts'
 export type Settings = Readonly<Record<string, string>>
 
 /** Returns the unescaped settings of the cluster, overridden by those of the node. */
-export const settingsOf = (state: LocalCluster, node: LocalNode): ReadonlyMap<string, string> =>
+export const mergeNodeSettings = (
+  state: LocalCluster,
+  node: LocalNode,
+): ReadonlyMap<string, string> =>
   new Map(
     Object.entries({ ...state.settings, ...node.settings }).map(([key, text]) => [
       key,

@@ -6,7 +6,7 @@ import { fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'
 import { probePort, spawnNode, stopNodes } from './processes.ts'
-import { settingsOf, type Settings } from './settings.ts'
+import { mergeNodeSettings, type Settings } from './settings.ts'
 import {
   httpPortOffset,
   logFile,
@@ -79,7 +79,7 @@ export async function joinNode(
     directory,
     expandedState,
     node,
-    new Map([...security, ...settingsOf(expandedState, node)]),
+    new Map([...security, ...mergeNodeSettings(expandedState, node)]),
   )
   spawnNode(directory, expandedState, node.id)
   await waitUntilReady(directory, { ...expandedState, nodes: [node] })

@@ -103,7 +103,7 @@ export function requireNode<Node extends { readonly id: number }>(
   return node
 }
 
-export const bootstrapServersOf = (nodes: readonly Pick<LocalNode, 'port'>[]): string =>
+export const formatBootstrapServers = (nodes: readonly Pick<LocalNode, 'port'>[]): string =>
   nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
 
 export function writePid(directory: string, id: number, pid: number): void {
@@ -123,7 +123,7 @@ export function readPid(directory: string, id: number): number | null {
     : null
 }
 
-function isNodeProcess(pid: number, ownDirectory: string): boolean {
+function isNodeProcess(pid: number, nodePath: string): boolean {
   try {
     process.kill(pid, 0)
   } catch {
@@ -131,7 +131,7 @@ function isNodeProcess(pid: number, ownDirectory: string): boolean {
   }
   try {
     const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-    return commandLine === '' ? isBeingLoaded(pid) : commandLine.includes(resolve(ownDirectory))
+    return commandLine === '' ? isBeingLoaded(pid) : commandLine.includes(resolve(nodePath))
   } catch {
     // Without /proc, rely on the signal above, which showed that the PID exists.
     return !existsSync('/proc')

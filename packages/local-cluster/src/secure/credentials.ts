@@ -50,11 +50,11 @@ export interface Credentials extends Login {
   readonly properties: string
 }
 
-export const credentialsOf = (login: Login): Credentials => ({
+export const buildCredentials = (login: Login): Credentials => ({
   ...login,
   kafkajs: forKafkajs(login),
   librdkafka: forLibrdkafka(login),
-  properties: propertiesOf(forJava(login)),
+  properties: formatJavaProperties(forJava(login)),
 })
 
 function forKafkajs(login: Login): Credentials['kafkajs'] {
@@ -82,10 +82,10 @@ export function forPlatformatic(login: Login): object {
 export function forConfluent(login: Login): object {
   const { ssl, sasl } = forKafkajs(login)
   if (sasl?.mechanism === 'oauthbearer') return forLibrdkafka(login)
-  return { ...certificatesOf(login), kafkaJS: omitUndefined({ ssl: ssl && true, sasl }) }
+  return { ...toPemProperties(login), kafkaJS: omitUndefined({ ssl: ssl && true, sasl }) }
 }
 
-const certificatesOf = ({ ca, certificate, key }: Login): Record<string, string> =>
+const toPemProperties = ({ ca, certificate, key }: Login): Record<string, string> =>
   omitUndefined({ 'ssl.ca.pem': ca, 'ssl.certificate.pem': certificate, 'ssl.key.pem': key })
 
 export function forLibrdkafka(login: Login): Record<string, string> {
@@ -99,7 +99,7 @@ export function forLibrdkafka(login: Login): Record<string, string> {
           'sasl.oauthbearer.config': `principal=${username}`,
         }
       : { 'sasl.username': mechanism && username, 'sasl.password': password }),
-    ...certificatesOf(login),
+    ...toPemProperties(login),
   })
 }
 
@@ -141,7 +141,7 @@ const escapeLineBreaks = (text: string): string =>
   text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r')
 
 /** Java reads properties files as Latin-1, so non-ASCII characters are escaped. */
-export const propertiesOf = (settings: Readonly<Record<string, string>>): string =>
+export const formatJavaProperties = (settings: Readonly<Record<string, string>>): string =>
   Object.entries(settings)
     .map(([key, value]) => `${key}=${escapeLineBreaks(value.trim())}\n`)
     .join('')

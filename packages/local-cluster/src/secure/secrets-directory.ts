@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { credentialTextOf } from '@trimaran/config/initial-users'
-import { forJava, forLibrdkafka, propertiesOf } from './credentials.ts'
+import { formatCredentialText } from '@trimaran/config/initial-users'
+import { forJava, forLibrdkafka, formatJavaProperties } from './credentials.ts'
 import { loopbackHosts, nodeSubject, secretFiles, defaultAuthentication } from './node-settings.ts'
 import { randomPassword } from './users.ts'
 
@@ -55,20 +55,23 @@ function generateSecretFiles(
     password: randomPassword(),
   }))
   const credentials = userCredentials.map(({ mechanism, username, password }) =>
-    credentialTextOf(mechanism, username, password),
+    formatCredentialText(mechanism, username, password),
   )
   return new Map([
     ['.gitignore', '*\n'],
     [secretFiles.authority, authority.certificate],
     [secretFiles.node, node.key + node.certificate],
-    [secretFiles.users, propertiesOf({ 'initial.scram.credentials': credentials.join(';') })],
+    [
+      secretFiles.users,
+      formatJavaProperties({ 'initial.scram.credentials': credentials.join(';') }),
+    ],
     ...userCredentials.flatMap((login): [string, string][] => [
       [
         `${login.username}.properties`,
-        propertiesOf(forJava({ ...login, ca: authority.certificate })),
+        formatJavaProperties(forJava({ ...login, ca: authority.certificate })),
       ],
       // kcat config values cannot contain line breaks, so the CA certificate is omitted.
-      [`${login.username}.kcat`, propertiesOf(forLibrdkafka(login))],
+      [`${login.username}.kcat`, formatJavaProperties(forLibrdkafka(login))],
     ]),
   ])
 }

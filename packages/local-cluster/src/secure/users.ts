@@ -76,10 +76,10 @@ export const namedResources = ['topic', 'group', 'transactionalId'] as const
 /** Hex needs no quoting in a shell, a JAAS config or a URL. */
 export const randomPassword = (): string => randomBytes(16).toString('hex')
 
-export function aclsOf(user: string, { acls = defaultAcls }: UserOptions): Acl[] {
+export function buildAcls(user: string, { acls = defaultAcls }: UserOptions): Acl[] {
   if (user === administrator) return []
   return acls.flatMap(options =>
-    resourcesOf(options).flatMap(resource =>
+    toAclResources(options).flatMap(resource =>
       (['allow', 'deny'] as const).flatMap(permission =>
         [options[permission] ?? []].flat().map(operation => ({
           ...resource,
@@ -95,7 +95,7 @@ export function aclsOf(user: string, { acls = defaultAcls }: UserOptions): Acl[]
 
 type Resource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
 
-function resourcesOf(options: AclOptions): Resource[] {
+function toAclResources(options: AclOptions): Resource[] {
   const resource = (resourceType: number, name: string): Resource =>
     name !== '*' && name.endsWith('*')
       ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }

@@ -14,16 +14,16 @@ export interface CheckpointEntry {
 const decoder = new TextDecoder('utf-8', { fatal: false })
 const encoder = new TextEncoder()
 
-export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes)
-export const bytesOf = (text: string): Uint8Array => encoder.encode(text)
+export const decodeText = (bytes: Uint8Array): string => decoder.decode(bytes)
+export const encodeText = (text: string): Uint8Array => encoder.encode(text)
 
 function format(lines: readonly string[]): Uint8Array {
-  return bytesOf(`0\n${lines.length}\n${lines.map(line => `${line}\n`).join('')}`)
+  return encodeText(`0\n${lines.length}\n${lines.map(line => `${line}\n`).join('')}`)
 }
 
 /** Returns null unless this is a complete version 0 checkpoint. */
 function parseEntryLines(bytes: Uint8Array): string[] | null {
-  const lines = textOf(bytes).split('\n')
+  const lines = decodeText(bytes).split('\n')
   const [version, count, ...entries] = lines
   if (version !== '0' || entries.pop() !== '') return null
   return String(entries.length) === count ? entries : null
@@ -86,7 +86,7 @@ export interface ProcessMarker {
 }
 
 export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
-  return bytesOf(JSON.stringify({ version: 0, brokerEpoch, hasInventory: true }))
+  return encodeText(JSON.stringify({ version: 0, brokerEpoch, hasInventory: true }))
 }
 
 /**
@@ -96,7 +96,7 @@ export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
 export function parseCleanShutdown(bytes: Uint8Array): ProcessMarker | null {
   if (bytes.length === 0) return { brokerEpoch: -1, hasInventory: false }
   try {
-    const marker: unknown = JSON.parse(textOf(bytes))
+    const marker: unknown = JSON.parse(decodeText(bytes))
     if (typeof marker !== 'object' || marker === null) return null
     const { version, brokerEpoch, hasInventory } = marker as Record<string, unknown>
     if (version !== 0) return null

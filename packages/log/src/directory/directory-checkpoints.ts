@@ -36,23 +36,23 @@ class OffsetsFile {
       return
     }
     for (const entry of entries)
-      this.#offsets.set(keyOf(entry.topicName, entry.partition), entry.offset)
+      this.#offsets.set(toPartitionKey(entry.topicName, entry.partition), entry.offset)
   }
 
   get(topicName: string, partition: number): Offset {
-    return this.#offsets.get(keyOf(topicName, partition)) ?? 0
+    return this.#offsets.get(toPartitionKey(topicName, partition)) ?? 0
   }
 
   /** A missing entry means offset 0, so empty logs need no entry. */
   set(topicName: string, partition: number, offset: Offset): void {
-    const key = keyOf(topicName, partition)
+    const key = toPartitionKey(topicName, partition)
     if ((this.#offsets.get(key) ?? 0) === offset) return
     this.#offsets.set(key, offset)
     this.#isDirty = true
   }
 
   delete(topicName: string, partition: number): void {
-    const key = keyOf(topicName, partition)
+    const key = toPartitionKey(topicName, partition)
     if (!this.#offsets.delete(key)) return
     this.#deletedKeys.add(key)
     this.#isDirty = true
@@ -78,7 +78,7 @@ class OffsetsFile {
    */
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
-    const key = keyOf(topicName, partition)
+    const key = toPartitionKey(topicName, partition)
     if (!this.#deletedKeys.has(key)) return [...this.#deletionsInFlight].some(keys => keys.has(key))
     this.write()
     return true
@@ -92,7 +92,7 @@ class OffsetsFile {
   }
 }
 
-const keyOf = (topicName: string, partition: number): string => `${topicName} ${partition}`
+const toPartitionKey = (topicName: string, partition: number): string => `${topicName} ${partition}`
 
 /**
  * The checkpoint files of a data directory. A checkpointed recovery point covers only durable

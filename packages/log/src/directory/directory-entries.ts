@@ -1,6 +1,6 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
-import { bytesOf, textOf } from './checkpoints.ts'
+import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext, LogIdentity } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
@@ -29,7 +29,7 @@ export function identifyLogDirectory(
   if (parsed === null) return null
   const directory = `${context.directory}/${name}`
   const path = `${directory}/${names.metadataFileName}`
-  const text = disk.exists(path) ? textOf(disk.readFile(path)) : ''
+  const text = disk.exists(path) ? decodeText(disk.readFile(path)) : ''
   const isAlias = names.isAliasDirectoryName(name)
   const topicName = (isAlias ? names.topicNameInMetadata(text) : null) ?? parsed.topicName
   const log = { topicName, partition: parsed.partition, isAlias }
@@ -42,7 +42,7 @@ export function identifyLogDirectory(
   if (!matchesDirectory(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
   disk.replaceFile(
     path,
-    bytesOf(names.formatPartitionMetadata(topicId, isAlias ? topicName : null)),
+    encodeText(names.formatPartitionMetadata(topicId, isAlias ? topicName : null)),
   )
   context.logEvent('warn', 'missing topic id restored', { path, topicId })
   return { ...log, topicId }

@@ -1,7 +1,7 @@
 import type { ServingDisk } from '@trimaran/common'
 import type { LogIdentity } from './context.ts'
 import { aliasDirectoryName, partitionDirectoryName } from './file-names.ts'
-import { keyOf } from './inventory-file.ts'
+import { toInventoryKey } from './inventory-file.ts'
 
 /**
  * Assigns directory names to logs. The default file systems of macOS and Windows are
@@ -28,7 +28,7 @@ export class DirectoryNames {
   }
 
   needsAlias(log: LogIdentity): boolean {
-    if (this.#aliased.size > 0 && this.#aliased.has(keyOf(log))) return true
+    if (this.#aliased.size > 0 && this.#aliased.has(toInventoryKey(log))) return true
     const name = standardName(log)
     return this.#caseVariants.get(name.toLowerCase())?.includes(name) === false
   }
@@ -41,7 +41,7 @@ export class DirectoryNames {
 
   /** Registers a log whose directory name is already decided. */
   register(log: LogIdentity, { isAlias }: { readonly isAlias: boolean }): void {
-    if (isAlias) return void this.#aliased.add(keyOf(log))
+    if (isAlias) return void this.#aliased.add(toInventoryKey(log))
     const name = standardName(log)
     const others = this.#caseVariants.get(name.toLowerCase())?.filter(each => each !== name) ?? []
     // Always create a new array: `release` compares identity to detect that the name was reused.
@@ -53,7 +53,7 @@ export class DirectoryNames {
    * operations on paths that differ in case.
    */
   release(log: LogIdentity): void {
-    if (this.#aliased.delete(keyOf(log))) return
+    if (this.#aliased.delete(toInventoryKey(log))) return
     const name = standardName(log)
     const key = name.toLowerCase()
     const caseVariants = this.#caseVariants.get(key)

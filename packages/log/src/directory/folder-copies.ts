@@ -5,7 +5,7 @@
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
 import { parseStrayName } from '../quarantine/stray-metadata.ts'
-import { bytesOf, textOf } from './checkpoints.ts'
+import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
@@ -30,7 +30,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   // Once the topic is removed from this node, only this file identifies the remaining folder as a
   // copy.
   const knownPath = `${directory}/${names.copiesFileName}`
-  const knownText = disk.exists(knownPath) ? textOf(disk.readFile(knownPath)) : ''
+  const knownText = disk.exists(knownPath) ? decodeText(disk.readFile(knownPath)) : ''
   const known = new Set(knownText.split('\n'))
   const copies = new Map<string, string>()
   for (const [topicId, topicFolders] of Map.groupBy(folders, folder => folder.topicId)) {
@@ -48,7 +48,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
     }
   }
   const text = [...copies.values()].join('\n')
-  if (text !== knownText) disk.replaceFile(knownPath, bytesOf(text))
+  if (text !== knownText) disk.replaceFile(knownPath, encodeText(text))
   return disk.list(directory).filter(name => !copies.has(name))
 }
 
@@ -61,7 +61,7 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
   let text: string
   try {
     if (!disk.exists(path)) return null
-    text = textOf(disk.readFile(path))
+    text = decodeText(disk.readFile(path))
   } catch (error) {
     // A foreign folder, such as lost+found, must not keep the node from starting.
     if (parsed !== null || !(error instanceof ClusterError)) throw error

@@ -1,5 +1,5 @@
 import { type BrokerEpoch, ClusterError, type ServingDisk } from '@trimaran/common'
-import { bytesOf, type ProcessMarker, textOf } from './checkpoints.ts'
+import { encodeText, type ProcessMarker, decodeText } from './checkpoints.ts'
 import { incarnationFileName } from './file-names.ts'
 
 /**
@@ -22,7 +22,7 @@ export function writeIncarnationMarker(
       const pageCacheId = disk.pageCacheId(path)
       if (pageCacheId === null) return
       file.append([
-        bytesOf(JSON.stringify({ version: 0, brokerEpoch, pageCacheId, hasInventory: true })),
+        encodeText(JSON.stringify({ version: 0, brokerEpoch, pageCacheId, hasInventory: true })),
       ])
     } finally {
       file.close()
@@ -44,7 +44,7 @@ function ignoreFailure(error: unknown): void {
 export function readIncarnationMarker(disk: ServingDisk, directory: string): ProcessMarker | null {
   const path = `${directory}/${incarnationFileName}`
   if (!disk.exists(path)) return null
-  const marker = parseMarker(textOf(disk.readFile(path)))
+  const marker = parseMarker(decodeText(disk.readFile(path)))
   const isIntact = marker !== null && marker.pageCacheId === disk.pageCacheId(path)
   return isIntact ? marker : null
 }
@@ -55,7 +55,7 @@ export function readIncarnationMarker(disk: ServingDisk, directory: string): Pro
  */
 export function isMarkerOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
   const path = `${directory}/${incarnationFileName}`
-  return disk.exists(path) && parseMarker(textOf(disk.readFile(path)))?.hasInventory === false
+  return disk.exists(path) && parseMarker(decodeText(disk.readFile(path)))?.hasInventory === false
 }
 
 /** Removes the marker. After a failed write or fsync, the page cache may differ from the device. */

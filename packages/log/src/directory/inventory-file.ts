@@ -1,6 +1,6 @@
 import type { BrokerEpoch, Offset, TopicId } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
-import { bytesOf, textOf } from './checkpoints.ts'
+import { encodeText, decodeText } from './checkpoints.ts'
 
 /**
  * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an
@@ -53,7 +53,7 @@ export interface InventoryContent {
 /** A release that does not track first writes drops this line when it rewrites the file. */
 export const trackingLine = 'tracks-first-writes'
 
-export const keyOf = ({ topicId, topicName, partition }: ListedName): string =>
+export const toInventoryKey = ({ topicId, topicName, partition }: ListedName): string =>
   `${topicId ?? '?'} ${partition} ${topicName}`
 
 export const headerLine = ({ brokerEpoch, isClosed }: InventoryHeader): string =>
@@ -61,14 +61,14 @@ export const headerLine = ({ brokerEpoch, isClosed }: InventoryHeader): string =
 const lossText = (loss: KnownLoss | undefined): string =>
   loss === undefined ? '' : ` ${loss.isOfUnsyncedTail ? 'unsynced' : 'lost'} ${loss.fromOffset}`
 export const logLine = (log: ListedLog): string =>
-  `log ${keyOf(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
-export const removalLine = (log: ListedName): string => `gone ${keyOf(log)}`
+  `log ${toInventoryKey(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
+export const removalLine = (log: ListedName): string => `gone ${toInventoryKey(log)}`
 
-const checksumLine = (body: string): string => `= ${crc32c(bytesOf(body))}`
+const checksumLine = (body: string): string => `= ${crc32c(encodeText(body))}`
 
 export function formatBlock(lines: readonly string[]): Uint8Array {
   const body = lines.join('\n')
-  return bytesOf(`${body}\n${checksumLine(body)}\n`)
+  return encodeText(`${body}\n${checksumLine(body)}\n`)
 }
 
 /** Parses the blocks up to the first corrupt one. */
@@ -77,7 +77,7 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
   let header: InventoryHeader | null = null
   let tracksFirstWrites = false
   let block: string[] = []
-  for (const line of textOf(bytes).trimEnd().split('\n')) {
+  for (const line of decodeText(bytes).trimEnd().split('\n')) {
     if (!line.startsWith('= ')) {
       block.push(line)
       continue
@@ -99,10 +99,10 @@ function applyLine(line: string, logs: Map<string, ListedLog>): InventoryHeader 
   if (kind === 'open' || kind === 'closed')
     return { brokerEpoch: Number(first), isClosed: kind === 'closed' }
   const name = { topicId: first === '?' ? null : first, topicName, partition: Number(partition) }
-  if (kind === 'gone') logs.delete(keyOf(name))
+  if (kind === 'gone') logs.delete(toInventoryKey(name))
   if (kind !== 'log') return null
   const log = { ...name, startOffset: Number(start), endOffset: Number(end) }
   const loss = { fromOffset: Number(from), isOfUnsyncedTail: lossKind === 'unsynced' }
-  logs.set(keyOf(name), lossKind === undefined ? log : { ...log, loss })
+  logs.set(toInventoryKey(name), lossKind === undefined ? log : { ...log, loss })
   return null
 }

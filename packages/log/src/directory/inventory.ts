@@ -3,7 +3,7 @@ import type { LogContext, LogIdentity, LogOwner } from './context.ts'
 import {
   formatBlock,
   removalLine,
-  keyOf,
+  toInventoryKey,
   type ListedLog,
   type ListedName,
   logLine,
@@ -61,7 +61,7 @@ export class Inventory {
     this.#header = stamp
     this.#appendedLogs.clear()
     this.#logs.clear()
-    for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(keyOf(log), log)
+    for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(toInventoryKey(log), log)
     this.#rewrite()
   }
 
@@ -82,7 +82,7 @@ export class Inventory {
   }
 
   isKnownEmpty(log: LogOwner): boolean {
-    return this.#tracksFirstWrites && log.logEndOffset === 0 && !this.#logs.has(keyOf(log))
+    return this.#tracksFirstWrites && log.logEndOffset === 0 && !this.#logs.has(toInventoryKey(log))
   }
 
   /**
@@ -92,7 +92,7 @@ export class Inventory {
   beforeFirstWrite(log: LogIdentity, directory: string): void {
     if (!this.#tracksFirstWrites) return
     const { disk, pendingFiles } = this.#context
-    if (!this.#logs.has(keyOf(log))) {
+    if (!this.#logs.has(toInventoryKey(log))) {
       const waiting = [...this.#appendedLogs].filter(
         each => !each.isClosed && each.writtenEndOffset === 0,
       )
@@ -119,7 +119,7 @@ export class Inventory {
     endOffset: Offset,
   ): string | null {
     const listed = { topicId, topicName, partition, startOffset: 0, endOffset }
-    const key = keyOf(listed)
+    const key = toInventoryKey(listed)
     if (endOffset <= (this.#logs.get(key)?.endOffset ?? -1)) return null
     this.#logs.set(key, listed)
     return logLine(listed)
@@ -127,15 +127,15 @@ export class Inventory {
 
   /** Records that the log was intentionally shortened to `endOffset`. */
   lowerEndOffset(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
-    const listed = this.#logs.get(keyOf(log))
+    const listed = this.#logs.get(toInventoryKey(log))
     if (listed === undefined || (listed.endOffset <= endOffset && listed.loss === undefined)) return
     const lowered = { ...listed, endOffset: Math.min(endOffset, listed.endOffset), loss: undefined }
-    this.#logs.set(keyOf(log), lowered)
+    this.#logs.set(toInventoryKey(log), lowered)
     this.#append([logLine(lowered)], { isSynced })
   }
 
   remove(log: ListedName): void {
-    if (this.#logs.delete(keyOf(log))) this.#append([removalLine(log)])
+    if (this.#logs.delete(toInventoryKey(log))) this.#append([removalLine(log)])
   }
 
   /** Called on every append, so it must stay cheap. */

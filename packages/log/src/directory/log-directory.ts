@@ -16,13 +16,17 @@ import {
 import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { quarantineSuperseded, resolveSegmentsBelowStart } from '../recovery/leftover-segments.ts'
-import { previousEndOffsetOf, type LogCheckpoints, openLogState } from '../recovery/recovery.ts'
+import {
+  computePreviousEndOffset,
+  type LogCheckpoints,
+  openLogState,
+} from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
 import { CorruptLogError, listSegmentFiles, unlocatedGaps } from '../recovery/surviving-data.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
-import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
+import { encodeText, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
   LogContext,
   type LogDirectoryOptions,
@@ -40,7 +44,7 @@ import {
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
 import { PreviousRun } from './previous-run.ts'
-import { keyOf, type ListedLog } from './inventory-file.ts'
+import { toInventoryKey, type ListedLog } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
 import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './incarnation-marker.ts'
 import {
@@ -239,7 +243,7 @@ export class LogDirectory {
   lossOf({ topicId, topicName, partition }: LogIdentity): Loss | undefined {
     if (this.#losses.size === 0) return undefined
     const lossWithId = (id: TopicId | null): Loss | undefined =>
-      this.#losses.get(keyOf({ topicId: id, topicName, partition }))
+      this.#losses.get(toInventoryKey({ topicId: id, topicName, partition }))
     return lossWithId(topicId) ?? lossWithId(null)
   }
 
@@ -257,7 +261,7 @@ export class LogDirectory {
    * broker. Until then the loss persists across restarts.
    */
   acceptLoss(loss: Loss): void {
-    this.#losses.delete(keyOf(loss))
+    this.#losses.delete(toInventoryKey(loss))
     const log = loss.topicId === null ? undefined : this.log(loss.topicId, loss.partition)
     this.#failOnError(this.directory, () => {
       if (log?.isOnDisk === true) this.#inventory.lowerEndOffset(log, log.logEndOffset)
@@ -374,7 +378,7 @@ export class LogDirectory {
     this.#disk.makeDirectory(path)
     const topicName = this.#context.names.needsAlias(log) ? log.topicName : null
     const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
-    metadata.append([bytesOf(names.formatPartitionMetadata(log.topicId, topicName))])
+    metadata.append([encodeText(names.formatPartitionMetadata(log.topicId, topicName))])
     metadata.close()
   }
 
@@ -499,7 +503,7 @@ export class LogDirectory {
 
   #openLog(log: NewLog, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
     const { topicId, partition } = log
-    const endOffset = previousEndOffsetOf(this.#disk, path, recorded.previousEndOffset)
+    const endOffset = computePreviousEndOffset(this.#disk, path, recorded.previousEndOffset)
     const checkpoints = { ...recorded, previousEndOffset: endOffset }
     try {
       const opened = this.#add(log, owner => openLogState(this.#context, owner, checkpoints))
@@ -545,7 +549,7 @@ export class LogDirectory {
       logEndOffset,
       isOfUnsyncedTail,
     }
-    this.#losses.set(keyOf(loss), loss)
+    this.#losses.set(toInventoryKey(loss), loss)
   }
 
   /** Returns the new path of the log's directory, or null if the log never had one. */

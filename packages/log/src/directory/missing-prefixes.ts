@@ -20,7 +20,7 @@ export interface MissingPrefix {
  * The range is encoded in the name of an empty file, so that one rename updates it, even on a full
  * disk.
  */
-const pathOf = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
+const markerPath = (directory: string, { fromOffset, toOffset, isNew }: MissingPrefix): string =>
   `${directory}/${missingMarkerPrefix}${fromOffset}_${toOffset}${isNew ? '_new' : ''}`
 
 function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
@@ -33,9 +33,9 @@ function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
 }
 
 function writeMarker(disk: ServingDisk, directory: string, prefix: MissingPrefix | null): void {
-  const path = prefix && pathOf(directory, prefix)
+  const path = prefix && markerPath(directory, prefix)
   const outdated = readMarkers(disk, directory)
-    .map(each => pathOf(directory, each))
+    .map(each => markerPath(directory, each))
     .filter(each => each !== path)
   if (path !== null && !disk.exists(path)) {
     const renamed = outdated.pop()

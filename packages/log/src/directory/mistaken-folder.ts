@@ -7,7 +7,7 @@ import {
   type StrayNote,
   strayMetadataFileName,
 } from '../quarantine/stray-metadata.ts'
-import { textOf } from './checkpoints.ts'
+import { decodeText } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
@@ -32,15 +32,16 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
   )
   const strays = findReplaced(context)
   for (const name of orphans) {
-    const path = pathOf(context, name)
+    const path = partitionPath(context, name)
     // An operator or an interrupted startup may already have renamed a folder.
     const stray = disk.exists(path) ? undefined : strays.get(path)
     const metadata = `${stray?.directory ?? path}/${metadataFileName}`
-    const topicId = disk.exists(metadata) && parsePartitionMetadata(textOf(disk.readFile(metadata)))
+    const topicId =
+      disk.exists(metadata) && parsePartitionMetadata(decodeText(disk.readFile(metadata)))
     const served = topicId ? byId.get(`${topicId} ${name.partition}`) : undefined
     if (served === undefined) continue
     const original = { ...served, topicName: name.topicName }
-    const copy = new LogFiles(disk, pathOf(context, served))
+    const copy = new LogFiles(disk, partitionPath(context, served))
     if (stray !== undefined) restore(context, { stray, copy, path })
     else if (!isOriginalRestored(context, path, copy)) continue
     previous.forget(served)
@@ -59,7 +60,7 @@ interface ReplacedLog {
   readonly note: StrayNote
 }
 
-const pathOf = (
+const partitionPath = (
   { directory }: LogContext,
   log: Pick<ListedLog, 'topicName' | 'partition'>,
 ): string => `${directory}/${partitionDirectoryName(log.topicName, log.partition)}`
@@ -107,7 +108,7 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
       continue
     }
     if (note.reason === 'replaced' && note.restoredAtMs === null)
-      found.set(pathOf(context, { ...note, topicName: note.topic }), { directory, note })
+      found.set(partitionPath(context, { ...note, topicName: note.topic }), { directory, note })
   }
   return found
 }

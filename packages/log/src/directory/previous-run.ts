@@ -11,7 +11,7 @@ import type { LogIdentity } from './context.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
 import {
-  keyOf,
+  toInventoryKey,
   type KnownLoss,
   type ListedLog,
   type ListedName,
@@ -19,7 +19,7 @@ import {
 } from './inventory-file.ts'
 import { isMarkerOfEarlierRelease, readIncarnationMarker } from './incarnation-marker.ts'
 
-const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
+const toPartitionKey = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
   `${topicName} ${partition}`
 
 /**
@@ -84,7 +84,7 @@ export class PreviousRun {
     this.#checkpoints = checkpoints
     this.#listed = logs
     for (const [key, log] of logs) {
-      this.#idsByName.set(nameOf(log), log.topicId)
+      this.#idsByName.set(toPartitionKey(log), log.topicId)
       if (log.loss !== undefined) this.#losses.set(key, log.loss)
     }
   }
@@ -106,14 +106,14 @@ export class PreviousRun {
 
   forget(log: ListedName): void {
     this.#remove(log)
-    this.#losses.delete(keyOf(log))
+    this.#losses.delete(toInventoryKey(log))
     this.#checkpoints.removeDurably(log.topicName, log.partition)
   }
 
   /** Replaces everything recorded under the name of `log`. */
   replace(log: ListedLog): void {
     this.forget(log)
-    this.#listed.set(keyOf(log), log)
+    this.#listed.set(toInventoryKey(log), log)
   }
 
   /** The folder may hold records that were never committed, so its high watermark is dropped. */
@@ -127,18 +127,18 @@ export class PreviousRun {
    * accepted since.
    */
   lossOf(log: ListedName): KnownLoss | undefined {
-    return this.#losses.get(keyOf(log))
+    return this.#losses.get(toInventoryKey(log))
   }
 
   /** Returns the recorded topic id for this partition name, or null if it is unknown. */
   topicIdOf(log: Omit<ListedName, 'topicId'>): TopicId | null {
-    return this.#idsByName.get(nameOf(log)) ?? null
+    return this.#idsByName.get(toPartitionKey(log)) ?? null
   }
 
   /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
   claim(log: LogIdentity): LogCheckpoints {
     const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
-    this.#claimedNames.add(nameOf(log))
+    this.#claimedNames.add(toPartitionKey(log))
     const offsets = this.#checkpoints.offsetsOf(log)
     const isExact = this.wasCleanShutdown && this.isInventoryComplete
     return {
@@ -154,12 +154,13 @@ export class PreviousRun {
   /** Returns the logs that had records but were not found. */
   *missing(): Generator<ListedLog> {
     for (const log of this.#listed.values()) {
-      const isNameFree = !this.#claimedNames.has(nameOf(log))
+      const isNameFree = !this.#claimedNames.has(toPartitionKey(log))
       const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
       if (endOffset > 0) yield { ...log, endOffset }
     }
     for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
-      if (this.#claimedNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
+      if (this.#claimedNames.has(toPartitionKey(log)) || this.#idsByName.has(toPartitionKey(log)))
+        continue
       // A deleted topic's recovery point stays checkpointed for up to a minute, during which a new
       // topic may reuse the name.
       const { highWatermark } = this.#checkpoints.offsetsOf(log)
@@ -175,7 +176,7 @@ export class PreviousRun {
   }
 
   #remove({ topicId, topicName, partition }: ListedName): ListedLog | undefined {
-    const key = keyOf({ topicId, topicName, partition })
+    const key = toInventoryKey({ topicId, topicName, partition })
     const listed = this.#listed.get(key)
     this.#listed.delete(key)
     return listed

@@ -10,7 +10,7 @@ import {
 } from './producer-snapshot.ts'
 import { ProducerStates } from './producer-state.ts'
 
-function pathOf(directory: string, offset: Offset): string {
+function snapshotPath(directory: string, offset: Offset): string {
   return segmentFilePath(directory, offset, 'snapshot')
 }
 
@@ -20,7 +20,7 @@ export function* readSnapshot(
   directory: string,
   offset: Offset,
 ): Reading<ProducerSnapshot | null> {
-  const bytes = yield* readWholeFile(disk, pathOf(directory, offset))
+  const bytes = yield* readWholeFile(disk, snapshotPath(directory, offset))
   return bytes && decodeProducerSnapshot(bytes)
 }
 
@@ -54,7 +54,7 @@ export function writeSnapshot(
   states: ProducerStates,
   extras: SnapshotExtras,
 ): void {
-  const file = openTruncatedTo(disk, pathOf(target.directory, target.offset), 0)
+  const file = openTruncatedTo(disk, snapshotPath(target.directory, target.offset), 0)
   try {
     file.append([encodeProducerSnapshot(states, extras)])
   } finally {
@@ -64,7 +64,7 @@ export function writeSnapshot(
 
 /** Durably removes the segment summary from a snapshot, keeping its producer state. */
 export function clearSegmentSummary(disk: ServingDisk, preserved: PreservedSnapshot): void {
-  const path = pathOf(preserved.directory, preserved.offset)
+  const path = snapshotPath(preserved.directory, preserved.offset)
   if (!disk.exists(path)) return
   const bytes = encodeProducerSnapshot(preserved.states, {
     summary: null,
@@ -93,6 +93,6 @@ export function removeSnapshots(
   isUnwanted: (offset: Offset) => boolean,
 ): void {
   const unwanted = snapshotOffsets(disk, directory).filter(isUnwanted)
-  for (const offset of unwanted) disk.removeFile(pathOf(directory, offset))
+  for (const offset of unwanted) disk.removeFile(snapshotPath(directory, offset))
   if (unwanted.length > 0) disk.queueDirectorySync(directory)
 }

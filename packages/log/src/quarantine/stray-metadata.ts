@@ -1,5 +1,5 @@
 import type { Offset, TopicId } from '@trimaran/common'
-import { bytesOf, textOf } from '../directory/checkpoints.ts'
+import { encodeText, decodeText } from '../directory/checkpoints.ts'
 
 export const strayMetadataFileName = 'stray.json'
 /**
@@ -85,7 +85,7 @@ export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
 export const formatStrayMetadata = (note: StrayNote): Uint8Array =>
-  bytesOf(`${JSON.stringify(note, null, 2)}\n`)
+  encodeText(`${JSON.stringify(note, null, 2)}\n`)
 
 /** Returns null if the name is not that of a stray folder. */
 export function parseStrayName(
@@ -129,7 +129,7 @@ export function parseStrayMetadata(
 
 function parseFields(bytes: Uint8Array | null): Readonly<Record<string, unknown>> {
   try {
-    return bytes === null ? {} : { ...JSON.parse(textOf(bytes)) }
+    return bytes === null ? {} : { ...JSON.parse(decodeText(bytes)) }
   } catch {
     return {}
   }

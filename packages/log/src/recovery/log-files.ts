@@ -73,11 +73,11 @@ export class LogFiles {
     const last = other.lastBatch()
     const base = this.baseOffsets.findLast(each => last !== null && each <= last.baseOffset)
     if (last === null || base === undefined) return false
-    const own = this.findBatch(base, last.baseOffset)
+    const localBatch = this.findBatch(base, last.baseOffset)
     return (
-      own?.baseOffset === last.baseOffset &&
-      own.crc === last.crc &&
-      own.partitionLeaderEpoch === last.partitionLeaderEpoch
+      localBatch?.baseOffset === last.baseOffset &&
+      localBatch.crc === last.crc &&
+      localBatch.partitionLeaderEpoch === last.partitionLeaderEpoch
     )
   }
 }

@@ -66,7 +66,7 @@ interface OpenLogOptions extends LogCheckpoints {
  * names: a segment, index or snapshot is created only once the log reaches its offset. Returns 0
  * after an interrupted truncation, which lowered the end offset intentionally.
  */
-export function previousEndOffsetOf(
+export function computePreviousEndOffset(
   disk: ServingDisk,
   directory: string,
   recorded: Offset,

@@ -82,7 +82,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
  * Returns the summary in the snapshot at the end of a sealed segment: null if the snapshot has
  * none, undefined if there is no valid snapshot.
  */
-function summaryOf(segments: Segments, number: number): SegmentSummary | null | undefined {
+function readSegmentSummary(segments: Segments, number: number): SegmentSummary | null | undefined {
   const { baseOffset } = segments.at(number + 1)
   return readSync(readSnapshot(segments.context.disk, segments.directory, baseOffset))?.summary
 }
@@ -91,7 +91,7 @@ const matches = (summary: SegmentSummary, segment: Segment): boolean =>
   summary.baseOffset === segment.baseOffset && summary.sizeBytes === segment.sizeBytes
 
 export function hasMatchingSummary(segments: Segments, number: number): boolean {
-  const summary = summaryOf(segments, number) ?? null
+  const summary = readSegmentSummary(segments, number) ?? null
   return summary !== null && matches(summary, segments.at(number))
 }
 
@@ -119,7 +119,7 @@ export function isShortenedByCompaction(
   { firstDirtyOffset }: LogCheckpoints,
 ): boolean {
   const segment = segments.at(number)
-  const summary = summaryOf(segments, number)
+  const summary = readSegmentSummary(segments, number)
   const isOfEarlierRelease = segments.startMarker.offset === null
   const { context, directory } = segments
   if (!isOfEarlierRelease && !context.disk.exists(`${directory}/${upgradedFileName}`)) return false

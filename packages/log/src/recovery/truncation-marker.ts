@@ -8,7 +8,7 @@
 import { truncatingFileName } from '../directory/file-names.ts'
 import type { Segments } from '../segment/segments.ts'
 
-const pathOf = ({ directory }: Segments): string => `${directory}/${truncatingFileName}`
+const markerPath = ({ directory }: Segments): string => `${directory}/${truncatingFileName}`
 
 /**
  * Runs `truncate` while the marker exists. `truncate` must make its changes durable. If it throws,
@@ -17,10 +17,10 @@ const pathOf = ({ directory }: Segments): string => `${directory}/${truncatingFi
 export function withTruncationMarker(segments: Segments, truncate: () => void): void {
   if (!segments.isOnDisk) return truncate()
   const { disk } = segments.context
-  disk.open(pathOf(segments), { create: true }).close()
+  disk.open(markerPath(segments), { create: true }).close()
   disk.queueDirectorySync(segments.directory)
   truncate()
-  disk.removeFile(pathOf(segments))
+  disk.removeFile(markerPath(segments))
 }
 
 /**
@@ -29,8 +29,8 @@ export function withTruncationMarker(segments: Segments, truncate: () => void): 
  */
 export function syncInterruptedTruncation(segments: Segments): void {
   const { disk } = segments.context
-  if (!disk.exists(pathOf(segments))) return
+  if (!disk.exists(markerPath(segments))) return
   segments.active.file.queueSync()
   disk.queueDirectorySync(segments.directory)
-  disk.removeFile(pathOf(segments))
+  disk.removeFile(markerPath(segments))
 }

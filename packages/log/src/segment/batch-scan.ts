@@ -72,7 +72,7 @@ export function* scanBatches(
     if (range.to - position < BATCH_OVERHEAD)
       return { position, problem: 'incomplete batch header' }
     if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
-    const expected = { nextOffset, roomBytes: range.to - position }
+    const expected = { nextOffset, remainingBytes: range.to - position }
     const header = plausibleHeader(chunk, position - chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
@@ -105,13 +105,13 @@ export function* scanBatches(
 export function plausibleHeader(
   bytes: Uint8Array,
   at: number,
-  expected: { readonly nextOffset: Offset; readonly roomBytes: number },
+  expected: { readonly nextOffset: Offset; readonly remainingBytes: number },
 ): BatchHeader | string {
   if (bytes.length - at < BATCH_OVERHEAD) return 'incomplete batch header'
   const sizeBytes = batchSizeBytes(bytes, at)
   if (sizeBytes < BATCH_OVERHEAD) return 'invalid batch length'
   if (bytes[at + MAGIC_AT] !== MAGIC) return 'magic byte is not 2'
-  if (sizeBytes > expected.roomBytes) return 'incomplete batch'
+  if (sizeBytes > expected.remainingBytes) return 'incomplete batch'
   const header = readBatchHeader(bytes, at)
   if (header.baseOffset < expected.nextOffset) return 'offset out of order'
   if (header.lastOffsetDelta < 0) return 'negative offset delta'
@@ -135,8 +135,8 @@ export function* findBatchAfter(
     if (chunk.length < BATCH_OVERHEAD) return null
     for (let at = 0; at + BATCH_OVERHEAD <= chunk.length; at++) {
       if (chunk[at + MAGIC_AT] !== MAGIC) continue
-      const roomBytes = range.to - position - at
-      const header = plausibleHeader(chunk, at, { nextOffset: range.minOffset, roomBytes })
+      const remainingBytes = range.to - position - at
+      const header = plausibleHeader(chunk, at, { nextOffset: range.minOffset, remainingBytes })
       if (typeof header === 'string') continue
       const { sizeBytes } = header
       const batch = yield* readBytes(file, position + at, sizeBytes)

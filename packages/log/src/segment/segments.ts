@@ -127,14 +127,14 @@ export class Segments implements SegmentOwner {
 
   adopt(baseOffset: Offset, sizeBytes?: number): Segment {
     const { files, disk } = this.context
-    const path = this.#pathOf(baseOffset)
+    const path = this.#segmentPath(baseOffset)
     return this.#push(baseOffset, PooledFile.openExisting(files, disk, path, sizeBytes))
   }
 
   create(baseOffset: Offset): Segment {
     const { files, disk } = this.context
     this.#ensureDirectory()
-    const path = this.#pathOf(baseOffset)
+    const path = this.#segmentPath(baseOffset)
     const sealed = this.#list.at(-1)
     if (sealed !== undefined || this.startMarker.offset !== null)
       this.startMarker.moveTo(this.#list[0]?.baseOffset ?? baseOffset)
@@ -148,7 +148,7 @@ export class Segments implements SegmentOwner {
   /** Adds the first segment of a new log. Its directory and file are created on first use. */
   createPending(): void {
     const { context, directory } = this
-    const path = this.#pathOf(0)
+    const path = this.#segmentPath(0)
     this.#isOnDisk = false
     const file = PooledFile.pending(context.files, path, {
       queue: context.pendingFiles,
@@ -166,7 +166,7 @@ export class Segments implements SegmentOwner {
     this.#isOnDisk = true
   }
 
-  #pathOf(baseOffset: Offset): string {
+  #segmentPath(baseOffset: Offset): string {
     return segmentFilePath(this.directory, baseOffset, 'log')
   }
 
@@ -260,7 +260,7 @@ export class Segments implements SegmentOwner {
     const wasClosed = segment.file.isClosed
     // During a read, the segment may be removed or a blocking caller may load its indexes.
     const isNeeded = (): boolean => segment.indexes === null && segment.file.isClosed === wasClosed
-    const summary = yield* this.#summaryOf(segment)
+    const summary = yield* this.#loadSummary(segment)
     const hasMatchingSummary = summary !== null && summary.sizeBytes === segment.sizeBytes
     const loaded = hasMatchingSummary
       ? yield* loadIndexes(this.context.disk, this.directory, summary)
@@ -289,7 +289,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the summary in memory, or else the one in the snapshot at the segment's end. */
-  *#summaryOf(segment: Segment): Reading<SegmentSummary | null> {
+  *#loadSummary(segment: Segment): Reading<SegmentSummary | null> {
     if (segment.summary !== null) return segment.summary
     const next = this.#after(segment)
     if (next === undefined) return null
@@ -395,7 +395,7 @@ export class Segments implements SegmentOwner {
 
   *#loadMetadata(segment: Segment): Reading<void> {
     if (segment.hasMetadata) return
-    const summary = yield* this.#summaryOf(segment)
+    const summary = yield* this.#loadSummary(segment)
     if (summary === null || summary.sizeBytes !== segment.sizeBytes)
       yield* this.readIndexes(segment)
     else if (!segment.hasMetadata) segment.restoreMetadata(summary)
@@ -434,7 +434,7 @@ export class Segments implements SegmentOwner {
       writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source))
     const { files, disk, clock } = this.context
     const { baseOffset, stableOffsetAtStart } = must(sources[0], 'no source segments to compact')
-    const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
+    const path = `${this.#segmentPath(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
     const segment = new Segment(baseOffset, file, this, clock.wallMs())
     segment.writtenAtWallMs = writtenAtWallMs
@@ -461,7 +461,7 @@ export class Segments implements SegmentOwner {
     this.#version++
     const number = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
     clearSegmentSummary(disk, endSnapshot)
-    const path = this.#pathOf(cleaned.baseOffset)
+    const path = this.#segmentPath(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.queueDirectorySync(this.directory)
     const paths: string[] = []

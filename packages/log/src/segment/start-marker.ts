@@ -28,7 +28,7 @@ export class StartMarker {
    */
   find(): void {
     for (const offset of startMarkerOffsets(this.#disk, this.#directory)) {
-      if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))
+      if (this.#offset !== null) this.#disk.removeFile(this.#markerPath(this.#offset))
       this.#offset = offset
     }
   }
@@ -38,19 +38,19 @@ export class StartMarker {
    */
   discard(): void {
     this.find()
-    if (this.#offset !== null) this.#disk.removeFile(this.#pathOf(this.#offset))
+    if (this.#offset !== null) this.#disk.removeFile(this.#markerPath(this.#offset))
     this.#offset = null
   }
 
   moveTo(offset: Offset): void {
     if (offset === this.#offset) return
-    const path = this.#pathOf(offset)
+    const path = this.#markerPath(offset)
     if (this.#offset === null) this.#disk.open(path, { create: true }).close()
-    else this.#disk.rename(this.#pathOf(this.#offset), path)
+    else this.#disk.rename(this.#markerPath(this.#offset), path)
     this.#offset = offset
   }
 
-  #pathOf(offset: Offset): string {
+  #markerPath(offset: Offset): string {
     return `${this.#directory}/${startMarkerPrefix}${String(offset).padStart(20, '0')}`
   }
 }

@@ -51,12 +51,12 @@ export function forEachStoredRecord(
   })
 }
 
-const nameOf = ({ compression, baseOffset, lastOffset }: BatchHeader): string =>
+const describeBatch = ({ compression, baseOffset, lastOffset }: BatchHeader): string =>
   `the ${compression} batch of offsets ${baseOffset} to ${lastOffset}`
 
 function checkOffset(header: BatchHeader, offset: Offset): void {
   if (offset < header.baseOffset || offset > header.lastOffset)
-    throw new ClusterError('CORRUPT', `${nameOf(header)} holds a record of offset ${offset}`)
+    throw new ClusterError('CORRUPT', `${describeBatch(header)} holds a record of offset ${offset}`)
 }
 
 function withDecodeErrors<T>(header: BatchHeader, decode: () => T): T {
@@ -64,7 +64,7 @@ function withDecodeErrors<T>(header: BatchHeader, decode: () => T): T {
     return decode()
   } catch (cause) {
     if (!(cause instanceof ProtocolError)) throw cause
-    const message = `${nameOf(header)} cannot be decompressed: ${cause.message}`
+    const message = `${describeBatch(header)} cannot be decompressed: ${cause.message}`
     throw new ClusterError('CORRUPT', message, { cause })
   }
 }

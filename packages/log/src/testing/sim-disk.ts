@@ -174,7 +174,7 @@ export class SimDisk implements AsyncDisk {
   makeDirectory(directory: string): void {
     this.check('makeDirectory', directory)
     let at = this.#root
-    for (const name of partsOf(directory)) {
+    for (const name of splitPath(directory)) {
       let next = at.entries.get(this.#storedName(at, name))
       if (next === undefined) {
         next = new SimDirectory()
@@ -189,8 +189,8 @@ export class SimDisk implements AsyncDisk {
     this.check('rename', from)
     const source = this.#parent(from)
     const target = this.#parent(to)
-    const fromName = this.#storedName(source, nameOf(from))
-    const toName = this.#storedName(target, nameOf(to))
+    const fromName = this.#storedName(source, baseName(from))
+    const toName = this.#storedName(target, baseName(to))
     const node = source.entries.get(fromName)
     if (node === undefined) throw failed('rename', from, 'not there', 'ENOENT')
     const change = (side: 'entries' | 'durable'): void => {
@@ -207,13 +207,13 @@ export class SimDisk implements AsyncDisk {
     if (!(this.#find(path) instanceof SimInode)) {
       throw failed('remove', path, 'no file', 'ENOENT')
     }
-    this.#unlink(parent, nameOf(path))
+    this.#unlink(parent, baseName(path))
   }
 
   async removeDirectory(directory: string): Promise<void> {
     this.offLoop(() => this.check('remove', directory))
     if (!(this.#find(directory) instanceof SimDirectory)) return
-    this.#unlink(this.#parent(directory), nameOf(directory))
+    this.#unlink(this.#parent(directory), baseName(directory))
   }
 
   readFile(path: string): Uint8Array {
@@ -231,7 +231,7 @@ export class SimDisk implements AsyncDisk {
     const inode = new SimInode()
     inode.replace(content)
     const parent = this.#parent(path)
-    this.#link(parent, nameOf(path), inode)
+    this.#link(parent, baseName(path), inode)
     this.#persistNameOperations(parent)
   }
 
@@ -433,7 +433,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #put(path: string, node: SimInode): void {
-    this.#link(this.#parent(path), nameOf(path), node)
+    this.#link(this.#parent(path), baseName(path), node)
   }
 
   /** Returns the name in the letter case that the directory stores. */
@@ -460,7 +460,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #find(path: string): SimDirectory | SimInode | undefined {
-    const parts = partsOf(path)
+    const parts = splitPath(path)
     return this.#walk(parts, parts.length)
   }
 
@@ -480,7 +480,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   #parent(path: string): SimDirectory {
-    const found = this.#walk(partsOf(path), partsOf(path).length - 1)
+    const found = this.#walk(splitPath(path), splitPath(path).length - 1)
     if (!(found instanceof SimDirectory)) throw failed('open', path, 'no such directory')
     return found
   }
@@ -574,7 +574,7 @@ class SimFile implements AsyncFile {
 const knownParts = new Map<string, readonly string[]>()
 const knownPartsMax = 10_000
 
-function partsOf(path: string): readonly string[] {
+function splitPath(path: string): readonly string[] {
   let parts = knownParts.get(path)
   if (parts === undefined) {
     if (knownParts.size >= knownPartsMax) knownParts.clear()
@@ -584,8 +584,8 @@ function partsOf(path: string): readonly string[] {
   return parts
 }
 
-function nameOf(path: string): string {
-  return partsOf(path).at(-1) ?? ''
+function baseName(path: string): string {
+  return splitPath(path).at(-1) ?? ''
 }
 
 function failed(operation: string, path: string, reason: string, code?: string): ClusterError {

@@ -47,7 +47,7 @@ export interface ConfigSynonym {
 }
 
 /** Returns every value set for the names, ordered by name and then by layer precedence. */
-export function synonymsOf(
+export function collectSynonyms(
   names: readonly string[],
   layers: readonly BrokerConfigLayer[],
 ): readonly ConfigSynonym[] {

@@ -8,7 +8,7 @@ import {
   type ConfigSource,
   configSources,
   type ConfigSynonym,
-  synonymsOf,
+  collectSynonyms,
 } from './config-sources.ts'
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
 import { groupConfigs } from './group-keys.ts'
@@ -63,7 +63,7 @@ function withDefaults(
   names: readonly string[],
   layers: readonly BrokerConfigLayer[],
 ): readonly ConfigSynonym[] {
-  const set = synonymsOf(names, layers)
+  const set = collectSynonyms(names, layers)
   const defaults = names.flatMap(name => {
     const value = brokerConfigs.get(name)?.defaultValue ?? null
     return value === null ? [] : [{ name, value, source: configSources.DEFAULT_CONFIG }]
@@ -135,7 +135,7 @@ const authorizerKeys = ['allow.everyone.if.no.acl.found', 'super.users']
 function describeBrokerKey(
   name: string,
   layers: readonly BrokerConfigLayer[],
-  synonymsFrom: typeof synonymsOf,
+  synonymsFrom: typeof collectSynonyms,
 ): DescribedConfig {
   const group = brokerSynonymGroups.find(([first]) => first === name) ?? [name]
   const synonyms = synonymsFrom(group, layers)
@@ -174,8 +174,8 @@ export function describeBrokerConfigs(
     if (brokerId === null) {
       // An ignored value is hidden. Its key is listed so that it can be found and deleted.
       return isStaticAccessKey(name)
-        ? describeConfig(name, undefined, null, synonymsOf([name], layers.slice(0, 2)))
-        : describeBrokerKey(name, layers.slice(0, 2), synonymsOf)
+        ? describeConfig(name, undefined, null, collectSynonyms([name], layers.slice(0, 2)))
+        : describeBrokerKey(name, layers.slice(0, 2), collectSynonyms)
     }
     return isStaticAccessKey(name)
       ? describeStaticKey(name, layers)
@@ -189,6 +189,6 @@ export function effectiveBrokerConfig(
   brokerId: BrokerId | null,
   name: string,
 ): string | null {
-  const [set] = synonymsOf([name], brokerConfigLayers(image, staticConfig, brokerId))
+  const [set] = collectSynonyms([name], brokerConfigLayers(image, staticConfig, brokerId))
   return set?.value ?? brokerConfigDef(name)?.defaultValue ?? null
 }

@@ -6,7 +6,7 @@ import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { checkedConfigValue, type ConfigValue, parseConfigValue } from './config-def.ts'
-import { type BrokerConfigLayer, configSources, synonymsOf } from './config-sources.ts'
+import { type BrokerConfigLayer, configSources, collectSynonyms } from './config-sources.ts'
 import { brokerConfigDef } from './config-tables.ts'
 import { groupConfigs } from './group-keys.ts'
 import { LayeredCache } from './layered-cache.ts'
@@ -61,7 +61,7 @@ const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as 
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
   const def = must(brokerConfigDef(key), `${key} is not defined in any config table`)
-  return checkedConfigValue(def, synonymsOf([key], layers)[0]?.value ?? def.defaultValue ?? '')
+  return checkedConfigValue(def, collectSynonyms([key], layers)[0]?.value ?? def.defaultValue ?? '')
 }
 
 interface Bound {
@@ -154,7 +154,7 @@ const cache = new LayeredCache<GroupSettings>(
  * and returns the same object until a relevant config changes. `staticConfig` must be the same map
  * in every call.
  */
-export const groupSettingsOf = (
+export const resolveGroupSettings = (
   image: Image,
   staticConfig: Values,
   groupId: string,

@@ -6,7 +6,7 @@ import { brokerConfigDef } from './config-tables.ts'
  * Keys that Kafka does not have, or keeps internal. Clients cannot alter them, and can describe
  * only the authorizer's.
  */
-export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
+export const trimaranConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 allow.everyone.if.no.acl.found | string | false | R |  | If true, the authorizer allows everything on a resource that no ACL matches.
 broker.rack.file | string | null | R |  | File that contains the value of broker.rack.
@@ -58,7 +58,7 @@ v8.tuning | boolean | true | R |  | Whether a node that runs in its own process 
 
 /** Returns the definition of any node config key, whether Kafka's or Trimaran's. */
 export const settingDef = (key: string): ConfigDef | undefined =>
-  ownConfigs.get(key) ?? brokerConfigDef(key)
+  trimaranConfigs.get(key) ?? brokerConfigDef(key)
 
 /**
  * Typed access to a node's static configuration, with defaults from the config tables. Reading an
@@ -77,7 +77,7 @@ export class Settings {
 
   /** Returns null if the key is not given and has no default. */
   text(key: string): string | null {
-    return this.#properties.get(key)?.trim() ?? defOf(key).defaultValue
+    return this.#properties.get(key)?.trim() ?? requireConfigDef(key).defaultValue
   }
 
   /**
@@ -97,9 +97,9 @@ export class Settings {
   }
 
   #value(key: string): ConfigValue {
-    return checkedConfigValue(defOf(key), this.text(key) ?? '')
+    return checkedConfigValue(requireConfigDef(key), this.text(key) ?? '')
   }
 }
 
-const defOf = (key: string): ConfigDef =>
+const requireConfigDef = (key: string): ConfigDef =>
   must(settingDef(key), `${key} is not defined in any config table`)

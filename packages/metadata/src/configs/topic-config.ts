@@ -2,7 +2,7 @@ import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { type ConfigDef, type ConfigValue, checkedConfigValue } from './config-def.ts'
-import { type BrokerConfigLayer, synonymsOf } from './config-sources.ts'
+import { type BrokerConfigLayer, collectSynonyms } from './config-sources.ts'
 import { LayeredCache } from './layered-cache.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
@@ -59,7 +59,7 @@ const noLimit = '-1'
 
 /** Returns a topic key's default from the broker config, converted to the topic key's unit. */
 export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLayer[]): string {
-  const [synonym] = synonymsOf(def.brokerSynonyms, layers)
+  const [synonym] = collectSynonyms(def.brokerSynonyms, layers)
   if (synonym === undefined) return must(def.defaultValue, `${def.name} has no default`)
   const scale = millisecondsPerUnit(synonym.name)
   const value = Number(synonym.value.trim())

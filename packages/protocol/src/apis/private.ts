@@ -17,4 +17,4 @@ const privateKeyMin = 32_000
 export const isPrivateKey = (key: number): boolean => key >= privateKeyMin
 
 /** The client software name (KIP-511) to which the private APIs are advertised. */
-export const ownSoftwareName = 'trimaran'
+export const trimaranSoftwareName = 'trimaran'

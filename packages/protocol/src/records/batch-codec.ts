@@ -234,7 +234,7 @@ export function decodeBatch(
           : header.baseTimestampMs + cursor.timestampDelta,
       key: part(cursor.bytes, cursor.keyAt, cursor.keyLength),
       value: part(cursor.bytes, cursor.valueAt, cursor.valueLength),
-      headers: cursor.headerCount === 0 ? noHeaders : headersOf(cursor),
+      headers: cursor.headerCount === 0 ? noHeaders : readHeaders(cursor),
     })
   }
   if (cursor.remaining > 0)
@@ -279,7 +279,7 @@ export function recordCursor(
 
 const noHeaders: readonly RecordHeader[] = []
 
-function headersOf(cursor: RecordCursor): RecordHeader[] {
+function readHeaders(cursor: RecordCursor): RecordHeader[] {
   const headers: RecordHeader[] = []
   const { bytes } = cursor
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {

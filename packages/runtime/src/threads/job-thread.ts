@@ -5,7 +5,7 @@ import {
   type Message,
   type JobRequest,
   type JobResult,
-  parcelsOf,
+  unpackPayloads,
   post,
   ready,
 } from './messages.ts'
@@ -80,7 +80,7 @@ export class JobThread {
     if (message === ready) this.#isReady = true
     else {
       const tasks = this.#pending.shift() as readonly Task[]
-      for (const [at, outcome] of parcelsOf(message).entries())
+      for (const [at, outcome] of unpackPayloads(message).entries())
         this.#events.finished(tasks[at] as Task, outcome)
     }
     this.#events.hasCapacity()

@@ -6,7 +6,7 @@ import type { MessagePort } from 'node:worker_threads'
 import { type JobPayload, totalLength } from '@trimaran/common'
 
 export interface Message<T> {
-  readonly parcels: readonly { readonly data: T; readonly sizes: readonly number[] }[]
+  readonly payloads: readonly { readonly data: T; readonly sizes: readonly number[] }[]
   readonly buffer: ArrayBuffer
 }
 
@@ -29,28 +29,28 @@ export const sizeOf = ({ bytes }: JobPayload<unknown>): number => totalLength(by
  */
 export function post<T>(
   port: Pick<MessagePort, 'postMessage'>,
-  parcels: readonly JobPayload<T>[],
+  payloads: readonly JobPayload<T>[],
 ): void {
-  const joined = Buffer.allocUnsafeSlow(parcels.reduce((sum, each) => sum + sizeOf(each), 0))
+  const joined = Buffer.allocUnsafeSlow(payloads.reduce((sum, each) => sum + sizeOf(each), 0))
   let at = 0
-  for (const { bytes } of parcels) {
+  for (const { bytes } of payloads) {
     for (const part of bytes) {
       joined.set(part, at)
       at += part.length
     }
   }
   const message: Message<T> = {
-    parcels: parcels.map(({ data, bytes }) => ({ data, sizes: bytes.map(part => part.length) })),
+    payloads: payloads.map(({ data, bytes }) => ({ data, sizes: bytes.map(part => part.length) })),
     buffer: joined.buffer,
   }
   port.postMessage(message, [joined.buffer])
 }
 
-export function parcelsOf<T>({ parcels, buffer }: Message<T>): JobPayload<T>[] {
+export function unpackPayloads<T>({ payloads, buffer }: Message<T>): JobPayload<T>[] {
   let at = 0
   const take = (size: number): Uint8Array => {
     at += size
     return new Uint8Array(buffer, at - size, size)
   }
-  return parcels.map(({ data, sizes }) => ({ data, bytes: sizes.map(take) }))
+  return payloads.map(({ data, sizes }) => ({ data, bytes: sizes.map(take) }))
 }

@@ -4,7 +4,7 @@ import {
   type Message,
   type JobRequest,
   type JobResult,
-  parcelsOf,
+  unpackPayloads,
   post,
   ready,
 } from './messages.ts'
@@ -29,7 +29,7 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
     }
   }
   port.on('message', (message: Message<JobRequest>) => {
-    post(port, parcelsOf(message).map(run))
+    post(port, unpackPayloads(message).map(run))
     // Detaching frees the memory for the next message without waiting for a GC.
     message.buffer.transfer(0)
   })

@@ -20,7 +20,7 @@ import {
  * is still returned in full.
  */
 const relayedRecordBytesMax = 256 << 10
-const ownRecordBytesMax = 1 << 20
+const defaultRecordBytesMax = 1 << 20
 /**
  * A console serves up to 128 page requests concurrently, and several nodes' consoles may be in use.
  */
@@ -129,7 +129,7 @@ export class InnerRequests {
   async handle(
     context: ClosableContext,
     frame: Uint8Array,
-    recordBytesMax = ownRecordBytesMax,
+    recordBytesMax = defaultRecordBytesMax,
   ): Promise<ClientResponse> {
     const { handle, failed, room } = this.#listener.forInnerRequest()
     context.recordRoom = {

@@ -8,7 +8,7 @@ import type { ConsoleThread } from './worker/console-thread.ts'
 
 export interface ConsoleNode {
   readonly config: ServerConfig
-  readonly own: ConsoleConfig
+  readonly consoleConfig: ConsoleConfig
   readonly host: NodeHost
   readonly key: string | null
   readonly startedBy: ConsoleSettings['startedBy']
@@ -28,7 +28,7 @@ export class LazyConsole {
 
   constructor(node: ConsoleNode) {
     this.#node = node
-    if (node.own.isAlwaysOn) void this.#withThread(thread => thread.ensureStarted())
+    if (node.consoleConfig.isAlwaysOn) void this.#withThread(thread => thread.ensureStarted())
   }
 
   serve(request: IncomingMessage, response: ServerResponse, trustsLoopback: boolean): void {

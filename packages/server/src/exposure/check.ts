@@ -1,9 +1,9 @@
 import type { LogEvent } from '@trimaran/common'
-import { httpAccessOf } from '../http/http-access.ts'
+import { loadHttpAccess } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { loadLinkSecurity, openLinkGuard } from '@trimaran/transport/link-security/open-guard'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
-import { type Exposure, exposureOf } from './exposure.ts'
+import { type Exposure, assessExposure } from './exposure.ts'
 import { type Finding, finding } from './protection.ts'
 
 /**
@@ -17,13 +17,13 @@ export async function checkExposure(config: ServerConfig): Promise<Exposure> {
       warnings.push(finding('warning', 'configuration', message, details))
   }
   for (const { level, phrase, fields } of config.notices) collect(level, phrase, fields)
-  const http = config.httpListener === null ? null : await httpAccessOf(config, collect)
+  const http = config.httpListener === null ? null : await loadHttpAccess(config, collect)
   http?.https?.close()
   const tls = await openTlsListeners(config, collect)
   tls?.close()
   const links = await loadLinkSecurity(config)
   const guard = await openLinkGuard(config, collect, links)
   guard?.close()
-  const exposure = exposureOf(config, links)
+  const exposure = assessExposure(config, links)
   return { ...exposure, findings: [...exposure.findings, ...warnings] }
 }

@@ -7,7 +7,7 @@ import { assessInterNode } from './inter-node.ts'
 import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
-import { type NodeSocket, type Service, socketsOf } from './sockets.ts'
+import { type NodeSocket, type Service, collectSockets } from './sockets.ts'
 
 export interface ExposedSocket extends Omit<NodeSocket, 'services'> {
   /** `host:port`, where the host `*` is every IPv4 and IPv6 interface. */
@@ -24,16 +24,16 @@ export interface Exposure {
 }
 
 /** Pure. The result contains no secrets. */
-export function exposureOf(config: ServerConfig, links: LinkSecurity): Exposure {
+export function assessExposure(config: ServerConfig, links: LinkSecurity): Exposure {
   const findings: Finding[] = []
-  const sockets = socketsOf(config).map(socket => {
+  const sockets = collectSockets(config).map(socket => {
     const hosts = [socket.host, socket.extraHost ?? []].flat()
     const addresses = hosts.map(host => addressText({ ...socket, host }))
     const isLoopback = hosts.every(isLoopbackHost)
     const where = { listener: socket.name, address: addresses.join(', ') }
     const services = socket.services.map(service => {
-      const { findings: own, ...protection } = assess(service, socket, config, links)
-      for (const each of isLoopback ? own.flatMap(onLoopback) : own)
+      const { findings: socketFindings, ...protection } = assess(service, socket, config, links)
+      for (const each of isLoopback ? socketFindings.flatMap(onLoopback) : socketFindings)
         findings.push({ ...each, details: { ...where, ...each.details } })
       return { service, ...protection }
     })

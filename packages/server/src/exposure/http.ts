@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { consoleConfigOf } from '@trimaran/config/console-config'
+import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { parseConsoleConfig } from '@trimaran/config/console-config'
 import { requiresHttpToken } from '../http/http-access.ts'
 import { hasHttpTls, httpListenerName } from '@trimaran/config/http-tls'
 import { hasSecret } from '@trimaran/config/secrets'
@@ -10,7 +10,7 @@ import { type Assessment, type Finding, finding } from './protection.ts'
 
 const requiresCertificate = ({ properties }: ServerConfig): boolean =>
   hasHttpTls(properties) &&
-  clientAuthOf(listenerTlsSettings(properties, httpListenerName, 'SASL_SSL')) === 'required'
+  parseClientAuth(listenerTlsSettings(properties, httpListenerName, 'SASL_SSL')) === 'required'
 
 const enabled = (methods: Readonly<Record<string, boolean>>): string[] =>
   Object.keys(methods).filter(name => methods[name])
@@ -37,7 +37,7 @@ export function assessHttp(config: ServerConfig): Assessment {
 }
 
 export function assessConsole(config: ServerConfig): Assessment {
-  const consoleConfig = must(consoleConfigOf(config), 'the console configuration is missing')
+  const consoleConfig = must(parseConsoleConfig(config), 'the console configuration is missing')
   const mTLS = requiresCertificate(config)
   const isOpen = consoleConfig.admits === 'anybody' && !mTLS
   const local = consoleConfig.admits === 'this machine'

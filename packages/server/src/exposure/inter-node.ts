@@ -77,7 +77,7 @@ function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): 
   const warn = (message: string, hint: string): void =>
     void findings.push(finding('warning', 'inter-node-shared-credential', message, { hint }))
   const bothUseSasl = usesSasl(plan.interBroker.protocol) && usesSasl(plan.controller.protocol)
-  if (bothUseSasl && interBroker.ownKeys.length === 1)
+  if (bothUseSasl && interBroker.localKeys.length === 1)
     warn(
       'one password authenticates nodes for both the inter-broker and the controller listener',
       'set username and password in the JAAS configuration of each',

@@ -1,7 +1,7 @@
-import { authorizerSettingsOf } from '@trimaran/broker'
+import { parseAuthorizerSettings } from '@trimaran/broker'
 import { anonymous, usesSasl, usesTls } from '@trimaran/common'
-import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { filled, settingsOf } from '@trimaran/security/settings'
+import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { filled, createSettingsLookup } from '@trimaran/security/settings'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
@@ -10,7 +10,7 @@ import type { NodeSocket } from './sockets.ts'
 export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessment {
   const protocol = config.securityProtocols.get(socket.name) ?? 'PLAINTEXT'
   const clientAuth = usesTls(protocol)
-    ? clientAuthOf(listenerTlsSettings(config.properties, socket.name, protocol))
+    ? parseClientAuth(listenerTlsSettings(config.properties, socket.name, protocol))
     : 'none'
   const mechanisms = config.sasl.get(socket.name)?.mechanisms ?? []
   const isUnsigned = mechanisms.some(each => 'bearer' in each && each.bearer.kind === 'unsigned')
@@ -40,7 +40,7 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
 }
 
 function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Finding {
-  const authorizer = authorizerSettingsOf(properties)
+  const authorizer = parseAuthorizerSettings(properties)
   const isController = role === 'inter-node'
   const subject = `${isController ? 'controller listener' : 'listener'} accepts unauthenticated clients`
   const remedy = 'use SASL_SSL, or SSL with ssl.client.auth=required'
@@ -56,7 +56,7 @@ function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Fi
 }
 
 function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): boolean {
-  const settings = settingsOf(properties, name)
+  const settings = createSettingsLookup(properties, name)
   const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']
   return keys.some(key => filled(settings(key)) !== undefined)
 }

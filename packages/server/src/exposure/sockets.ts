@@ -2,7 +2,7 @@
  * The sockets that a node binds. To add a listener, add its `Service` and its socket here. The
  * compiler then requires a case for it in exposure.ts.
  */
-import { consoleConfigOf } from '@trimaran/config/console-config'
+import { parseConsoleConfig } from '@trimaran/config/console-config'
 import { httpListenerName } from '@trimaran/config/http-tls'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -22,7 +22,7 @@ export interface NodeSocket extends BindAddress {
   readonly note?: string
 }
 
-export function socketsOf(config: ServerConfig): readonly NodeSocket[] {
+export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
   const sockets = [...brokerSockets(config), interNodeSocket(config), ...httpSockets(config)]
   const sharesPortWithIpv6 = ({ host, port }: NodeSocket): boolean =>
     host === '0.0.0.0' &&
@@ -68,7 +68,7 @@ function httpSockets(config: ServerConfig): NodeSocket[] {
       ...httpListener,
       role: 'http',
       name: httpListenerName,
-      services: consoleConfigOf(config) === null ? ['http'] : ['http', 'console'],
+      services: parseConsoleConfig(config) === null ? ['http'] : ['http', 'console'],
       ...(httpListener.isSpare === true && { note: 'uses a free port if this one is in use' }),
     },
   ]

@@ -4,7 +4,7 @@
  */
 import { itemsText } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
-import { findingsOf, ruleNames, statusOf } from '@trimaran/diagnostics/findings'
+import { collectFindings, ruleNames, deriveHealthStatus } from '@trimaran/diagnostics/findings'
 import { listUnchecked } from '@trimaran/diagnostics/findings/unchecked'
 import {
   knowsQuorumLeader,
@@ -20,8 +20,8 @@ import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
 import type { StatusSources } from '../node/node-status.ts'
 import { isHealthEvent } from './health-events.ts'
-import { recoveryTimeOf } from './recovery-time.ts'
-import { replicaProblemsOf } from './replica-problems.ts'
+import { parseRecoveryTime } from './recovery-time.ts'
+import { collectReplicaProblems } from './replica-problems.ts'
 
 /** These two rules are about reaching a node, which Prometheus reports itself as `up`. */
 const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'unanswered')
@@ -32,8 +32,8 @@ export function healthMetricsText(node: ClusterNode): string {
     cachedEventHistory(node.journal, sources.nowMs),
     healthSnapshot(sources),
   )
-  const findings = findingsOf(situation, new Remedies(situation, {}))
-  const current = statusOf(
+  const findings = collectFindings(situation, new Remedies(situation, {}))
+  const current = deriveHealthStatus(
     findings,
     node.raft.status.hasCaughtUp && listUnchecked(situation).length === 0,
   )
@@ -78,7 +78,7 @@ function healthSnapshot(sources: StatusSources): HealthSnapshot {
     via: null,
     nodes: ids.map(id => nodeSnapshot(id, sources)),
     quorum: { voters, hasLeader: knowsQuorumLeader(raft.status.role), missing: [] },
-    quorumRecoveredAtMs: recoveryTimeOf(raft.status.history),
+    quorumRecoveredAtMs: parseRecoveryTime(raft.status.history),
     topics: Array.from(image.topicsById.values(), ({ name, partitions }) => ({
       name,
       minInSync: effectiveTopicConfig(image, config.properties, name).minInsyncReplicas,
@@ -101,6 +101,6 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     hasFullDisk: local !== null && local.diskState !== 'hasRoom',
     diskWaitMs: local?.diskWaitMs ?? 0,
     warnings: local?.warnings ?? [],
-    replicaProblems: replicaProblemsOf(local?.broker ?? null),
+    replicaProblems: collectReplicaProblems(local?.broker ?? null),
   }
 }

@@ -26,7 +26,7 @@ export function replicaProblems(
   ]
 }
 
-export const replicaProblemsOf = (broker: Broker | null): ReplicaProblem[] =>
+export const collectReplicaProblems = (broker: Broker | null): ReplicaProblem[] =>
   broker === null
     ? []
     : replicaProblems(

@@ -9,7 +9,7 @@ import {
 } from '@trimaran/diagnostics/health-snapshot'
 import { sortedUnique } from '@trimaran/diagnostics/words'
 import type { NodeStatus } from '../node/node-status.ts'
-import { recoveryTimeOf } from './recovery-time.ts'
+import { parseRecoveryTime } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'
 
 interface Observed {
@@ -40,7 +40,7 @@ export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number)
       hasLeader: newest !== undefined && knowsQuorumLeader(newest.quorum.role),
       missing: voters.filter(id => byId.get(id)?.status === null),
     },
-    quorumRecoveredAtMs: recoveryTimeOf(newest?.quorum.history),
+    quorumRecoveredAtMs: parseRecoveryTime(newest?.quorum.history),
     topics: newest === undefined ? [] : topicSnapshots(newest, statuses),
   }
 }
@@ -75,12 +75,12 @@ function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): To
   // stale metadata reports an outdated value.
   const minimums = new Map<string, number>()
   for (const { partitions } of statuses.toSorted((a, b) => a.metadataOffset - b.metadataOffset)) {
-    const own = new Map<string, number>()
+    const nodeMinimums = new Map<string, number>()
     for (const { topic, local } of partitions) {
       if (local !== null && local.role !== 'offline')
-        own.set(topic, Math.max(own.get(topic) ?? 0, local.minInSyncReplicas))
+        nodeMinimums.set(topic, Math.max(nodeMinimums.get(topic) ?? 0, local.minInSyncReplicas))
     }
-    for (const [topic, minimum] of own) minimums.set(topic, minimum)
+    for (const [topic, minimum] of nodeMinimums) minimums.set(topic, minimum)
   }
   const blocked = Map.groupBy(
     statuses.flatMap(({ partitions }) => partitions.filter(({ local }) => local?.electionBlocker)),

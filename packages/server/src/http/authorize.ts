@@ -5,7 +5,7 @@ import {
   isCrossSiteRequest,
   isLocalRequest,
   isLoopback,
-  isOwnHost,
+  isAllowedHost,
   type Sites,
 } from '@trimaran/security/sites'
 import type { Https } from './https.ts'
@@ -24,7 +24,7 @@ export const openAccess: HttpAccess = {
   token: null,
   trustsLoopback: true,
   https: null,
-  ownHosts: [],
+  serverHosts: [],
   allowedHosts: [],
 }
 
@@ -54,7 +54,7 @@ export function authorizeRequest(
   const { headers } = request
   const path = (request.url ?? '/').split('?', 1)[0] ?? ''
   const hasToken = access.token !== null && isEqual(parseToken(headers), access.token)
-  const isKnownHost = hasToken || isOwnHost(headers.host, access)
+  const isKnownHost = hasToken || isAllowedHost(headers.host, access)
   // Links from other sites are allowed, because Prometheus links to its targets.
   const allowsCrossSiteLinks = !/^\/(?:profile$|faults\/|api\/)/.test(path)
   const isCrossSite = isCrossSiteRequest(request, access, allowsCrossSiteLinks)
@@ -102,5 +102,5 @@ function parseToken({ authorization = '' }: IncomingHttpHeaders): string {
   return pair.slice(pair.indexOf(':') + 1)
 }
 
-const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest()
-const isEqual = (a: string, b: string): boolean => timingSafeEqual(digestOf(a), digestOf(b))
+const hashToken = (text: string): Buffer => createHash('sha256').update(text).digest()
+const isEqual = (a: string, b: string): boolean => timingSafeEqual(hashToken(a), hashToken(b))

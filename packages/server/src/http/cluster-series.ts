@@ -25,11 +25,11 @@ const clusterFamilies: readonly ItemFamily<Image>[] = [
  * that they appear once regardless of how many nodes are scraped.
  */
 export function clusterText(image: Image): string {
-  const addressOf = ({ id, endpoints: [endpoint] }: BrokerImage): string =>
+  const formatAddressLabels = ({ id, endpoints: [endpoint] }: BrokerImage): string =>
     labelText({ id: String(id), address: endpoint ? `${endpoint.host}:${endpoint.port}` : '' })
   return (
     itemsText(clusterFamilies, [image], () => '') +
-    itemsText(brokerFamilies, [...image.brokers.values()], addressOf) +
+    itemsText(brokerFamilies, [...image.brokers.values()], formatAddressLabels) +
     itemsText(topicFamilies, [...image.topicsById.values()], ({ name }) => `topic="${name}"`)
   )
 }

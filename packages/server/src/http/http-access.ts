@@ -3,7 +3,7 @@ import type { LogEvent } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { HttpAccess } from './authorize.ts'
 import { hasHttpTls } from '@trimaran/config/http-tls'
-import { itemsOf } from '@trimaran/config/listeners'
+import { splitList } from '@trimaran/config/listeners'
 import { badConfig } from '@trimaran/config/notices'
 import { hasSecret, readSecrets } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -13,11 +13,14 @@ export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean 
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
-export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Promise<HttpAccess> {
+export async function loadHttpAccess(
+  config: ServerConfig,
+  logEvent: LogEvent,
+): Promise<HttpAccess> {
   const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
   const [token = null, ...others] = await readSecrets(properties, 'http.token')
   if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
-  const allowedHosts = itemsOf(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
+  const allowedHosts = splitList(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
   if (invalid !== undefined) {
     throw badConfig(
@@ -32,7 +35,7 @@ export async function httpAccessOf(config: ServerConfig, logEvent: LogEvent): Pr
     https: hasHttpTls(properties)
       ? await (await import('./https.ts')).openHttps(config, logEvent)
       : null,
-    ownHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
+    serverHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
       name.toLowerCase(),
     ),
     allowedHosts,

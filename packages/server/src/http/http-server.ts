@@ -19,7 +19,7 @@ import type { LazyConsole } from '../console/lazy-console.ts'
 import { healthEvents } from '../health/health-events.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
-import { bindHostsOf } from '@trimaran/runtime/addresses'
+import { resolveBindHosts } from '@trimaran/runtime/addresses'
 import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { serveProfile } from './profile.ts'
@@ -98,7 +98,7 @@ export async function serveHttp(
 
 /** Returns the server that accepts connections on `extraHost`, if there is one. */
 async function bind(server: Server, address: BindAddress): Promise<TcpServer | null> {
-  const [host = ''] = await bindHostsOf(address)
+  const [host = ''] = await resolveBindHosts(address)
   await listen(server, host, address)
   const { extraHost = host } = address
   if (extraHost === host) return null

@@ -116,8 +116,8 @@ export class JournalFiles implements JournalStore {
     this.#start = await claimFolder(this.#folder, this.#options.owner)
     const reserved = await readReserve(this.#folder)
     for (const stream of streams) {
-      const own = reserved.filter(event => streamOf(event) === stream)
-      const blocks: (readonly ClusterEvent[])[] = [own]
+      const streamEvents = reserved.filter(event => streamOf(event) === stream)
+      const blocks: (readonly ClusterEvent[])[] = [streamEvents]
       let sizeBytes = 0
       for await (const block of blocksBefore(this.#folder, stream)) {
         blocks.unshift(block.events)
@@ -128,9 +128,9 @@ export class JournalFiles implements JournalStore {
       this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
       const file = this.#files[stream]
       file.number = (await fileNumbers(this.#folder, stream)).at(-1) ?? 1
-      file.sizeBytes = (await fs.stat(this.#pathOf(stream)).catch(() => null))?.size ?? 0
+      file.sizeBytes = (await fs.stat(this.#currentFilePath(stream)).catch(() => null))?.size ?? 0
       file.mayBeTorn = file.sizeBytes > 0
-      for (const event of own) this.#queue(stream, serializeEvent(event))
+      for (const event of streamEvents) this.#queue(stream, serializeEvent(event))
     }
     this.#isOpen = true
     // Allocate the reserve file now, before the disk can fill up.
@@ -321,7 +321,7 @@ export class JournalFiles implements JournalStore {
       const text = `${file.mayBeTorn ? '\n' : ''}${lines.join('')}`
       const droppedBefore = this.#droppedCount
       file.mayBeTorn = true
-      await fs.appendFile(this.#pathOf(stream), text, { mode: 0o640 })
+      await fs.appendFile(this.#currentFilePath(stream), text, { mode: 0o640 })
       file.mayBeTorn = false
       file.sizeBytes += sizeBytes
       left -= lines.length
@@ -367,7 +367,7 @@ export class JournalFiles implements JournalStore {
     return { totalBytes: size.bsize * size.blocks, usableBytes: size.bsize * size.bavail }
   }
 
-  #pathOf(stream: Stream): string {
+  #currentFilePath(stream: Stream): string {
     return join(this.#folder, fileNameOf(stream, this.#files[stream].number))
   }
 }

@@ -32,12 +32,14 @@ export async function claimFolder(
     const isValid = typeof version === 'string' && typeof settings === 'object' && settings !== null
     return isValid ? { version, settings } : null
   }
-  const isOwn = (name: string): boolean => name === reserveFileName || parseFileName(name) !== null
-  const names = (await fs.readdir(folder)).filter(isOwn)
+  const isJournalFile = (name: string): boolean =>
+    name === reserveFileName || parseFileName(name) !== null
+  const names = (await fs.readdir(folder)).filter(isJournalFile)
   const previous = join(folder, 'former')
   await fs.mkdir(previous, { recursive: true })
   if (names.length > 0)
-    for (const name of (await fs.readdir(previous)).filter(isOwn)) await fs.rm(join(previous, name))
+    for (const name of (await fs.readdir(previous)).filter(isJournalFile))
+      await fs.rm(join(previous, name))
   for (const name of [...names, ownerFileName])
     await fs.rename(join(folder, name), join(previous, name))
   return null

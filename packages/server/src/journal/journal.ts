@@ -18,8 +18,8 @@ import {
 import type { Stream } from '@trimaran/journal/file-format'
 import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/merging'
 import { findCause } from '@trimaran/journal/local-causes'
-import { logLineOf } from '@trimaran/journal/log-lines'
-import { eventOf, RecentEvents } from './recent-events.ts'
+import { buildLogLine } from '@trimaran/journal/log-lines'
+import { toClusterEvent, RecentEvents } from './recent-events.ts'
 
 /**
  * The version and settings with which a node started. The next startup compares them with its own.
@@ -205,7 +205,7 @@ export class Journal {
       if (entry.lastTime < sinceMs || entry.time > untilMs) continue
       if (sizeBytes > 0 && sizeBytes + entry.line.length > pageBytes)
         return { events, cursor: `r${entry.number + 1}` }
-      events.push(eventOf(entry))
+      events.push(toClusterEvent(entry))
       sizeBytes += entry.line.length
     }
     const hasOlder = this.#store !== null && recent.evictedUntilMs >= sinceMs
@@ -219,7 +219,7 @@ export class Journal {
     for (const event of events) {
       recent.put(event, serializeEvent(event))
       if (stream === 'metadata') this.#trackReplicated(event)
-      else this.#incarnation = Math.max(this.#incarnation, incarnationOf(event.id))
+      else this.#incarnation = Math.max(this.#incarnation, parseIncarnation(event.id))
     }
   }
 
@@ -271,7 +271,7 @@ export class Journal {
   }
 
   #log(event: ClusterEvent, details: NewEvent['details']): void {
-    const line = logLineOf(event, details)
+    const line = buildLogLine(event, details)
     if (line !== null) this.#ports?.logEvent(line.level, line.phrase, line.fields)
   }
 
@@ -293,4 +293,4 @@ export class Journal {
   }
 }
 
-const incarnationOf = (id: EventId): number => Number.parseInt(id.split('.')[1] ?? '', 36) || 0
+const parseIncarnation = (id: EventId): number => Number.parseInt(id.split('.')[1] ?? '', 36) || 0

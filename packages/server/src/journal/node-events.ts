@@ -83,13 +83,13 @@ export class NodeEvents {
    * Reports a gap in the journal. The events covered by the node's own snapshot are already
    * recorded, unless the journal is newer than the snapshot.
    */
-  snapshotLoaded(loaded: { fromOffset: Offset; toOffset: Offset; isOwn: boolean }): void {
+  snapshotLoaded(loaded: { fromOffset: Offset; toOffset: Offset; isLocal: boolean }): void {
     const { lastOffset } = this.#journal
     const facts = {
       fromOffset: Math.max(loaded.fromOffset, lastOffset + 1),
       toOffset: loaded.toOffset,
     }
-    if ((loaded.isOwn && lastOffset >= 0) || facts.fromOffset >= facts.toOffset) return
+    if ((loaded.isLocal && lastOffset >= 0) || facts.fromOffset >= facts.toOffset) return
     this.#emit({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
 

@@ -15,7 +15,7 @@ interface Entry {
   parsed: ClusterEvent | null
 }
 
-export const eventOf = ({ parsed, line }: Entry): ClusterEvent =>
+export const toClusterEvent = ({ parsed, line }: Entry): ClusterEvent =>
   parsed ?? (JSON.parse(line) as ClusterEvent)
 
 /** The newest events of one stream, kept in memory up to a byte limit. */
@@ -34,18 +34,19 @@ export class RecentEvents {
 
   get(id: EventId): ClusterEvent | undefined {
     const entry = this.#byId.get(id)
-    return entry && eventOf(entry)
+    return entry && toClusterEvent(entry)
   }
 
   /** Returns the newest matching event. */
   find(matches: (event: ClusterEvent) => boolean): ClusterEvent | undefined {
     return (
-      this.#entries.findLast(entry => matches((entry.parsed = eventOf(entry))))?.parsed ?? undefined
+      this.#entries.findLast(entry => matches((entry.parsed = toClusterEvent(entry))))?.parsed ??
+      undefined
     )
   }
 
   all(): ClusterEvent[] {
-    return this.#entries.map(eventOf)
+    return this.#entries.map(toClusterEvent)
   }
 
   /** Yields the entries below a sequence number, newest first. */

@@ -7,7 +7,7 @@ import type { NodeConfig } from './node-options.ts'
 import { describeQuorum } from './node-status.ts'
 import { fencesUnresponsive } from './peer-monitor.ts'
 
-export function controllerConfigOf(
+export function buildControllerConfig(
   config: NodeConfig,
   settings: Settings,
   { raft, clock, addresses }: { raft: RaftDriver; clock: Clock; addresses: AddressBook },

@@ -5,7 +5,7 @@ import type { QuorumStore } from '@trimaran/raft'
 import { DiskWatch } from '@trimaran/storage/write-behind/disk-watch'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { DiskSpace } from './disk-space.ts'
-import { servingDiskOf } from './legacy-disk.ts'
+import { createServingDisk } from './legacy-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
 import type { ClusterNodeOptions } from './node-options.ts'
@@ -53,7 +53,7 @@ export function stackDisk(
     timeoutMs: Math.max(hungTimeoutMinMs, settings.number('replica.lag.time.max.ms')),
     isOutOfSpace: () => space.state === 'exhausted',
   })
-  const serving = servingDiskOf(
+  const serving = createServingDisk(
     nodeOptions.disk,
     disk =>
       new WriteBehindDisk({

@@ -1,5 +1,9 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
-import { authorizerSettingsOf, type ControllerChannel, standardAuthorizer } from '@trimaran/broker'
+import {
+  parseAuthorizerSettings,
+  type ControllerChannel,
+  standardAuthorizer,
+} from '@trimaran/broker'
 import { type Image, type InitialSecurity, securityFormatVersion } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { isLockedDown } from '../recovery/recovery-lockdown.ts'
@@ -66,7 +70,7 @@ function offerInLockdown(
   logEvent: LogEvent,
 ): InitialSecurity | null {
   const withAuthorizer = new Map(properties).set('authorizer.class.name', standardAuthorizer)
-  const superUsers = authorizerSettingsOf(withAuthorizer)?.superUsers ?? new Set()
+  const superUsers = parseAuthorizerSettings(withAuthorizer)?.superUsers ?? new Set()
   logEvent('warn', 'initial users and ACLs are not applied again after a quorum recovery', {
     hint: 'only the users in super.users are recreated; authenticate as one of them and create the others',
   })

@@ -29,7 +29,7 @@ export type FormerDisk =
  * Returns the disk that a node serves from. A disk with asynchronous methods is wrapped by
  * `writeBehind`; any other is called directly.
  */
-export function servingDiskOf(
+export function createServingDisk(
   userDisk: Disk | FormerDisk,
   writeBehind: (disk: AsyncDisk) => ServingDisk,
 ): ServingDisk {

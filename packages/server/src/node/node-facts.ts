@@ -2,8 +2,8 @@ import type { NodeFacts } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
-import { recoveryTimeOf } from '../health/recovery-time.ts'
-import { replicaProblemsOf } from '../health/replica-problems.ts'
+import { parseRecoveryTime } from '../health/recovery-time.ts'
+import { collectReplicaProblems } from '../health/replica-problems.ts'
 import { waitText } from '../readiness/waits.ts'
 import type { DiskSpace } from './disk-space.ts'
 import { stateNames, type StatusSources } from './node-status.ts'
@@ -38,13 +38,17 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     consolePort: sources.consolePort,
     warnings: sources.warnings,
     waitsFor: sources.waits.map(wait => waitText(wait, false)),
-    quorumRecoveredAtMs: recoveryTimeOf(sources.raft.status.history),
+    quorumRecoveredAtMs: parseRecoveryTime(sources.raft.status.history),
     reportsReplicaProblems: true,
-    replicaProblems: replicaProblemsOf(broker),
+    replicaProblems: collectReplicaProblems(broker),
   }
 }
 
-const quorumFacts = (status: RaftStatus, ownId: number, nowMs: number): NodeFacts['quorum'] => ({
+const quorumFacts = (
+  status: RaftStatus,
+  localNodeId: number,
+  nowMs: number,
+): NodeFacts['quorum'] => ({
   role: status.role,
   epoch: status.epoch,
   leaderId: status.leaderId ?? -1,
@@ -52,7 +56,9 @@ const quorumFacts = (status: RaftStatus, ownId: number, nowMs: number): NodeFact
   logEndOffset: status.logEndOffset,
   voters: status.voters,
   followers: status.replicas
-    .filter(each => each.nodeId !== ownId && each.hasFetched && Number.isFinite(each.lastFetchMs))
+    .filter(
+      each => each.nodeId !== localNodeId && each.hasFetched && Number.isFinite(each.lastFetchMs),
+    )
     .map(({ nodeId, endOffset, lastFetchMs }) => ({
       nodeId,
       logEndOffset: endOffset,

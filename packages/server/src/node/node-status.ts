@@ -305,7 +305,7 @@ export function describeQuorum(
       ? Math.round(clock.wallMs() - (clock.monotonicMs() - monotonicMs))
       : -1
   const replicas = status.replicas.map(replica => {
-    const timeOf = (monotonicMs: number): number =>
+    const toFetchWallMs = (monotonicMs: number): number =>
       replica.hasFetched ? toWallMs(monotonicMs) : -1
     const address = replica.isVoter
       ? status.voters.find(voter => voter.nodeId === replica.nodeId)
@@ -317,8 +317,8 @@ export function describeQuorum(
       host: address?.host ?? '',
       port: address?.port ?? 0,
       logEndOffset: replica.hasFetched ? replica.endOffset : -1,
-      lastFetchTimestampMs: timeOf(replica.lastFetchMs),
-      lastCaughtUpTimestampMs: timeOf(replica.lastCaughtUpMs),
+      lastFetchTimestampMs: toFetchWallMs(replica.lastFetchMs),
+      lastCaughtUpTimestampMs: toFetchWallMs(replica.lastCaughtUpMs),
       formatVersion: replica.formatVersion,
     }
   })

@@ -19,13 +19,13 @@ interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEve
 
 export function openLogs(
   options: ClusterNodeOptions,
-  own: BrokerConfig,
+  brokerConfig: BrokerConfig,
   { disk, room, threads, image, metrics, memory, clock, random, logEvent }: LogParts,
 ): LogDirectory {
   const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
   const { nodeId, properties } = config
   // Topic configs arrive with the metadata. Until then, every log uses the broker defaults.
-  const { log } = topicReplicaConfig(emptyImage, own, nodeId, '')
+  const { log } = topicReplicaConfig(emptyImage, brokerConfig, nodeId, '')
   return LogDirectory.open({
     disk,
     directory: config.logDirectory,

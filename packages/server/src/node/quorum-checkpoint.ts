@@ -15,7 +15,7 @@ export interface CheckpointLocation {
   readonly directoryId: Uuid
 }
 
-const pathOf = ({ logDirectory }: CheckpointLocation): string =>
+const checkpointPath = ({ logDirectory }: CheckpointLocation): string =>
   `${logDirectory}/${quorumCheckpointFileName}`
 
 /** Returns null if the checkpoint is missing or invalid. */
@@ -23,9 +23,9 @@ export function readQuorumCheckpoint(
   disk: DiskCalls,
   location: CheckpointLocation,
 ): QuorumCheckpoint | null {
-  if (!disk.exists(pathOf(location))) return null
+  if (!disk.exists(checkpointPath(location))) return null
   try {
-    const text = Buffer.from(disk.readFile(pathOf(location))).toString()
+    const text = Buffer.from(disk.readFile(checkpointPath(location))).toString()
     const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
     const isValid =
       typeof history === 'string' &&
@@ -111,7 +111,7 @@ export class QuorumCheckpointWriter {
     const { directoryId } = this.#location
     this.#written = this.#latest
     const text = `${JSON.stringify({ version: 0, directoryId, ...this.#latest })}\n`
-    this.#disk.replaceFile(pathOf(this.#location), Buffer.from(text))
+    this.#disk.replaceFile(checkpointPath(this.#location), Buffer.from(text))
     const untilMs = this.#clock.monotonicMs() + writeIntervalMinMs
     this.#cancelThrottle = this.#clock.wakeAt(untilMs, () => this.#write())
   }

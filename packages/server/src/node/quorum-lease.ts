@@ -141,11 +141,11 @@ export class QuorumLease implements LeaderLease {
 
   #startRound(): void {
     const { clock, nodeId } = this.#options
-    const own = this.localView()
+    const localView = this.localView()
     const round: Round = {
       sentMs: clock.monotonicMs(),
       voters: this.#voters.map(voter => voter.nodeId),
-      views: new Map([[nodeId, own]]),
+      views: new Map([[nodeId, localView]]),
     }
     this.#rounds = [...this.#rounds.slice(-retriesUntilQuorumLoss), round]
     this.#cancelRetry = clock.wakeAt(round.sentMs + retryIntervalMs, () => this.#retry())

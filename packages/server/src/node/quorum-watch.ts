@@ -126,14 +126,14 @@ export class QuorumWatch {
   }
 }
 
-function withdrawalText({ cause, peer, history }: Withdrawal, own: string | null): string {
+function withdrawalText({ cause, peer, history }: Withdrawal, localHistory: string | null): string {
   const choice =
     "To keep this node's metadata, stop it and run trimaran quorum recover on it. " +
     'To discard that metadata, stop the node, move its metadata directory away and restart it.'
   switch (cause) {
     case 'otherHistory':
       return (
-        `Its quorum (history ${own}) was bootstrapped separately from that of node ${peer} (history ${history}), which keeps serving. ` +
+        `Its quorum (history ${localHistory}) was bootstrapped separately from that of node ${peer} (history ${history}), which keeps serving. ` +
         `To join that quorum, stop all nodes of this one, move their data directories away, and start them with controller.quorum.bootstrap.servers.`
       )
     case 'aheadOfRecovery':

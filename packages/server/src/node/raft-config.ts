@@ -14,7 +14,7 @@ export function newHistoryName({ clock, random }: Ports): HistoryName {
   return `${time}_${randomUuid(random).slice(0, 8)}`
 }
 
-export function raftConfigOf(
+export function buildRaftConfig(
   config: NodeConfig,
   settings: Settings,
   recorded: QuorumCheckpoint | null,

@@ -11,9 +11,9 @@ import {
   configText,
   type Image,
   type InitialSecurity,
-  ownConfigs,
+  trimaranConfigs,
   settingDef,
-  synonymsOf,
+  collectSynonyms,
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
@@ -68,18 +68,18 @@ function overriddenByPrecedence(
   text: string,
 ): Override | null {
   // Nodes read these keys only from their static configuration.
-  if (ownConfigs.has(key) || isStaticAccessKey(key)) return null
+  if (trimaranConfigs.has(key) || isStaticAccessKey(key)) return null
   const def = multiUnitConfigs.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
   const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)
-  const [winner] = synonymsOf(def?.brokerSynonyms ?? [key], layers)
+  const [winner] = collectSynonyms(def?.brokerSynonyms ?? [key], layers)
   if (winner === undefined) return null
   const { name, value, source } = winner
-  const own = [{ source, values: new Map([[key, text]]) }]
+  const overrideLayers = [{ source, values: new Map([[key, text]]) }]
   const isSame =
     def === undefined
       ? value === text || normalizeValue(key, value) === normalizeValue(key, text)
-      : Number(topicDefaultText(def, layers)) === Number(topicDefaultText(def, own))
+      : Number(topicDefaultText(def, layers)) === Number(topicDefaultText(def, overrideLayers))
   if (isSame) return null
   const configured = displayValue(key, text)
   const values = {

@@ -5,7 +5,7 @@ import {
   dynamicSecurityProblem,
   type Image,
   noConfigs,
-  ownConfigs,
+  trimaranConfigs,
   settingDef,
 } from '@trimaran/metadata'
 import { inertKind } from '@trimaran/config/inert-keys'
@@ -15,7 +15,8 @@ function isIgnored(key: string, value: string): boolean {
   if (key === cordonKey) return false
   // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
   if (settingDef(key) === undefined) return true
-  if (ownConfigs.has(key) || isStaticAccessKey(key) || inertKind(key, value) !== null) return true
+  if (trimaranConfigs.has(key) || isStaticAccessKey(key) || inertKind(key, value) !== null)
+    return true
   // A cluster without secured listeners stores the security keys that a secured one rejects.
   return dynamicSecurityProblem(key, { isForAllBrokers: false, isSecured: true }) !== null
 }

@@ -26,7 +26,7 @@ export function waitText({ what, names = [] }: Wait, maySeeNames = true): string
   return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
 }
 
-const nameOf = ({ topic, partition }: Replica): string => `${topic}-${partition}`
+const toPartitionName = ({ topic, partition }: Replica): string => `${topic}-${partition}`
 
 export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
   const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status
@@ -96,6 +96,6 @@ export function replicasWait(
   const replicas = `${formatNumber(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
-    names: outOfSync.slice(0, namesMax + 1).map(nameOf),
+    names: outOfSync.slice(0, namesMax + 1).map(toPartitionName),
   }
 }

@@ -4,7 +4,7 @@
  * reviewed the users and ACLs. The lockdown consists of ordinary ACLs: every release with ACLs
  * enforces it, it overrides `allow.everyone.if.no.acl.found`, and any admin tool can lift it.
  */
-import { authorizerSettingsOf } from '@trimaran/broker'
+import { parseAuthorizerSettings } from '@trimaran/broker'
 import { uuidFromBytes } from '@trimaran/common'
 import { Delta, type Image, securityFormatVersion } from '@trimaran/metadata'
 import {
@@ -37,7 +37,7 @@ export const isLockedDown = (image: Image): boolean =>
   lockdownAcls.some(({ id }) => image.acls.has(id))
 
 export function lockdownWarnings(image: Image, properties: ReadonlyMap<string, string>): string[] {
-  if (!isLockedDown(image) || authorizerSettingsOf(properties) === null) return []
+  if (!isLockedDown(image) || parseAuthorizerSettings(properties) === null) return []
   return [
     'Only super users have access, because a quorum recovery lost metadata. ' +
       `Review the users and ACLs, and then run: ${liftLockdownCommand}`,
@@ -51,7 +51,7 @@ export function lockdownWarnings(image: Image, properties: ReadonlyMap<string, s
 export function mayBeSecured(image: Image, properties: ReadonlyMap<string, string>): boolean {
   if (image.acls.size + image.scramCredentials.size > 0) return true
   const hasSasl = [...properties.keys()].some(key => key.includes('sasl.'))
-  if (hasSasl || authorizerSettingsOf(properties) !== null) return true
+  if (hasSasl || parseAuthorizerSettings(properties) !== null) return true
   const isBrokerConfig =
     properties.has('listeners') && properties.get('process.roles')?.trim() !== 'controller'
   // Such a cluster may still have nodes that cannot read ACLs.

@@ -68,16 +68,16 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     ...identity,
     logDirectory: '.',
   })
-  const [own, history] = [recorded?.history ?? null, read.history]
+  const [recordedHistory, history] = [recorded?.history ?? null, read.history]
   if (
-    own !== null &&
+    recordedHistory !== null &&
     history !== null &&
-    own !== history &&
-    !descendsFrom(history, own) &&
-    !descendsFrom(own, history)
+    recordedHistory !== history &&
+    !descendsFrom(history, recordedHistory) &&
+    !descendsFrom(recordedHistory, history)
   ) {
     throw wrongDirectory(
-      `the partitions in ${dataDirectory} belong to quorum history ${own}, but ${source} belongs to ${history}; recover on a node with the same history`,
+      `the partitions in ${dataDirectory} belong to quorum history ${recordedHistory}, but ${source} belongs to ${history}; recover on a node with the same history`,
     )
   }
   const knownOffset = recorded?.committedOffset ?? 0
@@ -103,7 +103,10 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
       image: isBehind && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
       epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
-      history: own !== null && (history === null || descendsFrom(own, history)) ? own : history,
+      history:
+        recordedHistory !== null && (history === null || descendsFrom(recordedHistory, history))
+          ? recordedHistory
+          : history,
     },
     problem,
     knownOffset,
@@ -153,11 +156,11 @@ export async function executeRecovery({
   return previous
 }
 
-function findStore(from: string, own: DirectoryIdentity): string {
+function findStore(from: string, localIdentity: DirectoryIdentity): string {
   const theirs = storedIdentity(from)
-  if (theirs !== null && theirs.clusterId !== own.clusterId) {
+  if (theirs !== null && theirs.clusterId !== localIdentity.clusterId) {
     throw wrongDirectory(
-      `${from} belongs to cluster ${theirs.clusterId}, but this node belongs to ${own.clusterId}`,
+      `${from} belongs to cluster ${theirs.clusterId}, but this node belongs to ${localIdentity.clusterId}`,
     )
   }
   const store = [from, join(from, 'quorum')].find(path => existsSync(join(path, 'level')))

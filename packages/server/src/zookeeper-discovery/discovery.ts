@@ -146,8 +146,8 @@ async function maintainRoster(
   }
 }
 
-const otherClusterText = (theirs: string, own: string, path: string): string =>
-  `New brokers join cluster ${theirs}, but this node has the data of cluster ${own} and continues to serve it. ` +
+const otherClusterText = (theirs: string, localClusterId: string, path: string): string =>
+  `New brokers join cluster ${theirs}, but this node has the data of cluster ${localClusterId} and continues to serve it. ` +
   `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
   'To keep both, give each its own path in zookeeper.connect.'
 

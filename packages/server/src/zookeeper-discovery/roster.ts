@@ -104,8 +104,9 @@ export type NewcomerStep =
 export const fingerprint = ({ clusterId, members, newcomers }: Roster): string =>
   JSON.stringify([clusterId, members, newcomers.map(identityOf).toSorted()])
 
-const addressOf = ({ host, port }: HostPort): string => `${host}:${port}`
-const identityOf = (newcomer: Newcomer): string => String(newcomer.nodeId ?? addressOf(newcomer))
+const formatAddress = ({ host, port }: HostPort): string => `${host}:${port}`
+const identityOf = (newcomer: Newcomer): string =>
+  String(newcomer.nodeId ?? formatAddress(newcomer))
 const pendingNewcomers = ({ newcomers }: Roster): readonly Newcomer[] =>
   newcomers.filter(({ isRefused }) => isRefused !== true)
 
@@ -167,7 +168,7 @@ function findUnreplacedMembers(roster: Roster): {
 
 const replaces = (newcomer: Newcomer, member: Member): boolean =>
   newcomer.nodeId === null
-    ? addressOf(newcomer) === addressOf(member)
+    ? formatAddress(newcomer) === formatAddress(member)
     : newcomer.nodeId === member.nodeId
 
 function freeId({ members, newcomers }: Roster): NodeId {
@@ -199,17 +200,17 @@ export function memberStep(roster: Roster, presence: MemberContext): MemberStep 
   for (const { nodeId, host, port } of brokers) {
     if (!members.has(nodeId)) members.set(nodeId, { nodeId, host, port })
   }
-  const { nodeId: ownId, host, port } = self
-  members.set(ownId, { ...members.get(ownId), nodeId: ownId, host, port })
+  const { nodeId: selfId, host, port } = self
+  members.set(selfId, { ...members.get(selfId), nodeId: selfId, host, port })
   const isLive = (nodeId: NodeId | null): boolean =>
-    nodeId === ownId || brokers.some(each => each.nodeId === nodeId && each.isLive)
+    nodeId === selfId || brokers.some(each => each.nodeId === nodeId && each.isLive)
   const newcomers: Newcomer[] = []
   for (const newcomer of roster.newcomers) {
     if (newcomer.ticket === self.ticket) continue
     const listed = { ...roster, members: [...members.values()] }
     const previous = listed.members.find(member => replaces(newcomer, member))
     const nodeId = previous?.nodeId ?? newcomer.nodeId ?? freeId(listed)
-    if (nodeId === ownId) newcomers.push({ ...newcomer, isRefused: true })
+    if (nodeId === selfId) newcomers.push({ ...newcomer, isRefused: true })
     else if (!hasMetadataLog || newcomer.isRefused === true || isLive(nodeId))
       newcomers.push(newcomer)
     else members.set(nodeId, { ...newcomer, nodeId })

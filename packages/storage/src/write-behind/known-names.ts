@@ -1,6 +1,6 @@
 import { isBelow, parentOf, PathMap } from './path-map.ts'
 
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
+const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 /**
  * The entries of each directory, including pending changes. Listing the directory itself would
@@ -25,11 +25,11 @@ export class KnownNames {
   }
 
   has(path: string): boolean {
-    return this.#entriesIn(parentOf(path)).has(nameOf(path))
+    return this.#entriesIn(parentOf(path)).has(baseName(path))
   }
 
   created(path: string): void {
-    this.#entriesIn(parentOf(path)).add(nameOf(path))
+    this.#entriesIn(parentOf(path)).add(baseName(path))
   }
 
   directoryCreated(directory: string): void {
@@ -40,7 +40,7 @@ export class KnownNames {
   }
 
   removed(path: string): void {
-    this.#entriesIn(parentOf(path)).delete(nameOf(path))
+    this.#entriesIn(parentOf(path)).delete(baseName(path))
     this.#inDirectory.take(path)
   }
 

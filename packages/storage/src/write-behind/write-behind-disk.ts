@@ -253,7 +253,7 @@ export class WriteBehindDisk implements ServingDisk {
    */
   #readInOrder<T>(action: string, path: string, access: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      void this.#queue.run([this.#keyOf(path)], () =>
+      void this.#queue.run([this.#toQueueKey(path)], () =>
         this.#timed(action, path, () =>
           this.#monitored('read', path, access()).then(resolve, reject),
         ),
@@ -317,7 +317,7 @@ export class WriteBehindDisk implements ServingDisk {
       return
     }
     const next = file.nextWrite
-    if (next?.done != null && this.#queue.isLast(this.#keyOf(file.path), next.done)) {
+    if (next?.done != null && this.#queue.isLast(this.#toQueueKey(file.path), next.done)) {
       file.append(parts, next)
       return
     }
@@ -349,7 +349,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   read(file: WriteBehindFile, position: number, lengthBytes: number): Uint8Array {
-    const { end, writtenEnd } = rangeOf(file, position, lengthBytes)
+    const { end, writtenEnd } = computeReadRange(file, position, lengthBytes)
     if (position >= writtenEnd) return file.read(position, end - position)
     const fromFile = this.#openSync(file).read(position, writtenEnd - position)
     return writtenEnd === end ? fromFile : concat(fromFile, file.read(writtenEnd, end - writtenEnd))
@@ -360,7 +360,7 @@ export class WriteBehindDisk implements ServingDisk {
     position: number,
     lengthBytes: number,
   ): Promise<Uint8Array> {
-    const { end, writtenEnd } = rangeOf(file, position, lengthBytes)
+    const { end, writtenEnd } = computeReadRange(file, position, lengthBytes)
     if (position >= writtenEnd) return file.read(position, end - position)
     // Copy now, because these bytes may be written and then truncated before the read completes.
     const fromMemory = writtenEnd === end ? null : file.read(writtenEnd, end - writtenEnd)
@@ -437,7 +437,7 @@ export class WriteBehindDisk implements ServingDisk {
     const { path } = file
     // When the work starts, the file is still at this path on disk, even if a later rename is
     // pending.
-    return this.#queue.run([this.#keyOf(path)], () =>
+    return this.#queue.run([this.#toQueueKey(path)], () =>
       this.#timed(action, path, work, this.#descriptors.changes, file),
     )
   }
@@ -448,7 +448,7 @@ export class WriteBehindDisk implements ServingDisk {
     work: () => Promise<void>,
     slots: Slots = this.#descriptors.names,
   ): Promise<void> {
-    const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
+    const keys = new Set(paths.flatMap(path => [path, this.#toQueueKey(path)]))
     return this.#queue.run([...keys], () => this.#timed(action, paths[0] ?? '', work, slots))
   }
 
@@ -488,7 +488,7 @@ export class WriteBehindDisk implements ServingDisk {
     if (file !== null) this.release(file)
   }
 
-  #keyOf(path: string): string {
+  #toQueueKey(path: string): string {
     const parent = parentOf(path)
     return parent === this.#root ? path : parent
   }
@@ -529,7 +529,7 @@ const notFoundError = (action: string, path: string): ClusterError =>
  * Returns the range to read. The bytes before `writtenEnd` are in the file, and the rest are in
  * memory.
  */
-function rangeOf(
+function computeReadRange(
   file: WriteBehindFile,
   position: number,
   lengthBytes: number,

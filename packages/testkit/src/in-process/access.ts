@@ -3,7 +3,7 @@ import {
   type Acl,
   type ClientQuota,
   type CallOutcome,
-  quotaComponentsOf,
+  toQuotaComponents,
   quotaEntityKey,
   type ScramCredential,
 } from '@trimaran/metadata'
@@ -37,7 +37,7 @@ export class Access {
    * are kept.
    */
   async begin(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
-    const { acls, credentials, quotas } = grantsOf(this.#admin.members.image)
+    const { acls, credentials, quotas } = collectGrants(this.#admin.members.image)
     const isUnmanaged = (user: unknown): boolean => !users.includes(user as string)
     this.#initialGrants = {
       acls: [
@@ -81,10 +81,10 @@ export class Access {
   }
 }
 
-const grantsOf = (image: Image | undefined): Grants => ({
+const collectGrants = (image: Image | undefined): Grants => ({
   acls: [...(image?.acls.values() ?? [])],
-  credentials: [...(image?.scramCredentials ?? [])].flatMap(([name, own]) =>
-    [...own].map(([mechanism, credential]) => ({ name, mechanism, ...credential })),
+  credentials: [...(image?.scramCredentials ?? [])].flatMap(([name, byMechanism]) =>
+    [...byMechanism].map(([mechanism, credential]) => ({ name, mechanism, ...credential })),
   ),
   quotas: [...(image?.clientQuotas.values() ?? [])],
 })
@@ -93,7 +93,7 @@ const isEmpty = (changes: ReturnType<typeof diffGrants>): boolean =>
   Object.values(changes).every(list => list.length === 0)
 
 function diffGrants(desired: Grants, image: Image | undefined) {
-  const now = grantsOf(image)
+  const now = collectGrants(image)
   const withCode = (each: UserCredential) => ({
     ...each,
     mechanism: scramMechanisms[each.mechanism],
@@ -140,6 +140,6 @@ function quotaChanges(desired: readonly ClientQuota[], now: readonly ClientQuota
     if (isDeepStrictEqual(values, old)) return []
     const keys = new Set([...(values?.keys() ?? []), ...(old?.keys() ?? [])])
     const changes = [...keys].map(key => ({ key, value: values?.get(key)?.toString() ?? null }))
-    return [{ entity: quotaComponentsOf(entity), changes }]
+    return [{ entity: toQuotaComponents(entity), changes }]
   })
 }

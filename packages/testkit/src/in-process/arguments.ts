@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import { nearestOf } from '@trimaran/config/known-keys'
+import { findClosestMatch } from '@trimaran/config/known-keys'
 import { formatValue, warn } from '../warnings.ts'
 
 /** A string is an error that fails the call. A warning lets it continue. */
@@ -107,7 +107,7 @@ export const badConfig = (method: string, problems: readonly string[]): ClusterE
 export function unknownName(
   key: string,
   names: Iterable<string>,
-  suggestion: string | undefined = nearestOf(key, names) ?? undefined,
+  suggestion: string | undefined = findClosestMatch(key, names) ?? undefined,
 ): string {
   const advice =
     suggestion === undefined ? `valid names are ${[...names].join(', ')}` : `use '${suggestion}'`

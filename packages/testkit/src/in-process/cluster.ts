@@ -11,7 +11,7 @@ import type { ClusterNode } from '@trimaran/server/node'
 import { systemClock } from '@trimaran/runtime/clock'
 import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
-import { type Credentials, credentialsOf } from '@trimaran/local-cluster/secure/credentials'
+import { type Credentials, buildCredentials } from '@trimaran/local-cluster/secure/credentials'
 import { administrator } from '@trimaran/local-cluster/secure/users'
 import { warn, warnAboutExtraArguments } from '../warnings.ts'
 import { Access } from './access.ts'
@@ -192,12 +192,12 @@ export class Cluster implements AsyncDisposable {
    */
   credentials(user?: User): Credentials {
     if (this.#security !== null)
-      return credentialsOf(this.#security.loginOf(user ?? administrator, this.#clock.wallMs()))
+      return buildCredentials(this.#security.loginOf(user ?? administrator, this.#clock.wallMs()))
     if (user !== undefined)
       warn(
         'this cluster has no authentication, so the user is ignored; start it with { security: true }',
       )
-    return credentialsOf({ protocol: 'PLAINTEXT' })
+    return buildCredentials({ protocol: 'PLAINTEXT' })
   }
 
   /**
@@ -273,7 +273,7 @@ export class Cluster implements AsyncDisposable {
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
-    const bootstrapServers = this.#members.bootstrapServersOf(contacts)
+    const bootstrapServers = this.#members.formatBootstrapServers(contacts)
     const options = {
       ...this.#options,
       nodes: this.#initialVoterIds.length,

@@ -21,7 +21,7 @@ export interface EventFilter<Kind extends EventKind = EventKind> {
 const eventsMax = 10_000
 
 /** Validates a filter. A bare kind is shorthand for `{ kind }`. */
-export function filterOf(method: string, given: EventKind | EventFilter): EventFilter {
+export function parseEventFilter(method: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
     kind: optional(is('an event kind listed in docs/reference/events.md', isEmittedKind)),

@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path'
 import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
-import { textOf as incidentsText } from '@trimaran/diagnostics/text'
+import { renderIncidents as incidentsText } from '@trimaran/diagnostics/text'
 import { printable } from '@trimaran/common/printable'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import {
@@ -13,15 +13,15 @@ import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-sta
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
-import { healthOf } from '@trimaran/diagnostics/health'
-import { effectOf } from './failing-rule.ts'
+import { computeHealth } from '@trimaran/diagnostics/health'
+import { describeEffect } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
 import { type SecurityFailure, securityFailureText } from './refusals.ts'
 import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
-import { openTransactionsIn, transactionsOf } from './transactions.ts'
+import { openTransactionsIn, collectTransactions } from './transactions.ts'
 import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
 
 /**
@@ -129,7 +129,7 @@ export function explain(sources: {
     clients: connectionCount,
     status: node?.status() ?? null,
   }))
-  const transactions = transactionsOf(members)
+  const transactions = collectTransactions(members)
   const nowMs = Date.now() + clockAheadMs
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
   const eventHistory = new EventHistory(sources.events, { paused, nowMs })
@@ -140,17 +140,17 @@ export function explain(sources: {
   }))
   const report = {
     clusterId,
-    health: healthOf(snapshotOfStatuses(observed, nowMs), eventHistory),
+    health: computeHealth(snapshotOfStatuses(observed, nowMs), eventHistory),
     controller,
     nodes,
-    partitions: partitionsOf(nodes, controller !== null, each =>
+    partitions: buildPartitionReports(nodes, controller !== null, each =>
       openTransactionsIn(members, each, transactions),
     ),
     transactions,
     cuts,
     failing: requests.rules.map(rule => ({
       api: rule.failing.api.name,
-      error: effectOf(rule),
+      error: describeEffect(rule),
       left: rule.left,
       nodeId: rule.nodeId ?? null,
       topic: rule.topic ?? null,
@@ -175,10 +175,10 @@ const healthLines = ({ status, sentence, why }: ClusterReport['health']): string
     ? []
     : [`${status.toUpperCase()}: ${sentence}${why === null ? '' : ` ${why}`}`]
 
-const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>
+const formatBootstrapServers = (nodes: readonly NodeReport[]): string =>
   nodes.map(({ address }) => address).join(',')
 
-function partitionsOf(
+function buildPartitionReports(
   nodes: readonly NodeReport[],
   hasController: boolean,
   openTransactionsOf: (partition: PartitionStatus) => OpenTransactionReport[],
@@ -200,7 +200,7 @@ function partitionsOf(
     }
   }
   const { partitions, brokers } = newest.status
-  const bootstrapServers = bootstrapServersOf(nodes)
+  const bootstrapServers = formatBootstrapServers(nodes)
   return partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
     const hostedReplicas = locals.get(`${topicId}/${partition}`) ?? []
@@ -241,7 +241,7 @@ function formatReport(report: Omit<ClusterReport, 'toString'>): string {
   const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
   const leaderless = leaderlessLines(
     partitions.flatMap(partitionReport => partitionReport.leaderless ?? []),
-    bootstrapServersOf(nodes),
+    formatBootstrapServers(nodes),
   )
   return [
     ...report.refusals.map(securityFailureText),
@@ -279,7 +279,7 @@ function strayLines(reports: readonly NodeReport[]): string[] {
   const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
   // The restore command cannot access in-memory disks, whose paths are not absolute.
   const directories = nodes.flatMap(node => directoryOfLosses(node) ?? []).filter(isAbsolute)
-  const command = `trimaran strays restore ${directories.join(' ')} -b ${bootstrapServersOf(reports)}`
+  const command = `trimaran strays restore ${directories.join(' ')} -b ${formatBootstrapServers(reports)}`
   return [
     ...lossLines(nodes),
     ...(directories.length === 0 ? [] : [`  To restore them: ${command}`]),

@@ -47,7 +47,7 @@ const noEffect = "no effect specified; set error, after: 'stored', or delayMs"
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 
 /** Returns the code of an error, given by name or number; undefined if Kafka has no such error. */
-const errorCodeOf = (error: unknown): number | undefined => {
+const resolveErrorCode = (error: unknown): number | undefined => {
   const code = typeof error === 'string' ? errorCodes[error as ErrorName] : error
   const isError = code !== errorCodes.NONE && Object.values<unknown>(errorCodes).includes(code)
   return isError ? (code as number) : undefined
@@ -64,7 +64,7 @@ export function failingRule(options: FailNextOptions): FailingRule {
         if (error === undefined)
           return options.after === undefined && !options.delayMs ? [noEffect] : []
         const advice = 'is not a Kafka error; use a name such as NOT_LEADER_OR_FOLLOWER'
-        return errorCodeOf(error) === undefined
+        return resolveErrorCode(error) === undefined
           ? [`${name}: ${String(error as string)} ${advice}`]
           : []
       },
@@ -90,12 +90,12 @@ export function failingRule(options: FailNextOptions): FailingRule {
     const reason = `${definition.name} has no per-topic errors; omit topic`
     throw badConfig('failNext', [reason])
   }
-  const errorCode = errorCodeOf(error) ?? null
+  const errorCode = resolveErrorCode(error) ?? null
   return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }
 }
 
 /** Describes a rule's effect, such as `REQUEST_TIMED_OUT, after it was stored`. */
-export function effectOf({ errorCode, isStored, delayMs }: FailingRule): string {
+export function describeEffect({ errorCode, isStored, delayMs }: FailingRule): string {
   const response = errorCode === null ? [] : [errorInfo(errorCode).name]
   const stored = isStored
     ? [errorCode === null ? 'stored, response dropped' : 'after it was stored']

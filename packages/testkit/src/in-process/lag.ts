@@ -5,7 +5,7 @@ import type { Broker } from '@trimaran/broker'
 import { skippedOffsets } from '@trimaran/client/fetched-records'
 import { consumerLag } from '@trimaran/common'
 import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
-import { groupSettingsOf, type TopicImage } from '@trimaran/metadata'
+import { resolveGroupSettings, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Members } from './members.ts'
 
@@ -44,7 +44,11 @@ export const committedLag = (
 export function shareGroupLag(members: Members, groupId: string, topic: TopicImage): number {
   const { image } = members
   if (!image) return Infinity
-  const { autoOffsetReset, isolationLevel } = groupSettingsOf(image, noProperties, groupId).share
+  const { autoOffsetReset, isolationLevel } = resolveGroupSettings(
+    image,
+    noProperties,
+    groupId,
+  ).share
   return sumOver(members, topic, log => {
     const { topicId, partition } = log
     const progress = progressOf(members, { groupId, topicId, partition })

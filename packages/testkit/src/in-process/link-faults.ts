@@ -22,7 +22,7 @@ export interface Cut {
   readonly to: NodeId
 }
 
-const keyOf = (from: NodeId, to: NodeId): string => `${from}→${to}`
+const toLinkKey = (from: NodeId, to: NodeId): string => `${from}→${to}`
 
 /**
  * Simulates network partitions between nodes. Frames sent across a partition are accepted and
@@ -52,11 +52,11 @@ export class LinkFaults {
   }
 
   isBlocked(from: NodeId, to: NodeId): boolean {
-    return this.#blockedLinks.has(keyOf(from, to))
+    return this.#blockedLinks.has(toLinkKey(from, to))
   }
 
   cut(from: NodeId, to: NodeId): void {
-    if (from !== to) this.#blockedLinks.set(keyOf(from, to), { from, to })
+    if (from !== to) this.#blockedLinks.set(toLinkKey(from, to), { from, to })
   }
 
   heal(): void {
@@ -64,8 +64,8 @@ export class LinkFaults {
     this.#blockedLinks.clear()
     const pairs = new Map<string, Cut>()
     for (const { from, to } of onHealed) {
-      pairs.set(keyOf(from, to), { from, to })
-      pairs.set(keyOf(to, from), { from: to, to: from })
+      pairs.set(toLinkKey(from, to), { from, to })
+      pairs.set(toLinkKey(to, from), { from: to, to: from })
     }
     for (const { from, to } of pairs.values()) this.#nodeLinks.get(to)?.healed(from)
   }
@@ -86,20 +86,20 @@ export class LinkFaults {
   }
 
   onFrameSent(from: NodeId, to: NodeId): void {
-    const key = keyOf(from, to)
+    const key = toLinkKey(from, to)
     this.#inFlight.set(key, (this.#inFlight.get(key) ?? 0) + 1)
   }
 
   onFrameReceived(from: NodeId, to: NodeId): void {
-    const key = keyOf(from, to)
+    const key = toLinkKey(from, to)
     const left = (this.#inFlight.get(key) ?? 0) - 1
     if (left > 0) this.#inFlight.set(key, left)
     else this.#inFlight.delete(key)
   }
 
   clearInFlight(first: NodeId, second: NodeId): void {
-    this.#inFlight.delete(keyOf(first, second))
-    this.#inFlight.delete(keyOf(second, first))
+    this.#inFlight.delete(toLinkKey(first, second))
+    this.#inFlight.delete(toLinkKey(second, first))
   }
 }
 

@@ -1,6 +1,6 @@
 import { must, type LogEvent } from '@trimaran/common'
-import { linkOf, newSecret } from '@trimaran/security/link-codes'
-import { consoleConfigOf } from '@trimaran/config/console-config'
+import { createLoginLink, newSecret } from '@trimaran/security/link-codes'
+import { parseConsoleConfig } from '@trimaran/config/console-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { LazyConsole } from '@trimaran/server/console/lazy-console'
 import type { HttpServer } from '@trimaran/server/http/http-server'
@@ -20,27 +20,27 @@ export class MemberConsole {
   }
 
   get link(): string {
-    return linkOf(this.url, this.#hasKey ? this.#key : null)
+    return createLoginLink(this.url, this.#hasKey ? this.#key : null)
   }
 
   async open(config: ServerConfig, host: NodeHost, logEvent: LogEvent): Promise<void> {
-    const [{ serveHttp }, { httpAccessOf }] = await Promise.all([
+    const [{ serveHttp }, { loadHttpAccess }] = await Promise.all([
       import('@trimaran/server/http/http-server'),
       import('@trimaran/server/http/http-access'),
     ])
-    const consoleConfig = must(consoleConfigOf(config), 'the console configuration is missing')
+    const consoleConfig = must(parseConsoleConfig(config), 'the console configuration is missing')
     this.#hasKey = consoleConfig.hasKey
     const key = consoleConfig.hasKey ? this.#key : null
     this.#console = new LazyConsole({
       config,
-      own: consoleConfig,
+      consoleConfig,
       host,
       key,
       startedBy: 'unknown',
       logEvent,
     })
     const address = { host: loopbackHost, port: this.#port }
-    const access = await httpAccessOf(config, logEvent)
+    const access = await loadHttpAccess(config, logEvent)
     this.#server = await serveHttp(
       address,
       () => host.node,

@@ -102,7 +102,7 @@ export class Members {
   }
 
   /** Returns the inter-node addresses of the nodes, for `controller.quorum.bootstrap.servers`. */
-  bootstrapServersOf(nodeIds: readonly NodeId[]): string {
+  formatBootstrapServers(nodeIds: readonly NodeId[]): string {
     // A node that a concurrent call is adding has no port yet.
     const bound = this.voterAddressesOf(nodeIds).filter(({ port }) => port !== 0)
     return bound.map(({ host, port }) => `${host}:${port}`).join(',')

@@ -1,7 +1,7 @@
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import { usesTls } from '@trimaran/common'
-import { scramAlgorithms, scramKeysOf, type ScramMechanism } from '@trimaran/protocol'
+import { scramAlgorithms, deriveScramKeys, type ScramMechanism } from '@trimaran/protocol'
 import { scramIterationsMin } from '@trimaran/metadata'
 import {
   type CertifiedKey,
@@ -18,7 +18,7 @@ import {
   defaultAuthentication,
 } from '@trimaran/local-cluster/secure/node-settings'
 import {
-  aclsOf,
+  buildAcls,
   administrator,
   defaultUsers,
   randomPassword,
@@ -79,7 +79,7 @@ export class ClusterSecurity {
     const mechanism = this.#mechanism
     const isScram = mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512'
     return {
-      acls: users.flatMap(([name, user]) => aclsOf(name, user)),
+      acls: users.flatMap(([name, user]) => buildAcls(name, user)),
       credentials: isScram
         ? await Promise.all(
             users.map(([name, user]) => deriveScramCredential(mechanism, name, user.password)),
@@ -169,7 +169,7 @@ async function deriveScramCredential(
   const algorithm = scramAlgorithms[mechanism]
   const keyBytes = algorithm === 'sha256' ? 32 : 64
   const salted = await promisify(pbkdf2)(password, salt, iterations, keyBytes, algorithm)
-  const keys = scramKeysOf(hashingWith(systemRandom()), mechanism, salted)
+  const keys = deriveScramKeys(hashingWith(systemRandom()), mechanism, salted)
   return { name, mechanism, salt, iterations, ...keys }
 }
 

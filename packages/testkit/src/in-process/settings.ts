@@ -1,6 +1,6 @@
 import {
   configKey,
-  configResourceOf,
+  parseConfigResource,
   featureLevelOf,
   type Image,
   switchedFeatures,
@@ -59,7 +59,7 @@ export class Settings {
     if (now.configs === before.configs) return
     const resources = [...new Set([...now.configs.keys(), ...before.configs.keys()])]
       .map(key => ({
-        ...configResourceOf(key),
+        ...parseConfigResource(key),
         changes: diffConfigs(now.configs.get(key), before.configs.get(key)),
       }))
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)

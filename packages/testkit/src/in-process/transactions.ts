@@ -33,7 +33,7 @@ export interface OpenTransactionReport {
   readonly firstOffset: Offset
 }
 
-export function transactionsOf({ all, image }: Members): TransactionReport[] {
+export function collectTransactions({ all, image }: Members): TransactionReport[] {
   const partitions = image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
   const reports = all.flatMap(({ nodeId, node }) => {
     const coordinator = node?.broker?.transactions.coordinator
@@ -113,7 +113,7 @@ export async function endTransactions(members: Members, waits: Waits): Promise<v
     )
     // A coordinator that is still loading returns an error here.
     const lists = await Promise.all(coordinators.map(each => each.list(noFilters)))
-    const open = transactionsOf(members)
+    const open = collectTransactions(members)
     for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {
       const request = { transactionalId, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }
       await members.liveNode(coordinator)?.broker?.transactions.coordinator.initProducerId(request)

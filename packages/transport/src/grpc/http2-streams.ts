@@ -19,7 +19,7 @@ interface StreamCreatedEvent {
   readonly headers: Readonly<Record<string, unknown>>
 }
 
-const keyOf = (path: unknown, linkId: unknown): string => `${String(path)} ${String(linkId)}`
+const toStreamKey = (path: unknown, linkId: unknown): string => `${String(path)} ${String(linkId)}`
 
 /**
  * Streams that no server has claimed yet. Null if two streams have the same key and cannot be told
@@ -42,7 +42,7 @@ export function watchStreams(): () => void {
 }
 
 export function acceptedStream(path: string, linkId: string): Http2Stream | null {
-  return accepted.get(keyOf(path, linkId)) ?? null
+  return accepted.get(toStreamKey(path, linkId)) ?? null
 }
 
 /**
@@ -54,7 +54,7 @@ export function onDialledStream(
   linkId: string,
   created: (stream: Http2Stream) => void,
 ): () => void {
-  const key = keyOf(path, linkId)
+  const key = toStreamKey(path, linkId)
   dialled.set(key, created)
   return () => dialled.delete(key)
 }
@@ -62,7 +62,7 @@ export function onDialledStream(
 function onServerStream(message: unknown): void {
   const { stream, headers } = message as StreamCreatedEvent
   if (!String(headers[':path']).startsWith(servicePath)) return
-  const key = keyOf(headers[':path'], headers[linkIdKey])
+  const key = toStreamKey(headers[':path'], headers[linkIdKey])
   accepted.set(key, accepted.has(key) ? null : stream)
   // grpc-js calls the handler within this event loop iteration.
   setImmediate(() => accepted.delete(key))
@@ -71,7 +71,7 @@ function onServerStream(message: unknown): void {
 
 function onClientStream(message: unknown): void {
   const { stream, headers } = message as StreamCreatedEvent
-  const created = dialled.get(keyOf(headers[':path'], headers[linkIdKey]))
+  const created = dialled.get(toStreamKey(headers[':path'], headers[linkIdKey]))
   // Wait until grpc-js has added its listeners, which it does after creating the stream.
   if (created !== undefined) queueMicrotask(() => created(stream))
 }

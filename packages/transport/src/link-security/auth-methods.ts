@@ -1,6 +1,6 @@
 import { ClusterError, usesSasl, usesTls } from '@trimaran/common'
-import { clientAuthOf, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { filled, type Settings, settingsOf } from '@trimaran/security/settings'
+import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
+import { filled, type Settings, createSettingsLookup } from '@trimaran/security/settings'
 import type { LinkPlan, NodeListener } from '@trimaran/config/link-plan'
 import { badConfig } from '@trimaran/config/notices'
 import { readSecrets } from '@trimaran/config/secrets'
@@ -107,7 +107,7 @@ async function loadMethod(
   const passwords = hasSecret
     ? await secretPasswords(secrets, scopes)
     : await jaasPasswords(saslListeners, scopes, config)
-  const hasKeys = passwords.ownKeys.length > 0
+  const hasKeys = passwords.localKeys.length > 0
   if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
@@ -115,11 +115,11 @@ async function loadMethod(
   // certificates to anyone.
   const mayBeOpen =
     tlsListener === undefined
-      ? tls?.hasOwnTrustStore === true
+      ? tls?.hasExplicitTrustStore === true
       : hasKeys || saslListeners.length === 0
   const certificates =
     usesCertificateIdentity && tls !== null
-      ? certificateRule(plan, tls.ownIdentity, mayBeOpen)
+      ? certificateRule(plan, tls.localIdentity, mayBeOpen)
       : null
   const controllerTls = isInterBroker ? (controllerMethod?.tls ?? null) : tls
   const verifiesControllers =
@@ -158,7 +158,8 @@ async function loadMethod(
 }
 
 const requiresMutualTls = ({ name, protocol }: NodeListener, { properties }: LinkConfig): boolean =>
-  usesTls(protocol) && clientAuthOf(listenerTlsSettings(properties, name, protocol)) === 'required'
+  usesTls(protocol) &&
+  parseClientAuth(listenerTlsSettings(properties, name, protocol)) === 'required'
 
 const hasKeyStore = (settings: Settings): boolean =>
   ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)
@@ -179,7 +180,7 @@ async function loadLinkTls(
     ...listeners,
   ].map(({ name }) => name)
   const settings = names
-    .map(name => settingsOf(properties, ...names.slice(0, 1), name))
+    .map(name => createSettingsLookup(properties, ...names.slice(0, 1), name))
     .find(hasKeyStore)
   if (settings !== undefined)
     return (await import('./link-tls.ts')).LinkTls.load(settings, config.jvmTrustStore)

@@ -21,7 +21,7 @@ import {
   send,
 } from './messages.ts'
 import { emptyResult, type Proved, sendProofs, verifyProofs } from './proof-exchange.ts'
-import { transcriptOf } from './transcript.ts'
+import { buildTranscript } from './transcript.ts'
 
 const nonceBytes = 32
 
@@ -94,7 +94,7 @@ export async function initiateHandshake(
   const problem = method.requiresTrustedPeer ? certificateProblem(method, secured, host) : null
   if (problem !== null) throw rejection(problem)
   const connection = secured ?? socket
-  const exchange = { connection, method, image, transcript: transcriptOf(offer, frame, secured) }
+  const exchange = { connection, method, image, transcript: buildTranscript(offer, frame, secured) }
   const { result, scopes, scram } = await sendProofs(exchange, choice.version)
   if (result.refusal !== '') throw new LinkAuthError(printable(result.refusal))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
@@ -143,7 +143,12 @@ export async function acceptHandshake(
   socket.write(choice)
   const secured = (await method.tls?.accept(socket)) ?? null
   const connection = secured ?? socket
-  const exchange = { connection, method, image, transcript: transcriptOf(frame, choice, secured) }
+  const exchange = {
+    connection,
+    method,
+    image,
+    transcript: buildTranscript(frame, choice, secured),
+  }
   const { message: proofs } = await readMessage(connection, messages.proofs)
   const problem = initiatorCertificateProblem(method, secured)
   const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null

@@ -1,5 +1,5 @@
 import { parseJaasConfig } from '@trimaran/security/jaas'
-import { jaasOf, type NodeListener } from '@trimaran/config/link-plan'
+import { findLinkJaasConfig, type NodeListener } from '@trimaran/config/link-plan'
 
 export interface UserCredential {
   readonly user: string
@@ -8,17 +8,17 @@ export interface UserCredential {
 
 export interface JaasCredentials {
   /** The credentials with which a Kafka broker would authenticate on this listener. */
-  readonly own: UserCredential | null
+  readonly nodeCredential: UserCredential | null
   /** The `user_…` entries of the JAAS config. */
   readonly users: readonly UserCredential[]
 }
 
 /** Throws BAD_CONFIG. */
-export function jaasCredentialsOf(
+export function parseJaasCredentials(
   properties: ReadonlyMap<string, string>,
   listener: NodeListener,
 ): JaasCredentials {
-  const jaas = jaasOf(properties, listener)
+  const jaas = findLinkJaasConfig(properties, listener)
   const options =
     jaas === undefined ? new Map<string, string>() : parseJaasConfig(jaas.key, jaas.value).options
   const user = options.get('username') ?? options.get('clientId') ?? ''
@@ -26,5 +26,5 @@ export function jaasCredentialsOf(
   const users = [...options]
     .filter(([key, value]) => /^user_./.test(key) && value !== '')
     .map(([key, value]) => ({ user: key.slice('user_'.length), password: value }))
-  return { own: user === '' || password === '' ? null : { user, password }, users }
+  return { nodeCredential: user === '' || password === '' ? null : { user, password }, users }
 }

@@ -82,7 +82,7 @@ export class LinkGuard {
     this.#timer = setInterval(() => void this.reload(), reloadIntervalMs).unref()
     const hasNoSubject = this.#methods.some(
       ({ tls, certificates }) =>
-        certificates?.isOpen === false && tls?.ownIdentity.principal === null,
+        certificates?.isOpen === false && tls?.localIdentity.principal === null,
     )
     if (hasNoSubject && config.links.principals?.some(name => name.startsWith('DNS:')) !== true)
       logEvent('warn', "this node's certificate has an empty subject, which identifies no node", {

@@ -11,7 +11,7 @@ import {
   scramIterationsMax,
   scramIterationsMin,
 } from '@trimaran/metadata'
-import { scramAlgorithms, scramKeysOf, type ScramMechanism } from '@trimaran/protocol'
+import { scramAlgorithms, deriveScramKeys, type ScramMechanism } from '@trimaran/protocol'
 import { hashingWith } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { sequentialPasswordSalter } from '@trimaran/listener/salt-password'
@@ -81,12 +81,12 @@ export class LinkScram {
   /** Returns the acceptor's proof, with a server signature if the initiator's user was verified. */
   async confirm(verifiedUser: string | null, context: ScramContext): Promise<ScramProof> {
     const signed = context.transcript.acceptor
-    const own = this.#credentialOf(this.user, context)
+    const nodeCredential = this.#credentialOf(this.user, context)
     const peer = verifiedUser === null ? undefined : this.#credentialOf(verifiedUser, context)
     return {
       listener: this.listener,
       user: this.user,
-      proof: own === undefined ? noBytes : await this.#proof(own, signed),
+      proof: nodeCredential === undefined ? noBytes : await this.#proof(nodeCredential, signed),
       signature: peer === undefined ? noBytes : this.#hmac(peer.serverKey, signed),
     }
   }
@@ -101,7 +101,7 @@ export class LinkScram {
     const result = this.#verify(presented, signed, context)
     const salted = await this.#saltedPassword(challenge)
     if (result.scopes.length > 0 || salted === null) return result
-    const { serverKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
+    const { serverKey } = deriveScramKeys(hashing, this.#options.mechanism, salted)
     if (!hashing.equal(presented.signature, this.#hmac(serverKey, signed))) return result
     return { ...result, scopes: this.scopes.filter(scope => scope === 'controller') }
   }
@@ -123,7 +123,7 @@ export class LinkScram {
   async #proof(saltAndIterations: SaltAndIterations, signed: Uint8Array): Promise<Uint8Array> {
     const salted = await this.#saltedPassword(saltAndIterations)
     if (salted === null) return noBytes
-    const { storedKey } = scramKeysOf(hashing, this.#options.mechanism, salted)
+    const { storedKey } = deriveScramKeys(hashing, this.#options.mechanism, salted)
     const clientKey = this.#hmac(salted, Buffer.from('Client Key'))
     return this.#hmac(storedKey, signed).map((byte, at) => byte ^ (clientKey[at] as number))
   }

@@ -3,19 +3,19 @@ import type { Socket } from 'node:net'
 import { checkServerIdentity, connect, createSecureContext } from 'node:tls'
 import type { SecureContext, Server, TLSSocket } from 'node:tls'
 import { userPrincipal } from '@trimaran/common'
-import { validityProblemOf } from '@trimaran/security/certificate-checks'
-import { subjectOf } from '@trimaran/security/distinguished-name'
+import { findValidityProblem } from '@trimaran/security/certificate-checks'
+import { readSubjectName } from '@trimaran/security/distinguished-name'
 import { type JvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import {
   type MappingRules,
-  mappingRulesOf,
+  parseMappingRules,
   principalOfCertificate,
 } from '@trimaran/security/principal-mapping'
 import type { Settings } from '@trimaran/security/settings'
 import { haveFilesChanged, loadTls, type TlsMaterial } from '@trimaran/security/tls-options'
-import { addressPairOf, tlsServerOf } from '@trimaran/listener/tls-server'
+import { addressPairOf, createTlsServer } from '@trimaran/listener/tls-server'
 import { type CertificateIdentity, emptyPrincipal } from './node-identity.ts'
-import { trustedCertificateOf } from './peer-certificate.ts'
+import { verifyPeerCertificate } from './peer-certificate.ts'
 
 /**
  * Both sides verify the certificate after the handshake, so that they can report why they reject
@@ -26,29 +26,32 @@ const common = { rejectUnauthorized: false, ALPNProtocols: ['h2'] }
 /** TLS for inter-node connections, with one key store and one trust store. */
 export class LinkTls {
   readonly material: TlsMaterial
-  readonly ownIdentity: CertificateIdentity
+  readonly localIdentity: CertificateIdentity
   /** The default stores of Node and the JVM usually include public CAs. */
-  readonly hasOwnTrustStore: boolean
+  readonly hasExplicitTrustStore: boolean
   readonly #rules: MappingRules
   readonly #context: SecureContext
   readonly #server: Server
   readonly #accepting = new Map<string, (secured: TLSSocket) => void>()
 
   /** Throws BAD_CONFIG. */
-  static async load(own: Settings, jvmTrustStore: JvmTrustStore | undefined): Promise<LinkTls> {
-    const settings = withJvmTrustStore(own, jvmTrustStore)
+  static async load(
+    linkSettings: Settings,
+    jvmTrustStore: JvmTrustStore | undefined,
+  ): Promise<LinkTls> {
+    const settings = withJvmTrustStore(linkSettings, jvmTrustStore)
     const material = await loadTls(settings, 'server')
-    const hasOwnTrustStore = settings === own && material.options.ca !== undefined
-    return new LinkTls(material, mappingRulesOf(settings), hasOwnTrustStore)
+    const hasExplicitTrustStore = settings === linkSettings && material.options.ca !== undefined
+    return new LinkTls(material, parseMappingRules(settings), hasExplicitTrustStore)
   }
 
-  private constructor(material: TlsMaterial, rules: MappingRules, hasOwnTrustStore: boolean) {
-    this.hasOwnTrustStore = hasOwnTrustStore
+  private constructor(material: TlsMaterial, rules: MappingRules, hasExplicitTrustStore: boolean) {
+    this.hasExplicitTrustStore = hasExplicitTrustStore
     this.material = material
     this.#rules = rules
-    this.ownIdentity = this.identityOf(material.certificate as X509Certificate)
+    this.localIdentity = this.identityOf(material.certificate as X509Certificate)
     this.#context = createSecureContext(material.options)
-    this.#server = tlsServerOf({ ...material.options, ...common, requestCert: true })
+    this.#server = createTlsServer({ ...material.options, ...common, requestCert: true })
     this.#server.on('secureConnection', socket => {
       socket.on('error', () => {})
       const resolve = this.#accepting.get(addressPairOf(socket))
@@ -60,7 +63,7 @@ export class LinkTls {
 
   /** Returns why peers would reject this node's certificate at the current time, or null. */
   validityProblem(): string | null {
-    return validityProblemOf(this.material.certificate as X509Certificate, Date.now())
+    return findValidityProblem(this.material.certificate as X509Certificate, Date.now())
   }
 
   haveFilesChanged(): Promise<boolean> {
@@ -93,7 +96,7 @@ export class LinkTls {
 
   /** Returns the peer's certificate, or the reason for rejecting it. */
   certificateOf(socket: TLSSocket): X509Certificate | string {
-    return trustedCertificateOf(socket, this.material.options.ca)
+    return verifyPeerCertificate(socket, this.material.options.ca)
   }
 
   isForHost(certificate: X509Certificate, host: string): boolean {
@@ -105,7 +108,7 @@ export class LinkTls {
    * the principal.
    */
   identityOf({ raw, subjectAltName, fingerprint256 }: X509Certificate): CertificateIdentity {
-    const subject = subjectOf(raw)
+    const subject = readSubjectName(raw)
     const principal = principalOfCertificate(raw, this.#rules) ?? userPrincipal(subject)
     // Node escapes a comma within a name, and prints all names of an unknown type alike.
     const names = subjectAltName?.split(', ').filter(name => !name.endsWith('<unsupported>')) ?? []

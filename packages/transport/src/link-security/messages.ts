@@ -9,7 +9,7 @@ import {
   text,
   texts,
 } from '@trimaran/common/message-fields'
-import { codecOf, decodeFrame, encodePieces, type MessageCodec } from '../rpc/wire.ts'
+import { createMessageCodec, decodeFrame, encodePieces, type MessageCodec } from '../rpc/wire.ts'
 
 const nonceField = bytes(1)
 
@@ -58,14 +58,14 @@ export type HandshakeResult = MessageOf<typeof result>
 export type ScramChallenge = MessageOf<typeof scramChallenge>
 export type ScramProof = MessageOf<typeof scramProof>
 
-const messageOf = <F extends Fields>(name: string, fields: F): MessageCodec<MessageOf<F>> =>
-  codecOf(name, fields)
+const defineMessage = <F extends Fields>(name: string, fields: F): MessageCodec<MessageOf<F>> =>
+  createMessageCodec(name, fields)
 
 export const messages = {
-  offer: messageOf('offer', offer),
-  choice: messageOf('choice', choice),
-  proofs: messageOf('proofs', proofs),
-  result: messageOf('result', result),
+  offer: defineMessage('offer', offer),
+  choice: defineMessage('choice', choice),
+  proofs: defineMessage('proofs', proofs),
+  result: defineMessage('result', result),
 }
 
 const sizeFieldBytes = 2

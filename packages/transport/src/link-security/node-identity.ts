@@ -21,18 +21,18 @@ export const emptyPrincipal = userPrincipal('')
 /** docs/security/inter-node-authentication.md has this rule as a table. */
 export function principalRule(
   { principals, authorizer }: LinkPlan,
-  own: readonly Principal[],
+  localPrincipals: readonly Principal[],
   mayBeOpen: boolean,
 ): NodeRule<Principal> {
   const superUsers = authorizer?.superUsers ?? []
-  const isListed = own.some(principal => superUsers.includes(principal))
+  const isListed = localPrincipals.some(principal => superUsers.includes(principal))
   // With these settings Kafka lets any principal act as a broker, so its configurations do not list
   // the brokers.
   const isOpenInKafka =
     authorizer === null ||
     (!isListed && (authorizer.allowsEveryone || superUsers.includes(anonymous)))
   const isOpen = mayBeOpen && principals === null && isOpenInKafka
-  const known = new Set([...own, ...(principals ?? superUsers)])
+  const known = new Set([...localPrincipals, ...(principals ?? superUsers)])
   known.delete(emptyPrincipal)
   return { isOpen, isNode: principal => isOpen || known.has(principal) }
 }
@@ -40,11 +40,15 @@ export function principalRule(
 /** A certificate without a subject is identified by its alternative names (RFC 5280, 4.1.2.6). */
 export function certificateRule(
   plan: LinkPlan,
-  own: CertificateIdentity,
+  localIdentity: CertificateIdentity,
   mayBeOpen: boolean,
 ): NodeRule<CertificateIdentity> {
-  const { isOpen, isNode } = principalRule(plan, [own.principal ?? emptyPrincipal], mayBeOpen)
-  const ownNames = own.principal === null ? own.alternativeNames.join() : ''
+  const { isOpen, isNode } = principalRule(
+    plan,
+    [localIdentity.principal ?? emptyPrincipal],
+    mayBeOpen,
+  )
+  const localNames = localIdentity.principal === null ? localIdentity.alternativeNames.join() : ''
   const isListed = (name: string): boolean =>
     name.startsWith('DNS:') && plan.principals?.includes(name) === true
   return {
@@ -53,8 +57,8 @@ export function certificateRule(
       principal !== null
         ? isNode(principal)
         : isOpen ||
-          fingerprint === own.fingerprint ||
-          (ownNames !== '' && alternativeNames.join() === ownNames) ||
+          fingerprint === localIdentity.fingerprint ||
+          (localNames !== '' && alternativeNames.join() === localNames) ||
           alternativeNames.some(isListed),
   }
 }

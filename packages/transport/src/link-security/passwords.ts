@@ -2,11 +2,15 @@
 import { pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
 import { userPrincipal } from '@trimaran/common'
-import { mechanismOf, type NodeListener } from '@trimaran/config/link-plan'
+import { resolveLinkMechanism, type NodeListener } from '@trimaran/config/link-plan'
 import type { LinkConfig } from './auth-methods.ts'
 import type { LinkScope } from './grant.ts'
 import { LinkScram } from './link-scram.ts'
-import { type UserCredential, type JaasCredentials, jaasCredentialsOf } from './jaas-credentials.ts'
+import {
+  type UserCredential,
+  type JaasCredentials,
+  parseJaasCredentials,
+} from './jaas-credentials.ts'
 import { principalRule } from './node-identity.ts'
 
 export interface SharedKey {
@@ -20,7 +24,7 @@ export interface SharedKey {
 /** The lists are empty if certificates are the only credential. */
 export interface Passwords {
   /** The keys that this node proves. */
-  readonly ownKeys: readonly SharedKey[]
+  readonly localKeys: readonly SharedKey[]
   /** The keys that it accepts. */
   readonly keys: readonly SharedKey[]
   readonly scram: readonly LinkScram[]
@@ -49,7 +53,7 @@ export async function secretPasswords(
   scopes: readonly LinkScope[],
 ): Promise<Passwords> {
   const keys = await Promise.all(secrets.map(password => deriveKey({ user: '', password }, scopes)))
-  return { ownKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
+  return { localKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
 }
 
 /**
@@ -65,57 +69,59 @@ export async function jaasPasswords(
   const configured = saslListeners
     .map(listener => ({
       listener,
-      ...withOwnCredential(jaasCredentialsOf(properties, listener), config),
+      ...withNodeCredential(parseJaasCredentials(properties, listener), config),
     }))
-    .filter(({ own, users }) => own !== null || users.length > 0)
-  const ownPrincipals = configured.flatMap(({ own }) => (own ? [userPrincipal(own.user)] : []))
-  if (ownPrincipals.length === 0) return { ownKeys: [], keys: [], scram: [], openTo: null }
-  const jaasUserRule = principalRule(plan, ownPrincipals, true)
+    .filter(({ nodeCredential, users }) => nodeCredential !== null || users.length > 0)
+  const localPrincipals = configured.flatMap(({ nodeCredential }) =>
+    nodeCredential ? [userPrincipal(nodeCredential.user)] : [],
+  )
+  if (localPrincipals.length === 0) return { localKeys: [], keys: [], scram: [], openTo: null }
+  const jaasUserRule = principalRule(plan, localPrincipals, true)
   // SCRAM users are not tied to a listener, so with an authorizer only the listed ones are nodes.
-  const scramUserRule = principalRule(plan, ownPrincipals, plan.authorizer === null)
-  const ownKeys: SharedKey[] = []
+  const scramUserRule = principalRule(plan, localPrincipals, plan.authorizer === null)
+  const localKeys: SharedKey[] = []
   const otherKeys: SharedKey[] = []
   const scram: LinkScram[] = []
-  for (const { listener, own, users } of configured) {
+  for (const { listener, nodeCredential, users } of configured) {
     const scope: LinkScope = listener === plan.controller ? 'controller' : 'inter-broker'
-    const isOnlyCredential = own !== null && ownPrincipals.length === 1
+    const isOnlyCredential = nodeCredential !== null && localPrincipals.length === 1
     const scopes = isOnlyCredential ? methodScopes : [scope]
     const nodes = users.filter(({ user }) => jaasUserRule.isNode(userPrincipal(user)))
     otherKeys.push(...(await Promise.all(nodes.map(login => deriveKey(login, scopes)))))
-    if (own === null) continue
-    ownKeys.push(await deriveKey(own, scopes))
-    const mechanism = mechanismOf(properties, listener)
+    if (nodeCredential === null) continue
+    localKeys.push(await deriveKey(nodeCredential, scopes))
+    const mechanism = resolveLinkMechanism(properties, listener)
     if (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512')
       scram.push(
         new LinkScram({
           listener: scope,
           mechanism,
-          login: own,
+          login: nodeCredential,
           scopes,
           isNode: scramUserRule.isNode,
         }),
       )
   }
-  const hasOtherUsers = otherKeys.some(({ user }) => !ownPrincipals.includes(userPrincipal(user)))
+  const hasOtherUsers = otherKeys.some(({ user }) => !localPrincipals.includes(userPrincipal(user)))
   const openTo = [
     jaasUserRule.isOpen &&
       hasOtherUsers &&
       'every user in the JAAS config of the inter-node listeners',
     scramUserRule.isOpen && scram.length > 0 && 'every SCRAM user',
   ]
-  const keys = [...ownKeys, ...otherKeys]
-  return { ownKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }
+  const keys = [...localKeys, ...otherKeys]
+  return { localKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }
 }
 
 /**
  * A sole Kafka controller makes no outgoing connections, so it may list users without having
  * credentials of its own.
  */
-function withOwnCredential(
-  { own, users }: JaasCredentials,
+function withNodeCredential(
+  { nodeCredential, users }: JaasCredentials,
   { links, roles }: LinkConfig,
 ): JaasCredentials {
-  if (own !== null || roles.broker) return { own, users }
+  if (nodeCredential !== null || roles.broker) return { nodeCredential, users }
   const { isNode } = principalRule(links, [], true)
-  return { own: users.find(({ user }) => isNode(userPrincipal(user))) ?? null, users }
+  return { nodeCredential: users.find(({ user }) => isNode(userPrincipal(user))) ?? null, users }
 }

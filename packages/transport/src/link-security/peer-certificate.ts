@@ -9,14 +9,14 @@ const chainLengthMax = 10
  * peer has the private key. Every node is a server, so a client-only certificate cannot belong to a
  * node.
  */
-export function trustedCertificateOf(
+export function verifyPeerCertificate(
   socket: TLSSocket,
   ca: readonly string[] | undefined,
 ): X509Certificate | string {
   // The handshake is bound to the TLS session with this function, which Deno lacks.
   if (typeof socket.exportKeyingMaterial !== 'function')
     return 'this runtime does not support TLS between nodes; run the node on Node.js'
-  const chain = chainOf(socket.getPeerCertificate(true))
+  const chain = collectCertificateChain(socket.getPeerCertificate(true))
   const [certificate] = chain
   if (certificate === undefined) return 'it presented no certificate'
   if (!isForServers(certificate)) return 'its certificate is only for clients'
@@ -30,7 +30,7 @@ export function trustedCertificateOf(
   return `its certificate is not from an issuer in the trust store (${code})`
 }
 
-function chainOf(first: DetailedPeerCertificate): readonly X509Certificate[] {
+function collectCertificateChain(first: DetailedPeerCertificate): readonly X509Certificate[] {
   const chain: X509Certificate[] = []
   let link: DetailedPeerCertificate | undefined = first
   while (link?.raw !== undefined && chain.length < chainLengthMax) {

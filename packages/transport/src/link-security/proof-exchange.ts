@@ -29,7 +29,7 @@ export const emptyResult: HandshakeResult = {
   objection: '',
 }
 
-const macOf = ({ bytes }: SharedKey, signed: Buffer): Buffer =>
+const computeMac = ({ bytes }: SharedKey, signed: Buffer): Buffer =>
   createHmac('sha256', bytes).update(signed).digest()
 
 function provedKeys(
@@ -41,7 +41,7 @@ function provedKeys(
   const presented = proofs.slice(0, allScopes.length)
   // Every key is computed, so that the time does not reveal which users exist.
   return keys.filter(key => {
-    const expected = macOf(key, signed)
+    const expected = computeMac(key, signed)
     return presented.some(
       ({ mac }) => mac.length === expected.length && timingSafeEqual(mac, expected),
     )
@@ -68,9 +68,9 @@ const entryFor = <T extends { readonly listener: string }>(
  * inter-broker password then grants both scopes; otherwise such a node could not both vote and
  * replicate.
  */
-function keysForVersion0({ ownKeys, scopes }: LinkAuthMethod): readonly SharedKey[] {
-  const key = ownKeys.find(each => each.scopes.includes('inter-broker'))
-  return key === undefined ? ownKeys : [{ ...key, scopes }]
+function keysForVersion0({ localKeys, scopes }: LinkAuthMethod): readonly SharedKey[] {
+  const key = localKeys.find(each => each.scopes.includes('inter-broker'))
+  return key === undefined ? localKeys : [{ ...key, scopes }]
 }
 
 /** The initiator's side. */
@@ -83,9 +83,9 @@ export async function sendProofs(
     await send(connection, encodeFrame(messages.proofs, message))
     return (await readMessage(connection, messages.result)).message
   }
-  const ownKeys = acceptorVersion === 0 ? keysForVersion0(method) : method.ownKeys
+  const localKeys = acceptorVersion === 0 ? keysForVersion0(method) : method.localKeys
   const first = await request({
-    proofs: ownKeys.map(key => ({ user: key.user, mac: macOf(key, transcript.initiator) })),
+    proofs: localKeys.map(key => ({ user: key.user, mac: computeMac(key, transcript.initiator) })),
     scram: method.scram.map(({ listener, user }) => ({
       listener,
       user,
@@ -107,7 +107,7 @@ export async function sendProofs(
     if (presented !== undefined)
       scram.push(await login.verifyAcceptor(presented, challenge, exchange))
   }
-  const keys = provedKeys(ownKeys, [result, ...result.otherMacs], transcript.acceptor)
+  const keys = provedKeys(localKeys, [result, ...result.otherMacs], transcript.acceptor)
   return { ...grantedScopes(method, keys, scram), result }
 }
 
@@ -154,6 +154,6 @@ export async function verifyProofs(
   )
   const [firstMac, ...otherMacs] = keys
     .filter((key, at) => keys.findIndex(({ bytes }) => bytes.equals(key.bytes)) === at)
-    .map(key => ({ mac: macOf(key, transcript.acceptor) }))
+    .map(key => ({ mac: computeMac(key, transcript.acceptor) }))
   return { ...proved, result: { ...emptyResult, ...firstMac, otherMacs, scram } }
 }

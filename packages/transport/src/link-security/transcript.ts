@@ -9,7 +9,7 @@ export interface Transcript {
 }
 
 /** The labels are part of the protocol, and must not change. */
-export function transcriptOf(offer: Buffer, choice: Buffer, tls: TLSSocket | null): Transcript {
+export function buildTranscript(offer: Buffer, choice: Buffer, tls: TLSSocket | null): Transcript {
   const binding = tls?.exportKeyingMaterial(32, 'EXPERIMENTAL trimaran link', noBytes) ?? noBytes
   const signedBy = (label: string): Buffer =>
     Buffer.concat([Buffer.from(`${label}\0`), offer, choice, binding])

@@ -30,7 +30,7 @@ import { replicaFetch } from './replica-codec.ts'
 import { endOffsets, shareState } from './share-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
 import {
-  codecOf,
+  createMessageCodec,
   decodeFrame,
   delimitedTag,
   encodePieces,
@@ -154,11 +154,11 @@ export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequest
 export const calls = { ...controllerCalls, ...brokerCalls, clientRequest }
 export const envelopeMessages = { hello, failure, chunk }
 
-const helloCodec = codecOf<Hello>('hello', hello)
-const failureCodec = codecOf<Failure>('failure', failure)
-const partCodec = codecOf<Part>('part', part)
-const receiptCodec = codecOf<Receipt>('receipt', receipt)
-const chunkCodec = codecOf<Chunk>('chunk', chunk)
+const helloCodec = createMessageCodec<Hello>('hello', hello)
+const failureCodec = createMessageCodec<Failure>('failure', failure)
+const partCodec = createMessageCodec<Part>('part', part)
+const receiptCodec = createMessageCodec<Receipt>('receipt', receipt)
+const chunkCodec = createMessageCodec<Chunk>('chunk', chunk)
 
 interface CallCodecs {
   readonly call: PeerRequestKind
@@ -171,8 +171,8 @@ for (const [call, { number, request, response }] of Object.entries(calls)) {
   assert(other === undefined, `the calls ${other} and ${call} both have number ${number}`)
   callCodecs.set(number, {
     call: call as PeerRequestKind,
-    request: codecOf(`${call}.request`, request),
-    response: codecOf(`${call}.response`, response),
+    request: createMessageCodec(`${call}.request`, request),
+    response: createMessageCodec(`${call}.response`, response),
   })
 }
 

@@ -270,9 +270,9 @@ export class PeerRpc {
     const reply = (envelope: Envelope): void => {
       if (!this.#stopped) this.#options.send(from, encodeEnvelope(envelope), responseLane(call))
     }
-    const ownHistory = this.#options.history()
-    if (history !== undefined && history !== ownHistory) {
-      const message = `its quorum history is ${ownHistory ?? 'none'}, not ${history}`
+    const localHistory = this.#options.history()
+    if (history !== undefined && history !== localHistory) {
+      const message = `its quorum history is ${localHistory ?? 'none'}, not ${history}`
       reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
       return
     }

@@ -1,7 +1,7 @@
 /** Most messages between nodes fit into a buffer of this size, which comes from Node's own pool. */
 const firstBufferBytes = 256
 /** From this size, passing the bytes as a separate piece is cheaper than copying them. */
-const ownPieceBytesMin = 1024
+const separatePieceBytesMin = 1024
 const moreBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
 const lowRange = 2 ** 27
@@ -67,7 +67,7 @@ export class ProtoWriter {
 
   /** Writes the bytes without a length prefix. */
   raw(value: Uint8Array): this {
-    if (value.length >= ownPieceBytesMin) {
+    if (value.length >= separatePieceBytesMin) {
       this.#inserted.push(value)
       this.#insertedAt.push(this.#at)
       this.#insertedBytes += value.length

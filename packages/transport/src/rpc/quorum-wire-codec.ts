@@ -12,7 +12,7 @@ import {
   type Fields,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
-import { codecOf, readMessage, writeMessage } from './wire.ts'
+import { createMessageCodec, readMessage, writeMessage } from './wire.ts'
 import type { MessageCodec, Reader, Writer } from './wire.ts'
 
 type Kind = Message['kind']
@@ -120,7 +120,7 @@ export const quorumMessages = Object.fromEntries(
 
 const codecs = new Map<number, MessageCodec<Message>>()
 for (const [kind, { number, fields }] of Object.entries(quorumMessages))
-  codecs.set(number, codecOf<Message>(kind, fields, { kind }))
+  codecs.set(number, createMessageCodec<Message>(kind, fields, { kind }))
 
 export function encodeQuorumMessage(writer: Writer, value: Message): void {
   const { number } = quorumMessages[value.kind]

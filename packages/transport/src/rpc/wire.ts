@@ -28,7 +28,7 @@ interface FieldCodec<T> {
  * `name` is for errors and profiles. `constants` are properties of the type that the wire does not
  * carry: the `kind` of a union's member.
  */
-export function codecOf<T extends object>(
+export function createMessageCodec<T extends object>(
   name: string,
   fields: Fields,
   constants: object = {},
@@ -41,7 +41,8 @@ export function codecOf<T extends object>(
 
 function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unknown> {
   if (typeof type === 'object' && !('words' in type)) {
-    const codec = 'items' in type ? itemsCodec(name, type.items) : codecOf(name, type.fields)
+    const codec =
+      'items' in type ? itemsCodec(name, type.items) : createMessageCodec(name, type.fields)
     return messages[form](number, codec)
   }
   if (form === 'list') return type === 'int' ? ints(number) : texts(number)
@@ -274,7 +275,7 @@ const ints = (number: number): FieldCodec<readonly number[]> => ({
 
 /** Returns the codec of a wrapper message whose only field is a list. */
 function itemsCodec(name: string, items: Field): MessageCodec<unknown> {
-  const codec = codecOf<{ items: unknown }>(name, { items })
+  const codec = createMessageCodec<{ items: unknown }>(name, { items })
   return {
     encode: (writer, value) => codec.encode(writer, { items: value }),
     decode: (reader, end) => codec.decode(reader, end).items,

@@ -26,9 +26,9 @@ const kinds = new Map<string, readonly [name: string, unit: string]>([
   ['controller_mutation_rate', ['Partition mutations', 'per second']],
   [ipKey, ['Connection creation', 'per second']],
 ])
-const factorOf = (key: string): number => (key.endsWith('byte_rate') ? megabyte : 1)
+const unitFactor = (key: string): number => (key.endsWith('byte_rate') ? megabyte : 1)
 
-const nameOf = (text: string): string | null | undefined =>
+const parseEntityName = (text: string): string | null | undefined =>
   text === '*' ? null : text || undefined
 
 function SetQuota({
@@ -40,15 +40,17 @@ function SetQuota({
 }): VNode {
   const [key, setKey] = useState(quota?.key ?? 'producer_byte_rate')
   const [amount, setAmount] = useState(
-    quota === undefined ? '' : String(quota.value / factorOf(key)),
+    quota === undefined ? '' : String(quota.value / unitFactor(key)),
   )
   const [user, setUser] = useState('')
   const [clientId, setClientId] = useState('')
   const [ip, setIp] = useState('')
   const entity =
     quota?.entity ??
-    (key === ipKey ? { ip: nameOf(ip) } : { user: nameOf(user), 'client-id': nameOf(clientId) })
-  const value = parseNumberField(amount, factorOf(key))
+    (key === ipKey
+      ? { ip: parseEntityName(ip) }
+      : { user: parseEntityName(user), 'client-id': parseEntityName(clientId) })
+  const value = parseNumberField(amount, unitFactor(key))
   const isComplete = value !== undefined && Object.values(entity).some(each => each !== undefined)
   const placeholder = '* for the default'
   return (
@@ -110,7 +112,7 @@ const columns: Column<Quota>[] = [
     title: 'Limit per node',
     isNumber: true,
     cell: ({ key, value }) =>
-      factorOf(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : bytesPerSecond(value),
+      unitFactor(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : bytesPerSecond(value),
   },
   {
     title: 'Actions',

@@ -27,13 +27,13 @@ import { ResetGroup } from './reset.tsx'
 type Detail = ResponseOf<'group'>
 type GroupPartition = Detail['partitions']['rows'][number]
 
-function adviceText(outlook: LagStatus): string | null {
-  if (outlook.kind === 'overtaken')
+function adviceText(lagStatus: LagStatus): string | null {
+  if (lagStatus.kind === 'overtaken')
     return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
-  if (outlook.kind !== 'stuck' && outlook.kind !== 'held') return null
-  const others = outlook.count > 1 ? ` and ${count(outlook.count - 1)} more` : ''
-  const stallText = `The group has lag on ${outlook.topic}-${outlook.partition}${others}, and has not committed there for ${roughly(outlook.forMs)}.`
-  return outlook.kind === 'held'
+  if (lagStatus.kind !== 'stuck' && lagStatus.kind !== 'held') return null
+  const others = lagStatus.count > 1 ? ` and ${count(lagStatus.count - 1)} more` : ''
+  const stallText = `The group has lag on ${lagStatus.topic}-${lagStatus.partition}${others}, and has not committed there for ${roughly(lagStatus.forMs)}.`
+  return lagStatus.kind === 'held'
     ? `${stallText} An open transaction is blocking read_committed consumers; see Clients > Transactions for its producer.`
     : `${stallText} The consumer may be hung, or failing repeatedly on the next record.`
 }
@@ -190,7 +190,7 @@ const Topics = ({ topics }: Detail): VNode => (
   </Card>
 )
 
-const subtitleOf = ({ group, assignor }: Detail): string =>
+const formatSubtitle = ({ group, assignor }: Detail): string =>
   [typeText(group), group.state, assignor, `coordinator: node ${group.coordinator}`]
     .filter(Boolean)
     .join(' · ')
@@ -205,7 +205,7 @@ export function Group({ id }: { readonly id: string }): VNode {
       <Title
         name={id}
         parent={{ label: 'Groups', href: href(['groups']) }}
-        note={data && subtitleOf(data)}
+        note={data && formatSubtitle(data)}
       >
         <a class="button" href={href(['why'], { group: id })}>
           View events

@@ -23,7 +23,7 @@ import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.t
 const topicsText = ({ topics, topicCount }: GroupRow): string =>
   topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${count(topicCount - 2)} more` : '')
 
-const columnsOf = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
+const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
   {
     title: 'Name',
     cell: row => (
@@ -115,7 +115,7 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
               label="Groups"
               rows={rows}
               rowKey={row => row.id}
-              columns={columnsOf(topic === undefined)}
+              columns={buildColumns(topic === undefined)}
               empty={<NoGroups search={search} topic={topic} />}
             />
             {pager(total)}

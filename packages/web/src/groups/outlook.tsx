@@ -17,18 +17,18 @@ const statusLabels = {
   unknown: ['warn', 'Node not responding'],
 } as const
 
-export function statusLabelOf(outlook: LagStatus): readonly [Tone, string] {
-  switch (outlook.kind) {
+export function statusLabelOf(lagStatus: LagStatus): readonly [Tone, string] {
+  switch (lagStatus.kind) {
     case 'overtaken':
-      return ['bad', `${counted(outlook.records, 'record')} deleted before consumption`]
+      return ['bad', `${counted(lagStatus.records, 'record')} deleted before consumption`]
     case 'stuck':
-      return ['bad', `Stalled for ${roughly(outlook.forMs)}`]
+      return ['bad', `Stalled for ${roughly(lagStatus.forMs)}`]
     case 'held':
       return ['bad', 'Blocked by open transaction']
     case 'catchesUp':
-      return ['good', `Catching up, about ${roughly(outlook.inMs)} left`]
+      return ['good', `Catching up, about ${roughly(lagStatus.inMs)} left`]
     default:
-      return statusLabels[outlook.kind]
+      return statusLabels[lagStatus.kind]
   }
 }
 

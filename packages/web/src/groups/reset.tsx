@@ -21,7 +21,7 @@ interface ResetTarget {
   readonly value: string
 }
 
-function positionOf({ target, value }: ResetTarget) {
+function toResetPosition({ target, value }: ResetTarget) {
   if (target === 'earliest' || target === 'latest') return { to: target }
   if (value.trim() === '') return null
   if (target === 'by') return { by: parseNumberField(value) }
@@ -97,7 +97,7 @@ export function ResetGroup({ group: fixedGroup, topics, record, onClose }: Reset
     target: record === undefined ? 'earliest' : 'offset',
     value: String(record?.offset ?? ''),
   })
-  const position = positionOf(resetTarget)
+  const position = toResetPosition(resetTarget)
   const scope = topic === undefined ? {} : { topic, partition: parseNumberField(partition) }
   return (
     <ActionDialog

@@ -69,13 +69,13 @@ function sortRows<Row>(rows: readonly Row[], columns: readonly Column<Row>[], so
 }
 
 /** Sorts rows in the order of `keys`. Rows with unknown keys come last. */
-function inOrderOf<Row, Key>(
+function sortByKeyOrder<Row, Key>(
   keys: readonly Key[],
   rows: readonly Row[],
-  keyOf: (row: Row) => Key,
+  getKey: (row: Row) => Key,
 ): Row[] {
   const indexByKey = new Map(keys.map((key, index) => [key, index]))
-  const indexOfRow = (row: Row): number => indexByKey.get(keyOf(row)) ?? keys.length
+  const indexOfRow = (row: Row): number => indexByKey.get(getKey(row)) ?? keys.length
   return rows.toSorted((one, other) => indexOfRow(one) - indexOfRow(other))
 }
 
@@ -138,16 +138,18 @@ const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
 export function Table<Row>(props: TableProps<Row>): VNode {
   const { label, rowKey, chosen, onSelect, isVirtualized = false } = props
   const columns = props.columns.filter(column => !!column)
-  const [ownSort, setOwnSort] = useState<Sort | null>(null)
+  const [localSort, setLocalSort] = useState<Sort | null>(null)
   const [firstVisible, setFirstVisible] = useState(0)
   const frozenOrder = useRef<readonly (string | number)[] | null>(null)
   if (props.rows.length === 0 && props.empty !== undefined) {
     frozenOrder.current = null
     return <>{props.empty}</>
   }
-  const sortedRows = sortRows(props.rows, columns, ownSort)
+  const sortedRows = sortRows(props.rows, columns, localSort)
   const rows =
-    frozenOrder.current === null ? sortedRows : inOrderOf(frozenOrder.current, sortedRows, rowKey)
+    frozenOrder.current === null
+      ? sortedRows
+      : sortByKeyOrder(frozenOrder.current, sortedRows, rowKey)
   const first = isVirtualized
     ? Math.max(0, Math.min(firstVisible - overscanRows, rows.length - renderedRowsMax))
     : 0
@@ -169,8 +171,8 @@ export function Table<Row>(props: TableProps<Row>): VNode {
             {columns.map(column => (
               <Heading
                 column={column}
-                sort={props.sort ?? ownSort}
-                onSort={props.onSort ?? setOwnSort}
+                sort={props.sort ?? localSort}
+                onSort={props.onSort ?? setLocalSort}
               />
             ))}
           </tr>

@@ -5,14 +5,14 @@ import { clock, type Precision } from '../format.ts'
 const invisibleCharacters =
   /([\p{Cc}\u061c\u200b\u200e\u200f\u2028\u2029\u202a-\u202e\u2060\u2066-\u2069\ufeff])/u
 
-const codeOf = (character: string): string =>
+const formatCodePoint = (character: string): string =>
   `U+${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 
 /** Like `UserText`, for contexts that accept only strings: titles, options and SVG text. */
 export const escapeInvisible = (text: string): string =>
   text
     .split(invisibleCharacters)
-    .map((part, index) => (index % 2 === 0 ? part : codeOf(part)))
+    .map((part, index) => (index % 2 === 0 ? part : formatCodePoint(part)))
     .join('')
 
 interface UserTextProps {
@@ -32,7 +32,7 @@ export function UserText({ children, keepsLines = false }: UserTextProps): VNode
       index % 2 === 0 || (keepsLines && '\n\t'.includes(part)) ? (
         part
       ) : (
-        <span class="control">{codeOf(part)}</span>
+        <span class="control">{formatCodePoint(part)}</span>
       ),
     )
   return <bdi dir="ltr">{parts}</bdi>

@@ -22,7 +22,7 @@ const Crumbs = ({ names }: { readonly names: readonly string[] }): VNode => (
 )
 
 /** A list of numbers, such as an ISR, stays on one line. */
-const textOf = (value: unknown): string =>
+const formatJson = (value: unknown): string =>
   JSON.stringify(value, null, 2).replaceAll(/\[\n[\s\d,-]+\]/g, list =>
     JSON.stringify(JSON.parse(list)).replaceAll(',', ', '),
   )
@@ -71,9 +71,9 @@ export function MetadataTree(): VNode {
               />
             </Card>
             {value !== null && (
-              <Card title="Value" end={<CopyButton text={textOf(value)} />} padded>
+              <Card title="Value" end={<CopyButton text={formatJson(value)} />} padded>
                 <pre class="entry" tabIndex={0}>
-                  <UserText keepsLines>{textOf(value)}</UserText>
+                  <UserText keepsLines>{formatJson(value)}</UserText>
                 </pre>
               </Card>
             )}

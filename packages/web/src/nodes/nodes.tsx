@@ -72,7 +72,7 @@ export function Disk({ node: { disk, state } }: { readonly node: NodeRow }): VNo
   )
 }
 
-const columnsOf = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => [
+const buildColumns = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => [
   {
     title: 'Node',
     cell: node => (
@@ -172,7 +172,7 @@ const NodeList = ({ rows, quorum, seesCluster }: ResponseOf<'nodes'>): VNode => 
       )),
     )}
     <Card>
-      <Table label="Nodes" rows={rows} rowKey={node => node.nodeId} columns={columnsOf(rows)} />
+      <Table label="Nodes" rows={rows} rowKey={node => node.nodeId} columns={buildColumns(rows)} />
     </Card>
     {quorum !== null && (
       <div class="split">

@@ -37,7 +37,7 @@ function positionVoters(voters: readonly Voter[]): PositionedVoter[] {
   })
 }
 
-function roleLabelOf({ role, isWithLeader }: Voter, isLeader: boolean): string {
+function formatRoleLabel({ role, isWithLeader }: Voter, isLeader: boolean): string {
   if (isLeader) return 'leader'
   if (role === null) return 'unreachable'
   if (isWithLeader) return 'follower'
@@ -105,7 +105,7 @@ function Member({
 }): VNode {
   const { x, y, nodeId, isWithLeader, logEndOffset } = voter
   const side = x < width / 2 - 1 ? -1 : 1
-  const roleLabel = roleLabelOf(voter, isLeader)
+  const roleLabel = formatRoleLabel(voter, isLeader)
   // Only eleven characters fit next to a voter, so longer labels wrap.
   const wrapIndex =
     roleLabel.length > 11 && Math.abs(x - width / 2) > 30 ? roleLabel.indexOf(' ', 5) : -1
@@ -204,7 +204,7 @@ export function QuorumCard({
           viewBox={`0 0 ${width} ${height}`}
           role="img"
           aria-label={voters
-            .map(each => `Node ${each.nodeId}: ${roleLabelOf(each, each.nodeId === leaderId)}.`)
+            .map(each => `Node ${each.nodeId}: ${formatRoleLabel(each, each.nodeId === leaderId)}.`)
             .join(' ')}
         >
           {voters.flatMap((a, at) =>

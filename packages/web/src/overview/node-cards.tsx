@@ -20,7 +20,7 @@ const kinds = [
   ['outOfSync', 'absent', 'out of sync'],
 ] as const
 
-const squaresOf = (replicas: ReplicaCounts, each: number): string[] =>
+const buildReplicaSquares = (replicas: ReplicaCounts, each: number): string[] =>
   kinds.flatMap(([kind, paint]) => Array<string>(Math.ceil(replicas[kind] / each)).fill(paint))
 
 /**
@@ -48,7 +48,7 @@ function Squares({
   const label = kinds
     .map(([kind, , description]) => `${description}: ${count(replicas[kind])}`)
     .join('; ')
-  const squares = squaresOf(replicas, each)
+  const squares = buildReplicaSquares(replicas, each)
   return (
     <svg
       class="squares"
@@ -77,7 +77,7 @@ function Squares({
 
 const isDown = ({ state }: NodeRow): boolean => state.health === 'down' || state.health === 'silent'
 
-function diskOf(node: NodeRow): VNode | null {
+function renderDiskUsage(node: NodeRow): VNode | null {
   if (node.disk === null || node.disk.totalBytes <= 0) return null
   const { totalBytes, usableBytes } = node.disk
   const used = 1 - usableBytes / totalBytes
@@ -102,13 +102,15 @@ function nodeStats(node: NodeRow): Fact[] {
       leads,
       ['Out of sync', count(replicas.outOfSync)],
       ['Last seen', clock(lastHeardMs)],
-      ['Disk (last known)', diskOf(node)],
+      ['Disk (last known)', renderDiskUsage(node)],
     ]
   return [
     leads,
     ['In', bytesPerSecond(rates.bytesIn)],
     ['Out', bytesPerSecond(rates.bytesOut)],
-    diskOf(node) === null ? ['Connections', count(node.connectionCount)] : ['Disk', diskOf(node)],
+    renderDiskUsage(node) === null
+      ? ['Connections', count(node.connectionCount)]
+      : ['Disk', renderDiskUsage(node)],
   ]
 }
 

@@ -15,7 +15,7 @@ import {
 } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { shownVerdict } from '../verdict.ts'
-import { timeLabelsOf } from '../why/steps.ts'
+import { buildTimeLabels } from '../why/steps.ts'
 import { RecentIncidents, WorstGroups, WorstTopics } from './lists.tsx'
 import { NodeCards } from './node-cards.tsx'
 
@@ -89,7 +89,7 @@ function Chain({
   // Writes are rejected as soon as the ISR is too small, but the event is emitted only when a
   // producer attempts one.
   const endsEarly = verdict.severity === 'bad' && chain.at(-1)?.severity !== 'bad'
-  const times = timeLabelsOf(chain)
+  const times = buildTimeLabels(chain)
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
   const all = (
     <a href={href(['why'], { event: chain.at(-1)?.event.id })}>

@@ -54,7 +54,7 @@ export function parseSearchOptions(query: URLSearchParams): SearchOptions {
   }
 }
 
-export function searchOf(topic: string, choices: SearchOptions, nowMs: number): Search {
+export function buildSearch(topic: string, choices: SearchOptions, nowMs: number): Search {
   const { filter, from, start, partitions, committed } = choices
   const lengthMs = lengthsMs.get(from)
   return {

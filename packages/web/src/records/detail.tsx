@@ -20,7 +20,7 @@ import {
 import { ResetGroup } from '../groups/reset.tsx'
 import { href, hrefWith } from '../location.ts'
 import { ProduceAgain } from './dialogs.tsx'
-import { bytesOf, hexLines, layOut } from './json-layout.ts'
+import { decodeBase64, hexLines, layOut } from './json-layout.ts'
 
 type Part = 'key' | 'value'
 type View = 'json' | 'text' | 'hex'
@@ -87,10 +87,10 @@ function Content({
   const view =
     views.find(([id]) => id === selectedView)?.[0] ??
     (format === 'binary' ? 'hex' : json === null ? 'text' : 'json')
-  const stored = bytesOf(shown.base64)
-  const isOwnText = schema === null && (format === 'text' || format === 'json')
+  const stored = decodeBase64(shown.base64)
+  const isRawText = schema === null && (format === 'text' || format === 'json')
   const isCut =
-    view === 'json' || (view === 'text' && isOwnText) ? shown.isCut : stored.length < shown.bytes
+    view === 'json' || (view === 'text' && isRawText) ? shown.isCut : stored.length < shown.bytes
   const size = shown.bytes < 10_000 ? counted(shown.bytes, 'byte') : bytes(shown.bytes)
   const note =
     schema ?? (view === 'json' && format === 'json' ? 'numbers shown exactly as stored' : null)
@@ -116,7 +116,7 @@ function Content({
         )}
         {view === 'text' && (
           <UserText keepsLines>
-            {isOwnText ? shown.text : new TextDecoder().decode(stored)}
+            {isRawText ? shown.text : new TextDecoder().decode(stored)}
           </UserText>
         )}
         {view === 'hex' && hexLines(stored)}
@@ -203,7 +203,7 @@ async function saveBytes(
   const pieces: Uint8Array<ArrayBuffer>[] = []
   try {
     await readStream('record/bytes', { topic, partition, offset, part }, lines =>
-      pieces.push(...lines.map(line => bytesOf(line.base64))),
+      pieces.push(...lines.map(line => decodeBase64(line.base64))),
     )
     download(`${topic}-${partition}-${offset}.${part}`, ...pieces)
   } catch (error) {

@@ -6,7 +6,7 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Check, Choice, Field } from '../kit/index.ts'
 import { wholeNumber } from './choices.ts'
-import { bytesOf } from './json-layout.ts'
+import { decodeBase64 } from './json-layout.ts'
 
 /** Incremented after each change, which reloads the record list. */
 export const recordChanges = signal(0)
@@ -175,7 +175,7 @@ export function Produce({ topic, onClose }: DialogProps): VNode {
   )
 }
 
-const hexOf = (bytes: Uint8Array): string =>
+const toHex = (bytes: Uint8Array): string =>
   Array.from(bytes, byte => byte.toString(16).padStart(2, '0')).join('')
 
 /**
@@ -190,14 +190,16 @@ function toEditable(
   const encoded = new TextEncoder().encode(part.text)
   if (isText && encoded.length === part.bytes && !part.text.includes('\ufffd'))
     return part.text.includes('\r')
-      ? { text: hexOf(encoded), encoding: 'hex' }
+      ? { text: toHex(encoded), encoding: 'hex' }
       : { text: part.text, encoding: 'text' }
   const text =
-    part.base64 === undefined ? part.format === 'binary' && part.text : hexOf(bytesOf(part.base64))
+    part.base64 === undefined
+      ? part.format === 'binary' && part.text
+      : toHex(decodeBase64(part.base64))
   return text !== false && text.length === 2 * part.bytes ? { text, encoding: 'hex' } : undefined
 }
 
-function draftOf(record: RecordDetail): Draft | null {
+function toRecordDraft(record: RecordDetail): Draft | null {
   const [key, value] = [toEditable(record.key), toEditable(record.value)]
   const headers = record.headers.flatMap(({ name, value: stored, isNameCut }) => {
     const typed = toEditable(stored)
@@ -216,7 +218,7 @@ export function ProduceAgain({
   const [target, setTarget] = useState(topic)
   const [text, setText] = useState('')
   const [draft, setDraft] = useState<Draft | null>(null)
-  const editable = draftOf(record)
+  const editable = toRecordDraft(record)
   const partition = numberIn(text)
   const destination = partition === null || target === '' ? null : { topic: target, partition }
   const from = { topic, partition: record.partition, offset: record.offset }

@@ -14,7 +14,7 @@ const labelPx = 130
  * Counts the rows in each bar. `left` is the number of bars for the unsearched range, which extends
  * back to `startMs` if that is known.
  */
-function barsOf(found: SearchResults, search: Search, bars: number) {
+function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
   const times = found.rows.map(row => row.timeMs)
   const known = [...times, ...(reachedMs === null ? [] : [reachedMs])]
@@ -47,7 +47,7 @@ export function Histogram({
 }): VNode {
   const [frame, width] = useWidth()
   const bars = Math.max(2, Math.floor(width / barPx))
-  const { counts, left, firstMs, lastMs, startMs } = barsOf(found, search, bars)
+  const { counts, left, firstMs, lastMs, startMs } = countRowsPerBar(found, search, bars)
   const top = Math.max(1, ...counts)
   const step = width / bars
   const [searchedAt, unsearchedAt] = search.order === 'newest' ? [left, 0] : [0, counts.length]

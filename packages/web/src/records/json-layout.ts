@@ -15,7 +15,7 @@ const token = /"(?:[^"\\]|\\.)*(?:"|\\?$)|[[\]{},:]|[^\s"[\]{},:]+/gs
 const shortContainer = /\{[^{}[\]]{0,36}\}|\[[^{}[\]]{0,36}\]/y
 const indentMax = 16
 
-function nameOf(quoted: string): string {
+function unquoteName(quoted: string): string {
   try {
     return JSON.parse(quoted) as string
   } catch {
@@ -67,7 +67,7 @@ export function* layOut(
     } else if (text === ':') {
       yield { text: ': ', kind: 'name', isMarked: false }
     } else if (path.at(-1) === null) {
-      path[path.length - 1] = nameOf(text)
+      path[path.length - 1] = unquoteName(text)
       yield { text, kind: 'name', isMarked: false }
     } else {
       yield { text, kind: text.startsWith('"') ? 'plain' : 'number', isMarked: isMarked() }
@@ -89,5 +89,5 @@ export function hexLines(bytes: Uint8Array): string {
   return lines.join('\n')
 }
 
-export const bytesOf = (base64: string): Uint8Array<ArrayBuffer> =>
+export const decodeBase64 = (base64: string): Uint8Array<ArrayBuffer> =>
   Uint8Array.from(atob(base64), letter => letter.charCodeAt(0))

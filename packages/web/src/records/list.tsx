@@ -19,7 +19,7 @@ const characterPx = 7.6
  */
 const measuredRows = 100
 
-const cellTextOf = ({ text, format }: Excerpt): string =>
+const formatCellText = ({ text, format }: Excerpt): string =>
   format === 'binary'
     ? `0x${text.slice(0, charactersMax)}`
     : (format === 'json' ? text.replaceAll(/\s*\n\s*/g, ' ') : text).slice(0, charactersMax)
@@ -51,22 +51,26 @@ const Value = ({ row: { value, transaction, gap } }: { readonly row: RecordRow }
     {value === null && <Tag>tombstone</Tag>}
     {value?.bytes === 0 && <Tag>empty</Tag>}
     {value !== null && value.bytes >= 100_000 && <Tag>{bytes(value.bytes)}</Tag>}
-    {value !== null && <Code class="soft" text={cellTextOf(value)} />}
+    {value !== null && <Code class="soft" text={formatCellText(value)} />}
   </>
 )
 
-function columnsOf({ rows, columns }: RecordList): (Column<RecordRow> | false)[] {
+function buildColumns({ rows, columns }: RecordList): (Column<RecordRow> | false)[] {
   const measured = [...rows.slice(0, measuredRows), ...rows.slice(-1)]
-  const widthOf = (textOf: (row: RecordRow) => string, min: number, max: number): number =>
+  const measureColumnWidth = (
+    getText: (row: RecordRow) => string,
+    min: number,
+    max: number,
+  ): number =>
     Math.ceil(
-      characterPx * Math.min(max, Math.max(min, ...measured.map(row => textOf(row).length))),
+      characterPx * Math.min(max, Math.max(min, ...measured.map(row => getText(row).length))),
     )
-  const keyOf = ({ key }: RecordRow): string => (key === null ? '' : cellTextOf(key))
+  const formatKey = ({ key }: RecordRow): string => (key === null ? '' : formatCellText(key))
   const share = Math.floor(44 / (1 + columns.length))
   return [
     {
       title: 'Time',
-      width: widthOf(row => clock(row.timeMs, 'ms'), 12, 23) + 26,
+      width: measureColumnWidth(row => clock(row.timeMs, 'ms'), 12, 23) + 26,
       cell: row => (
         <span class="soft">
           <Time ms={row.timeMs} precision="ms" />
@@ -76,7 +80,7 @@ function columnsOf({ rows, columns }: RecordList): (Column<RecordRow> | false)[]
     {
       title: 'Partition · offset',
       isNumber: true,
-      width: widthOf(row => `${row.partition} · ${count(row.offset)}`, 13, 26) + 16,
+      width: measureColumnWidth(row => `${row.partition} · ${count(row.offset)}`, 13, 26) + 16,
       cell: row => (
         <>
           <span class="soft">{row.partition} ·</span> {count(row.offset)}
@@ -85,17 +89,18 @@ function columnsOf({ rows, columns }: RecordList): (Column<RecordRow> | false)[]
     },
     rows.some(row => row.key !== null) && {
       title: 'Key',
-      width: widthOf(keyOf, 4, Math.min(24, share)) + 34,
-      cell: row => <Code text={keyOf(row)} />,
+      width: measureColumnWidth(formatKey, 4, Math.min(24, share)) + 34,
+      cell: row => <Code text={formatKey(row)} />,
     },
     ...columns.map((column, at) => {
       const title = column.text.replace(/^value/, '')
-      const cellOf = (row: RecordRow): string => row.cells[at] ?? ''
+      const getCellText = (row: RecordRow): string => row.cells[at] ?? ''
       return {
         title,
-        isNumber: measured.every(row => /^[-\d.]*$/.test(cellOf(row))),
-        width: widthOf(cellOf, Math.min(title.length, share), Math.max(share, 12)) + 34,
-        cell: (row: RecordRow) => <Code text={cellOf(row)} />,
+        isNumber: measured.every(row => /^[-\d.]*$/.test(getCellText(row))),
+        width:
+          measureColumnWidth(getCellText, Math.min(title.length, share), Math.max(share, 12)) + 34,
+        cell: (row: RecordRow) => <Code text={getCellText(row)} />,
       }
     }),
     { title: 'Value', cell: row => <Value row={row} /> },
@@ -130,7 +135,7 @@ export const List = ({ listed, chosen, empty }: ListProps): VNode => (
       isVirtualized
       rows={listed.rows}
       rowKey={recordKeyOf}
-      columns={columnsOf(listed)}
+      columns={buildColumns(listed)}
       chosen={chosen}
       onSelect={choose}
       empty={empty}

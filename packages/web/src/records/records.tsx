@@ -4,7 +4,7 @@ import { useMemo, useState } from 'preact/hooks'
 import { bytes } from '../format.ts'
 import { Card, Empty, Loading, DialogButton } from '../kit/index.ts'
 import { currentLocation } from '../location.ts'
-import { type SearchOptions, parseSearchOptions, searchOf } from './choices.ts'
+import { type SearchOptions, parseSearchOptions, buildSearch } from './choices.ts'
 import { Detail } from './detail.tsx'
 import { Produce, recordChanges } from './dialogs.tsx'
 import { Export } from './export.tsx'
@@ -78,7 +78,7 @@ function SearchView(props: ModeProps): VNode {
   const { topic, partitionCount, choices } = props
   const [searchCount, setSearchCount] = useState(0)
   const search = useMemo(
-    () => searchOf(topic, choices, Date.now()),
+    () => buildSearch(topic, choices, Date.now()),
     [topic, JSON.stringify(choices), searchCount, recordChanges.value],
   )
   const { found, resume, stop } = useSearch(search)

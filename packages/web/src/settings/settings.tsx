@@ -73,7 +73,7 @@ function Value({
 interface ChangeProps extends Owner {
   /** If omitted, the user enters the key. */
   readonly row?: SettingRow
-  readonly onDone: (wayBack: string | null) => void
+  readonly onDone: (rollback: string | null) => void
   readonly onClose: () => void
 }
 
@@ -154,14 +154,14 @@ const shownColumns: readonly Column<SettingRow>[] = [
 export function Settings(owner: Owner): VNode {
   const query = useApi('settings', { of: owner.of, name: owner.name }, { pollIntervalMs: 5000 })
   const [filter, setFilter] = useQuery('filter', '')
-  const [wayBack, setWayBack] = useState<string | null>(null)
+  const [rollback, setRollback] = useState<string | null>(null)
   const whyNot = query.data?.whyNotChange
   const change = (row: SettingRow): VNode =>
     row.isReadOnly ? (
       <span class="soft">requires a restart</span>
     ) : (
       <DialogButton label="Change…" class="small" whyNot={whyNot}>
-        {close => <Change {...owner} row={row} onDone={setWayBack} onClose={close} />}
+        {close => <Change {...owner} row={row} onDone={setRollback} onClose={close} />}
       </DialogButton>
     )
   const empty = (
@@ -173,13 +173,13 @@ export function Settings(owner: Owner): VNode {
         <Filter label="Filter by name" value={filter} onChange={setFilter} />
         <div class="row end">
           <DialogButton label="Set a value…" whyNot={whyNot}>
-            {close => <Change {...owner} onDone={setWayBack} onClose={close} />}
+            {close => <Change {...owner} onDone={setRollback} onClose={close} />}
           </DialogButton>
         </div>
       </div>
-      {wayBack !== null && (
+      {rollback !== null && (
         <Card title="Rollback" note="reverts your last change" padded>
-          <Command>{wayBack}</Command>
+          <Command>{rollback}</Command>
         </Card>
       )}
       <Loaded query={query}>

@@ -40,7 +40,7 @@ export const highWatermarkOf = ({ highWatermark, copies }: PartitionSnapshot): n
  * divergence point fall on a span boundary, so all records in a cell have the same state. Short
  * ranges get one cell per record, and long ranges share the remaining cells.
  */
-export function spansOf(snapshot: PartitionSnapshot, countMax: number): Span[] {
+export function buildSpans(snapshot: PartitionSnapshot, countMax: number): Span[] {
   const leader = leaderOf(snapshot)
   const replicas = snapshot.copies.flatMap(({ replica }) => replica ?? [])
   const ends = snapshot.copies.flatMap(({ logEndOffset }) => logEndOffset ?? [])
@@ -78,7 +78,7 @@ export function spansOf(snapshot: PartitionSnapshot, countMax: number): Span[] {
 }
 
 /** Returns one cell per span, or null where the replica has no records. */
-export function cellsOf(
+export function buildCells(
   snapshot: PartitionSnapshot,
   { replica, logEndOffset, divergesAt }: ReplicaView,
   spans: readonly Span[],

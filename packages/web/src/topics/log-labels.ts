@@ -22,7 +22,7 @@ export function divergentRecordsOf({ replica, divergesAt: from }: ReplicaView): 
   }
 }
 
-export function roleOf(
+export function formatReplicaRole(
   { leaderId, leaderEpoch, isr }: PartitionSnapshot,
   { nodeId, health, isSilent, ageMs, replica }: ReplicaView,
 ): string {

@@ -2,8 +2,15 @@ import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { count, counted } from '../format.ts'
 import { classes, useWidth, escapeInvisible } from '../kit/index.ts'
-import { cellsOf, highWatermarkOf, leaderOf, spansOf, type Cell, type Span } from './log-cells.ts'
-import { divergentRecordsOf, roleOf } from './log-labels.ts'
+import {
+  buildCells,
+  highWatermarkOf,
+  leaderOf,
+  buildSpans,
+  type Cell,
+  type Span,
+} from './log-cells.ts'
+import { divergentRecordsOf, formatReplicaRole } from './log-labels.ts'
 
 export interface Reader {
   readonly group: string
@@ -28,18 +35,18 @@ interface Frame {
   readonly left: number
   readonly rowPx: number
   readonly spans: readonly Span[]
-  xOf(offset: number): number
+  offsetToX(offset: number): number
 }
 
-function frameOf(snapshot: PartitionSnapshot, width: number): Frame {
+function computeFrame(snapshot: PartitionSnapshot, width: number): Frame {
   const isNarrow = width < 560
   const left = isNarrow ? 0 : 134
   const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(snapshot)).length * characterPx
-  const spans = spansOf(
+  const spans = buildSpans(
     snapshot,
     Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / pitch))),
   )
-  const xOf = (offset: number): number => {
+  const offsetToX = (offset: number): number => {
     const at = spans.findIndex(({ to }) => offset < to)
     const span = spans[at]
     const cellPosition =
@@ -48,7 +55,7 @@ function frameOf(snapshot: PartitionSnapshot, width: number): Frame {
         : at + Math.max(0, offset - span.from) / (span.to - span.from)
     return Math.max(1, left + cellPosition * pitch - 1.5)
   }
-  return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, xOf }
+  return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, offsetToX }
 }
 
 interface Mark {
@@ -57,7 +64,7 @@ interface Mark {
   readonly isMain?: boolean
 }
 
-function marksOf(
+function buildMarks(
   snapshot: PartitionSnapshot,
   readers: readonly Reader[],
   { spans }: Frame,
@@ -92,12 +99,12 @@ function marksOf(
 }
 
 /** Places each label on the first line where it overlaps no other label. */
-function placeLabels(marks: readonly Mark[], { xOf, width, spans }: Frame) {
+function placeLabels(marks: readonly Mark[], { offsetToX, width, spans }: Frame) {
   const lines: (readonly [from: number, to: number])[][] = []
   return marks.map(mark => {
     const isBefore = mark.offset < (spans[0]?.from ?? 0)
     const text = isBefore ? `← ${mark.text}` : mark.text
-    const x = xOf(mark.offset)
+    const x = offsetToX(mark.offset)
     const size = text.length * (mark.isMain ? 7.4 : characterPx) + 8
     const isLeft = !isBefore && x - size >= 0 && (mark.isMain !== true || x + size > width)
     const from = isLeft ? x - size : Math.max(0, Math.min(x, width - size))
@@ -158,15 +165,15 @@ interface RowProps {
 
 function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
   const { nodeId, isSilent, logEndOffset } = replicaView
-  const { isNarrow, left, spans, width, xOf } = frame
+  const { isNarrow, left, spans, width, offsetToX } = frame
   const isOut = snapshot.leaderId === null || !snapshot.isr.includes(nodeId)
   const tone = isSilent || isOut ? 'amber' : nodeId === snapshot.leaderId ? 'teal' : ''
-  const cells = cellsOf(snapshot, replicaView, spans).map(cell =>
+  const cells = buildCells(snapshot, replicaView, spans).map(cell =>
     cell !== null && isSilent && cell.paint !== 'doomed'
       ? { ...cell, paint: 'older' as const }
       : cell,
   )
-  const endX = cells.some(Boolean) ? xOf(logEndOffset ?? 0) + 12 : left
+  const endX = cells.some(Boolean) ? offsetToX(logEndOffset ?? 0) + 12 : left
   return (
     <g>
       <text class="strong halo" y={y + (isNarrow ? -7 : 12)}>
@@ -177,7 +184,7 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
         x={isNarrow ? 48 + String(nodeId).length * 8 : 0}
         y={y + (isNarrow ? -7 : 29)}
       >
-        {roleOf(snapshot, replicaView)}
+        {formatReplicaRole(snapshot, replicaView)}
       </text>
       {cells.map((cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * pitch} y={y} />)}
       {logEndOffset === null && (
@@ -258,8 +265,8 @@ export function ReplicaDiagram({
   readonly readers: readonly Reader[]
 }): VNode {
   const [element, width] = useWidth()
-  const frame = frameOf(snapshot, width)
-  const marks = placeLabels(marksOf(snapshot, readers, frame), frame)
+  const frame = computeFrame(snapshot, width)
+  const marks = placeLabels(buildMarks(snapshot, readers, frame), frame)
   // Reserve two lines, so that the rows do not shift as labels pass each other.
   const rulerY = Math.max(2, ...marks.map(({ line }) => line + 1)) * 17 + 14
   const top = rulerY + (frame.isNarrow ? 26 : 8)
@@ -270,7 +277,7 @@ export function ReplicaDiagram({
   })
   const ends = snapshot.copies.map(
     replicaView =>
-      `Node ${replicaView.nodeId}: ${roleOf(snapshot, replicaView)}; log end offset ${count(replicaView.logEndOffset)}.`,
+      `Node ${replicaView.nodeId}: ${formatReplicaRole(snapshot, replicaView)}; log end offset ${count(replicaView.logEndOffset)}.`,
   )
   const note =
     divergent &&
@@ -302,7 +309,7 @@ export function ReplicaDiagram({
             class="amber"
             x={Math.max(
               0,
-              Math.min(frame.xOf(divergent.from) + 4, width - note.length * characterPx),
+              Math.min(frame.offsetToX(divergent.from) + 4, width - note.length * characterPx),
             )}
             y={bottom + 13}
           >

@@ -65,14 +65,14 @@ function LastChange({
   )
 }
 
-function columnsOf(
+function buildColumns(
   rows: readonly PartitionRow[],
   changes: Changes | undefined,
 ): (Column<PartitionRow> | false)[] {
   const laggingNodes = [
     ...new Set(rows.flatMap(row => row.lacks.map(({ nodeId }) => nodeId))),
   ].sort((a, b) => a - b)
-  const lagCellOf =
+  const formatLagCell =
     (nodeId: number) =>
     (row: PartitionRow): string => {
       const lag = row.lacks.find(each => each.nodeId === nodeId)
@@ -108,7 +108,11 @@ function columnsOf(
         rows.some(row => row.lacks.some(each => each.nodeId === nodeId && each.records !== null)),
       )
       .slice(0, 3)
-      .map(nodeId => ({ title: `Node ${nodeId} lag`, isNumber: true, cell: lagCellOf(nodeId) })),
+      .map(nodeId => ({
+        title: `Node ${nodeId} lag`,
+        isNumber: true,
+        cell: formatLagCell(nodeId),
+      })),
     (changes?.partitions.length ?? 0) > 0 && {
       title: 'Last change',
       cell: row => <LastChange changes={changes} partition={row.partition} />,
@@ -225,7 +229,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
                 label="Partitions"
                 rows={rows}
                 rowKey={row => row.partition}
-                columns={columnsOf(rows, changes)}
+                columns={buildColumns(rows, changes)}
                 chosen={partition}
                 onSelect={row => setQuery({ partition: row.partition })}
               />

@@ -90,7 +90,7 @@ interface TopicAction {
   readonly dialog: (close: () => void) => ComponentChildren
 }
 
-const actionsOf = (details: TopicDetails, topic = details.name): TopicAction[] => [
+const buildActions = (details: TopicDetails, topic = details.name): TopicAction[] => [
   {
     label: 'Produce…',
     tab: 'records',
@@ -140,7 +140,7 @@ function TopicActions({
 }): VNode {
   // Dialogs are rendered outside the menu, since closing the menu would hide them.
   const [opened, open] = useState<string | null>(null)
-  const actions = actionsOf(topic)
+  const actions = buildActions(topic)
   return (
     <>
       {actions

@@ -314,7 +314,7 @@ export function TopicList({
   )
 }
 
-const titleOf = (list: List | undefined): VNode => (
+const renderTitle = (list: List | undefined): VNode => (
   <Title
     name="Topics"
     note={
@@ -327,4 +327,4 @@ const titleOf = (list: List | undefined): VNode => (
   </Title>
 )
 
-export const Topics = (): VNode => <TopicList heading={titleOf} />
+export const Topics = (): VNode => <TopicList heading={renderTitle} />

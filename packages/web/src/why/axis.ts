@@ -7,7 +7,7 @@ const stepsMs = [
 ].map(seconds => seconds * secondMs)
 
 /** Returns at most about `countMax` ticks, at round times in the browser's time zone. */
-export function ticksOf(
+export function computeTicks(
   fromMs: number,
   toMs: number,
   countMax: number,
@@ -48,7 +48,7 @@ const charactersMin = 10
  * Places labels in priority order, avoiding dots and labels already placed. Returns null for a
  * label that does not fit.
  */
-export function labelsOf(requests: readonly LabelRequest[], width: number): (Label | null)[] {
+export function placeLabels(requests: readonly LabelRequest[], width: number): (Label | null)[] {
   const taken: (readonly [from: number, to: number])[] = []
   return requests.map(({ x, endX = width, label }, index) => {
     const dots = requests.flatMap(other =>

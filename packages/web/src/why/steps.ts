@@ -16,7 +16,7 @@ interface TreeStep {
 const relativeTimeMaxMs = 10_000
 
 /** Returns the index of each step's cause; -1 for the first. */
-export function causeIndexesOf(steps: readonly TreeStep[]): number[] {
+export function computeCauseIndexes(steps: readonly TreeStep[]): number[] {
   const lastAt: number[] = []
   return steps.map(({ depth }, index) => {
     lastAt[depth] = index
@@ -24,8 +24,8 @@ export function causeIndexesOf(steps: readonly TreeStep[]): number[] {
   })
 }
 
-export function timeLabelsOf(steps: readonly TreeStep[]): string[] {
-  const causes = causeIndexesOf(steps)
+export function buildTimeLabels(steps: readonly TreeStep[]): string[] {
+  const causes = computeCauseIndexes(steps)
   const bases: number[] = []
   return steps.map(({ event: { time } }, index) => {
     const base = bases[causes[index] ?? -1]
@@ -41,12 +41,12 @@ export function timeLabelsOf(steps: readonly TreeStep[]): string[] {
  * Returns, for each step and each of its ancestor levels, whether that level's guide line continues
  * to a later step.
  */
-export function guideLinesOf(steps: readonly TreeStep[]): boolean[][] {
+export function buildGuideLines(steps: readonly TreeStep[]): boolean[][] {
   let continues: boolean[] = []
   const lines = steps.toReversed().map(({ depth }) => {
-    const own = Array.from({ length: depth }, (_, level) => continues[level] === true)
-    continues = own.map((each, level) => each || level === depth - 1)
-    return own
+    const stepLines = Array.from({ length: depth }, (_, level) => continues[level] === true)
+    continues = stepLines.map((each, level) => each || level === depth - 1)
+    return stepLines
   })
   return lines.reverse()
 }

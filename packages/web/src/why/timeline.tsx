@@ -3,7 +3,7 @@ import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { clock, day, rate } from '../format.ts'
 import { classes, linePath, useWidth, escapeInvisible } from '../kit/index.ts'
-import { characterPx, labelsOf, ticksOf } from './axis.ts'
+import { characterPx, placeLabels, computeTicks } from './axis.ts'
 
 type Why = ResponseOf<'why'>
 
@@ -20,7 +20,7 @@ const hasLine = (key: string): boolean => key.startsWith('node-') || key === 'in
 
 interface Scale {
   readonly width: number
-  readonly xOf: (timeMs: number) => number
+  readonly timeToX: (timeMs: number) => number
 }
 
 interface Selection {
@@ -32,8 +32,8 @@ interface Selection {
 
 const isSpan = (item: Mark): item is Span => 'endMs' in item
 
-function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Selection): Mark[] {
-  const weightOf = (item: Mark): number =>
+function layOutLaneItems(lane: Lane, timeToX: Scale['timeToX'], chosen: Selection): Mark[] {
+  const rankItem = (item: Mark): number =>
     Number(item.eventId === chosen.id) * 16 +
     Number(isSpan(item) && item.endMs === null) * 8 +
     Number(chosen.ids.has(item.eventId)) * 4 +
@@ -41,9 +41,10 @@ function itemsOf(lane: Lane, xOf: Scale['xOf'], chosen: Selection): Mark[] {
   // Among items within a few pixels of each other, draw only the most important.
   const items: Mark[] = []
   for (const item of [...lane.spans, ...lane.marks].sort(
-    (a, b) => weightOf(b) - weightOf(a) || b.time - a.time,
+    (a, b) => rankItem(b) - rankItem(a) || b.time - a.time,
   ))
-    if (items.every(other => Math.abs(xOf(other.time) - xOf(item.time)) > 7)) items.push(item)
+    if (items.every(other => Math.abs(timeToX(other.time) - timeToX(item.time)) > 7))
+      items.push(item)
   return items
 }
 
@@ -53,14 +54,14 @@ interface LaneProps {
   readonly chosen: Selection
 }
 
-function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
-  const endOf = ({ endMs }: Span): number => (endMs === null ? width : xOf(endMs))
-  const items = itemsOf(lane, xOf, chosen)
-  const labels = labelsOf(
+function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode {
+  const endX = ({ endMs }: Span): number => (endMs === null ? width : timeToX(endMs))
+  const items = layOutLaneItems(lane, timeToX, chosen)
+  const labels = placeLabels(
     items.map(item => ({
-      x: xOf(item.time),
+      x: timeToX(item.time),
       label: escapeInvisible(item.label),
-      ...(isSpan(item) && { endX: endOf(item) }),
+      ...(isSpan(item) && { endX: endX(item) }),
     })),
     width,
   )
@@ -70,9 +71,9 @@ function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
       {lane.spans.map(span => (
         <rect
           class={classes('span', backgroundClasses[span.severity])}
-          x={xOf(span.time)}
+          x={timeToX(span.time)}
           y="-9"
-          width={Math.max(2, endOf(span) - xOf(span.time))}
+          width={Math.max(2, endX(span) - timeToX(span.time))}
           height="18"
           rx="4"
           onClick={() => chosen.onSelect(span.eventId)}
@@ -83,9 +84,9 @@ function LaneRow({ lane, scale: { width, xOf }, chosen }: LaneProps): VNode {
       {items.map((item, index) => {
         const label = labels[index]
         const isOfIncident = chosen.ids.has(item.eventId)
-        const x = xOf(item.time)
+        const x = timeToX(item.time)
         const background = lane.spans.findLast(
-          span => label && xOf(span.time) <= label.x && label.x <= endOf(span),
+          span => label && timeToX(span.time) <= label.x && label.x <= endX(span),
         )
         return (
           <g class="item" onClick={() => chosen.onSelect(item.eventId)}>
@@ -129,28 +130,28 @@ interface AxisProps {
 
 function Axis({
   why: { fromMs, toMs },
-  scale: { width, xOf },
+  scale: { width, timeToX },
   height,
   markedMs,
 }: AxisProps): VNode {
-  const { stepMs, times } = ticksOf(fromMs, toMs, width / 120)
-  const textOf = (time: number): string =>
+  const { stepMs, times } = computeTicks(fromMs, toMs, width / 120)
+  const formatTick = (time: number): string =>
     stepMs >= 86_400_000
       ? day(time).slice(5)
       : clock(time, stepMs < 60_000 ? 's' : 'min').slice(stepMs < 60_000 ? -8 : -5)
   const isMarked = markedMs !== undefined && markedMs >= fromMs
   const markedText = isMarked ? clock(markedMs) : ''
   const half = (markedText.length * characterPx) / 2 + 6
-  const markedX = isMarked ? Math.max(half, Math.min(width - half, xOf(markedMs))) : -Infinity
+  const markedX = isMarked ? Math.max(half, Math.min(width - half, timeToX(markedMs))) : -Infinity
   const isFree = (x: number): boolean => Math.abs(x - markedX) > half + 30
   return (
     <>
       {times.map(time => (
         <>
-          <path class="grid" d={`M${xOf(time)} 22V${height}`} />
-          {isFree(xOf(time)) && xOf(time) < width - 56 && (
-            <text x={xOf(time)} y="13" text-anchor="middle">
-              {textOf(time)}
+          <path class="grid" d={`M${timeToX(time)} 22V${height}`} />
+          {isFree(timeToX(time)) && timeToX(time) < width - 56 && (
+            <text x={timeToX(time)} y="13" text-anchor="middle">
+              {formatTick(time)}
             </text>
           )}
         </>
@@ -175,12 +176,12 @@ function Axis({
  */
 function Writes({
   why: { writes, lanes, toMs },
-  scale: { width, xOf },
+  scale: { width, timeToX },
 }: {
   readonly why: Why
   readonly scale: Scale
 }): VNode {
-  const x = xOf(writes.fromMs)
+  const x = timeToX(writes.fromMs)
   const values = writes.points.map(value => value ?? 0)
   const line = linePath(values, width - x, writesPx - 8)
   const rejections = lanes
@@ -199,9 +200,9 @@ function Writes({
       {rejections.map(({ time, endMs }) => (
         <rect
           class="refuses"
-          x={xOf(time)}
+          x={timeToX(time)}
           y={writesPx - 3}
-          width={Math.max(2, xOf(endMs ?? toMs) - xOf(time))}
+          width={Math.max(2, timeToX(endMs ?? toMs) - timeToX(time))}
           height="3"
         />
       ))}
@@ -224,9 +225,9 @@ export function Timeline({ why, chosen, markedMs }: TimelineProps): VNode {
   const { lanes, fromMs, toMs } = why
   const namesPx = frameWidth < 600 ? 64 : 104
   const width = Math.max(1, frameWidth - namesPx)
-  const xOf = (timeMs: number): number =>
+  const timeToX = (timeMs: number): number =>
     Math.max(0, Math.min(1, (timeMs - fromMs) / (toMs - fromMs))) * width
-  const scale = { width, xOf }
+  const scale = { width, timeToX }
   const writesY = topPx + lanes.length * lanePx
   const height = writesY + writesPx
   return (
@@ -252,7 +253,7 @@ export function Timeline({ why, chosen, markedMs }: TimelineProps): VNode {
               <Writes why={why} scale={scale} />
             </g>
             {markedMs !== undefined && markedMs >= fromMs && (
-              <path class="mark" d={`M${xOf(markedMs)} 22V${height}`} />
+              <path class="mark" d={`M${timeToX(markedMs)} 22V${height}`} />
             )}
             {lanes.map((lane, index) => (
               <g key={lane.key} transform={`translate(0 ${topPx + index * lanePx})`}>

@@ -15,7 +15,7 @@ import {
   UserText,
 } from '../kit/index.ts'
 import { href, hrefWith } from '../location.ts'
-import { causeIndexesOf, guideLinesOf, timeLabelsOf } from './steps.ts'
+import { computeCauseIndexes, buildGuideLines, buildTimeLabels } from './steps.ts'
 
 /** The maximum indentation level, which leaves space for the text of deeper steps. */
 const depthMax = 9
@@ -58,7 +58,11 @@ interface TreeProps {
 
 export function Tree({ incident, chosen, onSelect, foot }: TreeProps): VNode {
   const { steps } = incident
-  const [causes, times, lines] = [causeIndexesOf(steps), timeLabelsOf(steps), guideLinesOf(steps)]
+  const [causes, times, lines] = [
+    computeCauseIndexes(steps),
+    buildTimeLabels(steps),
+    buildGuideLines(steps),
+  ]
   const at = steps.indexOf(chosen)
   const list = useRef<HTMLOListElement>(null)
   useEffect(() => {
@@ -177,7 +181,7 @@ interface DetailProps {
 export function Detail({ incident: { steps }, step, command }: DetailProps): VNode {
   const { event } = step
   const { topics = [], group, transactionalId } = event.about
-  const cause = steps[causeIndexesOf(steps)[steps.indexOf(step)] ?? -1]
+  const cause = steps[computeCauseIndexes(steps)[steps.indexOf(step)] ?? -1]
   const offset = /^m(\d+)\./.exec(event.id)?.[1]
   return (
     <section class="card detail" aria-label="Selected event">

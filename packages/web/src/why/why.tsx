@@ -213,7 +213,7 @@ function filterFromQuery(query: URLSearchParams): WhyFilter {
   }
 }
 
-function optionOf(about: WhyFilter): readonly [value: string, label: string] {
+function toSubjectOption(about: WhyFilter): readonly [value: string, label: string] {
   const { topic, partition, group, node } = about
   const value = JSON.stringify({ topic, partition, group, node })
   if (topic !== undefined)
@@ -226,7 +226,7 @@ function optionOf(about: WhyFilter): readonly [value: string, label: string] {
 export function Why(): VNode {
   const about = filterFromQuery(currentLocation.value.query)
   const { answer: response, controls, story } = useWhy(about)
-  const options = [...new Map([{}, ...(response.data?.subjects ?? []), about].map(optionOf))]
+  const options = [...new Map([{}, ...(response.data?.subjects ?? []), about].map(toSubjectOption))]
   const choose = (value: string): void =>
     setQuery({
       topic: null,
@@ -239,7 +239,12 @@ export function Why(): VNode {
   return (
     <>
       <Title name="Why" note="Cluster events, their causes and their impact.">
-        <Select label="Scope" value={optionOf(about)[0]} options={options} onChange={choose} />
+        <Select
+          label="Scope"
+          value={toSubjectOption(about)[0]}
+          options={options}
+          onChange={choose}
+        />
         {controls}
       </Title>
       {story}

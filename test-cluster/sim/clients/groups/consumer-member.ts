@@ -1,6 +1,10 @@
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import { partitionName, type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
+import {
+  partitionName,
+  type PartitionName,
+  parsePartitionName,
+} from '../../../checkers/groups/records.ts'
 import type { Processor } from '../group-member.ts'
 import { KafkaClient } from '../kafka-client.ts'
 import { type Position, Reader } from '../reader.ts'
@@ -17,10 +21,10 @@ import {
   type MemberProcess,
   newMemberId,
   misbehaves,
-  topicNameOf,
+  resolveTopicName,
 } from './context.ts'
 
-export interface ConsumerSeat {
+export interface ConsumerMemberSpec {
   readonly group: string
   readonly instanceId: string | null
   readonly topics: readonly string[]
@@ -43,10 +47,12 @@ const unchanged = {
 }
 
 const byTopic = (partitions: readonly PartitionName[]) =>
-  [...Map.groupBy(partitions.map(partitionOf), ({ topicId }) => topicId)].map(([topicId, all]) => ({
-    topicId,
-    partitions: all.map(({ partition }) => partition),
-  }))
+  [...Map.groupBy(partitions.map(parsePartitionName), ({ topicId }) => topicId)].map(
+    ([topicId, all]) => ({
+      topicId,
+      partitions: all.map(({ partition }) => partition),
+    }),
+  )
 
 /**
  * A consumer group member (KIP-848). As in the Java client, heartbeats run concurrently with the
@@ -61,7 +67,7 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
   held: readonly PartitionName[] = []
   readonly #client: KafkaClient
   readonly #scene: GroupContext
-  readonly #seat: ConsumerSeat
+  readonly #spec: ConsumerMemberSpec
   readonly #heartbeats: Heartbeats
   readonly #processor: Processor
   readonly #reader: Reader
@@ -77,22 +83,22 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
   /** The epoch in which the reader got its positions. */
   #readEpoch = 0
 
-  constructor(client: KafkaClient, scene: GroupContext, seat: ConsumerSeat) {
+  constructor(client: KafkaClient, scene: GroupContext, spec: ConsumerMemberSpec) {
     const { random } = client
     this.#client = client
     this.#scene = scene
-    this.#seat = seat
-    this.group = seat.group
-    this.instanceId = seat.instanceId
+    this.#spec = spec
+    this.group = spec.group
+    this.instanceId = spec.instanceId
     this.memberId = newMemberId(client)
     this.#assignor = random.pick([null, null, 'uniform', 'range'])
     const background = new KafkaClient(client.shared, client.name, random.fork(1))
-    background.version(apis.consumerGroupHeartbeat, seat.hasPatterns ? 1 : 0)
+    background.version(apis.consumerGroupHeartbeat, spec.hasPatterns ? 1 : 0)
     // Older versions fetch by topic name, and would continue into a recreated topic.
     client.version(apis.fetch, 13)
     this.#heartbeats = new Heartbeats(background, scene, this)
     const identify = () => ({ memberId: this.memberId, memberEpoch: this.#heartbeats.epoch })
-    this.#processor = seat.processor ?? new OffsetKeeper(client, scene, seat.group, identify)
+    this.#processor = spec.processor ?? new OffsetKeeper(client, scene, spec.group, identify)
     const { shown } = this.#processor
     this.#reader = new Reader(client, {
       maxWaitMs: 100,
@@ -130,7 +136,7 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
     const all = {
       rebalanceTimeoutMs: this.#scene.profile.rebalanceTimeoutMs,
       subscribedTopicNames: this.#names,
-      subscribedTopicRegex: this.#seat.hasPatterns ? this.#pattern : null,
+      subscribedTopicRegex: this.#spec.hasPatterns ? this.#pattern : null,
       serverAssignor: this.#assignor,
     }
     return client.call(nodeId, apis.consumerGroupHeartbeat, {
@@ -154,10 +160,10 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
 
   #subscribe(): void {
     const { random } = this.#client
-    const isPattern = this.#seat.hasPatterns && random.chance(1, 2)
+    const isPattern = this.#spec.hasPatterns && random.chance(1, 2)
     this.#pattern = isPattern ? random.pick(patterns) : ''
     this.#names =
-      isPattern && random.chance(1, 2) ? [] : drawTopics(this.#client, this.#seat.topics)
+      isPattern && random.chance(1, 2) ? [] : drawTopics(this.#client, this.#spec.topics)
     this.#heartbeats.sendAll()
   }
 
@@ -202,7 +208,7 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
       revoked.includes(partitionName(one)),
     )
     this.#drop(revoked)
-    if (lost === undefined || lost.offset < 0 || this.#seat.processor || !misbehaves(client, 2))
+    if (lost === undefined || lost.offset < 0 || this.#spec.processor || !misbehaves(client, 2))
       return
     // This commit was built before the revocation, and arrives after it.
     await client.sleep(client.random.between(50, 300))
@@ -217,11 +223,11 @@ export class ConsumerMember implements MemberProcess, Heartbeater {
     await this.#commit()
     this.#drop([])
     for (const { topicId, partitions } of byTopic(held)) {
-      const topic = await topicNameOf(this.#client, topicId, this.#scene.topics)
-      const told =
+      const topic = await resolveTopicName(this.#client, topicId, this.#scene.topics)
+      const result =
         topic === null ? null : await this.#processor.positions(topic, topicId, partitions)
-      if (told === null) return
-      positions.push(...told)
+      if (result === null) return
+      positions.push(...result)
     }
     this.#reader.seek(positions)
     this.#committed.clear()

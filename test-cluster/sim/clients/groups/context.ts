@@ -32,7 +32,7 @@ export function drawTopics({ random }: KafkaClient, topics: readonly string[]): 
 }
 
 /** Resolves the name of an assigned topic, or returns null if the metadata does not have it yet. */
-export async function topicNameOf(
+export async function resolveTopicName(
   client: KafkaClient,
   topicId: string,
   topics: readonly string[],

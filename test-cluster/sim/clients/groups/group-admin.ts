@@ -57,9 +57,9 @@ export class GroupAdmin {
         groupId === shareGroup
           ? await client.call(nodeId, apis.shareGroupDescribe, body)
           : await client.call(nodeId, apis.consumerGroupDescribe, body)
-      const told = groups[0] ?? violated('G9', `node ${nodeId} does not describe ${groupId}`)
-      if (told.errorCode === errorCodes.NONE) check(told)
-      return told
+      const result = groups[0] ?? violated('G9', `node ${nodeId} does not describe ${groupId}`)
+      if (result.errorCode === errorCodes.NONE) check(result)
+      return result
     })
   }
 
@@ -73,20 +73,23 @@ export class GroupAdmin {
     const requests: Record<string, Request> = {
       'offsets altered': async (client, nodeId) => {
         const topics = [{ topicName, partitions: [{ partitionIndex: 0, startOffset: 0 }] }]
-        const told = await client.call(nodeId, apis.alterShareGroupOffsets, {
+        const response = await client.call(nodeId, apis.alterShareGroupOffsets, {
           groupId: shareGroup,
           topics,
         })
-        return firstError([told.errorCode, told.responses[0]?.partitions[0]?.errorCode ?? 0])
+        return firstError([
+          response.errorCode,
+          response.responses[0]?.partitions[0]?.errorCode ?? 0,
+        ])
       },
       'offsets deleted': async (client, nodeId) => {
         const body = { groupId: shareGroup, topics: [{ topicName }] }
-        const told = await client.call(nodeId, apis.deleteShareGroupOffsets, body)
-        return firstError([told.errorCode, told.responses[0]?.errorCode ?? 0])
+        const response = await client.call(nodeId, apis.deleteShareGroupOffsets, body)
+        return firstError([response.errorCode, response.responses[0]?.errorCode ?? 0])
       },
       'group deleted': async (client, nodeId) => {
-        const told = await client.call(nodeId, apis.deleteGroups, { groupsNames: [shareGroup] })
-        return firstError(told.results.map(({ errorCode }) => errorCode))
+        const response = await client.call(nodeId, apis.deleteGroups, { groupsNames: [shareGroup] })
+        return firstError(response.results.map(({ errorCode }) => errorCode))
       },
     }
     const [what, request] = random.pick(Object.entries(requests))

@@ -90,17 +90,18 @@ export class Heartbeats {
       this.pausedUntilUs = client.nowUs + forMs * 1000
       return
     }
-    const told = await this.#ask(
+    const response = await this.#ask(
       this.epoch + (this.epoch > 0 && !this.isSteady && misbehaves(client, 150) ? futureEpochs : 0),
     )
     // Simulate a lost response: the member retries with its previous epoch.
-    if (told.isOutdated || (told.errorCode === errorCodes.NONE && misbehaves(client, 10))) return
-    const isIn = told.errorCode === errorCodes.NONE
+    if (response.isOutdated || (response.errorCode === errorCodes.NONE && misbehaves(client, 10)))
+      return
+    const isIn = response.errorCode === errorCodes.NONE
     this.#isFull = !isIn
     this.#dueUs =
-      client.nowUs + (isIn ? told.heartbeatIntervalMs : client.random.between(20, 300)) * 1000
-    this.epoch = isIn ? told.memberEpoch : 0
-    this.assigned = isIn ? told.assigned : []
+      client.nowUs + (isIn ? response.heartbeatIntervalMs : client.random.between(20, 300)) * 1000
+    this.epoch = isIn ? response.memberEpoch : 0
+    this.assigned = isIn ? response.assigned : []
     this.#member.assignmentChanged?.()
   }
 
@@ -115,7 +116,7 @@ export class Heartbeats {
       const check = this.#scene.checker.members.heartbeat(nodeId, member, { epoch, owned })
       const response = await member.send(client, nodeId, { epoch, isFull, owned })
       const { errorCode, memberEpoch, assignment } = response
-      client.shared.marks.told(`${member.type} heartbeat`, errorCode)
+      client.shared.marks.countResponse(`${member.type} heartbeat`, errorCode)
       const assigned = assignment ? partitionNames(assignment.topicPartitions) : this.assigned
       return {
         ...response,

@@ -49,18 +49,18 @@ export class OffsetKeeper implements Processor {
       const body = { groups: [{ groupId, ...this.#identify(), topics }], requireStable: true }
       const version = this.#version(topic)
       const [group] = (await client.call(nodeId, apis.offsetFetch, body, { version })).groups
-      const told = group?.topics[0]?.partitions ?? []
-      const { errorCode } = firstError([group?.errorCode ?? 0, ...told.map(one => one.errorCode)])
-      client.shared.marks.told('offsets', errorCode)
+      const result = group?.topics[0]?.partitions ?? []
+      const { errorCode } = firstError([group?.errorCode ?? 0, ...result.map(one => one.errorCode)])
+      client.shared.marks.countResponse('offsets', errorCode)
       if (errorCode !== errorCodes.NONE) return { errorCode, positions: null }
       const found = partitions.map((partition, at): Position => {
         const { committedOffset: offset, metadata } =
-          told.find(one => one.partitionIndex === partition) ??
+          result.find(one => one.partitionIndex === partition) ??
           violated('G4', `the OffsetFetch response omits ${topic}-${partition}`)
         if (offset >= 0 && readSignature(metadata)?.topicId !== topicId)
           violated('G4', `${topic}-${partition} inherits the offset ${offset} of a deleted topic`)
         // The log may still have an offset of the deleted topic under this name.
-        if (topic !== churnTopic || offset >= 0) asked[at]?.told(offset)
+        if (topic !== churnTopic || offset >= 0) asked[at]?.onResponse(offset)
         return { topic, topicId, partition, offset, lastEpoch: -1 }
       })
       // As in Kafka, a deposed coordinator returns stale offsets until it discovers its successor.
@@ -85,10 +85,10 @@ export class OffsetKeeper implements Processor {
       const check = this.#scene.checker.members.commit(nodeId, groupId, by, indexes)
       const version = this.#version(topic)
       const response = await client.call(nodeId, apis.offsetCommit, body, { version })
-      const told = firstError(response.topics[0]?.partitions.map(one => one.errorCode) ?? [])
-      client.shared.marks.told('commit', told.errorCode)
-      check(told.errorCode)
-      return told
+      const result = firstError(response.topics[0]?.partitions.map(one => one.errorCode) ?? [])
+      client.shared.marks.countResponse('commit', result.errorCode)
+      check(result.errorCode)
+      return result
     })
     if (errorCode !== errorCodes.NONE || topic === churnTopic) return errorCode === errorCodes.NONE
     for (const { partition, offset } of positions) {

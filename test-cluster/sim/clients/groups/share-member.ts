@@ -1,6 +1,6 @@
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import { type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
+import { type PartitionName, parsePartitionName } from '../../../checkers/groups/records.ts'
 import { KafkaClient } from '../kafka-client.ts'
 import {
   type Heartbeat,
@@ -14,7 +14,7 @@ import {
   type MemberProcess,
   newMemberId,
   misbehaves,
-  topicNameOf,
+  resolveTopicName,
 } from './context.ts'
 import { ShareSession } from './share-session.ts'
 
@@ -105,8 +105,8 @@ export class ShareMember implements MemberProcess, Heartbeater {
     this.#isStale = false
     const byLeader = new Map<NodeId, PartitionName[]>()
     for (const name of this.#heartbeats.assigned) {
-      const { topicId, partition } = partitionOf(name)
-      const topic = await topicNameOf(client, topicId, this.#scene.topics)
+      const { topicId, partition } = parsePartitionName(name)
+      const topic = await resolveTopicName(client, topicId, this.#scene.topics)
       const leader = client.topics.get(topic ?? '')?.partitions[partition]?.leader ?? -1
       if (leader < 0) this.#isStale = true
       else byLeader.set(leader, [...(byLeader.get(leader) ?? []), name])

@@ -1,11 +1,15 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { apis, decodeBatch, errorCodes, errorInfo, forEachBatch } from '@trimaran/protocol'
 import { acknowledgeTypes, type Holder } from '../../../checkers/groups/deliveries.ts'
-import { partitionName, type PartitionName, partitionOf } from '../../../checkers/groups/records.ts'
+import {
+  partitionName,
+  type PartitionName,
+  parsePartitionName,
+} from '../../../checkers/groups/records.ts'
 import type { Participant } from '../../../checkers/groups/member-responses.ts'
 import { violated } from '../../../checkers/violation.ts'
 import { responseOrNull, type KafkaClient } from '../kafka-client.ts'
-import { numberOf } from '../values.ts'
+import { parseRecordNumber } from '../values.ts'
 import { type GroupContext, misbehaves } from './context.ts'
 
 /** The type of acknowledgement of each offset. */
@@ -123,7 +127,9 @@ export class ShareSession implements Holder {
     return this.#acknowledge(new Map(renewals), this.#next(), true)
   }
 
-  #checksOf(acknowledgements: Acknowledgements): Map<PartitionName, (errorCode: number) => void> {
+  #createAckChecks(
+    acknowledgements: Acknowledgements,
+  ): Map<PartitionName, (errorCode: number) => void> {
     const { deliveries } = this.#scene.checker
     return new Map(
       [...acknowledgements].map(([name, types]) => [
@@ -138,7 +144,7 @@ export class ShareSession implements Holder {
     shareSessionEpoch: number,
     isRenewAck = false,
   ): Promise<boolean> {
-    const checks = this.#checksOf(acknowledgements)
+    const checks = this.#createAckChecks(acknowledgements)
     const topics = requestTopics([...acknowledgements.keys()], acknowledgements)
     const body = { ...this.#of, shareSessionEpoch, isRenewAck, topics }
     const version = this.#version
@@ -159,7 +165,7 @@ export class ShareSession implements Holder {
   async #fetch(wanted: readonly PartitionName[]): Promise<boolean> {
     const client = this.#client
     const acknowledgements = this.#take()
-    const checks = this.#checksOf(acknowledgements)
+    const checks = this.#createAckChecks(acknowledgements)
     const named = new Set([...wanted.filter(one => !this.#partitions.has(one)), ...checks.keys()])
     // A partition is forgotten once it has nothing left to acknowledge.
     const isKept = (one: string): boolean =>
@@ -185,18 +191,18 @@ export class ShareSession implements Holder {
     if (response === null || !this.#isFine(response.errorCode)) return (this.isOpen = false)
     let isFine = true
     for (const { topicId, partitions } of response.responses) {
-      for (const told of partitions) {
-        const name = partitionName({ topicId, partition: told.partitionIndex })
-        checks.get(name)?.(told.acknowledgeErrorCode)
-        if (![told.errorCode, told.acknowledgeErrorCode].every(code => this.#isFine(code)))
+      for (const result of partitions) {
+        const name = partitionName({ topicId, partition: result.partitionIndex })
+        checks.get(name)?.(result.acknowledgeErrorCode)
+        if (![result.errorCode, result.acknowledgeErrorCode].every(code => this.#isFine(code)))
           isFine = false
-        if (told.acquiredRecords.length === 0) continue
+        if (result.acquiredRecords.length === 0) continue
         const fetch =
           fetches.get(name) ??
           violated('Q3', `${this.name} received ${name}, which is not in its session`)
-        for (const run of told.acquiredRecords)
+        for (const run of result.acquiredRecords)
           fetch.acquired(run.firstOffset, run.lastOffset, run.deliveryCount)
-        this.#process(name, told)
+        this.#process(name, result)
       }
     }
     // Simulate a lost response: the member starts a new session on the same connection.
@@ -220,14 +226,14 @@ export class ShareSession implements Holder {
   /** Q3: acquired offsets are within the returned batches, which match the committed log. */
   #process(name: PartitionName, { records, acquiredRecords }: Acquired): void {
     const { oracle } = this.#client.shared
-    const place = partitionOf(name)
+    const place = parsePartitionName(name)
     const bytes = records ?? new Uint8Array(0)
     const values = new Map<Offset, number | 'marker'>()
     let [from, to] = [Infinity, -1]
     forEachBatch(bytes, ({ baseOffset, lastOffset, isControl }, at) => {
       ;[from, to] = [Math.min(from, baseOffset), lastOffset]
       for (const record of decodeBatch(bytes, at).records)
-        values.set(record.offset, isControl ? 'marker' : numberOf(record))
+        values.set(record.offset, isControl ? 'marker' : parseRecordNumber(record))
     })
     const verdicts = this.#pending.get(name) ?? new Map<Offset, number>()
     const isForgotten = misbehaves(this.#client, 30)
@@ -259,7 +265,7 @@ export class ShareSession implements Holder {
   }
 
   #isFine(errorCode: number): boolean {
-    this.#client.shared.marks.told('share', errorCode)
+    this.#client.shared.marks.countResponse('share', errorCode)
     const isDamage =
       errorCode === errorCodes.CORRUPT_MESSAGE && this.#client.shared.nodes.get(this.nodeId)?.hasRot
     if (!expected.has(errorCode) && !isDamage)
@@ -272,19 +278,21 @@ export class ShareSession implements Holder {
 }
 
 function requestTopics(names: readonly PartitionName[], acknowledgements: Acknowledgements) {
-  return [...Map.groupBy(names, name => partitionOf(name).topicId)].map(([topicId, all]) => ({
-    topicId,
-    partitions: all.map(name => ({
-      partitionIndex: partitionOf(name).partition,
-      acknowledgementBatches: batchesOf(acknowledgements.get(name) ?? new Map()),
-    })),
-  }))
+  return [...Map.groupBy(names, name => parsePartitionName(name).topicId)].map(
+    ([topicId, all]) => ({
+      topicId,
+      partitions: all.map(name => ({
+        partitionIndex: parsePartitionName(name).partition,
+        acknowledgementBatches: toAckBatches(acknowledgements.get(name) ?? new Map()),
+      })),
+    }),
+  )
 }
 
 /**
  * Creates one batch per contiguous offset range, with a single type if all its offsets share it.
  */
-function batchesOf(verdicts: AcknowledgeTypes) {
+function toAckBatches(verdicts: AcknowledgeTypes) {
   const runs: { firstOffset: Offset; lastOffset: Offset; types: number[] }[] = []
   for (const [offset, type] of [...verdicts].toSorted(([a], [b]) => a - b)) {
     const last = runs.at(-1)

@@ -13,7 +13,7 @@ export type Request<T extends ErrorResponse = ErrorResponse> = (
 ) => Promise<T>
 
 /** Returns null if there was no response. */
-export const answered = <T>(response: Promise<T>): Promise<T | null> =>
+export const responseOrNull = <T>(response: Promise<T>): Promise<T | null> =>
   response.catch((error: unknown) => {
     if (error instanceof NoResponse) return null
     throw error
@@ -55,9 +55,10 @@ export class Coordinator {
     for (;;) {
       // Occasionally rediscover the coordinator, which may lead back to a deposed one.
       if (this.#nodeId === null || client.random.chance(1, 12)) this.#nodeId = await this.#find()
-      const told = this.#nodeId === null ? null : await answered(request(client, this.#nodeId))
-      if (told === null || isElsewhere(told)) this.#nodeId = null
-      else if (!isBusy(told)) return told
+      const result =
+        this.#nodeId === null ? null : await responseOrNull(request(client, this.#nodeId))
+      if (result === null || isElsewhere(result)) this.#nodeId = null
+      else if (!isBusy(result)) return result
       await client.sleep(client.random.between(20, 200))
     }
   }
@@ -66,10 +67,10 @@ export class Coordinator {
     const client = this.#client
     const body = { key: this.key, keyType: this.#keyType, coordinatorKeys: [this.key] }
     const version = client.random.between(1, 6)
-    const response = await answered(
+    const response = await responseOrNull(
       client.call(client.anyNode(), apis.findCoordinator, body, { version }),
     )
-    const told = response?.coordinators[0] ?? response
-    return told?.errorCode === errorCodes.NONE ? told.nodeId : null
+    const result = response?.coordinators[0] ?? response
+    return result?.errorCode === errorCodes.NONE ? result.nodeId : null
   }
 }

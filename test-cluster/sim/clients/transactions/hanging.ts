@@ -2,7 +2,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { Identity } from '../../../checkers/transactions/records.ts'
 import { violated } from '../../../checkers/violation.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { answered, Coordinator, type Request, type ErrorResponse } from './coordinators.ts'
+import { responseOrNull, Coordinator, type Request, type ErrorResponse } from './coordinators.ts'
 import { copiesTopic } from './copier.ts'
 import { Requests, type Target } from './requests.ts'
 import { drawTarget, type TransactionContext } from './transactional-producer.ts'
@@ -94,13 +94,13 @@ export class HangingTransactions {
     request: Request<T>,
   ): Promise<T | null> {
     const leader = this.#client.topics.get(topic)?.partitions[partition]?.leader ?? -1
-    return answered(request(this.#client, leader))
+    return responseOrNull(request(this.#client, leader))
   }
 
   async #untilDone<T extends ErrorResponse>(target: Target, request: Request<T>): Promise<T> {
     for (;;) {
-      const told = await this.#askLeader(target, request)
-      if (told?.errorCode === errorCodes.NONE) return told
+      const response = await this.#askLeader(target, request)
+      if (response?.errorCode === errorCodes.NONE) return response
       await this.#client.sleep(this.#client.random.between(50, 200))
       await this.#client.refresh([target.topic])
     }

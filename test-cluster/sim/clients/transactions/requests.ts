@@ -114,7 +114,7 @@ export class Requests {
       const results = batches.map(
         ({ topic, topicId, partition }) =>
           responses
-            .find(told => told.name === topic || told.topicId === topicId)
+            .find(result => result.name === topic || result.topicId === topicId)
             ?.partitionResponses.find(({ index }) => index === partition) ?? {
             errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
             baseOffset: -1,

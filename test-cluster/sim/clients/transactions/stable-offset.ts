@@ -21,13 +21,13 @@ export async function fetchStableOffset(
   const { offset } = await group.ask(async (client, nodeId) => {
     const asked = offsets.asking(nodeId, offsetKey(group.key, topic, partition))
     const response = await client.call(nodeId, apis.offsetFetch, body, { version: 7 })
-    const told = response.topics[0]?.partitions[0]
-    const errorCode = response.errorCode || (told?.errorCode ?? errorCodes.NONE)
-    client.shared.marks.told('offsets', errorCode)
-    if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) asked.told('unstable')
-    if (errorCode !== errorCodes.NONE || told === undefined) return { errorCode, offset: null }
-    asked.told(told.committedOffset)
-    return { errorCode, offset: asked.isCurrent ? told.committedOffset : null }
+    const result = response.topics[0]?.partitions[0]
+    const errorCode = response.errorCode || (result?.errorCode ?? errorCodes.NONE)
+    client.shared.marks.countResponse('offsets', errorCode)
+    if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) asked.onResponse('unstable')
+    if (errorCode !== errorCodes.NONE || result === undefined) return { errorCode, offset: null }
+    asked.onResponse(result.committedOffset)
+    return { errorCode, offset: asked.isCurrent ? result.committedOffset : null }
   })
   return offset
 }

@@ -7,7 +7,13 @@ import { violated } from '../../../checkers/violation.ts'
 import { churnTopic } from '../admin.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { Values } from '../values.ts'
-import { answered, Coordinator, isBusy, type Request, type ErrorResponse } from './coordinators.ts'
+import {
+  responseOrNull,
+  Coordinator,
+  isBusy,
+  type Request,
+  type ErrorResponse,
+} from './coordinators.ts'
 import { type Batch, type Offsets, Requests, type Target } from './requests.ts'
 
 /** State shared by all transactional clients in a run. */
@@ -113,7 +119,7 @@ export class TransactionalProducer {
   }
 
   #addPartitions(writes: readonly Write[]): Promise<boolean> {
-    const targets = [...new Map(writes.map(write => [nameOf(write), write])).values()]
+    const targets = [...new Map(writes.map(write => [toPartitionName(write), write])).values()]
     return this.#add(
       'AddPartitionsToTxn',
       this.#requests.addPartitions(this.#open.identity, targets),
@@ -125,8 +131,8 @@ export class TransactionalProducer {
     const intent = this.#open
     const left = new Set<Batch>()
     for (const write of writes) {
-      const sequence = this.#sequences.get(nameOf(write)) ?? 0
-      this.#sequences.set(nameOf(write), sequence + write.values.length)
+      const sequence = this.#sequences.get(toPartitionName(write)) ?? 0
+      this.#sequences.set(toPartitionName(write), sequence + write.values.length)
       if (this.#isCareful) this.#scene.checker.producers.sending(intent, write.values)
       left.add({ ...write, sequence })
     }
@@ -164,7 +170,7 @@ export class TransactionalProducer {
     if (this.#version === 1 && !this.#hasAdded) return true
     const intent = this.#open
     intent.isCommit = isCommit
-    const told = await this.#askPerhapsTwice(
+    const response = await this.#askPerhapsTwice(
       'EndTxn',
       this.#requests.end(intent.identity, isCommit),
       one => {
@@ -172,8 +178,8 @@ export class TransactionalProducer {
           this.#scene.checker.producers.ended(this.#coordinator.key, intent, one.errorCode)
       },
     )
-    if (told.errorCode !== errorCodes.NONE) return false
-    if (this.#version === 2) this.#nextIdentity = told
+    if (response.errorCode !== errorCodes.NONE) return false
+    if (this.#version === 2) this.#nextIdentity = response
     return true
   }
 
@@ -187,12 +193,13 @@ export class TransactionalProducer {
     const former = this.#identity
     const request = this.#requests.init(former, this.#scene.timeoutMs)
     const counted: typeof request = async (client, nodeId) => {
-      producers.newcomer(key, 1)
-      const told = await request(client, nodeId)
-      if (told.errorCode === errorCodes.NONE || isBusy(told)) producers.newcomer(key, -1)
-      return told
+      producers.trackNewInstance(key, 1)
+      const response = await request(client, nodeId)
+      if (response.errorCode === errorCodes.NONE || isBusy(response))
+        producers.trackNewInstance(key, -1)
+      return response
     }
-    const told = await this.#askPerhapsTwice(
+    const response = await this.#askPerhapsTwice(
       'InitProducerId',
       former === null ? counted : request,
       one => {
@@ -200,7 +207,7 @@ export class TransactionalProducer {
         else if (former !== null) producers.initRefused(key, former, this.#instance)
       },
     )
-    if (told.errorCode === errorCodes.NONE) this.#take(told)
+    if (response.errorCode === errorCodes.NONE) this.#take(response)
     else this.isFenced = true
   }
 
@@ -229,9 +236,9 @@ export class TransactionalProducer {
       this.#scene.values,
       client.wallMs,
     )
-    const told = await answered(this.#watched('Produce', request)(client, leader))
+    const response = await responseOrNull(this.#watched('Produce', request)(client, leader))
     for (const [at, batch] of batches.entries()) {
-      const result = told?.results[at]
+      const result = response?.results[at]
       if (result?.errorCode !== errorCodes.NONE) continue
       left.delete(batch)
       // A request by topic name may have reached a recreated topic with a different ID.
@@ -244,7 +251,7 @@ export class TransactionalProducer {
   async #askPerhapsTwice<T extends ErrorResponse>(
     api: string,
     request: Request<T>,
-    check: (told: T) => void,
+    check: (result: T) => void,
   ): Promise<T> {
     const { random, shared } = this.#client
     const first = await this.#coordinator.ask(this.#watched(api, request))
@@ -269,10 +276,10 @@ export class TransactionalProducer {
         void this.#replay(api, request, nodeId)
       let isClean = false
       try {
-        const told = await request(client, nodeId)
-        isClean = told.errorCode === errorCodes.NONE || isBusy(told)
-        if (told.errorCode !== errorCodes.NONE) this.#refused(api, told.errorCode)
-        return told
+        const response = await request(client, nodeId)
+        isClean = response.errorCode === errorCodes.NONE || isBusy(response)
+        if (response.errorCode !== errorCodes.NONE) this.#refused(api, response.errorCode)
+        return response
       } finally {
         if (!isClean && (this.#isCareful || client.random.chance(1, 4))) this.#needsEpoch = true
       }
@@ -280,7 +287,7 @@ export class TransactionalProducer {
   }
 
   #refused(api: string, errorCode: number): void {
-    this.#client.shared.marks.told('txn', errorCode)
+    this.#client.shared.marks.countResponse('txn', errorCode)
     const { name, retriable } = errorInfo(errorCode)
     if (isFence(errorCode) && this.#identity !== null) {
       this.#scene.checker.producers.fenced(this.#identity, api, errorCode)
@@ -307,19 +314,19 @@ export class TransactionalProducer {
       (this.#version === 1 && this.#isCareful && this.#identity === identity)
     )
       return
-    const told = await answered(request(replayer, nodeId))
-    if (told === null) return
-    shared.marks.told('txn', told.errorCode)
-    if (api === 'EndTxn' && isFence(told.errorCode)) shared.marks.hit('txn: EndTxn too late')
+    const response = await responseOrNull(request(replayer, nodeId))
+    if (response === null) return
+    shared.marks.countResponse('txn', response.errorCode)
+    if (api === 'EndTxn' && isFence(response.errorCode)) shared.marks.hit('txn: EndTxn too late')
   }
 }
 
-const nameOf = ({ topic, partition }: Target): string => `${topic}-${partition}`
+const toPartitionName = ({ topic, partition }: Target): string => `${topic}-${partition}`
 
 /** Splits batches into requests, in order, because a request holds one batch per partition. */
 function inRequests(batches: readonly Batch[]): Batch[][] {
   const requests: Batch[][] = []
-  for (const line of Map.groupBy(batches, nameOf).values()) {
+  for (const line of Map.groupBy(batches, toPartitionName).values()) {
     for (const [at, batch] of line.entries()) (requests[at] ??= []).push(batch)
   }
   return requests

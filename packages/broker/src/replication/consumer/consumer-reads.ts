@@ -17,7 +17,7 @@ import {
 } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
-import { divergenceOf } from '../epoch-ends.ts'
+import { findDivergingEpoch } from '../epoch-ends.ts'
 import { leaderEpochError } from '../partition-table.ts'
 import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
@@ -277,7 +277,7 @@ export class ConsumerReads {
       // The leader may have this offset already (KIP-392).
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
-    const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition)
+    const diverging = findDivergingEpoch(fetchOffset, part.lastFetchedEpoch, partition)
     if (diverging && !partition.leading && fetchOffset > partition.highWatermark) {
       // Above its high watermark a follower may have records of its own that it has yet to
       // truncate.

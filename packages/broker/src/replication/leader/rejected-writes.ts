@@ -1,5 +1,5 @@
 import type { BrokerId, EventId, LocalFacts } from '@trimaran/common'
-import { rangesOf } from '@trimaran/journal/partition-ranges'
+import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { internalTopics } from '../../topics.ts'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
@@ -119,7 +119,7 @@ export class RejectedWrites {
   }
 
   #eventSubject({ topicName: name }: RejectionPeriod, partitions: readonly Partition[]) {
-    const ranges = rangesOf(partitions.map(({ partition }) => partition))
+    const ranges = toPartitionRanges(partitions.map(({ partition }) => partition))
     return { nodes: [this.#context.brokerId], topics: [{ name, partitions: ranges }] }
   }
 }

@@ -8,7 +8,7 @@ import type {
 } from '../../channels.ts'
 import { isThrottledReplica } from '../../quotas/replication-throttle.ts'
 import type { ReplicationContext } from '../context.ts'
-import { divergenceOf } from '../epoch-ends.ts'
+import { findDivergingEpoch } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
@@ -238,7 +238,7 @@ function findDivergence(
 ): ReplicaFetchResult['diverging'] | 'outOfRange' {
   const { log } = partition
   if (position.fetchOffset < log.logStartOffset) return 'outOfRange'
-  const diverging = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition)
+  const diverging = findDivergingEpoch(position.fetchOffset, position.lastFetchedEpoch, partition)
   if (diverging === 'unknown') return 'outOfRange'
   if (diverging) return diverging
   if (isUnverifiable(partition, position)) return 'outOfRange'

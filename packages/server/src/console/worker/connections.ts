@@ -37,7 +37,7 @@ const selectListener = (
  * addresses are often unreachable from inside a container.
  */
 function findTarget(
-  { config, own, host }: ConsoleNode,
+  { config, consoleConfig, host }: ConsoleNode,
   node: ClusterNode,
   to: HostPort,
 ): Target | null {
@@ -51,7 +51,7 @@ function findTarget(
   }))
   const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
   for (const { nodeId, endpoints, fenced } of [self, ...registered]) {
-    const endpoint = selectListener(endpoints, own.listenerName)
+    const endpoint = selectListener(endpoints, consoleConfig.listenerName)
     if (endpoint !== undefined && (isAny ? !fenced : isTargetAddress(endpoint)))
       return { nodeId, listenerName: endpoint.listener }
   }
@@ -65,11 +65,14 @@ function findTarget(
 type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
 
 function authenticationExchange(
-  { own, host }: ConsoleNode,
+  { consoleConfig, host }: ConsoleNode,
   caller: Caller,
   closed: AbortSignal,
 ): Exchange {
-  const context = host.innerRequests.startAuthentication(own.listenerName ?? '', caller.address)
+  const context = host.innerRequests.startAuthentication(
+    consoleConfig.listenerName ?? '',
+    caller.address,
+  )
   closed.addEventListener('abort', () => context.close())
   return async frame => {
     if (context.principal !== null)
@@ -130,8 +133,8 @@ export function serveConnection(
       .then(response => {
         // A frame from a link is a view of a shared buffer, which must not be transferred.
         const ownsBuffer = response.frame.length === response.frame.buffer.byteLength
-        const own = ownsBuffer ? response.frame : new Uint8Array(response.frame)
-        port.postMessage({ ...response, frame: own }, [own.buffer as ArrayBuffer])
+        const transferable = ownsBuffer ? response.frame : new Uint8Array(response.frame)
+        port.postMessage({ ...response, frame: transferable }, [transferable.buffer as ArrayBuffer])
       })
       .catch(() => port.close())
   })

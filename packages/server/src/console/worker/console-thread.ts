@@ -28,11 +28,12 @@ const formatAddress = ({ host, port }: HostPort): string =>
   `${host.includes(':') ? `[${host}]` : host}:${port}`
 
 function createWorkerData(
-  { config, own, host, key, startedBy }: ConsoleNode,
+  { config, consoleConfig, host, key, startedBy }: ConsoleNode,
   sessions: SessionStore,
 ): WorkerData {
-  const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } = own
-  const endpoint = host.endpoints.find(({ listener }) => listener === own.listenerName)
+  const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } =
+    consoleConfig
+  const endpoint = host.endpoints.find(({ listener }) => listener === consoleConfig.listenerName)
   const [broker] = host.node?.image.brokers.values() ?? []
   const commandLineAddress = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }
   return {
@@ -47,7 +48,7 @@ function createWorkerData(
     },
     policy: {
       admits,
-      hasAnonymousWrite: own.hasAnonymousWrite,
+      hasAnonymousWrite: consoleConfig.hasAnonymousWrite,
       principal: anonymous,
       key,
       account,
@@ -86,7 +87,7 @@ export class ConsoleThread {
   constructor(node: ConsoleNode, openedMs: number) {
     this.httpAdapter = new HttpAdapter(
       (request, signal) => this.#forward(request, signal),
-      node.own,
+      node.consoleConfig,
     )
     this.#node = node
     this.#sessions = newSessionStore(openedMs)
@@ -95,7 +96,7 @@ export class ConsoleThread {
   /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
   ensureStarted(): Worker | null {
     if (this.#worker !== null || performance.now() < this.#restartAtMs) return this.#worker
-    const { logEvent, idleMs = defaultIdleMs, own } = this.#node
+    const { logEvent, idleMs = defaultIdleMs, consoleConfig } = this.#node
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
       name: 'console',
       execArgv: [],
@@ -111,7 +112,8 @@ export class ConsoleThread {
     worker.once('exit', () => {
       clearInterval(watch)
       this.#fail(worker, { reason: 'worker thread exited' })
-      if (own.isAlwaysOn) setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
+      if (consoleConfig.isAlwaysOn)
+        setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
     })
     worker.unref()
     logEvent('info', 'console started')
@@ -140,7 +142,7 @@ export class ConsoleThread {
   #watch(worker: Worker, idleMs: number): void {
     if (worker !== this.#worker) return
     const isIdle = this.#requests === 0 && performance.now() - this.#usedMs >= idleMs
-    if (isIdle && !this.#node.own.isAlwaysOn) {
+    if (isIdle && !this.#node.consoleConfig.isAlwaysOn) {
       this.#node.logEvent('info', 'console stopped because it is idle')
       void this.#terminate()
     } else if (

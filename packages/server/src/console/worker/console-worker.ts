@@ -48,8 +48,8 @@ function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) => void)
     const frame = isWaiting ? null : requests.next()
     if (frame === null) return
     isWaiting = true
-    const own = new Uint8Array(frame)
-    port.postMessage(own, [own.buffer])
+    const frameCopy = new Uint8Array(frame)
+    port.postMessage(frameCopy, [frameCopy.buffer])
   }
   const stream = new Duplex({
     read() {},
@@ -115,7 +115,7 @@ async function handleRequest(request: HttpRequest, port: MessagePort): Promise<v
       () => port.close(),
     )
   })
-  const { body, ...head } = await router.answer(request, ended.signal)
+  const { body, ...head } = await router.handleRequest(request, ended.signal)
   if (!isBuffered(body)) chunks = body[Symbol.asyncIterator]()
   port.postMessage({ ...head, body: isBuffered(body) ? body : null } satisfies Head)
 }

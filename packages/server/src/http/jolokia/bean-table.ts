@@ -85,7 +85,7 @@ export class BeanTable {
 function mayMatch({ domain, common }: BeanSource, wanted: ObjectName): boolean {
   if (domain !== null && !matchesWildcard(domain, wanted.domain)) return false
   return wanted.properties.every(([key, value]) => {
-    const own = common.find(([other]) => other === key)
-    return own === undefined || matchesWildcard(own[1], value)
+    const commonProperty = common.find(([other]) => other === key)
+    return commonProperty === undefined || matchesWildcard(commonProperty[1], value)
   })
 }
