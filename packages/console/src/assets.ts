@@ -4,7 +4,7 @@
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { extname } from 'node:path'
-import type { Assets } from './host.ts'
+import type { Assets } from './environment.ts'
 
 type Files = ReadonlyMap<string, Uint8Array>
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { errorResponse, type HttpRequest, type HttpResponse } from './exchange.ts'
-import type { Asset, Assets } from './host.ts'
+import type { Asset, Assets } from './environment.ts'
 
 const compressedAssets = new WeakMap<
   Asset,

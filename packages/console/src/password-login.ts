@@ -1,7 +1,7 @@
 import { type ClientOptions, type ClientSecurity, ClusterClient } from '@trimaran/client'
 import { SaslRejectedError } from '@trimaran/client/errors'
 import type { PasswordLogin } from '@trimaran/client/security'
-import type { Account } from './host.ts'
+import type { Account } from './environment.ts'
 import { clientId } from './scopes.ts'
 
 type Mechanism = PasswordLogin['mechanism']

@@ -11,7 +11,7 @@ import {
   type HttpRequest,
   type HttpResponse,
 } from './exchange.ts'
-import type { ConsoleEnvironment } from './host.ts'
+import type { ConsoleEnvironment } from './environment.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
 import { staticFileResponse } from './page-files.ts'
 import {

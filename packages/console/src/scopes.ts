@@ -2,7 +2,7 @@
 import { ClusterClient } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/handshake'
 import { apis, trimaranSoftwareName } from '@trimaran/protocol'
-import type { ConsoleEnvironment, Identity } from './host.ts'
+import type { ConsoleEnvironment, Identity } from './environment.ts'
 import type { Scope } from './route.ts'
 
 /** Each scope has up to two connections to every node. */

@@ -17,7 +17,7 @@ import {
   type Login,
   newSessionStore,
   type AuthPolicy,
-} from './host.ts'
+} from './environment.ts'
 import { createLoginLink, newSecret } from '@trimaran/security/link-codes'
 import { verifyPassword, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'

@@ -2,7 +2,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HttpRequest } from './exchange.ts'
-import type { Account, ConsoleEnvironment, Identity, Login } from './host.ts'
+import type { Account, ConsoleEnvironment, Identity, Login } from './environment.ts'
 import { verifiedCreationMs, newSecret } from '@trimaran/security/link-codes'
 import { LoginThrottle } from './login-throttle.ts'
 import { HttpError } from './http-error.ts'

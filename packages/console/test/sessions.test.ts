@@ -1,6 +1,6 @@
 import { newCode } from '@trimaran/security/link-codes'
 import { expect, test } from 'vitest'
-import { newSessionStore } from '../src/host.ts'
+import { newSessionStore } from '../src/environment.ts'
 import { Sessions } from '../src/sessions.ts'
 
 const key = 'k'.repeat(43)

@@ -4,7 +4,7 @@
  */
 import type { EventId, GroupMemberFacts, LocalFacts, RebalanceReason } from '@trimaran/common'
 import type { ClassicGroup } from './group.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import type { Member } from './member.ts'
 
 export interface RebalanceCause {

@@ -9,7 +9,7 @@ import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
 import { failParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
 import {

@@ -11,7 +11,7 @@ import {
 import type { JoinGroupRequest, JoinGroupResponse } from '../requests.ts'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import {
   type Member,
   memberFromRequest,

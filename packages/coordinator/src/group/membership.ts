@@ -10,7 +10,7 @@ import type {
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
 import { type RebalanceCause, emitRebalanced } from './group-events.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import { removePendingMember } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {

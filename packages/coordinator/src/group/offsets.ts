@@ -10,7 +10,7 @@ import type {
   TransactionalCommitRequest,
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import type { GroupPendingOffsets } from './pending-offsets.ts'
 import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'

@@ -9,7 +9,7 @@ import {
   emitRebalanced,
   emitRebalancing,
 } from './group-events.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import { type Member, metadataFor, toMemberRecord } from './member.ts'
 import type { GroupRecord } from './records.ts'
 

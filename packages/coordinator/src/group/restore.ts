@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import type { ClassicGroup } from './group.ts'
 import { emitCoordinatorMoved, emitRebalancing } from './group-events.ts'
-import type { ClassicGroupContext } from './host.ts'
+import type { ClassicGroupContext } from './context.ts'
 import { memberFromRecord } from './member.ts'
 import { failParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
 import type { GroupMetadata } from './records.ts'

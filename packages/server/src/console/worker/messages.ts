@@ -6,7 +6,7 @@
 import type { MessagePort } from 'node:worker_threads'
 import type { HostPort } from '@trimaran/common'
 import type { HttpRequest, HttpResponse } from '@trimaran/console/exchange'
-import type { Identity, Login, SessionStore, AuthPolicy } from '@trimaran/console/host'
+import type { Identity, Login, SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 
