@@ -66,8 +66,8 @@ export class FaultBudget {
   }
 
   /**
-   * True if a stopped node's files may be corrupted, subject to `isHeldElsewhere` for each partition.
-   * Other nodes may also be down.
+   * True if a stopped node's files may be corrupted, subject to `isHeldElsewhere` for each
+   * partition. Other nodes may also be down.
    */
   mayHarm(victim: SimNode): boolean {
     const mayHaveLost = (node: SimNode): boolean =>

@@ -27,7 +27,7 @@ import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './n
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
-import { type DiscoveryConfig, parseDiscoveryConfig, zookeeperNotices } from './zookeeper.ts'
+import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, resolveQuorum } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
 import { type SaslListenerConfig, resolveSaslListeners } from './sasl.ts'
@@ -134,9 +134,8 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
   const isStandalone = voters === null && joins.length === 0
   const addresses = resolveAddresses(given, { nodeId, roles, voters, joins, isStandalone }, notices)
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
-  const effectiveVoters = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
-  const isSoleVoter =
-    roles.broker && effectiveVoters.length === 1 && effectiveVoters[0]?.nodeId === nodeId
+  const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
+  const isSoleVoter = roles.broker && voterSet.length === 1 && voterSet[0]?.nodeId === nodeId
   const properties = withSingleNodeDefaults(given, isSoleVoter)
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
@@ -145,18 +144,16 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
   const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
-  const discovery = isStandalone
-    ? parseDiscoveryConfig(given, nodeContext, multiNodeProperties)
-    : null
+  const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
   const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
     roles,
-    clusterId: parseClusterId(givenClusterId, voters),
+    clusterId: resolveClusterId(givenClusterId, voters),
     isClusterIdGiven: givenClusterId !== null,
-    voters: effectiveVoters,
+    voters: voterSet,
     bootstrapServers: joins,
     discovery,
     sharedListenerName: null,
@@ -169,7 +166,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
       ...addresses,
       discovery,
       isSoleVoter,
-      controllers: [...effectiveVoters, ...joins],
+      controllers: [...voterSet, ...joins],
     }),
     httpListener,
     sasl,
@@ -341,7 +338,10 @@ function resolveDataDirectory(given: ReadonlyMap<string, string>): string {
  * Without a configured id, derives one from the voters, so that all nodes with the same voters
  * agree.
  */
-function parseClusterId(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
+function resolveClusterId(
+  given: string | null,
+  voters: readonly VoterAddress[] | null,
+): Uuid | null {
   if (given !== null) {
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
     if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given

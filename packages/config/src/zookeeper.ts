@@ -80,7 +80,7 @@ const defaultZookeeperPort = 2181
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
-export function parseDiscoveryConfig(
+export function resolveDiscovery(
   given: ReadonlyMap<string, string>,
   context: NodeContext,
   properties: ReadonlyMap<string, string>,

@@ -164,24 +164,19 @@ export class ClusterNode {
     this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
-    const localBrokerConfig = config.roles.broker
-      ? brokerConfig(config.properties, config, budgets)
-      : null
+    const broker = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
     const parts = { disk: guarded, room: space, image: () => this.image, metrics, memory }
-    this.#logs =
-      localBrokerConfig === null
-        ? null
-        : openLogs(options, localBrokerConfig, { ...this.#ports, ...parts })
-    if (localBrokerConfig === null) this.#disk.makeDirectory(config.logDirectory)
+    this.#logs = broker === null ? null : openLogs(options, broker, { ...this.#ports, ...parts })
+    if (broker === null) this.#disk.makeDirectory(config.logDirectory)
     writeBehind?.startWriteBehind()
     this.broker =
-      localBrokerConfig === null || this.#logs === null
+      broker === null || this.#logs === null
         ? null
         : new Broker({
             nodeId: config.nodeId,
             clusterId: config.clusterId,
-            config: localBrokerConfig,
+            config: broker,
             ports: this.#ports,
             logs: this.#logs,
             controller: this.#channel,

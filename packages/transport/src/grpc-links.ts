@@ -374,11 +374,8 @@ export class GrpcLinks implements PeerLinks {
    */
   #reportPendingLookups(): void {
     const { clock, nodeId, advertised } = this.#options
-    const localAndBootstrapAddresses = [advertised, ...this.#seeker.servers]
-    const waiting = [
-      ...localAndBootstrapAddresses.map(address => ({ nodeId, address })),
-      ...this.#peers.values(),
-    ]
+    const seeds = [advertised, ...this.#seeker.servers]
+    const waiting = [...seeds.map(address => ({ nodeId, address })), ...this.#peers.values()]
     this.#cancelLookupReport = clock.wakeAt(clock.monotonicMs() + lookupReportIntervalMs, () => {
       const pending = waiting.filter(
         ({ address }) => address !== null && this.#names.isFirstPending(address.host),

@@ -131,7 +131,8 @@ export interface Decision<Response> {
    */
   readonly response: Response
   /**
-   * One batch, replayed as soon as the log accepts it. See `ModernGroupContext.apply` for a change of type.
+   * One batch, replayed as soon as the log accepts it. See `ModernGroupContext.apply` for a
+   * change of type.
    */
   readonly records?: readonly GroupRecord[]
   /**

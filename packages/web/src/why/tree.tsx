@@ -58,11 +58,8 @@ interface TreeProps {
 
 export function Tree({ incident, chosen, onSelect, foot }: TreeProps): VNode {
   const { steps } = incident
-  const [causes, times, lines] = [
-    computeCauseIndexes(steps),
-    buildTimeLabels(steps),
-    buildGuideLines(steps),
-  ]
+  const causes = computeCauseIndexes(steps)
+  const [times, lines] = [buildTimeLabels(steps), buildGuideLines(steps)]
   const at = steps.indexOf(chosen)
   const list = useRef<HTMLOListElement>(null)
   useEffect(() => {
