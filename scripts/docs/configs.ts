@@ -27,6 +27,8 @@ const partlySupported: Readonly<Record<string, string>> = {
   'replica.selector.class': '`RackAwareReplicaSelector` only',
   'sasl.enabled.mechanisms': 'no GSSAPI',
   'ssl.provider': 'only `SunJSSE` is accepted',
+  'ssl.trustmanager.algorithm':
+    'a custom algorithm prevents startup if the listener authenticates client certificates',
 }
 
 function brokerSupport({ name, type }: ConfigDef): string {
