@@ -62,14 +62,14 @@ export interface Diagnosis {
   readonly responses: Responses
   readonly verdict: HealthVerdict
   readonly view: HealthSnapshot
-  /** The events as reported by the nodes. `story` is their merged form. */
+  /** The events as reported by the nodes. `history` is their merged form. */
   readonly events: readonly ClusterEvent[]
-  readonly story: EventHistory
+  readonly history: EventHistory
   /** The nodes whose journals were read. Other Kafka implementations have no journal. */
-  readonly tellers: readonly NodeId[]
-  readonly silent: readonly NodeId[]
+  readonly reportingNodes: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
   /** True if older events were omitted. */
-  readonly isCut: boolean
+  readonly isTruncated: boolean
   readonly searchGaps: DescribedEvents['searchGaps']
 }
 
@@ -107,13 +107,23 @@ export async function diagnose(
     quorumRecoveredAtMs: mostCurrentNode(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicSnapshots(metadata, minIsrByTopic, descriptions),
   }
-  const story = new EventHistory([...journals.events, ...(options.moreEvents ?? [])], {
+  const history = new EventHistory([...journals.events, ...(options.moreEvents ?? [])], {
     paused,
     nowMs: view.nowMs,
   })
-  const { events, tellers, silent, isCut, searchGaps } = journals
-  const verdict = evaluateRunningCluster(view, story, options)
-  return { verdict, view, responses, events, story, tellers, silent, isCut, searchGaps }
+  const { events, reportingNodes, unresponsive, isTruncated, searchGaps } = journals
+  const verdict = evaluateRunningCluster(view, history, options)
+  return {
+    verdict,
+    view,
+    responses,
+    events,
+    history,
+    reportingNodes,
+    unresponsive,
+    isTruncated,
+    searchGaps,
+  }
 }
 
 /** Allows for clock skew, and for events that are backdated to the last contact with a node. */
@@ -122,26 +132,26 @@ const overlapMs = 300_000
  * Cached events are capped at this multiple of the per-stream limit (three streams on three nodes).
  * Above the cap, all events are fetched again, which drops the oldest.
  */
-const cachedLimitsMax = 9
+const eventCacheSizeFactor = 9
 
 async function fetchEvents(
   client: ClusterClient,
   query: EventQuery & Required<Pick<EventQuery, 'limit' | 'search'>>,
   previous: Diagnosis | undefined,
 ): Promise<DescribedEvents> {
-  if (previous === undefined || previous.events.length > cachedLimitsMax * query.limit)
+  if (previous === undefined || previous.events.length > eventCacheSizeFactor * query.limit)
     return describeEvents(client, query)
   const recent = await describeEvents(client, {
     ...query,
     sinceMs: previous.view.nowMs - overlapMs,
   })
   // A node that has come back has older events that were never fetched.
-  if (recent.tellers.some(id => !previous.tellers.includes(id)))
+  if (recent.reportingNodes.some(id => !previous.reportingNodes.includes(id)))
     return describeEvents(client, query)
   return {
     ...recent,
     events: latestEventVersions([...previous.events, ...recent.events]),
-    isCut: recent.isCut || previous.isCut,
+    isTruncated: recent.isTruncated || previous.isTruncated,
     searchGaps: [...previous.searchGaps, ...recent.searchGaps].filter(
       ({ untilMs }) => untilMs >= query.search.sinceMs,
     ),
@@ -216,13 +226,13 @@ function nodeSnapshots(
 function uncheckedReason(
   description: NodeDescription | null,
   id: NodeId,
-  { tellers, searchGaps }: DescribedEvents,
+  { reportingNodes, searchGaps }: DescribedEvents,
 ): NodeSnapshot['unchecked'] {
   if (description === null) return 'unsupported'
   const { node } = description
   if (node === null || node.hasHiddenTopics) return 'unauthorized'
   if (!node.reportsReplicaProblems) return 'unsupported'
-  if (!tellers.includes(id)) return 'journalUnavailable'
+  if (!reportingNodes.includes(id)) return 'journalUnavailable'
   if (searchGaps.some(({ nodeId }) => nodeId === id)) return 'journalTruncated'
   return node.hasHiddenStalls ? 'hiddenStalls' : null
 }

@@ -40,15 +40,15 @@ export interface DescribedEvents {
   /** Deduplicated and sorted by time. */
   readonly events: readonly ClusterEvent[]
   /** Nodes that returned their journals. */
-  readonly tellers: readonly NodeId[]
+  readonly reportingNodes: readonly NodeId[]
   /** Nodes that were unreachable or timed out. */
-  readonly silent: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
   /** Nodes that respond but have no journal: Kafka brokers and older Trimaran releases. */
   readonly unsupported: readonly NodeId[]
   /**
    * True if older events were omitted, because of the limit or because a node stopped responding.
    */
-  readonly isCut: boolean
+  readonly isTruncated: boolean
   /** Nodes on which the search ended early, each with the oldest time it reached. */
   readonly searchGaps: readonly { readonly nodeId: NodeId; readonly untilMs: number }[]
 }
@@ -125,7 +125,7 @@ export async function describeEvents(
       requestedStreams.map(stream => new StreamReader(connection, stream, query).readPage()),
     )
   }
-  const { answers, silent } = await queryAllNodes(client, readFirstPages, query)
+  const { answers, silent: unresponsive } = await queryAllNodes(client, readFirstPages, query)
   const readers = [...answers.values()].flatMap(each => each ?? [])
   await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
   const nodeIds = [...answers.keys()]
@@ -133,10 +133,10 @@ export async function describeEvents(
     events: latestEventVersions(readers.flatMap(({ events }) => events.toReversed())).sort(
       (a, b) => a.time - b.time,
     ),
-    tellers: nodeIds.filter(nodeId => answers.get(nodeId) !== null),
-    silent,
+    reportingNodes: nodeIds.filter(nodeId => answers.get(nodeId) !== null),
+    unresponsive,
     unsupported: nodeIds.filter(nodeId => answers.get(nodeId) === null),
-    isCut: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
+    isTruncated: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
     searchGaps: [...answers].flatMap(([nodeId, nodeReaders]) =>
       (nodeReaders ?? [])
         .filter(each => each.isSearchIncomplete)

@@ -129,8 +129,8 @@ export class HistoryFile {
     this.#write({ f: 'offset-fetch', invoked, time, ...rest })
   }
 
-  drained(recordDrained: Drained): void {
-    this.#write({ f: 'drained', ...recordDrained })
+  drained(result: Drained): void {
+    this.#write({ f: 'drained', ...result })
   }
 
   recordLastStableOffset(end: StableEnd): void {

@@ -141,7 +141,7 @@ test("manual edits to a node's server.properties persist until they are removed"
 test('a terminal stops the cluster that it started, and no other', async () => {
   const args = ['cluster', 'up', '-n', '1', '-p', String(port), '--dir', directory]
   const terminal = startTrimaran(args)
-  await vi.waitFor(() => expect(terminal.output()).toContain('Ctrl-C stops it'), 20_000)
+  await vi.waitFor(() => expect(terminal.output()).toContain('Ctrl-C stops the cluster'), 20_000)
   await cluster('down')
   await up()
   terminal.child.kill('SIGHUP')
@@ -150,7 +150,7 @@ test('a terminal stops the cluster that it started, and no other', async () => {
 
   await cluster('down')
   const next = startTrimaran(args)
-  await vi.waitFor(() => expect(next.output()).toContain('Ctrl-C stops it'), 20_000)
+  await vi.waitFor(() => expect(next.output()).toContain('Ctrl-C stops the cluster'), 20_000)
   next.child.kill('SIGINT')
   expect((await next.ended).stdout).toContain('Stopped cleanly.')
   expect((await cluster('status', '--json')).stdout).toContain('"state": "down"')
@@ -168,7 +168,7 @@ test('a node is added and then decommissioned with its data', async () => {
   const removed = await cluster('remove', '3')
   expect(removed).toMatchObject({ code: 0, stderr: '' })
   expect(removed.stdout).toContain(
-    '2 partitions moved to the other nodes.\nIt is removed from the voters.',
+    '2 partitions moved to the other nodes.\nNode 3 is removed from the voters.',
   )
   expect(removed.stdout).toContain('Node 3 is removed, with its data. Remaining nodes: 1, 2.')
   const status = JSON.parse((await cluster('status', '--json')).stdout)

@@ -75,7 +75,7 @@ test('a loss behind a flood of events is found, or reported as not checked', asy
   for (let n = 0; n < 3000; n++)
     journal.emit({ kind: 'group.moved', about: { group: `g${n}` }, facts: { members: 1 } })
   expect(await diagnose(client, { eventsMax: 10 })).toMatchObject({
-    isCut: true,
+    isTruncated: true,
     verdict: { status: 'healthy' },
   })
   journal.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })

@@ -35,7 +35,12 @@ test("surviving nodes report a killed node, and the stopped cluster's files repo
   await cluster.kill(3)
   const gone = await told(cluster, 1, 'peer.gone')
   const live = await describeEvents(connect(cluster))
-  expect(live).toMatchObject({ tellers: [1, 2], silent: [3], unsupported: [], isCut: false })
+  expect(live).toMatchObject({
+    reportingNodes: [1, 2],
+    unresponsive: [3],
+    unsupported: [],
+    isTruncated: false,
+  })
   expect(live.events).toContainEqual(gone)
   await cluster.restart(3)
   expect((await told(cluster, 1, 'peer.back')).cause).toBe(gone.id)
@@ -111,7 +116,7 @@ test('a reader gets all pages or its limit, and a bad request gets an error', as
   const all = await describeEvents(client, { streams: ['clients'] })
   expect(all.events.map(({ facts }) => facts.members)).toEqual([...Array(3000).keys()])
   const some = await describeEvents(client, { streams: ['clients'], limit: 10 })
-  expect([some.isCut, some.events.at(-1).facts.members]).toEqual([true, 2999])
+  expect([some.isTruncated, some.events.at(-1).facts.members]).toEqual([true, 2999])
   expect((await describeEvents(client, { sinceMs: Date.now() + 60_000 })).events).toEqual([])
   const broker = await client.anyBroker()
   for (const bad of [{ stream: 'other' }, { cursor: '../meta.properties' }]) {

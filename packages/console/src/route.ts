@@ -63,7 +63,7 @@ export interface RequestContext extends Scope {
    * Returns the message for a disabled button if the user lacks a permission; null if none is known
    * to be missing.
    */
-  whyNot(permissions: readonly Permission[]): Promise<string | null>
+  denialReason(permissions: readonly Permission[]): Promise<string | null>
   /**
    * Returns the scope's single instance created by `create`. The function is the cache key, so pass
    * the same one each time.

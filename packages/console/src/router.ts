@@ -204,7 +204,7 @@ export class Router {
       isTrimaran: () => scope().isTrimaran(),
       moreEvents: () => scope().moreEvents(),
       shared: create => scope().shared(create),
-      whyNot: async permissions => {
+      denialReason: async permissions => {
         const ceilingError = this.#checkCeiling(identity, permissions)
         if (ceilingError !== null) return ceilingError.message
         const permission = await firstDenied(client, permissions)
@@ -232,7 +232,7 @@ export class Router {
       if (body.preview)
         return {
           ...preview,
-          refusal: ceilingError?.message ?? (await context.whyNot(call.permissions)),
+          refusal: ceilingError?.message ?? (await context.denialReason(call.permissions)),
         }
       if (preview.confirm !== undefined && preview.confirm !== body.confirm)
         throw new HttpError(

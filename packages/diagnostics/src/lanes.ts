@@ -27,6 +27,7 @@ export interface Lane {
   readonly key: string
   readonly name: string
   readonly spans: readonly Span[]
+  /** Events shown as points on the timeline. */
   readonly marks: readonly Mark[]
 }
 

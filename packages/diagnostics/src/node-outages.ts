@@ -43,8 +43,8 @@ interface OutageDraft {
   endMs: number | null
   /** The events that show the node to be down. */
   evidence: ClusterEvent[]
-  /** What the node itself reported about its peers and the quorum during the outage. */
-  readonly ownObservations: ClusterEvent[]
+  /** The node's own reports of lost peers or quorum, which show that it was up but isolated. */
+  readonly isolationEvidence: ClusterEvent[]
   readonly recoveries: ClusterEvent[]
 }
 
@@ -66,7 +66,7 @@ export function detectNodeOutages(
   const outageByEvent = new Map<EventId, EventId>()
   const outages = drafts.map(draft => {
     const outage = toOutageEvent(draft, paused)
-    for (const { id } of [...draft.evidence.filter(isMergedIntoOutage), ...draft.ownObservations])
+    for (const { id } of [...draft.evidence.filter(isMergedIntoOutage), ...draft.isolationEvidence])
       replacedBy.set(id, outage.id)
     for (const { id } of [...draft.evidence, ...draft.recoveries]) outageByEvent.set(id, outage.id)
     for (const { id, kind } of draft.recoveries)
@@ -152,7 +152,7 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
           startMs: time,
           endMs: time,
           evidence: [event],
-          ownObservations: [],
+          isolationEvidence: [],
           recoveries: [event],
         }
         latest.set(id, selfReportedOutage)
@@ -164,7 +164,7 @@ function collectDrafts(events: readonly ClusterEvent[], nowMs: number): OutageDr
     let draft = latest.get(node)
     if (draft !== undefined) endIfOnlyElection(draft, event.time)
     if (draft === undefined || !belongsTo(draft, event, startMs)) {
-      draft = { node, startMs, endMs: null, evidence: [], ownObservations: [], recoveries: [] }
+      draft = { node, startMs, endMs: null, evidence: [], isolationEvidence: [], recoveries: [] }
       latest.set(node, draft)
       drafts.push(draft)
     }
@@ -289,12 +289,12 @@ function withoutFalseOutages(
   )
   for (const { draft, observation, reporterOutage } of misattributed) {
     draft.evidence = draft.evidence.filter(each => each !== observation)
-    reporterOutage.ownObservations.push(observation)
+    reporterOutage.isolationEvidence.push(observation)
     if (draft.evidence.length === 0)
       reporterOutage.recoveries.push(...draft.recoveries.filter(isPeerEvent))
   }
   for (const event of events)
-    if (isQuorumLossEvent(event)) reporterOutageAt(event)?.ownObservations.push(event)
+    if (isQuorumLossEvent(event)) reporterOutageAt(event)?.isolationEvidence.push(event)
   return drafts.filter(({ evidence }) => evidence.length > 0)
 }
 
@@ -332,7 +332,7 @@ function toOutageEvent(draft: OutageDraft, paused: readonly NodeId[]): NodeOutag
 
 function classifyFailure({
   evidence,
-  ownObservations,
+  isolationEvidence,
   recoveries,
 }: OutageDraft): NodeOutageFacts['how'] {
   const has = (kind: string): boolean => evidence.some(each => each.kind === kind)
@@ -341,7 +341,7 @@ function classifyFailure({
   if (has('node.paused')) return 'paused'
   // The first evidence wins, because a hung node is often stopped or killed afterwards.
   const first = evidence.map(failureModeOf).find(each => each !== null) ?? 'silent'
-  return first !== 'shutDown' && ownObservations.length > 0 ? 'cutOff' : first
+  return first !== 'shutDown' && isolationEvidence.length > 0 ? 'cutOff' : first
 }
 
 function failureModeOf(observation: ClusterEvent): 'shutDown' | 'killed' | 'silent' | null {

@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { nodePortOf, noticeOfOtherMachines } from '../src/server/zookeeper-mode.ts'
+import { nodePortOf, unusedRemoteZookeeperWarning } from '../src/server/zookeeper-mode.ts'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { trimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
 
@@ -154,7 +154,7 @@ describe('scripts for nodes', () => {
 
   test('settings for several machines get a notice on how to join them', () => {
     const of = (zookeeper: string, voters = ''): string | null =>
-      noticeOfOtherMachines(
+      unusedRemoteZookeeperWarning(
         new Map([
           ['zookeeper.connect', zookeeper],
           ['controller.quorum.voters', voters],

@@ -50,7 +50,7 @@ export const findings = ({ directory }: Bench) => ({
   gaps: [
     ...Array.from(
       directory.corruptLogs(),
-      ({ remains: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
+      ({ survivingData: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
     ),
     ...directory.missingPrefixes
       .all()

@@ -89,7 +89,7 @@ test('only corruption in unsynced bytes needs no unclean election', async () => 
     await stops[stop](bench)
     harm(bench)
     bench.open()
-    return bench.directory.corruptLog(topicId, 0)?.remains.gaps.needsUncleanElection
+    return bench.directory.corruptLog(topicId, 0)?.survivingData.gaps.needsUncleanElection
   }
   expect(await needsElection('kill -9', bench => zero(bench, 15, 150, 250))).toBe(false)
   expect(await needsElection('kill -9', bench => shorten(bench, 5, 0))).toBe(true)

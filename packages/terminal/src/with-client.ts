@@ -1,6 +1,6 @@
 import { withClient as withQuietClient } from '@trimaran/client'
 
-/** Warns that a request is slow, and suggests where to look. */
+/** The `onSilence` callback, which the client calls for its first slow request. */
 const warnOfSlowRequest = (request: string): void => {
   process.stderr.write(
     `No response to ${request} yet. The cluster may have lost its quorum; ` +

@@ -115,7 +115,10 @@ export class GrpcTransport {
 
   /** Returns the peer's permissions. Valid once the link has delivered a message. */
   grantOf(link: LinkStream): LinkGrant {
-    return must(this.#grants.get(link), 'no permissions are recorded for the link')
+    return must(
+      this.#grants.get(link),
+      'the peer permissions were read before the link was established',
+    )
   }
 
   #plaintextHandler(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
@@ -212,14 +215,18 @@ export class GrpcTransport {
       (async (socket, signal) => {
         const connected = await guard.connect(
           socket,
-          must(dial, 'missing identity claim for an outbound connection'),
+          must(dial, 'a secured outbound connection requires the dial argument'),
           signal,
         )
         const first = this.#grants.get(link) ?? connected.grant
         this.#grants.set(link, first)
         if (grantKey(first) === grantKey(connected.grant)) return connected
         connected.socket.destroy()
-        throw new Error('the two connections of the link were granted different scopes')
+        throw new Error(
+          'the two connections to the peer were authenticated with different permissions; ' +
+            'if this persists, check that its address reaches a single node, and that both ' +
+            'nodes have matching inter-broker and controller listener credentials',
+        )
       })
     const link = joinStreams(
       this.#call(address, linkPath, linkId, secure),

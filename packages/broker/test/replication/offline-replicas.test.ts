@@ -10,8 +10,10 @@ import { Cluster, topicId } from '../support/replica-cluster.ts'
  */
 function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
-  const remains = { gaps: { needsUncleanElection: true } }
-  const damaged = [{ topicId, topicName: 'orders', partition: 0, directory: 'x', error, remains }]
+  const survivingData = { gaps: { needsUncleanElection: true } }
+  const damaged = [
+    { topicId, topicName: 'orders', partition: 0, directory: 'x', error, survivingData },
+  ]
   logs.corruptLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
   logs.quarantine = () => void damaged.pop()
   return damaged

@@ -48,14 +48,14 @@ async function fetchJournal({
 }: CompletedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
   const { bootstrapServers: bootstrapServer, security } = stage
   try {
-    const { events, silent, unsupported, isCut } = await withClient(
+    const { events, unresponsive, unsupported, isTruncated } = await withClient(
       { bootstrapServer, security, retryTimeoutMs: 5000 },
       client => describeEvents(client, { sinceMs, timeoutMs: 5000 }),
     )
-    const missing = [...silent, ...unsupported]
+    const missing = [...unresponsive, ...unsupported]
     const notes = [
       ...(missing.length === 0 ? [] : [`No journal was received from ${nodes(missing)}.`]),
-      ...(isCut ? ['The oldest events are omitted.'] : []),
+      ...(isTruncated ? ['The oldest events are omitted.'] : []),
     ]
     return { events, notes }
   } catch (error) {

@@ -198,8 +198,7 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   const movedPartitions = await drain(removal, layout)
   print(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
   const voters = await removeVoters(client, ids)
-  if (voters.length > 0)
-    print(`${ids.length === 1 ? 'It is' : nodesAre(voters)} removed from the voters.`)
+  if (voters.length > 0) print(`${nodesAre(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
     print(
       'Quarantined records are not reassigned. Before you discard a disk, run: trimaran strays list DATA_DIRECTORY',
@@ -279,7 +278,7 @@ async function deleteLocal(
   const { directory, state } = local
   const others = state.nodes.filter(({ id }) => !ids.includes(id))
   await stopNodes(directory, ids)
-  print(ids.length === 1 ? 'It is stopped.' : 'They are stopped.')
+  print(`${nodesAre(ids)} stopped.`)
   const staying = { bootstrapServer: formatBootstrapServers(others), security: client.security }
   await withClient(staying, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })

@@ -244,8 +244,8 @@ function printStartupSummary(
   printLine()
   printLine(
     options.detach === true
-      ? dim(`trimaran cluster down${dir} stops it.`)
-      : dim('Ctrl-C stops it. The data is kept.'),
+      ? dim(`To stop the cluster: trimaran cluster down${dir}`)
+      : dim('Ctrl-C stops the cluster. The data is kept.'),
   )
 }
 

@@ -63,7 +63,8 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
   const consoleConfig = parseConsoleConfig(config)
   if (consoleConfig === null || config.httpListener === null)
     throw new UsageError(
-      `The node configured by ${file} does not serve a console. Set http.listener and console.enable.`,
+      `The web console is disabled in ${file}. ` +
+        'Set http.listener=HOST:PORT and console.enable=true, then restart the node.',
     )
   const scheme = hasHttpTls(config.properties) ? 'https' : 'http'
   const found = await linkTo(

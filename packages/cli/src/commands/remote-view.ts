@@ -25,9 +25,9 @@ export async function describeRemoteCluster(
   bootstrapServers: string,
   includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
-  const { responses, view: snapshot, story } = await diagnose(client, { includeReplicas: true })
+  const { responses, view: snapshot, history } = await diagnose(client, { includeReplicas: true })
   const { brokers, descriptions, metadata } = responses
-  const health = computeHealth(snapshot, story, includesTopic)
+  const health = computeHealth(snapshot, history, includesTopic)
   const quorum = quorumView(responses, health)
   const mayDescribeCluster = responses.quorum !== null
   const [cordons, topics] = await Promise.all([

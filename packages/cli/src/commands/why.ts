@@ -112,7 +112,7 @@ const jsonDocument = (
 
 function parseSubject(
   [first, second]: readonly string[],
-  { view, story }: ClusterReport,
+  { view, history }: ClusterReport,
 ): Subject | undefined {
   if (first === undefined) return undefined
   if (second !== undefined)
@@ -121,7 +121,7 @@ function parseSubject(
       : { node: parseWholeNumber('the node id', second, 0) }
   const isTopic = (topic: string): boolean =>
     view?.topics.some(({ name }) => name === topic) === true ||
-    story.events.some(event => isAbout(event, { topic }))
+    history.events.some(event => isAbout(event, { topic }))
   if (isTopic(first)) return { topic: first }
   const [, topic = '', partition = ''] = /^(.+)[-:](\d+)$/.exec(first) ?? []
   if (!isTopic(topic))
@@ -135,17 +135,17 @@ function parseSubject(
 }
 
 function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery) {
-  const { story, verdict } = reading
+  const { history, verdict } = reading
   const about = parseSubject(args, reading)
-  if (event !== undefined && story.find(event) === undefined)
+  if (event !== undefined && history.find(event) === undefined)
     throw new CliError(
       `Event "${displayName(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
-    return { about, shown: buildIncidents(story, { about, sinceMs, event }), omittedCount: 0 }
+    return { about, shown: buildIncidents(history, { about, sinceMs, event }), omittedCount: 0 }
   if (about === undefined && verdict.incidentId !== null) {
-    const verdictIncidents = buildIncidents(story, { event: verdict.chain.at(-1)?.event.id })
-    const ongoing = buildIncidents(story, { sinceMs: Infinity }).filter(
+    const verdictIncidents = buildIncidents(history, { event: verdict.chain.at(-1)?.event.id })
+    const ongoing = buildIncidents(history, { sinceMs: Infinity }).filter(
       ({ id, startMs }) => id !== verdict.incidentId && startMs < verdict.atMs,
     )
     return {
@@ -154,19 +154,19 @@ function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery
       omittedCount: 0,
     }
   }
-  const all = buildIncidents(story, { about })
+  const all = buildIncidents(history, { about })
   const shown = all.slice(-incidentsMax[about === undefined ? 'cluster' : 'subject'])
   return { about, shown, omittedCount: all.length - shown.length }
 }
 
 function formatDiagnosis(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
-  const { verdict, story, view } = reading
+  const { verdict, history, view } = reading
   const { about, shown, omittedCount } = incidentsFor(reading, query)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
-  const event = story.find(query.event ?? null)
+  const event = history.find(query.event ?? null)
   if (event !== undefined) {
-    const isOngoing = story.conditions.open.some(each => each.event.id === event.id)
-    return blocks(eventLines(event, story, { isOngoing }), trees)
+    const isOngoing = history.conditions.open.some(each => each.event.id === event.id)
+    return blocks(eventLines(event, history, { isOngoing }), trees)
   }
   const down = view === null ? stoppedClusterSummary(reading, sources) : null
   const none = `The journal has no event${about === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
@@ -182,7 +182,7 @@ function formatDiagnosis(reading: ClusterReport, query: WhyQuery, sources: Sourc
 
 /** Describes the state of the node processes when only the cluster's files could be read. */
 function stoppedClusterSummary(
-  { verdict, story, reportingNodes }: ClusterReport,
+  { verdict, history, reportingNodes }: ClusterReport,
   sources: Sources,
 ) {
   const heading = `Last recorded state, from ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
@@ -202,7 +202,7 @@ function stoppedClusterSummary(
       })),
     }
   }
-  const stopped = new Set(activeConditions(story, 'away').map(({ node }) => node))
+  const stopped = new Set(activeConditions(history, 'away').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =
     withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`
@@ -281,10 +281,10 @@ async function watch(
     })
     if (reading === null) continue
     failure = ''
-    const { story } = last
+    const { history } = last
     const isNew = ({ event }: Incident['steps'][number]): boolean =>
-      story.find(event.id) === undefined
-    const changed = buildIncidents(reading.story, { about }).filter(({ steps }) =>
+      history.find(event.id) === undefined
+    const changed = buildIncidents(reading.history, { about }).filter(({ steps }) =>
       steps.some(isNew),
     )
     const isNewVerdict = toVerdictKey(reading) !== toVerdictKey(last)
@@ -298,7 +298,7 @@ async function watch(
       const causeIds = new Set(
         steps
           .filter(isNew)
-          .flatMap(({ event }) => reading.story.chainOf(event.id).map(({ id }) => id)),
+          .flatMap(({ event }) => reading.history.chainOf(event.id).map(({ id }) => id)),
       )
       return treeLines(
         steps.filter(({ event }) => causeIds.has(event.id)),

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { dataLossReportWindowMs } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
   draftMetadataFileName,
@@ -28,8 +29,8 @@ export interface Folder {
 }
 
 /**
- * True for a folder that occupied the name of a new partition. Its note describes that empty
- * partition, and nothing on disk shows which partition the records came from.
+ * True for a folder that was quarantined because a new partition needed the same directory name.
+ * Its metadata file describes the new, empty partition, so the origin of the records is unknown.
  */
 export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
   reason === 'replaced' && endOffset !== null && endOffset === firstOffset
@@ -105,8 +106,10 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
     0,
   )
   if (sizeBytes === 0 || names.includes(draftMetadataFileName)) return []
-  const notePath = join(path, strayMetadataFileName)
-  const bytes = existsSync(notePath) ? attempt(notePath, () => readFileSync(notePath)) : null
+  const metadataPath = join(path, strayMetadataFileName)
+  const bytes = existsSync(metadataPath)
+    ? attempt(metadataPath, () => readFileSync(metadataPath))
+    : null
   return [{ path, segments, isNamed, metadata: parseStrayMetadata(bytes, { ...named, sizeBytes }) }]
 }
 
@@ -132,8 +135,6 @@ export function markRestored({ path, metadata }: Folder): void {
 /** Nodes check their stray folders every second. */
 const unreportedTimeoutMs = 5000
 const pollIntervalMs = 100
-/** Nodes poll older tails only once a minute, because those no longer affect the health status. */
-const recentTailMs = 3_600_000
 
 /**
  * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
@@ -148,12 +149,14 @@ export async function waitUntilUnreported(
   const deadlineMs = performance.now() + unreportedTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
+    // A `tail` folder holds records truncated from the end of a log. After the reporting window it
+    // no longer affects the health status and is polled only once a minute, so do not wait for it.
     const watched = strays.filter(
       ({ isLoss, reason, restoredAtMs, setAsideAtMs }) =>
         isLoss ||
         (reason === 'tail' &&
           restoredAtMs === null &&
-          Date.now() - (setAsideAtMs ?? 0) < recentTailMs),
+          Date.now() - (setAsideAtMs ?? 0) < dataLossReportWindowMs),
     )
     if (!watched.some(({ path }) => paths.has(resolve(path)))) return
     await sleep(pollIntervalMs)

@@ -74,11 +74,11 @@ const labelWidth = 12
 
 export function eventLines(
   event: HistoryEvent,
-  story: EventHistory,
+  history: EventHistory,
   step: Pick<Step, 'isOngoing'>,
 ): string[] {
   const { sentence, detail, severity, rule, loss, cost, next } = describeEvent(event)
-  const cause = story.find(event.cause)
+  const cause = history.find(event.cause)
   const offset = offsetOf(event.id)
   const unknown =
     event.cause === null

@@ -29,7 +29,7 @@ import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface ClusterReport {
   readonly verdict: HealthVerdict
-  readonly story: EventHistory
+  readonly history: EventHistory
   /** Null if only files were read. */
   readonly view: HealthSnapshot | null
   /** The nodes whose journals were read. */
@@ -146,11 +146,11 @@ export class Sources {
     const read = nodeIdsInState('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
     return {
       verdict: found.verdict,
-      story: found.story,
+      history: found.history,
       view: found.view,
-      isTruncated: found.isCut,
-      reportingNodes: [...found.tellers, ...read],
-      unresponsive: found.silent.filter(id => !read.includes(id)),
+      isTruncated: found.isTruncated,
+      reportingNodes: [...found.reportingNodes, ...read],
+      unresponsive: found.unresponsive.filter(id => !read.includes(id)),
     }
   }
 
@@ -189,7 +189,7 @@ export class Sources {
     const { paused } = this
     return {
       verdict: evaluateStoppedCluster(events, this.#remedyContext(processes.length > 0), paused),
-      story: new EventHistory(events, { paused }),
+      history: new EventHistory(events, { paused }),
       view: null,
       reportingNodes: [...reportingNodes],
       unresponsive: [...nodesWithEvent(({ kind }) => kind === 'broker.registered')].filter(

@@ -267,7 +267,7 @@ const acls = get({
   /** With `topic`, lists only the ACLs that apply to that topic. */
   input: { search: optional(text({ mayBeEmpty: true }), ''), topic: optional(text()), ...paging },
   permissions: describesCluster,
-  async handle({ client, whyNot }, { search, topic, ...page }) {
+  async handle({ client, denialReason }, { search, topic, ...page }) {
     const isEnabled = await hasAuthorizer(client)
     const filter =
       topic === undefined
@@ -284,7 +284,8 @@ const acls = get({
     return {
       ...paginate(rows, page),
       isEnabled,
-      whyNot: await whyNot([['alter', 'cluster']]),
+      /** The reason why the user may not make changes, or null. */
+      whyNot: await denialReason([['alter', 'cluster']]),
       atMs: Date.now(),
     }
   },

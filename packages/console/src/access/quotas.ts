@@ -117,7 +117,7 @@ export const quotaRoutes = {
   quotas: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     permissions: () => [['describeConfigs', 'cluster']],
-    async handle({ client, whyNot }, { search, ...page }) {
+    async handle({ client, denialReason }, { search, ...page }) {
       const rows = (await describeQuotas(client, [], false))
         .filter(({ entity }) => entityText(entity).toLowerCase().includes(search.toLowerCase()))
         .flatMap(({ entity, values }) =>
@@ -125,7 +125,8 @@ export const quotaRoutes = {
         )
       return {
         ...paginate(rows, page),
-        whyNot: await whyNot([['alterConfigs', 'cluster']]),
+        /** The reason why the user may not make changes, or null. */
+        whyNot: await denialReason([['alterConfigs', 'cluster']]),
         atMs: Date.now(),
       }
     },

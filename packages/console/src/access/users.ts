@@ -88,12 +88,13 @@ export const userRoutes = {
   users: get({
     input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
     permissions: () => [['describe', 'cluster']],
-    async handle({ client, whyNot }, { search, ...page }) {
+    async handle({ client, denialReason }, { search, ...page }) {
       const users = await describeUsers(client)
       const rows = users.filter(({ name }) => name.toLowerCase().includes(search.toLowerCase()))
       return {
         ...paginate(rows, page),
-        whyNot: await whyNot([['alter', 'cluster']]),
+        /** The reason why the user may not make changes, or null. */
+        whyNot: await denialReason([['alter', 'cluster']]),
         atMs: Date.now(),
       }
     },

@@ -57,7 +57,7 @@ async function denialReasons(
       const permission = [operation, 'group', group.groupId] as const
       const isDenied = bits >= 0 && (bits & (1 << aclOperations[operation])) === 0
       return (
-        (await context.whyNot([permission])) ??
+        (await context.denialReason([permission])) ??
         (isDenied ? permissionDenied(permission).message : null)
       )
     }),

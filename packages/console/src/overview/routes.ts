@@ -47,13 +47,13 @@ async function worstTopics(context: RequestContext) {
 }
 
 async function buildOverview(context: RequestContext) {
-  const [{ verdict, story, silent }, userView, topics, groups] = await Promise.all([
+  const [{ verdict, history, unresponsive }, userView, topics, groups] = await Promise.all([
     loadDiagnosis(context),
     catchExpectedError(loadAuthorizedView(context)),
     catchExpectedError(worstTopics(context)),
     catchExpectedError(listGroups(context, { limit: overviewRowsMax })),
   ])
-  const incidents = buildIncidents(story)
+  const incidents = buildIncidents(history)
   return {
     verdict,
     /** The number of events in the incident that explains the cluster status. */
@@ -61,7 +61,7 @@ async function buildOverview(context: RequestContext) {
     /** The most recent incidents, newest first. */
     lately: incidents.slice(-recentIncidentsMax).map(omitSteps).reverse(),
     /** The nodes whose journal could not be read. */
-    silent,
+    silent: unresponsive,
     nodes: 'failure' in userView ? [] : buildNodeRows(userView),
     quorum: 'failure' in userView ? null : getAuthorizedQuorum(userView),
     topics,

@@ -89,8 +89,8 @@ function parseSubject({
 }
 
 /** Returns the filter options: all nodes, and the topics and groups in the most recent events. */
-function listFilterSubjects({ story, view }: Diagnosis): Subject[] {
-  const newest = story.events.slice(-500).reverse()
+function listFilterSubjects({ history, view }: Diagnosis): Subject[] {
+  const newest = history.events.slice(-500).reverse()
   const firstDistinct = (names: readonly string[]): string[] =>
     [...new Set(names)].slice(0, subjectsMax).sort()
   const topics = newest.flatMap(
@@ -172,22 +172,22 @@ async function buildWhyResponse(
     diagnosisForRange(context, spanMs),
     loadAuthorizedView(context),
   ])
-  const { story, view, verdict, tellers, silent, isCut } = diagnosis
+  const { history, view, verdict, reportingNodes, unresponsive, isTruncated } = diagnosis
   const toMs = view.nowMs
-  const fromMs = computeAxisStart(story, spanMs, toMs)
-  const incidents = buildIncidents(story, { about, sinceMs: fromMs })
-  const wanted = story.find(event ?? null)?.id
+  const fromMs = computeAxisStart(history, spanMs, toMs)
+  const incidents = buildIncidents(history, { about, sinceMs: fromMs })
+  const wanted = history.find(event ?? null)?.id
   // A lane may show an event outside the filter, such as a node failure, so also search unfiltered.
   const [requestedIncident] =
     wanted === undefined
       ? []
       : [about, undefined]
-          .flatMap(each => buildIncidents(story, { about: each, event: wanted }))
+          .flatMap(each => buildIncidents(history, { about: each, event: wanted }))
           .filter(({ steps }) => steps.some(step => step.event.id === wanted))
   return {
     fromMs,
     toMs,
-    lanes: buildLanes(story, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
+    lanes: buildLanes(history, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
     writes: await writeRateSeries(context, about, fromMs, toMs),
     incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */
@@ -197,16 +197,17 @@ async function buildWhyResponse(
     incidentCount: incidents.length,
     subjects: listFilterSubjects(diagnosis),
     /** The nodes whose journals were read. `silent` lists those that did not respond. */
-    tellers,
-    silent,
+    tellers: reportingNodes,
+    silent: unresponsive,
     /** The nodes that respond, but have no event journal. */
     unable: view.nodes
       .filter(
-        ({ id, answers }) => answers === true && !tellers.includes(id) && !silent.includes(id),
+        ({ id, answers }) =>
+          answers === true && !reportingNodes.includes(id) && !unresponsive.includes(id),
       )
       .map(({ id }) => id),
     /** True if the list was truncated, so older events are missing. */
-    isCut,
+    isCut: isTruncated,
     command: equivalentCommand(context, 'why'),
   }
 }
@@ -218,10 +219,10 @@ export const whyRoutes = {
     input: spanFields,
     async file(context, { spanMs, ...subject }) {
       const about = parseSubject(subject)
-      const { story, view, verdict, silent } = await diagnosisForRange(context, spanMs)
+      const { history, view, verdict, unresponsive } = await diagnosisForRange(context, spanMs)
       const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
       const missing = [
-        ...silent.map(id => `The journal of node ${id} could not be read.`),
+        ...unresponsive.map(id => `The journal of node ${id} could not be read.`),
         ...unchecked.map(item => `Not checked: ${item}.`),
       ]
       const html = renderReport({
@@ -245,10 +246,10 @@ export const whyRoutes = {
                   rows: remedies.map(each => [each.text, each.command ?? '']),
                 },
               ],
-        events: story,
+        events: history,
         about,
         nodes: view.nodes.map(({ id }) => id),
-        sinceMs: computeAxisStart(story, spanMs, view.nowMs),
+        sinceMs: computeAxisStart(history, spanMs, view.nowMs),
         untilMs: view.nowMs,
       })
       const name = `trimaran-${new Date(view.nowMs).toISOString().slice(0, 19).replaceAll(':', '')}.html`
@@ -269,9 +270,9 @@ export const whyRoutes = {
       const about = parseSubject(subject)
       const {
         events: journalEvents,
-        tellers,
-        silent,
-        isCut,
+        reportingNodes,
+        unresponsive,
+        isTruncated,
       } = await describeEvents(context.client, { sinceMs, untilMs })
       const more = context.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
       const wanted = [...journalEvents, ...more]
@@ -279,7 +280,14 @@ export const whyRoutes = {
         .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))
         .sort((a, b) => a.time - b.time)
       const { rows: events, total } = paginate(wanted, { offset, limit })
-      return { events, total, offset, tellers, silent, isCut }
+      return {
+        events,
+        total,
+        offset,
+        tellers: reportingNodes,
+        silent: unresponsive,
+        isCut: isTruncated,
+      }
     },
   }),
 }

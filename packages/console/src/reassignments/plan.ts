@@ -63,7 +63,8 @@ function toReplicaChanges(moves: readonly Move[], metadata: Metadata): Omit<Chan
     if (unavailable.length > 0)
       throw new HttpError(
         400,
-        `${name} cannot be assigned to ${nodesText(unavailable)}. Running: ${nodesText(live)}.`,
+        `Partition ${name} cannot be assigned to ${nodesText(unavailable)}. ` +
+          `New replicas must be on running brokers: ${nodesText(live)}.`,
       )
     if (to.join() === current.replicas.join()) return []
     return [

@@ -146,7 +146,8 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
             isOn: schedule.get(isScheduledKey) === 'true',
             intervalMs: Number(schedule.get(intervalKey)) * 1000,
           },
-    whyNot: await context.whyNot([['alter', 'cluster']]),
+    /** The reason why the user may not make changes, or null. */
+    whyNot: await context.denialReason([['alter', 'cluster']]),
     /** The unresponsive nodes. */
     silent: round.silent,
     atMs: Date.now(),

@@ -115,7 +115,8 @@ async function fromDirectory(directory: string, name: string): Promise<Schema | 
   const files = parseDescriptorSet(bytes)
   if (messageName === undefined) return { format: 'protobuf', files }
   const message = files.registry.getMessage(messageName)
-  if (message === undefined) throw new DecodeError(`${file} has no message ${messageName}`)
+  if (message === undefined)
+    throw new DecodeError(`${file} does not define the Protobuf message type ${messageName}`)
   return { format: 'protobuf', files, message }
 }
 
@@ -216,7 +217,7 @@ async function fetchFromRegistry(
     if (error instanceof SyntaxError) throw new DecodeError("the registry's response is not JSON")
     const { code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
     throw new DecodeError(
-      `console.schema.registry.url cannot be reached${code ? ` (${code})` : ''}`,
+      `the schema registry at console.schema.registry.url is unreachable${code ? ` (${code})` : ''}`,
     )
   }
 }

@@ -260,7 +260,7 @@ export const settingRoutes = {
       const rows = await fetchSettings(context, settingsOwner)
       return {
         rows,
-        whyNotChange: await context.whyNot(permissionsFor('alterConfigs')(settingsOwner)),
+        whyNotChange: await context.denialReason(permissionsFor('alterConfigs')(settingsOwner)),
       }
     },
   }),

@@ -14,7 +14,8 @@ export async function requireValid(
   statuses: readonly ItemStatus[],
 ): Promise<void> {
   const isExplained =
-    statuses.some(each => isDenial(each.errorCode)) && (await context.whyNot(permissions)) !== null
+    statuses.some(each => isDenial(each.errorCode)) &&
+    (await context.denialReason(permissions)) !== null
   for (const status of statuses)
     if (!isExplained || !isDenial(status.errorCode)) requireSuccess(status)
 }

@@ -88,7 +88,7 @@ const topics = get({
       sampledMs: userView.sampledMs,
       curvesSinceMs: userView.curvesSinceMs,
       createCommand: equivalentCommand(context, 'topics create', ['orders']),
-      whyNotCreate: await context.whyNot([['create', 'topic']]),
+      whyNotCreate: await context.denialReason([['create', 'topic']]),
     }
   },
 })
@@ -101,9 +101,9 @@ const topic = get({
     const found = view.topic(name)
     const [write, grow, remove, move] = await Promise.all([
       ...(['write', 'alter', 'delete'] as const).map(operation =>
-        context.whyNot([[operation, 'topic', name]]),
+        context.denialReason([[operation, 'topic', name]]),
       ),
-      context.whyNot([['alter', 'cluster']]),
+      context.denialReason([['alter', 'cluster']]),
     ])
     const row = buildTopicRow(view, found)
     const summarizeNode = (nodeId: NodeId) => ({
@@ -118,6 +118,7 @@ const topic = get({
       meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
       ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
       silent: view.unresponsive,
+      /** For each action, the reason why it is disabled, or null. */
       whyNot: {
         write: write ?? null,
         grow: grow ?? null,

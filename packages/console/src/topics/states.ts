@@ -28,6 +28,7 @@ export function derivePartitionHealth(
   return partitionHealth(partition, minInSyncReplicas, downNodes)
 }
 
+/** The keys are `health` values of the HTTP API. `text` gives the Kafka term for each. */
 export const partitionStates: Readonly<Record<Health, State>> = {
   offline: { tone: 'bad', text: 'Offline' },
   leaderSilent: { tone: 'bad', text: 'Leader not responding' },
@@ -37,7 +38,8 @@ export const partitionStates: Readonly<Record<Health, State>> = {
   well: { tone: 'good', text: 'In sync' },
 }
 
-const predicates: Partial<Record<Health, readonly [one: string, many: string]>> = {
+/** The text after a partition count, as in "2 of 6 are offline". */
+const countSuffixes: Partial<Record<Health, readonly [one: string, many: string]>> = {
   offline: ['is offline', 'are offline'],
   leaderSilent: ['has an unresponsive leader', 'have an unresponsive leader'],
   refusing: ['is under min ISR', 'are under min ISR'],
@@ -47,8 +49,8 @@ const predicates: Partial<Record<Health, readonly [one: string, many: string]>> 
 export function topicStateOf(all: readonly Health[]): State & { readonly health: Health } {
   const health = healths.find(each => all.includes(each)) ?? 'well'
   const count = all.filter(each => each === health).length
-  const predicate = predicates[health]?.[count === 1 ? 0 : 1]
+  const suffix = countSuffixes[health]?.[count === 1 ? 0 : 1]
   const { tone, text } = partitionStates[health]
-  const isCounted = predicate !== undefined && all.length > 1
-  return { health, tone, text: isCounted ? `${count} of ${all.length} ${predicate}` : text }
+  const isCounted = suffix !== undefined && all.length > 1
+  return { health, tone, text: isCounted ? `${count} of ${all.length} ${suffix}` : text }
 }

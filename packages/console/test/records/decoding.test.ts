@@ -313,7 +313,7 @@ test('registry errors never reveal the password, and redirects are not followed'
   expect(registry.asked.map(([url]) => url)).not.toContain('/elsewhere')
   registry.server.close().closeAllConnections()
   expect((await decoded(registry, framed(1))).problem).toMatch(
-    /^The schema 1 cannot be used: console.schema.registry.url cannot be reached \(\w+\)\.$/,
+    /^The schema 1 cannot be used: the schema registry at console.schema.registry.url is unreachable \(\w+\)\.$/,
   )
 })
 

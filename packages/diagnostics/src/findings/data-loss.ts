@@ -1,4 +1,5 @@
 /** The rule for acknowledged records that were lost recently. */
+import { dataLossReportWindowMs } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
@@ -8,8 +9,6 @@ import { counted, partitionCount, partitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
-/** A loss is a single event, so it stays in the verdict long enough for an operator to see it. */
-export const lossReportedForMs = 3_600_000
 /** A folder is quarantined just before its event, and the clocks of nodes differ. */
 const clockSlackMs = 2000
 
@@ -42,7 +41,7 @@ function relatedDeletions(
       each.facts.reason === 'missingStart' &&
       each.node !== loss.node &&
       each.time <= lastTimeOf(loss) + clockSlackMs &&
-      each.time > loss.time - lossReportedForMs &&
+      each.time > loss.time - dataLossReportWindowMs &&
       sharesPartition(each.about, { topics: loss.about.topics ?? [] }),
   )
   return [...new Map(deletions.map(each => [each.node, each])).values()]
@@ -69,7 +68,7 @@ function recentLosses(cluster: ClusterState): HistoryEvent[] {
   return cluster.history.events.filter(
     each =>
       isLossEvent(each) &&
-      cluster.nowMs - lastTimeOf(each) < lossReportedForMs &&
+      cluster.nowMs - lastTimeOf(each) < dataLossReportWindowMs &&
       !isRestored(each),
   )
 }

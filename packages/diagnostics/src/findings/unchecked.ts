@@ -1,5 +1,5 @@
 /** Lists what could not be checked. The status is never healthy while this list has entries. */
-import type { NodeId } from '@trimaran/common'
+import { dataLossReportWindowMs, type NodeId } from '@trimaran/common'
 import { affectedNodeOf } from '../node-outages.ts'
 import { sharesPartition } from '../causes.ts'
 import type { NodeSnapshot } from '../health-snapshot.ts'
@@ -7,7 +7,7 @@ import { mergeEvents } from '../incidents.ts'
 import type { EventHistory, HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { nodes, partitions } from '../words.ts'
-import { isLossEvent, lossReportedForMs } from './data-loss.ts'
+import { isLossEvent } from './data-loss.ts'
 
 const uncheckedReason = ({ answers, hasController, unchecked }: NodeSnapshot) =>
   answers === false ? 'unreachable' : hasController ? unchecked : 'stale'
@@ -30,7 +30,7 @@ export function listUnchecked(cluster: ClusterState): string[] {
   if (snapshot === null) return ['the current state (only journal files were read)']
   const { quorumRecoveredAtMs, nowMs } = snapshot
   const isJustRecovered =
-    quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < lossReportedForMs
+    quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < dataLossReportWindowMs
   return [
     ...[...Map.groupBy(snapshot.nodes, uncheckedReason)].flatMap(([reason, same]) =>
       reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
@@ -59,7 +59,7 @@ const isShutdownEvidence = ({ kind }: HistoryEvent): boolean =>
 
 /** The events that a collector must not miss, because the current state does not show a loss. */
 export const lossEvidenceAt = (nowMs: number) => ({
-  sinceMs: nowMs - lossReportedForMs,
+  sinceMs: nowMs - dataLossReportWindowMs,
   streams: ['metadata', 'node'] as const,
   matches: (event: HistoryEvent): boolean =>
     isLossEvent(event) ||
@@ -76,7 +76,7 @@ export const lossEvidenceAt = (nowMs: number) => ({
 function keptUnflushedRecords({ time, about }: HistoryEvent, history: EventHistory): boolean {
   const corruptions = history.events
     .filter(each => each.kind === 'replica.damaged')
-    .filter(each => (each.lastTime ?? each.time) > time - lossReportedForMs)
+    .filter(each => (each.lastTime ?? each.time) > time - dataLossReportWindowMs)
     .filter(each => sharesPartition(each.about, about))
   if (corruptions.length === 0 || corruptions.some(({ facts }) => facts.reason !== 'missingStart'))
     return false
@@ -120,7 +120,7 @@ function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
   const elections = history.events.filter(
     each =>
       isRecoveryElection(each) &&
-      nowMs - each.time < lossReportedForMs &&
+      nowMs - each.time < dataLossReportWindowMs &&
       !keptUnflushedRecords(each, history),
   )
   if (elections.length === 0) return []
@@ -136,7 +136,7 @@ function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
 function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
   const outages = history.events.filter(each => each.kind === 'partition.offline')
   const truncations = history.events.filter(each => {
-    if (each.kind !== 'log.truncated' || nowMs - each.time >= lossReportedForMs) return false
+    if (each.kind !== 'log.truncated' || nowMs - each.time >= dataLossReportWindowMs) return false
     const { leader, records } = each.facts
     // A known loss is reported by the rule `recordsLost`.
     if (records === 0 || (each.cost.lostRecords ?? 0) > 0) return false

@@ -18,7 +18,7 @@ import { logDirectory } from './folders.ts'
 import { readFormatArguments } from '@trimaran/config/format-arguments'
 import {
   usesZookeeperDiscovery,
-  noticeOfOtherMachines,
+  unusedRemoteZookeeperWarning,
   localPeerSettings,
 } from './zookeeper-mode.ts'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -59,7 +59,7 @@ export const serverStart: Script = {
       new Map([...inFile, ...Object.entries(overrides)]),
     ).properties()
     const usesDiscovery = await usesZookeeperDiscovery(given)
-    const notice = usesDiscovery ? null : noticeOfOtherMachines(given)
+    const notice = usesDiscovery ? null : unusedRemoteZookeeperWarning(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
@@ -182,6 +182,7 @@ export function announce(
     isSecured: (config.securityProtocols.get(first?.name ?? '') ?? 'PLAINTEXT') !== 'PLAINTEXT',
     nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
     zookeeper,
+    // Stored key: true if the node discovered its peers through ZooKeeper.
     hasMet: config.discovery?.ensemble != null,
   }
   announceNode(node)

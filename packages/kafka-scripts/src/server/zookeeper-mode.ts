@@ -72,7 +72,7 @@ export async function localPeerSettings(
  * Returns a warning if zookeeper.connect lists other machines, or null. Without ZooKeeper
  * discovery, each machine forms a separate cluster.
  */
-export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): string | null {
+export function unusedRemoteZookeeperWarning(given: ReadonlyMap<string, string>): string | null {
   if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
   const addresses = Object.values(networkInterfaces()).flatMap(each => each ?? [])
   const localHosts = new Set(['localhost', hostname(), ...addresses.map(({ address }) => address)])

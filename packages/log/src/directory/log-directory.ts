@@ -295,7 +295,7 @@ export class LogDirectory {
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
     const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
     if (corrupt === undefined || this.#salvages.has(corrupt)) return false
-    const salvage = new Salvage(this.#context, corrupt, corrupt.remains, leaderEpoch)
+    const salvage = new Salvage(this.#context, corrupt, corrupt.survivingData, leaderEpoch)
     this.#salvages.set(corrupt, salvage)
     try {
       const open = await this.#salvageSlots.run(() => salvage.run())
@@ -317,7 +317,7 @@ export class LogDirectory {
     if (log === undefined || segments?.isOnDisk !== true) return undefined
     const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
     const found = { gaps: unlocatedGaps(logStartOffset), files: listSegmentFiles(segments) }
-    const remains = { logStartOffset, logEndOffset, latestEpoch, ...found }
+    const survivingData = { logStartOffset, logEndOffset, latestEpoch, ...found }
     const previousEndOffset = Math.max(logEndOffset, this.lossOf(log)?.previousEndOffset ?? 0)
     const corrupt = {
       topicId,
@@ -327,7 +327,7 @@ export class LogDirectory {
       directory,
       error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
       previousEndOffset,
-      remains,
+      survivingData,
     }
     this.#logs.delete(topicId, partition)
     log.abandon()
@@ -512,9 +512,9 @@ export class LogDirectory {
       if (!(error instanceof CorruptLogError)) throw error
       if (quarantineSuperseded({ context: this.#context, log, directory: path }))
         return this.#openLog(log, path, recorded, previous)
-      const { survivingData: remains } = error
-      const previousEndOffset = Math.max(endOffset, remains.logEndOffset)
-      const corrupt = { ...log, directory: path, error, previousEndOffset, remains }
+      const { survivingData } = error
+      const previousEndOffset = Math.max(endOffset, survivingData.logEndOffset)
+      const corrupt = { ...log, directory: path, error, previousEndOffset, survivingData }
       this.#corrupt.set(partitionKey(topicId, partition), corrupt)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }

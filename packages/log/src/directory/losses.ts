@@ -31,7 +31,7 @@ export interface CorruptLog extends NewLog {
   readonly error: ClusterError
   readonly previousEndOffset: Offset
   /** The part of the log that is still readable. */
-  readonly remains: SurvivingData
+  readonly survivingData: SurvivingData
 }
 
 /** The broker epoch of a process whose writes are all present, except in these partitions. */
@@ -115,13 +115,13 @@ export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
     topicName,
     partition,
     previousEndOffset,
-    remains,
+    survivingData,
   } of directory.corruptLogs())
     yield {
       topicId,
       topicName,
       partition,
-      startOffset: remains.logStartOffset,
+      startOffset: survivingData.logStartOffset,
       endOffset: previousEndOffset,
     }
   for (const lost of directory.losses()) {

@@ -1,4 +1,4 @@
-import { ClusterError, type Offset, Slots } from '@trimaran/common'
+import { ClusterError, dataLossReportWindowMs, type Offset, Slots } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, retiredDirectoryName } from '../directory/file-names.ts'
 import {
@@ -45,8 +45,6 @@ const expiringAgeMinMs = 24 * 3_600_000
 const pollIntervalMs = 1000
 const foldersPerPoll = 200
 const pollsPerSweep = 60
-/** The health rules report a data loss for this long, unless they see that it was restored. */
-const recentTailMs = 3_600_000
 /** Tails copied concurrently. Each holds three descriptors and a 1 MiB chunk. */
 const concurrentCopiesMax = 8
 
@@ -184,7 +182,7 @@ export class StrayFolders {
     const permanent = all.filter(stray => !expires(stray))
     const lossesFirst = permanent.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
     // After an unclean election, a tail can hold the lost records.
-    const sinceMs = this.#context.clock.wallMs() - recentTailMs
+    const sinceMs = this.#context.clock.wallMs() - dataLossReportWindowMs
     const recentTails = all.filter(
       ({ reason, restoredAtMs, setAsideAtMs }) =>
         reason === 'tail' && restoredAtMs === null && (setAsideAtMs ?? 0) > sinceMs,

@@ -43,7 +43,12 @@ export class Salvage {
   #isCancelled = false
 
   /** `maxEpoch` is the partition's leader epoch. No batch can have a later one. */
-  constructor(context: LogContext, log: NewLog, remains: SurvivingData, maxEpoch: LeaderEpoch) {
+  constructor(
+    context: LogContext,
+    log: NewLog,
+    survivingData: SurvivingData,
+    maxEpoch: LeaderEpoch,
+  ) {
     const isCancelled = (): boolean => this.#isCancelled
     this.#segments = new Segments(context, {
       ...log,
@@ -56,7 +61,7 @@ export class Salvage {
       writtenEndOffset: 0,
       roll: () => {},
     })
-    this.#survivingData = remains
+    this.#survivingData = survivingData
     this.#maxEpoch = maxEpoch
   }
 

@@ -239,7 +239,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
   const controls = (
     <>
       {filter('Filter ACLs')}
-      <DialogButton label="Add ACL…" class="main" whyNot={query.data?.whyNot}>
+      <DialogButton label="Add ACL…" class="main" disabledReason={query.data?.whyNot}>
         {close => <AddAcl topic={topic} onClose={close} />}
       </DialogButton>
     </>

@@ -145,7 +145,7 @@ export function Quotas(): VNode {
   const controls = (
     <>
       {filter('Filter quotas')}
-      <DialogButton label="Set quota…" class="main" whyNot={query.data?.whyNot}>
+      <DialogButton label="Set quota…" class="main" disabledReason={query.data?.whyNot}>
         {close => <SetQuota onClose={close} />}
       </DialogButton>
     </>

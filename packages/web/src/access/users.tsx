@@ -96,7 +96,7 @@ export function Users(): VNode {
   const controls = (
     <>
       {filter('Filter users')}
-      <DialogButton label="Add user…" class="main" whyNot={query.data?.whyNot}>
+      <DialogButton label="Add user…" class="main" disabledReason={query.data?.whyNot}>
         {close => <SetUser onClose={close} />}
       </DialogButton>
     </>

@@ -106,7 +106,11 @@ const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode
           { title: 'Transactional ID', cell: row => row.transactionalId ?? unknown },
           { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId ?? unknown) },
           { title: 'Start offset', isNumber: true, cell: row => count(row.startOffset) },
-          { title: 'Blocking', isNumber: true, cell: row => counted(row.heldOffsets, 'offset') },
+          {
+            title: 'Blocked offsets',
+            isNumber: true,
+            cell: row => counted(row.heldOffsets, 'offset'),
+          },
           {
             title: 'Last write',
             cell: row =>

@@ -210,7 +210,7 @@ export function Group({ id }: { readonly id: string }): VNode {
         <a class="button" href={href(['why'], { group: id })}>
           View events
         </a>
-        <DialogButton label="Reset offsets…" whyNot={data?.whyNotReset}>
+        <DialogButton label="Reset offsets…" disabledReason={data?.whyNotReset}>
           {close => (
             <ResetGroup
               group={id}
@@ -219,7 +219,7 @@ export function Group({ id }: { readonly id: string }): VNode {
             />
           )}
         </DialogButton>
-        <DialogButton label="Delete…" whyNot={data?.whyNotDelete}>
+        <DialogButton label="Delete…" disabledReason={data?.whyNotDelete}>
           {close => (
             <ActionDialog
               title={`Delete ${id}`}

@@ -46,7 +46,7 @@ const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
   },
   { title: 'Members', isNumber: true, cell: row => count(row.members) },
   {
-    title: 'Assigned',
+    title: 'Assigned partitions',
     hint: "The percentage of the group's partitions that are assigned to a member",
     isNumber: true,
     cell: row => percent(row.owned / row.partitions),

@@ -221,14 +221,14 @@ interface DialogButtonProps {
    * The reason why the user cannot perform the action. If set, a click shows it instead of the
    * dialog.
    */
-  readonly whyNot?: string | null | undefined
+  readonly disabledReason?: string | null | undefined
   readonly children: (close: () => void) => ComponentChildren
 }
 
 /** A button and the dialog that it opens. */
 export function DialogButton({
   label,
-  whyNot,
+  disabledReason,
   children,
   class: className,
 }: DialogButtonProps): VNode {
@@ -238,9 +238,9 @@ export function DialogButton({
       <button
         type="button"
         class={className}
-        aria-disabled={whyNot ? true : undefined}
-        title={whyNot ?? undefined}
-        onClick={() => (whyNot ? toast(whyNot, 'warn') : setOpen(true))}
+        aria-disabled={disabledReason ? true : undefined}
+        title={disabledReason ?? undefined}
+        onClick={() => (disabledReason ? toast(disabledReason, 'warn') : setOpen(true))}
       >
         {asUserText(label)}
       </button>

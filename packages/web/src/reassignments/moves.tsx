@@ -182,7 +182,7 @@ const Nodes = ({ nodes }: Status): VNode => (
         { title: 'Replicas', isNumber: true, cell: row => count(row.replicas) },
         { title: 'Leaders', isNumber: true, cell: row => count(row.leaders) },
         {
-          title: 'Preferred',
+          title: 'Preferred leaders',
           hint: 'Partitions for which this node is the preferred leader',
           isNumber: true,
           cell: row => count(row.preferred),
@@ -246,17 +246,17 @@ export function Reassignments(): VNode {
   const { page, pager } = usePaged()
   const [topic] = useQuery('topic', '')
   const query = useApi('moves', page, { keepsData: true })
-  const whyNot = query.data?.whyNot
+  const disabledReason = query.data?.whyNot
   return (
     <>
       <Title name="Reassignments">
-        <DialogButton label="Elect preferred leaders…" whyNot={whyNot}>
+        <DialogButton label="Elect preferred leaders…" disabledReason={disabledReason}>
           {close => <ElectPreferred onClose={close} />}
         </DialogButton>
-        <DialogButton label="Assign manually…" whyNot={whyNot}>
+        <DialogButton label="Assign manually…" disabledReason={disabledReason}>
           {close => <AssignManually onClose={close} />}
         </DialogButton>
-        <DialogButton label="Reassign partitions…" whyNot={whyNot} class="main">
+        <DialogButton label="Reassign partitions…" disabledReason={disabledReason} class="main">
           {close => <SpreadTopics onClose={close} />}
         </DialogButton>
       </Title>

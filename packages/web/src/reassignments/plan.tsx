@@ -34,8 +34,8 @@ const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>)
         rowKey={row => `${row.topic}-${row.partition}`}
         columns={[
           { title: 'Partition', cell: row => `${row.topic}-${row.partition}` },
-          { title: 'Current', cell: row => <Replicas ids={row.from} /> },
-          { title: 'Proposed', cell: row => <Replicas ids={row.to} /> },
+          { title: 'Current replicas', cell: row => <Replicas ids={row.from} /> },
+          { title: 'Proposed replicas', cell: row => <Replicas ids={row.to} /> },
           { title: 'Adding', cell: row => row.adding.join(', ') },
           {
             title: 'Data to copy',

@@ -36,16 +36,16 @@ const highlightedMax = 6000
 
 function Json({
   text,
-  marks,
+  highlights,
 }: {
   readonly text: string
-  readonly marks: readonly Column[]
+  readonly highlights: readonly Column[]
 }): VNode {
   return useMemo(() => {
     const pieces = [
       ...layOut(
         text,
-        marks.map(mark => mark.steps),
+        highlights.map(column => column.steps),
       ),
     ]
     const highlighted = pieces.slice(0, highlightedMax).map(piece => {
@@ -64,17 +64,17 @@ function Json({
         <UserText keepsLines>{rest.join('')}</UserText>
       </>
     )
-  }, [text, marks.map(mark => mark.text).join()])
+  }, [text, highlights.map(column => column.text).join()])
 }
 
 function Content({
   shown,
   part,
-  marks,
+  highlights,
 }: {
   readonly shown: RecordPart
   readonly part: Part
-  readonly marks: readonly Column[]
+  readonly highlights: readonly Column[]
 }): VNode {
   const [selectedView, setSelectedView] = useState<View | null>(null)
   const { format, schema } = shown
@@ -112,7 +112,7 @@ function Content({
       {shown.problem !== null && <Notice tone="warn">{shown.problem}</Notice>}
       <pre class="content" tabIndex={0} role="group" aria-label={`The ${part}`}>
         {view === 'json' && (
-          <Json text={json ?? ''} marks={marks.filter(mark => mark.root === part)} />
+          <Json text={json ?? ''} highlights={highlights.filter(column => column.root === part)} />
         )}
         {view === 'text' && (
           <UserText keepsLines>
@@ -213,10 +213,12 @@ async function saveBytes(
 
 interface RecordProps {
   readonly topic: string
-  readonly marks: readonly Column[]
+  readonly highlights: readonly Column[]
 }
 
-function Record({ topic, record, marks }: RecordProps & { readonly record: RecordDetail }): VNode {
+type LoadedRecordProps = RecordProps & { readonly record: RecordDetail }
+
+function Record({ topic, record, highlights }: LoadedRecordProps): VNode {
   const [showsKey, showKey] = useState(false)
   const { key, transaction, partition, offset } = record
   const input = { topic, partition, offset }
@@ -247,7 +249,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
           This is a tombstone: it has no value. In a compacted topic it deletes its key.
         </Notice>
       ) : (
-        <Content shown={shown} part={part} marks={marks} />
+        <Content shown={shown} part={part} highlights={highlights} />
       )}
       <Facts
         facts={[
@@ -286,7 +288,7 @@ function Record({ topic, record, marks }: RecordProps & { readonly record: Recor
 }
 
 /** `at` is `PARTITION-OFFSET`. */
-export function Detail({ topic, at, marks }: RecordProps & { readonly at: string }): VNode {
+export function Detail({ topic, at, highlights }: RecordProps & { readonly at: string }): VNode {
   const [partition = 0, offset = 0] = at.split('-').map(Number)
   const { data, error } = useApi('record', { topic, partition, offset }, { pollIntervalMs: null })
   const link = new URL(hrefWith({ at, mode: null }), location.href).href
@@ -302,7 +304,7 @@ export function Detail({ topic, at, marks }: RecordProps & { readonly at: string
       }
     >
       {data !== undefined ? (
-        <Record topic={topic} record={data} marks={marks} />
+        <Record topic={topic} record={data} highlights={highlights} />
       ) : error ? (
         <Empty title={error.message} />
       ) : (

@@ -26,7 +26,7 @@ function unquoteName(quoted: string): string {
 /** Splits JSON into indented tokens. The input may be truncated. */
 export function* layOut(
   json: string,
-  marks: readonly (readonly Step[])[] = [],
+  highlightedPaths: readonly (readonly Step[])[] = [],
 ): Generator<JsonToken> {
   /**
    * The current index of each open array and the current key of each open object (null before the
@@ -37,7 +37,7 @@ export function* layOut(
   const gap = (): string =>
     path.length >= inlineDepth ? ' ' : `\n${'  '.repeat(Math.min(indentMax, path.length))}`
   const isMarked = (): boolean =>
-    marks.some(
+    highlightedPaths.some(
       steps =>
         steps.length <= path.length &&
         steps.every((step, at) => step === null || String(step) === String(path[at])),

@@ -42,7 +42,7 @@ function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
           empty={listed.error ? <Empty title={listed.error.message} /> : empty}
         />
       </Card>
-      {at !== undefined && <Detail topic={topic} at={at} marks={listed.columns} />}
+      {at !== undefined && <Detail topic={topic} at={at} highlights={listed.columns} />}
     </div>
   )
 }
@@ -56,7 +56,7 @@ function NoRecords({
   if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
   if (found.whyEmpty !== null) {
     const action = (
-      <DialogButton label="Produce a record…" whyNot={whyNotProduce}>
+      <DialogButton label="Produce a record…" disabledReason={whyNotProduce}>
         {close => <Produce topic={topic} onClose={close} />}
       </DialogButton>
     )

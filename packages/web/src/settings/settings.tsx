@@ -145,7 +145,8 @@ const shownColumns: readonly Column<SettingRow>[] = [
       ),
   },
   {
-    title: 'Overrides',
+    title: 'Fallback value',
+    hint: 'The value that applies if the current value is removed',
     cell: ({ name, fallback, isSecret }) =>
       fallback && <Value name={name} value={fallback.value} isSecret={isSecret} />,
   },
@@ -155,12 +156,12 @@ export function Settings(owner: Owner): VNode {
   const query = useApi('settings', { of: owner.of, name: owner.name }, { pollIntervalMs: 5000 })
   const [filter, setFilter] = useQuery('filter', '')
   const [rollback, setRollback] = useState<string | null>(null)
-  const whyNot = query.data?.whyNotChange
+  const disabledReason = query.data?.whyNotChange
   const change = (row: SettingRow): VNode =>
     row.isReadOnly ? (
       <span class="soft">requires a restart</span>
     ) : (
-      <DialogButton label="Change…" class="small" whyNot={whyNot}>
+      <DialogButton label="Change…" class="small" disabledReason={disabledReason}>
         {close => <Change {...owner} row={row} onDone={setRollback} onClose={close} />}
       </DialogButton>
     )
@@ -172,7 +173,7 @@ export function Settings(owner: Owner): VNode {
       <div class="row">
         <Filter label="Filter by name" value={filter} onChange={setFilter} />
         <div class="row end">
-          <DialogButton label="Set a value…" whyNot={whyNot}>
+          <DialogButton label="Set a value…" disabledReason={disabledReason}>
             {close => <Change {...owner} onDone={setRollback} onClose={close} />}
           </DialogButton>
         </div>

@@ -45,20 +45,24 @@ export function buildSpans(snapshot: PartitionSnapshot, countMax: number): Span[
   const replicas = snapshot.copies.flatMap(({ replica }) => replica ?? [])
   const ends = snapshot.copies.flatMap(({ logEndOffset }) => logEndOffset ?? [])
   if (replicas.length === 0) return []
-  const marks = [
+  const markerOffsets = [
     ...ends,
     highWatermarkOf(snapshot),
     ...snapshot.copies.flatMap(({ divergesAt }) => divergesAt ?? []),
   ]
-  const to = Math.max(...marks)
+  const to = Math.max(...markerOffsets)
   const start = Math.min(...replicas.map(each => each.logStartOffset))
-  const from = Math.max(start, Math.min(to - countMax, Math.min(...marks) - contextRecords))
+  const from = Math.max(start, Math.min(to - countMax, Math.min(...markerOffsets) - contextRecords))
   const epochStarts = replicas
     .flatMap(each => each.epochs.map(({ startOffset }) => startOffset))
     .sort((a, b) => b - a)
-  const boundaries = [from, to, ...marks, leader?.lastStableOffset ?? to, ...epochStarts].filter(
-    offset => offset >= from && offset <= to,
-  )
+  const boundaries = [
+    from,
+    to,
+    ...markerOffsets,
+    leader?.lastStableOffset ?? to,
+    ...epochStarts,
+  ].filter(offset => offset >= from && offset <= to)
   const edges = [...new Set(boundaries)].slice(0, countMax + 1).sort((a, b) => a - b)
   const ranges = edges
     .slice(1)

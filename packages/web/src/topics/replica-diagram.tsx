@@ -58,24 +58,24 @@ function computeFrame(snapshot: PartitionSnapshot, width: number): Frame {
   return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, offsetToX }
 }
 
-interface Mark {
+interface OffsetMarker {
   readonly offset: number
   readonly text: string
   readonly isMain?: boolean
 }
 
-function buildMarks(
+function buildMarkers(
   snapshot: PartitionSnapshot,
   readers: readonly Reader[],
   { spans }: Frame,
-): Mark[] {
+): OffsetMarker[] {
   const leader = leaderOf(snapshot)
   const highWatermark = highWatermarkOf(snapshot)
-  const marks: Mark[] = [
+  const markers: OffsetMarker[] = [
     { offset: highWatermark, text: `High watermark ${count(highWatermark)}`, isMain: true },
   ]
   if (leader !== null && leader.lastStableOffset < highWatermark)
-    marks.push({
+    markers.push({
       offset: leader.lastStableOffset,
       text: `Open transaction from ${count(leader.lastStableOffset)}`,
     })
@@ -84,29 +84,29 @@ function buildMarks(
     leader?.logEndOffset ??
     0
   if (leader !== null && epochStart > (spans[0]?.from ?? 0))
-    marks.push({
+    markers.push({
       offset: epochStart,
       text: `Epoch ${leader.leaderEpoch} starts at ${count(epochStart)}`,
     })
   for (const { group, offset } of readers) {
     const name = escapeInvisible(group)
-    marks.push({
+    markers.push({
       offset,
       text: `${name.length > 24 ? `${name.slice(0, 23)}…` : name} is at ${count(offset)}`,
     })
   }
-  return marks
+  return markers
 }
 
 /** Places each label on the first line where it overlaps no other label. */
-function placeLabels(marks: readonly Mark[], { offsetToX, width, spans }: Frame) {
+function placeLabels(markers: readonly OffsetMarker[], { offsetToX, width, spans }: Frame) {
   const lines: (readonly [from: number, to: number])[][] = []
-  return marks.map(mark => {
-    const isBefore = mark.offset < (spans[0]?.from ?? 0)
-    const text = isBefore ? `← ${mark.text}` : mark.text
-    const x = offsetToX(mark.offset)
-    const size = text.length * (mark.isMain ? 7.4 : characterPx) + 8
-    const isLeft = !isBefore && x - size >= 0 && (mark.isMain !== true || x + size > width)
+  return markers.map(marker => {
+    const isBefore = marker.offset < (spans[0]?.from ?? 0)
+    const text = isBefore ? `← ${marker.text}` : marker.text
+    const x = offsetToX(marker.offset)
+    const size = text.length * (marker.isMain ? 7.4 : characterPx) + 8
+    const isLeft = !isBefore && x - size >= 0 && (marker.isMain !== true || x + size > width)
     const from = isLeft ? x - size : Math.max(0, Math.min(x, width - size))
     let line = lines.findIndex(taken =>
       taken.every(([a, b]) => from + size + 6 < a || from > b + 6),
@@ -114,7 +114,7 @@ function placeLabels(marks: readonly Mark[], { offsetToX, width, spans }: Frame)
     if (line < 0) line = lines.push([]) - 1
     lines[line]?.push([from, from + size])
     return {
-      ...mark,
+      ...marker,
       text,
       x,
       textX: isLeft ? x - 8 : from + (isBefore ? 0 : 8),
@@ -230,21 +230,21 @@ function Ruler({
   )
 }
 
-const Marks = ({
-  marks,
+const OffsetMarkers = ({
+  markers,
   bottom,
 }: {
-  readonly marks: ReturnType<typeof placeLabels>
+  readonly markers: ReturnType<typeof placeLabels>
   readonly bottom: number
 }): VNode => (
   <>
-    {marks.map(
+    {markers.map(
       ({ x, line, isMain, isBefore }) =>
         isBefore || (
           <path class={isMain ? 'mark' : 'hair dashed'} d={`M${x} ${line * 17 + 2}V${bottom}`} />
         ),
     )}
-    {marks.map(({ text, textX, line, isLeft, isMain }) => (
+    {markers.map(({ text, textX, line, isLeft, isMain }) => (
       <text
         class={classes('halo', isMain ? 'strong' : 'ink')}
         x={textX}
@@ -266,9 +266,9 @@ export function ReplicaDiagram({
 }): VNode {
   const [element, width] = useWidth()
   const frame = computeFrame(snapshot, width)
-  const marks = placeLabels(buildMarks(snapshot, readers, frame), frame)
+  const markers = placeLabels(buildMarkers(snapshot, readers, frame), frame)
   // Reserve two lines, so that the rows do not shift as labels pass each other.
-  const rulerY = Math.max(2, ...marks.map(({ line }) => line + 1)) * 17 + 14
+  const rulerY = Math.max(2, ...markers.map(({ line }) => line + 1)) * 17 + 14
   const top = rulerY + (frame.isNarrow ? 26 : 8)
   const bottom = top + (snapshot.copies.length - 1) * frame.rowPx + 38
   const [divergent] = snapshot.copies.flatMap(replicaView => {
@@ -289,9 +289,9 @@ export function ReplicaDiagram({
         width="100%"
         height={bottom + 18}
         role="img"
-        aria-label={[...ends, ...marks.map(({ text }) => `${text}.`)].join(' ')}
+        aria-label={[...ends, ...markers.map(({ text }) => `${text}.`)].join(' ')}
       >
-        <Marks marks={marks} bottom={bottom} />
+        <OffsetMarkers markers={markers} bottom={bottom} />
         <Ruler frame={frame} y={rulerY} />
         {snapshot.copies
           .toSorted((a, b) => a.nodeId - b.nodeId)

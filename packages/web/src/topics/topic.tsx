@@ -86,7 +86,7 @@ interface TopicAction {
   readonly label: string
   /** The tab on which the action has its own button. On other tabs it is in the menu. */
   readonly tab?: string
-  readonly whyNot?: string | null
+  readonly disabledReason?: string | null
   readonly dialog: (close: () => void) => ComponentChildren
 }
 
@@ -94,39 +94,39 @@ const buildActions = (details: TopicDetails, topic = details.name): TopicAction[
   {
     label: 'Produce…',
     tab: 'records',
-    whyNot: details.whyNot.write,
+    disabledReason: details.whyNot.write,
     dialog: close => <Produce topic={topic} onClose={close} />,
   },
   {
     label: 'Reassign partitions…',
     tab: 'replicas',
-    whyNot: details.whyNot.move,
+    disabledReason: details.whyNot.move,
     dialog: close => <SpreadTopics topic={topic} onClose={close} />,
   },
   {
     label: 'Elect preferred leaders…',
     tab: 'replicas',
-    whyNot: details.whyNot.move,
+    disabledReason: details.whyNot.move,
     dialog: close => <ElectPreferred topic={topic} onClose={close} />,
   },
   {
     label: 'Assign replicas manually…',
-    whyNot: details.whyNot.move,
+    disabledReason: details.whyNot.move,
     dialog: close => <AssignManually topic={topic} onClose={close} />,
   },
   {
     label: 'Add partitions…',
-    whyNot: details.whyNot.grow,
+    disabledReason: details.whyNot.grow,
     dialog: close => <AddPartitions topics={[details]} onClose={close} />,
   },
   {
     label: 'Delete records…',
-    whyNot: details.whyNot.delete,
+    disabledReason: details.whyNot.delete,
     dialog: close => <DeleteRecords topic={topic} onClose={close} />,
   },
   {
     label: 'Delete topic…',
-    whyNot: details.whyNot.delete,
+    disabledReason: details.whyNot.delete,
     dialog: close => <DeleteTopic topic={topic} onClose={close} />,
   },
 ]
@@ -145,21 +145,21 @@ function TopicActions({
     <>
       {actions
         .filter(action => action.tab === tab)
-        .map(({ label, whyNot, dialog }) => (
-          <DialogButton key={label} label={label} whyNot={whyNot}>
+        .map(({ label, disabledReason, dialog }) => (
+          <DialogButton key={label} label={label} disabledReason={disabledReason}>
             {dialog}
           </DialogButton>
         ))}
       <Menu label="More">
         {actions
           .filter(action => action.tab !== tab)
-          .map(({ label, whyNot }) => (
+          .map(({ label, disabledReason }) => (
             <button
               key={label}
               type="button"
-              aria-disabled={whyNot ? true : undefined}
-              title={whyNot ?? undefined}
-              onClick={() => (whyNot ? toast(whyNot, 'warn') : open(label))}
+              aria-disabled={disabledReason ? true : undefined}
+              title={disabledReason ?? undefined}
+              onClick={() => (disabledReason ? toast(disabledReason, 'warn') : open(label))}
             >
               {label}
             </button>

@@ -59,11 +59,11 @@ const general: readonly Column<TopicRow>[] = [
 
 const traffic: readonly Column<TopicRow>[] = [
   {
-    title: 'Last 15 min',
-    cell: ({ curve, state }) => (
+    title: 'Traffic, last 15 min',
+    cell: ({ curve: recordRates, state }) => (
       <Sparkline
-        values={curve.length > 1 ? curve : [0, 0]}
-        tone={curve.length > 1 ? (state.tone === 'bad' ? 'bad' : 'good') : 'plain'}
+        values={recordRates.length > 1 ? recordRates : [0, 0]}
+        tone={recordRates.length > 1 ? (state.tone === 'bad' ? 'bad' : 'good') : 'plain'}
       />
     ),
   },
@@ -97,9 +97,9 @@ const percentColumn = (
 
 const balance: readonly Column<TopicRow>[] = [
   { title: 'Nodes', isNumber: true, cell: row => count(row.brokerIds.length) },
-  percentColumn('Spread', 'spread', 1, 'Percentage of brokers that host a replica'),
+  percentColumn('Broker spread', 'spread', 1, 'Percentage of brokers that host a replica'),
   percentColumn(
-    'Skew',
+    'Replica skew',
     'skew',
     0,
     "Percentage of the topic's brokers with more replicas than an even distribution",
@@ -111,7 +111,7 @@ const balance: readonly Column<TopicRow>[] = [
     "Percentage of the topic's brokers with more leaders than an even distribution",
   ),
   percentColumn(
-    'Preferred',
+    'Preferred leaders',
     'preferred',
     1,
     'Percentage of partitions led by their preferred leader',
@@ -148,8 +148,12 @@ const selectionColumn = (
   ),
 })
 
-const Create = ({ whyNot }: { readonly whyNot: string | null | undefined }): VNode => (
-  <DialogButton label="Create topic…" class="main" whyNot={whyNot}>
+const Create = ({
+  disabledReason,
+}: {
+  readonly disabledReason: string | null | undefined
+}): VNode => (
+  <DialogButton label="Create topic…" class="main" disabledReason={disabledReason}>
     {close => <CreateTopic onClose={close} />}
   </DialogButton>
 )
@@ -168,7 +172,7 @@ function NoTopics({
   return (
     <Empty
       title="No topics yet"
-      action={<Create whyNot={list.whyNotCreate} />}
+      action={<Create disabledReason={list.whyNotCreate} />}
       command={list.createCommand}
     >
       Only topics that you are authorized to describe are listed.
@@ -214,11 +218,11 @@ interface RowsProps {
   readonly list: List
   readonly sort: Sort
   readonly view: 'traffic' | 'balance'
-  readonly marks: Column<TopicRow>
+  readonly checkboxColumn: Column<TopicRow>
   readonly empty: VNode
 }
 
-const Rows = ({ list, sort, view, marks, empty }: RowsProps): VNode => (
+const Rows = ({ list, sort, view, checkboxColumn, empty }: RowsProps): VNode => (
   <>
     <UnresponsiveNotice nodes={list.silent} />
     <Deletions list={list} />
@@ -233,7 +237,7 @@ const Rows = ({ list, sort, view, marks, empty }: RowsProps): VNode => (
         label="Topics"
         rows={list.rows}
         rowKey={row => row.name}
-        columns={[...general, ...(view === 'balance' ? balance : traffic), marks]}
+        columns={[...general, ...(view === 'balance' ? balance : traffic), checkboxColumn]}
         sort={sort}
         onSort={({ by, isDescending }) =>
           setQuery({ sort: by, descending: isDescending || null, offset: null })
@@ -305,7 +309,7 @@ export function TopicList({
             list={list}
             sort={sort}
             view={view}
-            marks={selectionColumn(selected, setSelected)}
+            checkboxColumn={selectionColumn(selected, setSelected)}
             empty={<NoTopics list={list} filter={filter} node={node} />}
           />
         )}
@@ -323,7 +327,7 @@ const renderTitle = (list: List | undefined): VNode => (
       `${counted(list.total, 'topic')} · ${counted(list.partitionCount, 'partition')}${list.rates.records === null ? '' : ` · ${rate(list.rates.records)} records/s`}`
     }
   >
-    <Create whyNot={list?.whyNotCreate} />
+    <Create disabledReason={list?.whyNotCreate} />
   </Title>
 )
 

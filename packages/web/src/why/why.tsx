@@ -181,13 +181,15 @@ function useWhy(about: WhyFilter) {
   return {
     answer: response,
     controls,
-    story: <Loaded query={response}>{why => <IncidentView why={why} eventId={eventId} />}</Loaded>,
+    incidentView: (
+      <Loaded query={response}>{why => <IncidentView why={why} eventId={eventId} />}</Loaded>
+    ),
   }
 }
 
 /** The Why tab of a topic, group or node page. */
 export function WhyTab(about: WhyFilter): VNode {
-  const { controls, story, answer: response } = useWhy(about)
+  const { controls, incidentView, answer: response } = useWhy(about)
   return (
     <>
       <div class="row">
@@ -197,7 +199,7 @@ export function WhyTab(about: WhyFilter): VNode {
         </span>
         <div class="row end">{controls}</div>
       </div>
-      {story}
+      {incidentView}
     </>
   )
 }
@@ -225,7 +227,7 @@ function toSubjectOption(about: WhyFilter): readonly [value: string, label: stri
 
 export function Why(): VNode {
   const about = filterFromQuery(currentLocation.value.query)
-  const { answer: response, controls, story } = useWhy(about)
+  const { answer: response, controls, incidentView } = useWhy(about)
   const options = [...new Map([{}, ...(response.data?.subjects ?? []), about].map(toSubjectOption))]
   const choose = (value: string): void =>
     setQuery({
@@ -247,7 +249,7 @@ export function Why(): VNode {
         />
         {controls}
       </Title>
-      {story}
+      {incidentView}
     </>
   )
 }

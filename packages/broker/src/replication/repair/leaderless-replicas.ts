@@ -17,7 +17,10 @@ const timeoutMs = 5_000
 const repeatMs = 1_000
 /** Maximum partitions per request. The rest follow after the response. */
 const partitionsPerRequestMax = 1_000
-/** A replica can diverge only in its most recent epochs, in which it led without being followed. */
+/**
+ * A replica can diverge only in its most recent epochs, in which it was the leader and appended
+ * records that no follower replicated.
+ */
 const epochStartsMax = 16
 
 type Report = ControllerRequests['reportReplicas']['request']['partitions'][number]
@@ -154,8 +157,13 @@ export class LeaderlessReplicas {
     const name = { topicId, partition: number, leaderEpoch: image.leaderEpoch }
     const partition = table.get(topicId, number)
     if (partition === undefined) {
-      const { remains, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, number) ?? {}
-      const { latestEpoch = -1, logStartOffset = 0, logEndOffset = -1, gaps = null } = remains ?? {}
+      const { survivingData, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, number) ?? {}
+      const {
+        latestEpoch = -1,
+        logStartOffset = 0,
+        logEndOffset = -1,
+        gaps = null,
+      } = survivingData ?? {}
       const extent = { latestEpoch, logStartOffset, logEndOffset, previousEndOffset }
       const unknown = { highWatermark: 0, isKnownEmpty: false, hasLostSyncedRecords: false }
       return { ...name, ...extent, ...unknown, isDamaged: true, gaps, epochStarts: [] }

@@ -85,9 +85,9 @@ export class MissingRecords {
   }
 
   /** Returns true if the controller elected this replica despite the reported corruption. */
-  maySalvage({ remains }: CorruptLog, image: PartitionImage): boolean {
+  maySalvage({ survivingData }: CorruptLog, image: PartitionImage): boolean {
     const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
-    return isAlone && (image.recovering || !remains.gaps.needsUncleanElection)
+    return isAlone && (image.recovering || !survivingData.gaps.needsUncleanElection)
   }
 
   /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
@@ -146,7 +146,7 @@ function describeOpen(
 }
 
 function describeCorrupt({ topicId, topicName, partition, ...log }: CorruptLog): IncompleteReplica {
-  const { files, gaps, logStartOffset, logEndOffset } = log.remains
+  const { files, gaps, logStartOffset, logEndOffset } = log.survivingData
   return {
     topicId,
     topicName,
