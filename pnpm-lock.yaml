@@ -15,6 +15,12 @@ catalogs:
     '@grpc/grpc-js':
       specifier: 1.14.7
       version: 1.14.7
+    '@koromix/koffi-linux-arm64':
+      specifier: 3.3.6
+      version: 3.3.6
+    '@koromix/koffi-linux-x64':
+      specifier: 3.3.6
+      version: 3.3.6
     '@node-rs/crc32':
       specifier: 1.10.7
       version: 1.10.7
@@ -168,6 +174,13 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@types/node@24.10.1)(@vitest/coverage-v8@5.1.1)(vite@8.3.8(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
+    optionalDependencies:
+      '@koromix/koffi-linux-arm64':
+        specifier: 3.3.6
+        version: 3.3.6
+      '@koromix/koffi-linux-x64':
+        specifier: 3.3.6
+        version: 3.3.6
 
   examples:
     devDependencies:
@@ -757,6 +770,9 @@ importers:
       '@trimaran/transport':
         specifier: workspace:*
         version: link:../transport
+      '@trimaran/zero-copy':
+        specifier: workspace:*
+        version: link:../zero-copy
 
   packages/storage:
     dependencies:
@@ -934,6 +950,25 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/zero-copy:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+    optionalDependencies:
+      '@koromix/koffi-linux-arm64':
+        specifier: 'catalog:'
+        version: 3.3.6
+      '@koromix/koffi-linux-x64':
+        specifier: 'catalog:'
+        version: 3.3.6
 
   scripts:
     dependencies:
@@ -1265,6 +1300,16 @@ packages:
 
   '@js-sdsl/ordered-map@4.4.2':
     resolution: {integrity: sha512-iUKgm52T8HOE/makSxjqoWhe95ZJA1/G1sYsGev2JDKUSS14KAgg1LHb+Ba+IPow0xflbnSkOsZcO08C7w1gYw==}
+
+  '@koromix/koffi-linux-arm64@3.3.6':
+    resolution: {integrity: sha512-8LuJcdH74wTg7JcZjnRnb3z+qWPKcEDSv8HRPkWTVD56TFm0CXZXgl/WJ4maDbWem6ZoXxc87a8nQEA+wABzNA==}
+    cpu: [arm64]
+    os: [linux]
+
+  '@koromix/koffi-linux-x64@3.3.6':
+    resolution: {integrity: sha512-RTRbVTZ1rf1GFowSsbuU2acYoRq66ZwJGh+rTgau1Cat3muv2884p0FRH6UKfwlgWkpjIHJ7N8N0liM7Oe2eAQ==}
+    cpu: [x64]
+    os: [linux]
 
   '@kwsites/file-exists@1.1.1':
     resolution: {integrity: sha512-m9/5YGR18lIwxSFDwfE3oA7bWuq9kdau6ugN4H2rJeyhFQZcG9AgSHkQtSD15a8WvTgfz9aikZMrKPHvbpqFiw==}
@@ -3809,6 +3854,12 @@ snapshots:
       '@jridgewell/sourcemap-codec': 1.6.0
 
   '@js-sdsl/ordered-map@4.4.2': {}
+
+  '@koromix/koffi-linux-arm64@3.3.6':
+    optional: true
+
+  '@koromix/koffi-linux-x64@3.3.6':
+    optional: true
 
   '@kwsites/file-exists@1.1.1':
     dependencies:

@@ -12,6 +12,7 @@ export interface Manifest {
   readonly version: string
   readonly exports?: Readonly<Record<string, unknown>>
   readonly dependencies?: Readonly<Record<string, string>>
+  readonly optionalDependencies?: Readonly<Record<string, string>>
   readonly devDependencies?: Readonly<Record<string, string>>
 }
 
@@ -22,9 +23,9 @@ export const manifestIn = (directory: string): Manifest =>
 const buildTools = ['@types/node', 'rolldown', 'rolldown-plugin-dts', 'typescript', 'vitest']
 
 /** Returns the libraries that the product's packages import. */
-const productLibraries = (): string[] =>
+const productLibraries = (kind: 'dependencies' | 'optionalDependencies'): string[] =>
   globSync(join(root, 'packages/*/package.json'))
-    .flatMap(file => Object.entries(manifestIn(join(file, '..')).dependencies ?? {}))
+    .flatMap(file => Object.entries(manifestIn(join(file, '..'))[kind] ?? {}))
     .filter(([, version]) => !version.startsWith('workspace:'))
     .map(([name]) => name)
 
@@ -37,10 +38,11 @@ function pinned(names: readonly string[]): Record<string, string | undefined> {
 }
 
 export function manifestProblems(manifest: Manifest): string[] {
-  const bundled = productLibraries().filter(name => !dependencies.includes(name))
+  const bundled = productLibraries('dependencies').filter(name => !dependencies.includes(name))
   const wanted = {
     version: manifestIn(publicPackage).version,
     dependencies: pinned(dependencies),
+    optionalDependencies: pinned(productLibraries('optionalDependencies')),
     devDependencies: pinned([...bundled, ...buildTools]),
     exports: {
       ...Object.fromEntries(

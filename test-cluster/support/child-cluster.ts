@@ -101,6 +101,13 @@ export class NodeProcess {
     return fetchStatus({ httpPort: this.ports.http }, statusTimeoutMs)
   }
 
+  /** Returns the value of a Prometheus metric that has one series. */
+  async metric(name: string): Promise<number> {
+    const text = await (await fetch(`http://127.0.0.1:${this.ports.http}/metrics`)).text()
+    const match = new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'm').exec(text)
+    return Number(must(match, `node ${this.nodeId} has no metric ${name}`)[1])
+  }
+
   rssBytes(): number {
     return residentBytes(this.#child?.pid ?? 0)
   }

@@ -50,6 +50,8 @@ export interface ConnectionContext {
    * further requests.
    */
   mutedForMs?: (() => number) | undefined
+  /** If true, the parts of a Fetch response may be `FileRegion`s instead of bytes. */
+  readonly acceptsFileRegions?: boolean
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined
   /** Calls `listener` once when the connection closes. Returns a function that removes it. */

@@ -86,6 +86,15 @@ export interface DiskCalls<File extends FileCalls = FileCalls> {
   volume(): Promise<VolumeSize | null>
 }
 
+/** A byte range of an open file. */
+export interface DescriptorRange {
+  readonly fd: number
+  readonly position: number
+  readonly lengthBytes: number
+}
+
+export type UseDescriptor<T> = (range: DescriptorRange) => Promise<T>
+
 /** The file operations common to both kinds of disk. */
 export interface FileCalls {
   readonly path: string
@@ -102,6 +111,15 @@ export interface FileCalls {
   read(position: number, lengthBytes: number): Uint8Array
   /** Works like `read`, off the event loop. */
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
+  /**
+   * Lends the file's descriptor, for reading only, until `use` settles. Resolves with null if the
+   * file has no descriptor or the range is not written yet.
+   */
+  withDescriptor?<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null>
   truncate(sizeBytes: number): void
   /**
    * The appends and truncations from before the call are durable when it resolves. The file's name
@@ -176,6 +194,11 @@ export interface ServingFile extends FileCalls {
    * before any later change of the file's queue is written.
    */
   queueSync(): void
+  /**
+   * With `preservePages`, the removed bytes stay unchanged in memory, because socket buffers still
+   * refer to them after `sendfile`. This costs a copy of the rest of the file.
+   */
+  truncate(sizeBytes: number, preservePages?: boolean): void
 }
 
 export interface OpenOptions {

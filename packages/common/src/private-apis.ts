@@ -8,6 +8,7 @@
 export const privateApis = [
   'zlib-handle',
   'grpc-stream',
+  'socket-descriptor',
   'tls-parent',
   'tls-context',
   'v8-flags',

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
+import { requireBytes } from '@trimaran/common'
 import { apis, FrameReader, FramingError } from '@trimaran/protocol'
 import type { RequestInFlight } from './admission.ts'
 import type { ListenerContext } from './kafka-connection.ts'
@@ -101,7 +102,7 @@ export class ConnectionAuthenticator {
   #handle(frame: Uint8Array): void {
     this.#state = 'handling'
     this.#listener.handle(this.#context, frame).then(
-      response => this.#respond(response ?? []),
+      response => this.#respond(requireBytes(response ?? [])),
       (error: unknown) => {
         if (error instanceof CloseConnection) return this.#fail(error.message)
         this.#listener.failed(error)

@@ -8,12 +8,18 @@ import {
 } from '@trimaran/broker'
 import {
   anonymous,
+  ClusterError,
   free,
+  isBytes,
   isOwned,
   type LogEvent,
+  type OpenRegion,
   type Principal,
+  readRegions,
+  type ResponsePart,
   type SecurityProtocol,
   usesSasl,
+  withOpenRegions,
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
@@ -45,7 +51,18 @@ const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
 const lingerMs = 1_000
 
+/**
+ * Sends a response that has file regions, and resolves with the bytes that remain to be written.
+ * `onSent` receives the number of bytes that bypassed Node's socket.
+ */
+export type SendRegions = (
+  socket: Socket,
+  parts: readonly (Uint8Array | OpenRegion)[],
+  onSent: (sizeBytes: number) => void,
+) => Promise<Uint8Array[]>
+
 export interface ListenerContext {
+  readonly sendRegions?: SendRegions
   readonly limits: ConnectionLimits
   readonly shared: SharedLimits
   readonly logEvent: LogEvent
@@ -54,7 +71,7 @@ export interface ListenerContext {
    * Resolves with null if there is no response. A rejection closes the connection after the earlier
    * responses are written.
    */
-  handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
+  handle(context: ConnectionContext, frame: Uint8Array): Promise<readonly ResponsePart[] | null>
   nowMs(): number
   /** Reports a rejection other than `CloseConnection`, which may indicate a violated invariant. */
   failed(error: unknown): void
@@ -90,6 +107,7 @@ export class KafkaConnection {
   #waitsSinceMs: number | null = null
   readonly #openedMs: number
   #lastActiveMs: number
+  #zeroCopyBytes = 0
   #isYielding = false
   #uncorkPending = false
   /**
@@ -256,7 +274,7 @@ export class KafkaConnection {
       context: this.context,
       openedMs: this.#openedMs,
       bytesIn: bytesRead,
-      bytesOut: bytesWritten,
+      bytesOut: bytesWritten + this.#zeroCopyBytes,
     }
   }
 
@@ -276,18 +294,46 @@ export class KafkaConnection {
     this.#slots.push(slot)
     this.#listener.handle(this.context, frame).then(
       response => {
-        slot.response = response
-        if (this.context.sasl?.hasFailed === true) slot.closeReason = 're-authentication failed'
-        this.#onRequestComplete(slot)
+        if (response === null || response.every(isBytes)) this.#onResponse(slot, response)
+        else this.#sendRegions(slot, response)
       },
+      (error: unknown) => this.#onFailure(slot, error),
+    )
+  }
+
+  /**
+   * The request stays in flight while its regions are sent, so it keeps its memory reservation and
+   * later responses wait. A response that is itself waiting is read into memory instead.
+   */
+  #sendRegions(slot: ResponseSlot, response: readonly ResponsePart[]): void {
+    if (this.context.closed) return this.#onResponse(slot, null)
+    const { sendRegions } = this.#listener
+    withOpenRegions(response, parts =>
+      sendRegions !== undefined && this.#slots[0] === slot
+        ? sendRegions(this.#socket, parts, sizeBytes => (this.#zeroCopyBytes += sizeBytes))
+        : readRegions(parts),
+    ).then(
+      rest => this.#onResponse(slot, rest),
       (error: unknown) => {
-        slot.response = null
-        const isIntentional = error instanceof CloseConnection
-        slot.closeReason = isIntentional ? error.message : 'internal error'
-        if (!isIntentional) this.#listener.failed(error)
-        this.#onRequestComplete(slot)
+        if (!(error instanceof ClusterError)) return this.#onFailure(slot, error)
+        // The frame cannot be completed. Clients discard a partial frame and fetch again.
+        this.#onFailure(slot, new CloseConnection(`cannot send fetched records: ${error.message}`))
       },
     )
+  }
+
+  #onResponse(slot: ResponseSlot, response: readonly Uint8Array[] | null): void {
+    slot.response = response
+    if (this.context.sasl?.hasFailed === true) slot.closeReason = 're-authentication failed'
+    this.#onRequestComplete(slot)
+  }
+
+  #onFailure(slot: ResponseSlot, error: unknown): void {
+    slot.response = null
+    const isIntentional = error instanceof CloseConnection
+    slot.closeReason = isIntentional ? error.message : 'internal error'
+    if (!isIntentional) this.#listener.failed(error)
+    this.#onRequestComplete(slot)
   }
 
   #onRequestComplete(slot: ResponseSlot): void {
@@ -439,6 +485,7 @@ export class ClosableContext implements ConnectionContext {
   principal: Principal | null
   readonly remoteAddress: string
   closed = false
+  acceptsFileRegions = false
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined

@@ -3,6 +3,7 @@ import {
   assert,
   type Clock,
   type LogEvent,
+  type ResponsePart,
   type SecurityProtocol,
   usesSasl,
   usesTls,
@@ -17,7 +18,7 @@ import type { ConnectionRules } from '@trimaran/config/connection-rules'
 import { FirstFetches } from './first-fetches.ts'
 import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
-import type { ListenerContext } from './kafka-connection.ts'
+import type { ListenerContext, SendRegions } from './kafka-connection.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
 import { eventLoopBusyShare } from '@trimaran/runtime/event-loop'
 import { NodePort } from './node-port.ts'
@@ -45,7 +46,9 @@ export interface KafkaListenerOptions {
   readonly busyShare?: () => number
   /** The listener whose port is shared with inter-node connections, which are passed to `grpc`. */
   readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
+  /** Enables zero-copy fetch on connections without TLS. */
+  readonly sendRegions?: SendRegions
+  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly ResponsePart[] | null>
   failed(error: unknown): void
 }
 
@@ -237,7 +240,9 @@ export class KafkaListener {
     const ip = plainAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
-    if (usesTls(context.securityProtocol)) this.#startTlsHandshake(socket, context)
+    const isEncrypted = usesTls(context.securityProtocol)
+    context.acceptsFileRegions = !isEncrypted && this.#options.sendRegions !== undefined
+    if (isEncrypted) this.#startTlsHandshake(socket, context)
     else this.#serve(socket, context)
   }
 

@@ -14,6 +14,7 @@ import type { LogState } from './log-state.ts'
 import type { AppendOptions } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
 import { needsRoll } from './rolling.ts'
+import { regionFinderFor } from './segment/region-finder.ts'
 import { TailCache } from './tail-cache.ts'
 
 export type AppendResult =
@@ -147,6 +148,7 @@ export function writeBatches(
     throw state.context.fail(error, segment.file.path)
   }
   segment.writtenAtWallMs = nowWallMs
+  regionFinderFor(state.segments, segment)?.onAppend(bytes.length)
   for (const { header, marker } of batches) {
     segment.indexBatch(header, state.log.config.indexIntervalBytes)
     // As in recovery, an offset gap before a batch belongs to that batch's epoch.

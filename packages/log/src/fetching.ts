@@ -8,6 +8,8 @@ import {
 import type { LogState } from './log-state.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
 import type { Reading } from './segment/reading.ts'
+import { regionFinderFor } from './segment/region-finder.ts'
+import { regionBytesMin, type SegmentRegion } from './segment/segment-region.ts'
 import type { ReadLimits } from './segment/segment.ts'
 
 export interface FetchLimits extends ReadLimits {
@@ -16,11 +18,15 @@ export interface FetchLimits extends ReadLimits {
    * needs the aborted transactions.
    */
   readonly reader: 'replica' | 'readUncommitted' | 'readCommitted'
+  /** Large results from disk may be returned as a `region`. */
+  readonly allowsRegion?: boolean
 }
 
 export interface Fetched {
   /** Complete batches. This may be a shared view, so do not modify it. */
   readonly records: Uint8Array
+  /** If set, the batches are in this region, and `records` is empty. */
+  readonly region?: SegmentRegion | undefined
   /**
    * The aborted transactions that overlap these batches. Null unless the reader is read_committed.
    */
@@ -31,6 +37,9 @@ export const nothingFetched = ({ reader }: Pick<FetchLimits, 'reader'>): Fetched
   records: emptyBytes,
   abortedTransactions: reader === 'readCommitted' ? [] : null,
 })
+
+export const fetchedBytes = ({ records, region }: Pick<Fetched, 'records' | 'region'>): number =>
+  (region ?? records).length
 
 /** Returns true if `readFetch` needs no disk read. */
 export function isInMemory(
@@ -48,6 +57,12 @@ export function isInMemory(
 
 export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits): Reading<Fetched> {
   const { segments } = state
+  const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
+  if (region !== null) {
+    const isCommitted = limits.reader === 'readCommitted'
+    const aborted = isCommitted ? yield* abortedBetween(segments, offset, region.nextOffset) : null
+    return { records: emptyBytes, region, abortedTransactions: aborted }
+  }
   let records = state.tail?.read(offset, limits) ?? (yield* segments.read(offset, limits))
   if (limits.reader === 'replica') return { records, abortedTransactions: null }
   // Some clients, such as kafkajs, resume after the last record they received, so batches without
@@ -64,6 +79,17 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   const last = lastTransactionalOffset(records)
   const abortedTransactions = last < 0 ? [] : yield* abortedBetween(segments, offset, last + 1)
   return { records, abortedTransactions }
+}
+
+function* findRegion(
+  { segments, log }: LogState,
+  offset: Offset,
+  limits: ReadLimits,
+): Reading<SegmentRegion | null> {
+  // With a sparse index, finding the end of a region would read most of it.
+  if (log.config.indexIntervalBytes > regionBytesMin) return null
+  const finder = regionFinderFor(segments, segments.at(Math.max(0, segments.floor(offset))))
+  return finder && (yield* finder.find(offset, limits))
 }
 
 /** Returns the base offset of the last transactional batch, or −1 if there is none. */

@@ -14,12 +14,14 @@ export {
   batchesWithin,
   endOffsetIfAllEmpty,
   offsetAfter,
+  fetchedBytes,
   type Fetched,
   type FetchLimits,
   nothingFetched,
 } from './fetching.ts'
 export { deletedSuffix, isMarkerPath } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
+export type { ZeroCopyPort } from './segment/region-finder.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
 export type { TruncationOptions, QuarantinedTail } from './quarantine/quarantined-tail.ts'

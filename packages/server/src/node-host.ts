@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { availableParallelism } from 'node:os'
 import type { ConnectionContext } from '@trimaran/broker'
 import { must, randomUuid } from '@trimaran/common'
-import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
+import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
@@ -33,6 +33,7 @@ import { Readiness } from './readiness/readiness.ts'
 import { openCopyGuard, type OpenCopyGuard } from './relocation/open-copy-guard.ts'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
+import { ZeroCopyFetch } from './zero-copy-fetch.ts'
 
 /**
  * The open storage of a node. `close` makes everything durable; `abandon` leaves it as a killed
@@ -60,7 +61,7 @@ export interface PortFaults {
 }
 
 /** The response frame, or null if the request expects no response; see Broker.handle. */
-export type PendingResponse = Promise<readonly Uint8Array[] | null>
+export type PendingResponse = Promise<readonly ResponsePart[] | null>
 
 export interface HandlesRequests {
   handle(connection: ConnectionContext, frame: Uint8Array): PendingResponse
@@ -105,6 +106,7 @@ export class NodeHost {
   readonly #started: PromiseWithResolvers<ClusterNode>
   readonly #metrics = new MetricsRegistry()
   readonly #threads: ThreadPool
+  readonly #zeroCopy: ZeroCopyFetch
   readonly #unwatch: () => void
   #node: ClusterNode | null = null
   #readiness: Readiness | null = null
@@ -135,6 +137,7 @@ export class NodeHost {
         links => links.inject(socket),
         () => socket.destroy(),
       )
+    const zeroCopy = new ZeroCopyFetch(new Settings(config.properties), logEvent)
     const listener: KafkaListener = new KafkaListener({
       ...(listenerName !== null && { nodes: { listenerName, grpc } }),
       listeners: sockets.filter(({ role }) => role === 'broker'),
@@ -142,6 +145,7 @@ export class NodeHost {
       tls,
       sasl,
       limits: config.limits,
+      sendRegions: zeroCopy.sendRegions,
       connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
       logEvent,
       clock: faults?.clock ?? clock,
@@ -158,7 +162,15 @@ export class NodeHost {
     ] as const
     try {
       const [links, bound, storage, copyGuard] = await Promise.all(opening)
-      return new NodeHost(options, { links, listener, storage, bound, started, copyGuard })
+      return new NodeHost(options, {
+        links,
+        listener,
+        storage,
+        bound,
+        started,
+        copyGuard,
+        zeroCopy,
+      })
     } catch (error) {
       // Close whatever was opened: a port conflict must not leave the data directory locked.
       const [links, , storage] = await Promise.allSettled(opening)
@@ -178,6 +190,7 @@ export class NodeHost {
       readonly copyGuard: OpenCopyGuard | null
       readonly listener: KafkaListener
       readonly storage: NodeStorage
+      readonly zeroCopy: ZeroCopyFetch
       readonly bound: readonly NamedAddress[]
       readonly started: PromiseWithResolvers<ClusterNode>
     },
@@ -196,6 +209,10 @@ export class NodeHost {
       logEvent: options.logEvent,
       threadCountMax: threadCountMax(options.config, image, availableParallelism()),
     })
+    this.#zeroCopy = opened.zeroCopy
+    // The files of an in-memory node have no descriptors.
+    if (opened.storage.metadataDirectory === undefined) this.#zeroCopy.disable()
+    this.#zeroCopy.registerMetrics(this.#metrics)
     registerProcessGauges(this.#metrics)
     const unwatch = watchNode(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
@@ -275,6 +292,7 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       random,
       threads: this.#threads,
+      ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
       durable,
@@ -318,6 +336,7 @@ export class NodeHost {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
     this.#threads.close()
+    this.#zeroCopy.disable()
     // Pending responses get a short grace period. Clients that do not read them cannot delay
     // shutdown.
     this.#listener.destroyAfter(responseGraceMs)
@@ -336,6 +355,7 @@ export class NodeHost {
     this.#readiness?.stop()
     this.#node?.halt()
     this.#threads.close()
+    this.#zeroCopy.disable()
     this.#links.close()
     this.#listener.destroy()
     this.#unwatch()

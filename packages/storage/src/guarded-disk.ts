@@ -1,5 +1,11 @@
 import { ClusterError } from '@trimaran/common'
-import type { ServingDisk, ServingFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type {
+  ServingDisk,
+  ServingFile,
+  OpenOptions,
+  VolumeSize,
+  UseDescriptor,
+} from '@trimaran/common'
 
 /**
  * Enforces fail-stop on a node's disk. When the node halts, its open files are closed and later
@@ -196,8 +202,19 @@ class GuardedFile implements ServingFile {
     return bytes
   }
 
-  truncate(sizeBytes: number): void {
-    this.#guards.write(() => this.#file.truncate(sizeBytes))
+  async withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    this.#guards.check()
+    const result = await this.#file.withDescriptor?.(position, lengthBytes, use)
+    this.#guards.check()
+    return result ?? null
+  }
+
+  truncate(sizeBytes: number, preservePages?: boolean): void {
+    this.#guards.write(() => this.#file.truncate(sizeBytes, preservePages))
   }
 
   async sync(): Promise<void> {

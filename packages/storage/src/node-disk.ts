@@ -3,7 +3,7 @@ import { statfs } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { assert, markOwned, totalLength } from '@trimaran/common'
-import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
 import type { SmallWrites } from './small-writes/small-writes.ts'
 import { type Write, writeInPool } from './small-writes/write-thread.ts'
 import { diskError } from './disk-errors.ts'
@@ -307,6 +307,20 @@ class NodeDiskFile implements AsyncFile {
       }
       readRemaining(0)
     })
+  }
+
+  async withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T> {
+    this.#assertOpen()
+    this.#operationsInFlight++
+    try {
+      return await use({ fd: this.#fd, position, lengthBytes })
+    } finally {
+      this.#operationEnded()
+    }
   }
 
   /** Allocates only one promise, because it is called thousands of times a second. */

@@ -21,6 +21,7 @@
  * Limitation: a debugging consumer can read only up to the high watermark.
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
+import { fetchedBytes } from '@trimaran/log'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { selectReadReplica } from '../read-replica.ts'
 import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
@@ -112,6 +113,7 @@ export const fetch = handler({
         batchBytesMax: plan.batchBytesMax,
         isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
         allowFollower: context.header.apiVersion >= 11,
+        allowsRegions: connection.acceptsFileRegions === true,
         partitions: plan.reads,
       },
       context.connection,
@@ -241,7 +243,7 @@ function buildResponse(
 ): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   let sizeBytes = 0
-  for (const { records } of results) sizeBytes += records.length
+  for (const result of results) sizeBytes += fetchedBytes(result)
   context.metrics.consumerFetchBytes.record(sizeBytes)
   const responses = plan.topics.map(({ request, slots }) => ({
     topic: request.topic,
@@ -330,7 +332,8 @@ function readResponse(
     logStartOffset: result.logStartOffset,
     abortedTransactions: isUnknownOrDenied(result.errorCode) ? [] : result.abortedTransactions,
     preferredReadReplica: -1,
-    records: result.records,
+    // The encoder, quotas and metrics use only the length, so a region reaches the listener as is.
+    records: (result.region ?? result.records) as Uint8Array,
   }
   if (result.diverging !== null) return { ...partition, divergingEpoch: result.diverging }
   const hasLeaderChanged =

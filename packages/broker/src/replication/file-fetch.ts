@@ -2,6 +2,7 @@ import { ClusterError, must } from '@trimaran/common'
 import {
   batchesWithin,
   type Fetched,
+  fetchedBytes,
   type FetchLimits,
   nothingFetched,
   type PartitionLog,
@@ -49,11 +50,14 @@ export class FileFetch {
 
   get sizeBytes(): number {
     const outcome = this.#outcome
-    return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length
+    return outcome === null || outcome instanceof ClusterError ? 0 : fetchedBytes(outcome)
   }
 
   /** Returns false if the log was truncated, compacted or replaced since the read started. */
   isValidFor(log: PartitionLog): boolean {
+    const outcome = this.#outcome
+    // Retention does not change the version, but deletes the file of a region.
+    if (!(outcome instanceof ClusterError) && outcome?.region?.isValid === false) return false
     return log === this.#log && log.version === this.#version
   }
 
@@ -66,6 +70,13 @@ export class FileFetch {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome
     const fetched = must(outcome, 'cannot take records before they are loaded')
+    if (fetched.region !== undefined) {
+      // The first records of a response have at least the space that they were read for.
+      const region = available.minOneBatch
+        ? fetched.region
+        : fetched.region.prefix(available.maxBytes)
+      return region === null ? nothingFetched(this.#limits) : { ...fetched, region }
+    }
     const records = batchesWithin(fetched.records, available)
     return records.length === 0 ? nothingFetched(this.#limits) : { ...fetched, records }
   }

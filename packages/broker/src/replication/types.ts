@@ -10,7 +10,7 @@ import type {
   VolumeSize,
   EmitEvent,
 } from '@trimaran/common'
-import type { EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
+import type { Fetched, EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
@@ -237,6 +237,8 @@ export interface FetchRequest {
    * first batch.
    */
   readonly batchBytesMax?: number
+  /** A result may have a `region` instead of `records`. */
+  readonly allowsRegions?: boolean
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
 }
@@ -263,6 +265,8 @@ export interface FetchResult {
    * before fetchOffset.
    */
   readonly records: Uint8Array
+  /** If set, the batches are in this region, and `records` is empty. */
+  readonly region?: Fetched['region']
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
 }

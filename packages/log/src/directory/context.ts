@@ -16,6 +16,7 @@ import {
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
 import { newLogsPerIteration, PendingFiles } from '../segment/pending-files.ts'
+import type { ZeroCopyPort } from '../segment/region-finder.ts'
 import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
@@ -64,6 +65,8 @@ export interface LogDirectoryOptions {
    * runs on the event loop.
    */
   readonly threads?: Threads
+  /** If omitted, fetches never return file regions. */
+  readonly zeroCopy?: ZeroCopyPort | undefined
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   readonly room?: DiskCapacity
@@ -133,6 +136,7 @@ export class LogContext {
   readonly logEvent: LogEvent
   readonly random: Random
   readonly threads: Threads
+  readonly zeroCopy: ZeroCopyPort | undefined
   readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
   readonly room: DiskCapacity
@@ -177,6 +181,7 @@ export class LogContext {
     this.random = options.random
     this.threads = options.threads ?? noThreads
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? (() => compactionKeyBytesMax)
+    this.zeroCopy = options.zeroCopy
     this.events = events
     this.room = options.room ?? unlimitedCapacity
     this.warmBytes = options.warmBytes ?? warmBytes

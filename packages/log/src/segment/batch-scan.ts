@@ -7,7 +7,7 @@ import {
   MAGIC_AT,
   readBatchHeader,
   verifyBatchCrc,
-} from '@trimaran/protocol'
+} from '@trimaran/protocol/records'
 import { type ReadableFile, readBytes, type Reading, readSync } from './reading.ts'
 
 /**
@@ -152,12 +152,24 @@ export function positionOfBatchAfter(
   file: Pick<ReadableFile, 'read'>,
   range: Parameters<typeof findBatchAfter>[1],
 ): number | null {
-  const read = (position: number, lengthBytes: number): Uint8Array =>
-    file.read(position, lengthBytes)
-  return readSync(
-    findBatchAfter({ path: '', read, readAsync: async (...at) => read(...at) }, range),
-  )
+  return readSync(findBatchAfter(blockingFile(file), range))
 }
+
+/** Returns whether the range consists of complete batches with valid checksums. It blocks. */
+export function areBatchesValid(
+  file: Pick<ReadableFile, 'read'>,
+  from: number,
+  to: number,
+): boolean {
+  const range = { from, to, minOffset: 0, verify: true }
+  return readSync(scanBatches(blockingFile(file), range, () => true)).problem === null
+}
+
+const blockingFile = (file: Pick<ReadableFile, 'read'>): ReadableFile => ({
+  path: '',
+  read: (...range) => file.read(...range),
+  readAsync: async (...range) => file.read(...range),
+})
 
 export function corrupt(path: string, problem: string, position: number): ClusterError {
   return new ClusterError('CORRUPT', `${path} at byte ${position}: ${problem}`)

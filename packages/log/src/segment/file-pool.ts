@@ -1,4 +1,4 @@
-import { assert, type ServingDisk, type ServingFile } from '@trimaran/common'
+import { assert, type ServingDisk, type ServingFile, type UseDescriptor } from '@trimaran/common'
 import { type FileCreation, PendingFile } from './pending-files.ts'
 
 /**
@@ -84,6 +84,9 @@ export class PooledFile {
   #isClosed = false
   /** Number of asynchronous syncs and reads in flight. */
   callsInFlight = 0
+  truncationCount = 0
+  /** The end of the bytes that were passed to `sendfile`. */
+  #sentEnd = 0
 
   private constructor(pool: FilePool, path: string, sizeBytes: number) {
     this.#pool = pool
@@ -167,13 +170,38 @@ export class PooledFile {
     return this.#trackCall(handle => handle.readAsync(position, lengthBytes))
   }
 
+  withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    return this.#trackCall(
+      async handle => handle.withDescriptor?.(position, lengthBytes, use) ?? null,
+    )
+  }
+
+  markSent(end: number): void {
+    this.#sentEnd = Math.max(this.#sentEnd, end)
+  }
+
+  /** Keeps the file open, even after `close`, until the returned function is called. */
+  pin(): () => void {
+    this.ensureCreated()
+    this.#pool.handle(this)
+    this.#pool.callStarted(this)
+    return () => this.#pool.callEnded(this)
+  }
+
   /**
    * The truncation is synced before any later append is written, so a crash cannot mix new data
    * with truncated data.
    */
   truncate(sizeBytes: number): void {
     const handle = this.#handle
-    handle.truncate(sizeBytes)
+    const removesSentBytes = sizeBytes < this.#sentEnd
+    if (removesSentBytes) this.#sentEnd = 0
+    this.truncationCount++
+    handle.truncate(sizeBytes, removesSentBytes)
     handle.queueSync()
     this.#sizeBytes = sizeBytes
   }

@@ -19,6 +19,22 @@ export function floorPosition(index: IndexEntries, baseOffset: Offset, offset: O
   return count === 0 ? 0 : int32At(bytes, (count - 1) * offsetEntryBytes + 4)
 }
 
+/** Returns the last indexed batch that starts by `positionMax` and ends before `endOffset`. */
+export function lastEntryWithin(
+  index: IndexEntries,
+  baseOffset: Offset,
+  positionMax: number,
+  endOffset: Offset = Infinity,
+): { readonly position: number; readonly lastOffset: Offset } | null {
+  const { bytes } = index
+  const count = index.countWhile(
+    at => int32At(bytes, at + 4) <= positionMax && baseOffset + int32At(bytes, at) < endOffset,
+  )
+  if (count === 0) return null
+  const at = (count - 1) * offsetEntryBytes
+  return { position: int32At(bytes, at + 4), lastOffset: baseOffset + int32At(bytes, at) }
+}
+
 /**
  * `relativeLastOffset` is the last offset of the batch at `position`, as Kafka's readers expect.
  */

@@ -82,7 +82,7 @@ export function tryReadSync(read: DiskRead): ReadOutcome {
   }
 }
 
-interface ReadOwner {
+export interface ReadOwner {
   readonly version: number
   onReadError(error: ReadError): void
 }

@@ -20,6 +20,7 @@ import {
   truncateOffsetIndex,
 } from './offset-index.ts'
 import { readBytes, type Reading, readSync } from './reading.ts'
+import type { RegionFinder } from './region-finder.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
 import {
   appendTimeEntry,
@@ -114,6 +115,8 @@ export class Segment {
    * building its indexes. Those indexes are never evicted.
    */
   isDetached = false
+  /** The state of zero-copy fetches, created on first use. */
+  regionFinder: RegionFinder | null = null
   #hasMetadata = true
   #hints: readonly ReadHint[] = noHints
 
@@ -485,6 +488,7 @@ export class Segment {
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
     this.#indexedBytes = position
+    this.regionFinder = null
     this.#hints = noHints
     this.maxTimestampMs = maxTimestampMs
     this.offsetOfMaxTimestamp = offsetOfMaxTimestamp

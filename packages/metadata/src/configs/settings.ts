@@ -52,6 +52,8 @@ test.peer.addresses | string | null | R |  | Overrides the addresses of other no
 test.transaction.first.epoch | int | 0 | R | 0..32766 | Initial producer epoch of a new transactional ID, so that tests reach epoch exhaustion quickly.
 test.transaction.version | int | 2 | R | 0..2 | Finalized level of transaction.version, for testing the older protocol. It must be the same on all nodes.
 v8.tuning | boolean | true | R |  | Whether a node that runs in its own process sets V8 flags and triggers garbage collections itself.
+zero.copy.enable | boolean | true | R |  | Whether large fetches from disk use sendfile. It applies to Linux, on listeners without TLS.
+zero.copy.verify.interval.ms | long | 60000 | R | >=0 | How long a zero-copy fetch trusts records that the node has written or verified; 0 verifies checksums on every fetch.
 `,
   'broker',
 )

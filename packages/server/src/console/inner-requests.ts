@@ -3,7 +3,7 @@
  * connection.
  */
 import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
-import { anonymous, free, type NodeId, totalLength, usesSasl } from '@trimaran/common'
+import { anonymous, free, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { ClosableContext } from '@trimaran/listener/kafka-connection'
@@ -138,7 +138,8 @@ export class InnerRequests {
       keep: sizeBytes => room.keep(sizeBytes),
     }
     try {
-      return { frame: concatAndFree((await handle(context, frame)) ?? []), closeReason: '' }
+      const response = requireBytes((await handle(context, frame)) ?? [])
+      return { frame: concatAndFree(response), closeReason: '' }
     } catch (error) {
       if (error instanceof CloseConnection) return closedResponse(error.message)
       failed(error)

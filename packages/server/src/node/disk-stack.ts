@@ -64,6 +64,11 @@ export function stackDisk(
         watch: (watch = new DiskWatch(options)),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
+        copyFailed: err =>
+          ports.logEvent('warn', 'segment truncated in place after a zero-copy fetch', {
+            err,
+            hint: 'a consumer that has not yet read its response may get a checksum error',
+          }),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null

@@ -10,6 +10,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
+import type { ZeroCopyPort } from '@trimaran/log'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
@@ -59,6 +60,8 @@ export interface ClusterNodeOptions {
   readonly random: Random
   /** If absent, every job runs on the event loop. */
   readonly threads?: Threads | undefined
+  /** If absent, fetched records are always read into memory. */
+  readonly zeroCopy?: ZeroCopyPort
   /** Stores the partition logs, and the quorum checkpoint that every node keeps. */
   readonly disk: Disk | FormerDisk
   /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */

@@ -32,6 +32,7 @@ export function openLogs(
     clock,
     random,
     threads,
+    zeroCopy: options.zeroCopy,
     logEvent,
     configFor: () => log,
     compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),

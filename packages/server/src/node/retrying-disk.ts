@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
 import type { DiskSpace } from './disk-space.ts'
 
 type Space = Pick<DiskSpace, 'written' | 'releaseBallast' | 'retryUntilWritten'>
@@ -175,6 +175,14 @@ class RetryingFile implements AsyncFile {
 
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     return this.#file.readAsync(position, lengthBytes)
+  }
+
+  async withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    return this.#file.withDescriptor?.(position, lengthBytes, use) ?? null
   }
 
   sync(): Promise<void> {

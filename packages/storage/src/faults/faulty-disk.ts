@@ -9,6 +9,7 @@ import {
   type Random,
   totalLength,
   type VolumeSize,
+  type UseDescriptor,
 } from '@trimaran/common'
 import { diskError } from '../disk-errors.ts'
 import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
@@ -306,6 +307,16 @@ class FaultyFile implements AsyncFile {
     const bytes = await this.#file.readAsync(position, lengthBytes)
     await this.#faults.delay()
     return bytes
+  }
+
+  async withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    const result = await this.#file.withDescriptor?.(position, lengthBytes, use)
+    await this.#faults.delay()
+    return result ?? null
   }
 
   truncate(sizeBytes: number): void {

@@ -23,6 +23,8 @@ export class Descriptors {
    */
   readonly names = new Slots(concurrentCallsMax)
   readonly removals = new Slots(concurrentRemovals)
+  /** One file is copied at a time, because each copy needs free space. */
+  readonly copies = new Slots(1)
   readonly #openCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */

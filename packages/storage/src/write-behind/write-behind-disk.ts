@@ -7,6 +7,7 @@ import type {
   OpenOptions,
   Slots,
   VolumeSize,
+  UseDescriptor,
 } from '@trimaran/common'
 import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
 import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
@@ -18,6 +19,7 @@ import { WriteBehindHandle } from './write-behind-handle.ts'
 import { KnownNames } from './known-names.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingNames } from './pending-names.ts'
+import { replaceWithPrefix } from './replace-with-prefix.ts'
 
 /**
  * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
@@ -35,6 +37,7 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #watch: DiskWatch | null
   readonly #hungDisk: HungDiskDetector | undefined
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
+  readonly #copyFailed: ((error: ClusterError) => void) | undefined
   readonly #names = new PendingNames()
   readonly #known: KnownNames
   /** Files that are open or have pending changes, by path. */
@@ -51,6 +54,8 @@ export class WriteBehindDisk implements ServingDisk {
     readonly watch?: DiskWatch
     readonly hungDisk?: HungDiskDetector
     readonly alreadyDeleted?: (error: ClusterError) => void
+    /** Called when `truncateByCopy` has to truncate in place. */
+    readonly copyFailed?: (error: ClusterError) => void
     /** The maximum number of open descriptors, including those of calls in flight. */
     readonly openFileCountMax?: number | undefined
   }) {
@@ -60,6 +65,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#watch = options.watch ?? null
     this.#hungDisk = options.hungDisk
     this.#alreadyDeleted = options.alreadyDeleted
+    this.#copyFailed = options.copyFailed
     this.#disk = options.disk
     this.#root = options.root
     this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
@@ -348,6 +354,19 @@ export class WriteBehindDisk implements ServingDisk {
     } else this.#openSync(file).truncate(sizeBytes)
   }
 
+  /** Implements `preservePages` of `ServingFile.truncate`. */
+  truncateByCopy(file: WriteBehindFile, sizeBytes: number): void {
+    file.truncate(sizeBytes)
+    const replace = async (path: string): Promise<void> => {
+      const source = await this.#openAsync(file, path)
+      const failure = await replaceWithPrefix(this.#disk, path, source, sizeBytes)
+      if (failure === null) return this.#descriptors.close(file)
+      this.#copyFailed?.(failure)
+      return source.truncateAsync(sizeBytes)
+    }
+    void this.#change('truncate', file, replace, this.#descriptors.copies)
+  }
+
   read(file: WriteBehindFile, position: number, lengthBytes: number): Uint8Array {
     const { end, writtenEnd } = computeReadRange(file, position, lengthBytes)
     if (position >= writtenEnd) return file.read(position, end - position)
@@ -364,19 +383,38 @@ export class WriteBehindDisk implements ServingDisk {
     if (position >= writtenEnd) return file.read(position, end - position)
     // Copy now, because these bytes may be written and then truncated before the read completes.
     const fromMemory = writtenEnd === end ? null : file.read(writtenEnd, end - writtenEnd)
+    const fromFile = await this.#readFrom(file, real =>
+      real.readAsync(position, writtenEnd - position),
+    )
+    return fromMemory === null ? fromFile : concat(fromFile, fromMemory)
+  }
+
+  async withDescriptor<T>(
+    file: WriteBehindFile,
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    if (position + lengthBytes > file.writtenBytes) return null
+    return this.#readFrom(
+      file,
+      async real => real.withDescriptor?.(position, lengthBytes, use) ?? null,
+    )
+  }
+
+  async #readFrom<T>(file: WriteBehindFile, access: (real: AsyncFile) => Promise<T>): Promise<T> {
     file.useCount++
     try {
-      const read = async (): Promise<Uint8Array> => {
+      const read = async (): Promise<T> => {
         // Open in queue order, because the name may refer to another file before or after a rename.
         const { path } = file
         if (this.#isDeleted(file)) throw notFoundError('read', path)
         const real =
           file.underlying ??
           (await this.#readInOrder('open', path, () => this.#openAsync(file, path)))
-        return this.#monitored('read', path, real.readAsync(position, writtenEnd - position))
+        return this.#monitored('read', path, access(real))
       }
-      const fromFile = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
-      return fromMemory === null ? fromFile : concat(fromFile, fromMemory)
+      return await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
     } finally {
       this.release(file)
     }
@@ -432,13 +470,14 @@ export class WriteBehindDisk implements ServingDisk {
     action: string,
     file: WriteBehindFile,
     work: (path: string) => Promise<void>,
+    slots = this.#descriptors.changes,
   ): Promise<void> {
     file.useCount++
     const { path } = file
     // When the work starts, the file is still at this path on disk, even if a later rename is
     // pending.
     return this.#queue.run([this.#toQueueKey(path)], () =>
-      this.#timed(action, path, work, this.#descriptors.changes, file),
+      this.#timed(action, path, work, slots, file),
     )
   }
 
@@ -470,9 +509,9 @@ export class WriteBehindDisk implements ServingDisk {
     // passed on.
     if (this.#hasFailed) await new Promise(() => {})
     const watched = this.#watch?.begin(action, path)
-    // Removing a large directory takes many system calls, and no client waits for it.
-    const isRemoval = slots === this.#descriptors.removals
-    const operation = isRemoval ? undefined : this.#hungDisk?.begin('write', path)
+    // Removing a directory or copying a file takes many system calls, even on a healthy disk.
+    const isLong = slots === this.#descriptors.removals || slots === this.#descriptors.copies
+    const operation = isLong ? undefined : this.#hungDisk?.begin('write', path)
     if (file !== null) this.#descriptors.callStarted(file)
     try {
       await work(path)

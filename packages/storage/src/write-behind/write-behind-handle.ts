@@ -1,5 +1,5 @@
 import { assert } from '@trimaran/common'
-import type { ServingFile } from '@trimaran/common'
+import type { ServingFile, UseDescriptor } from '@trimaran/common'
 import type { WriteBehindDisk } from './write-behind-disk.ts'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
@@ -39,8 +39,17 @@ export class WriteBehindHandle implements ServingFile {
     return this.#disk.readAsync(this.#openFile, position, lengthBytes)
   }
 
-  truncate(sizeBytes: number): void {
-    this.#disk.truncate(this.#openFile, sizeBytes)
+  withDescriptor<T>(
+    position: number,
+    lengthBytes: number,
+    use: UseDescriptor<T>,
+  ): Promise<T | null> {
+    return this.#disk.withDescriptor(this.#openFile, position, lengthBytes, use)
+  }
+
+  truncate(sizeBytes: number, preservePages?: boolean): void {
+    if (preservePages === true) this.#disk.truncateByCopy(this.#openFile, sizeBytes)
+    else this.#disk.truncate(this.#openFile, sizeBytes)
   }
 
   sync(): Promise<void> {

@@ -1,5 +1,11 @@
 import { CloseConnection } from '@trimaran/broker'
-import { type TopicId, zeroUuid } from '@trimaran/common'
+import {
+  ClusterError,
+  readRegions,
+  type TopicId,
+  withOpenRegions,
+  zeroUuid,
+} from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import {
   apiByKey,
@@ -102,9 +108,8 @@ export async function injectedResponse(options: {
   const { rule, request, split, metadata, callNode, sleep } = options
   const { errorCode, isStored, delayMs } = rule
   const forwardsAll = isStored || errorCode === null
-  const nodeResponse = forwardsAll
-    ? await callNode()
-    : await forwardRest(rule, request, split, callNode)
+  const parts = forwardsAll ? await callNode() : await forwardRest(rule, request, split, callNode)
+  const nodeResponse = parts && (await withOpenRegions(parts, readRegions).catch(closeIfUnreadable))
   if (delayMs > 0) await sleep(delayMs)
   if (errorCode === null) {
     if (isStored) throw new CloseConnection('response dropped by failNext')
@@ -127,6 +132,10 @@ export async function injectedResponse(options: {
     ...body,
     [list]: [...served, ...(failed[list] as Body[])],
   })
+}
+
+function closeIfUnreadable(error: unknown): never {
+  throw error instanceof ClusterError ? new CloseConnection(error.message) : error
 }
 
 /** Passes the non-failing part of a request to the node. Resolves with null if there is none. */

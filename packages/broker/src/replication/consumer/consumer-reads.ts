@@ -10,6 +10,7 @@ import {
 import {
   endOffsetIfAllEmpty,
   type Fetched,
+  fetchedBytes,
   type FetchLimits,
   nothingFetched,
   offsetAfter,
@@ -222,10 +223,10 @@ export class ConsumerReads {
         sizeBytes === 0 && attempt.hasCapacity,
       )
       results.push(result)
-      sizeBytes += result.records.length
+      sizeBytes += fetchedBytes(result)
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
-      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += result.records.length
+      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += fetchedBytes(result)
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
     }
     // An empty request has nothing to wait for.
@@ -249,8 +250,9 @@ export class ConsumerReads {
       // reads them.
       const loaded = files === 'wait' ? undefined : files.get(part)
       const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request)
-      const hasMore = offsetAfter(result.records, part.fetchOffset) < endOffset
-      availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
+      const nextOffset = result.region?.nextOffset ?? offsetAfter(result.records, part.fetchOffset)
+      const hasMore = nextOffset < endOffset
+      availableBytes += Math.max(fetchedBytes(result), hasMore ? part.maxBytes : 0)
       allHaveMore &&= hasMore
     }
     return allHaveMore || availableBytes >= request.minBytes
@@ -293,7 +295,8 @@ export class ConsumerReads {
       reader: request.isolation,
     }
     try {
-      const { records, abortedTransactions } = fetchFrom(log, part, limits, files)
+      const { records, region, abortedTransactions } = fetchFrom(log, part, limits, files)
+      if (region !== undefined) return { ...emptyResult(partition), abortedTransactions, region }
       return { ...emptyResult(partition), abortedTransactions, records: copyIfSparse(records) }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error

@@ -3,6 +3,7 @@
  * disk slot, so long polls cost nothing, and fetches that wake together are served only as memory
  * allows.
  */
+import { fetchedBytes } from '@trimaran/log'
 import type { FetchRequest, FetchResult, Requester } from '../types.ts'
 
 /**
@@ -49,6 +50,7 @@ export function releaseUnusedMemory(
 ): void {
   if (recordRoom === undefined) return
   let sizeBytes = 0
-  if (results !== null) for (const { records } of results) sizeBytes += records.length
+  // Regions count too, because they are read into memory if the consumer is slow.
+  if (results !== null) for (const result of results) sizeBytes += fetchedBytes(result)
   recordRoom.keep(sizeBytes)
 }

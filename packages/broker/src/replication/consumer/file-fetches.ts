@@ -101,6 +101,7 @@ async function loadParts(
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
 ): Promise<'enough' | 'done'> {
+  const allowsRegion = request.allowsRegions === true
   let sizeBytes = 0
   let hasFailure = false
   while (
@@ -117,7 +118,7 @@ async function loadParts(
     )
     const fetches = concurrentReads.map(({ part, log, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
-      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
+      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation, allowsRegion }
       const fetch = new FileFetch(log, part.fetchOffset, limits)
       loaded.set(part, fetch)
       return fetch

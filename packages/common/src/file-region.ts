@@ -1,0 +1,56 @@
+/** The types of zero-copy fetch, which packages/zero-copy/README.md describes. */
+import { assert } from './assert.ts'
+import type { DescriptorRange } from './ports.ts'
+
+/**
+ * Verified batches in a segment file, which a response can contain in place of their bytes. A
+ * region holds no resource until it is opened, so an unused one can simply be dropped.
+ */
+export interface FileRegion {
+  readonly length: number
+  /** Keeps the file readable until `close`, even if retention or compaction deletes it. */
+  open(): OpenRegion
+}
+
+/** `from` is relative to the region. Calls reject with a ClusterError once the bytes are gone. */
+export interface OpenRegion {
+  readonly length: number
+  /** Passes the rest of the region to `transfer`. Resolves with null if only `read` is possible. */
+  send<T>(from: number, transfer: (range: DescriptorRange) => Promise<T>): Promise<T | null>
+  read(from: number, lengthBytes: number): Promise<Uint8Array>
+  close(): void
+}
+
+export type ResponsePart = Uint8Array | FileRegion
+
+export const isBytes = (part: ResponsePart | OpenRegion): part is Uint8Array =>
+  ArrayBuffer.isView(part)
+
+/** Narrows the type of a response that cannot have regions. */
+export function requireBytes(parts: readonly ResponsePart[]): readonly Uint8Array[] {
+  assert(parts.every(isBytes), 'a response has an unexpected file region')
+  return parts
+}
+
+/** Opens the regions of a response synchronously, and closes them when `use` has finished. */
+export async function withOpenRegions<T>(
+  parts: readonly ResponsePart[],
+  use: (opened: readonly (Uint8Array | OpenRegion)[]) => Promise<T>,
+): Promise<T> {
+  const opened: (Uint8Array | OpenRegion)[] = []
+  try {
+    for (const part of parts) opened.push(isBytes(part) ? part : part.open())
+    return await use(opened)
+  } finally {
+    for (const part of opened) if (!isBytes(part)) part.close()
+  }
+}
+
+/** Replaces each region with its bytes. */
+export async function readRegions(
+  parts: readonly (Uint8Array | OpenRegion)[],
+): Promise<Uint8Array[]> {
+  const buffers: Uint8Array[] = []
+  for (const part of parts) buffers.push(isBytes(part) ? part : await part.read(0, part.length))
+  return buffers
+}

@@ -1,0 +1,142 @@
+import type { Clock, DescriptorRange, Offset } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
+import { scanBatches } from './batch-scan.ts'
+import { floorPosition, lastEntryWithin } from './offset-index.ts'
+import { fromDisk, type Reading } from './reading.ts'
+import { regionBytesMin, SegmentRegion } from './segment-region.ts'
+import type { ReadLimits, Segment } from './segment.ts'
+import type { Segments } from './segments.ts'
+import { VerifiedRanges } from './verified-ranges.ts'
+
+/** What the log needs in order to serve file regions. */
+export interface ZeroCopyPort {
+  /** How long written or verified bytes may be sent without verifying them again. */
+  readonly verifyIntervalMs: number
+  /** Returns whether regions can be sent, or a promise of that while the binding loads. */
+  isAvailable(): boolean | Promise<boolean>
+  /**
+   * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
+   * cannot be verified. The normal read path then finds and reports the cause.
+   */
+  verify(range: DescriptorRange): Promise<boolean>
+}
+
+/** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */
+const cursorsMax = 16
+
+/** Returns the segment's finder, or null if zero-copy fetch is off. */
+export function regionFinderFor(segments: Segments, segment: Segment): RegionFinder | null {
+  const { zeroCopy, clock } = segments.context
+  if (zeroCopy === undefined) return null
+  return (segment.regionFinder ??= new RegionFinder(segment, segments, zeroCopy, clock))
+}
+
+interface Cursor {
+  readonly position: number
+  readonly header: BatchHeader
+}
+
+/** Selects the batches that `Segment.read` would return, but reads only a few of their headers. */
+export class RegionFinder {
+  readonly #segment: Segment
+  readonly #segments: Segments
+  readonly #port: ZeroCopyPort
+  readonly #clock: Clock
+  readonly #verified: VerifiedRanges
+  /** The batches that follow recently returned regions, newest first. */
+  #cursors: readonly Cursor[] = []
+
+  constructor(segment: Segment, segments: Segments, port: ZeroCopyPort, clock: Clock) {
+    this.#segment = segment
+    this.#segments = segments
+    this.#port = port
+    this.#clock = clock
+    this.#verified = new VerifiedRanges(port.verifyIntervalMs)
+  }
+
+  /** Batches are validated before they are appended, so new bytes count as verified. */
+  onAppend(sizeBytes: number): void {
+    const end = this.#segment.sizeBytes
+    this.#verified.add(end - sizeBytes, end, this.#clock.monotonicMs())
+  }
+
+  /** Returns null if the batches are small or in any way unusual. The caller then reads them. */
+  *find(offset: Offset, limits: ReadLimits): Reading<SegmentRegion | null> {
+    const segment = this.#segment
+    if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
+    const { offsets } = yield* this.#segments.readIndexes(segment)
+    const cursor = this.#cursors.find(({ header }) => header.baseOffset === offset)
+    const from = cursor?.position ?? floorPosition(offsets, segment.baseOffset, offset)
+    if (segment.sizeBytes - from < regionBytesMin || !(yield* this.#isAvailable())) return null
+    const first = cursor ?? (yield* this.#seek(from, ({ header }) => header.lastOffset >= offset))
+    // Consumers need special treatment of batches that compaction has emptied; see `readFetch`.
+    if (first === null || first.header.recordCount === 0) return null
+
+    const { position, header } = first
+    const maxBytes = Math.max(limits.maxBytes, limits.minOneBatch ? header.sizeBytes : 0)
+    if (header.sizeBytes > maxBytes) return null
+    const end = yield* this.#findEnd(first, position + maxBytes, limits.endOffset)
+    if (end === null || end.position - position < regionBytesMin) return null
+    // Start at `from`, because a corrupt header could have made the search skip a batch.
+    if (!(yield* this.#verify(from, end.position))) return null
+    const range = { position, length: end.position - position, nextOffset: end.nextOffset }
+    return new SegmentRegion(segment, this.#segments, range)
+  }
+
+  *#isAvailable(): Reading<boolean> {
+    const isAvailable = this.#port.isAvailable()
+    if (typeof isAvailable === 'boolean') return isAvailable
+    return yield* fromDisk({ file: this.#segment.file, now: () => false, later: () => isAvailable })
+  }
+
+  *#findEnd(
+    first: Cursor,
+    positionMax: number,
+    endOffset: Offset,
+  ): Reading<{ readonly position: number; readonly nextOffset: Offset } | null> {
+    const segment = this.#segment
+    const { offsets } = yield* this.#segments.readIndexes(segment)
+    const entry = lastEntryWithin(offsets, segment.baseOffset, positionMax, endOffset)
+    const endOf = ({ position, header }: Cursor): number => position + header.sizeBytes
+    const isExcluded = (batch: Cursor): boolean =>
+      endOf(batch) > positionMax || batch.header.lastOffset >= endOffset
+    const { sizeBytes } = segment
+    const last = yield* this.#seek(
+      Math.max(entry?.position ?? 0, first.position),
+      batch => isExcluded(batch) || endOf(batch) === sizeBytes,
+    )
+    if (last === null) return null
+    // No checksum covers a base offset, and a scan cannot check the order of its first batch.
+    if (last.position === entry?.position && last.header.lastOffset !== entry.lastOffset)
+      return null
+    if (!isExcluded(last)) return { position: sizeBytes, nextOffset: last.header.lastOffset + 1 }
+    this.#cursors = [last, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
+    return { position: last.position, nextOffset: last.header.baseOffset }
+  }
+
+  /** Returns the first matching batch, or null at the end of the file or at an invalid header. */
+  *#seek(from: number, matches: (batch: Cursor) => boolean): Reading<Cursor | null> {
+    const { file, sizeBytes, baseOffset } = this.#segment
+    let found: Cursor | null = null
+    const range = { from, to: sizeBytes, minOffset: baseOffset, verify: false }
+    yield* scanBatches(file, range, batch => {
+      if (matches(batch)) found = { position: batch.position, header: batch.header }
+      return found === null
+    })
+    return found
+  }
+
+  *#verify(start: number, end: number): Reading<boolean> {
+    const from = this.#verified.firstUnverified(start, this.#clock.monotonicMs())
+    if (from >= end) return true
+    const { file } = this.#segment
+    const isValid = yield* fromDisk({
+      file,
+      content: 'records',
+      now: () => false,
+      later: () => file.withDescriptor(from, end - from, range => this.#port.verify(range)),
+    })
+    if (isValid === true) this.#verified.add(from, end, this.#clock.monotonicMs())
+    return isValid === true
+  }
+}

@@ -1,0 +1,95 @@
+import { ClusterError, type FileRegion, type Offset, type OpenRegion } from '@trimaran/common'
+import { corrupt } from './batch-scan.ts'
+import { lastEntryWithin } from './offset-index.ts'
+import { type ReadOwner, recordsRead, tryReadAsync } from './reading.ts'
+import type { Segment } from './segment.ts'
+
+/** Below this size, the extra thread pool calls of a region cost more than copying its bytes. */
+export const regionBytesMin = 128 * 1024
+/** The protocol's `Writer` copies shorter values, which it cannot do with a region. */
+const prefixBytesMin = 4 * 1024
+
+interface RegionOwner extends ReadOwner {
+  readonly log: { readonly isClosed: boolean }
+}
+
+interface RegionRange {
+  readonly position: number
+  readonly length: number
+  readonly nextOffset: Offset
+}
+
+/** Complete batches of one segment. The first one has records. */
+export class SegmentRegion implements FileRegion {
+  readonly length: number
+  /** Above every offset in the region, and not above the last offset of the next batch. */
+  readonly nextOffset: Offset
+  readonly #position: number
+  readonly #segment: Segment
+  readonly #owner: RegionOwner
+  readonly #truncationCount: number
+
+  constructor(segment: Segment, owner: RegionOwner, range: RegionRange) {
+    this.length = range.length
+    this.nextOffset = range.nextOffset
+    this.#position = range.position
+    this.#segment = segment
+    this.#owner = owner
+    this.#truncationCount = segment.file.truncationCount
+  }
+
+  /** False once the segment has been truncated or removed from the log. */
+  get isValid(): boolean {
+    const { file } = this.#segment
+    return !file.isClosed && file.truncationCount === this.#truncationCount
+  }
+
+  /** Shortens a valid region at an indexed batch, which needs no read. Null if there is none. */
+  prefix(maxBytes: number): SegmentRegion | null {
+    if (this.length <= maxBytes) return this
+    const { indexes, baseOffset } = this.#segment
+    const position = this.#position
+    const entry = indexes && lastEntryWithin(indexes.offsets, baseOffset, position + maxBytes)
+    if (entry === null || entry.position - position < prefixBytesMin) return null
+    const range = { position, length: entry.position - position, nextOffset: entry.lastOffset }
+    return new SegmentRegion(this.#segment, this.#owner, range)
+  }
+
+  open(): OpenRegion {
+    if (!this.isValid) throw this.#goneError()
+    const { file } = this.#segment
+    return {
+      length: this.length,
+      close: file.pin(),
+      read: (from, lengthBytes) => this.#read(this.#position + from, lengthBytes),
+      send: (from, transfer) =>
+        file.withDescriptor(this.#position + from, this.length - from, range => {
+          // The call may have waited in a queue, so check right before the system call.
+          this.#throwIfTruncated()
+          file.markSent(this.#position + this.length)
+          return transfer(range)
+        }),
+    }
+  }
+
+  async #read(position: number, lengthBytes: number): Promise<Uint8Array> {
+    const { file } = this.#segment
+    this.#throwIfTruncated()
+    const outcome = await tryReadAsync(recordsRead(file, position, lengthBytes), this.#owner)
+    this.#throwIfTruncated()
+    if ('value' in outcome && outcome.value.length === lengthBytes) return outcome.value
+    // Forget what was verified, so that the consumer's retry detects and reports the corruption.
+    this.#segment.regionFinder = null
+    throw 'error' in outcome ? outcome.error : corrupt(file.path, 'incomplete batch', position)
+  }
+
+  #throwIfTruncated(): void {
+    const isTruncated = this.#segment.file.truncationCount !== this.#truncationCount
+    // A closed log may be reopened, and its recovery truncates through another `PooledFile`.
+    if (isTruncated || this.#owner.log.isClosed) throw this.#goneError()
+  }
+
+  #goneError(): ClusterError {
+    return new ClusterError('STOPPING', `${this.#segment.file.path} was truncated or deleted`)
+  }
+}

@@ -1,0 +1,49 @@
+/** Enough for the writer and a dozen readers. A forgotten range is only verified again. */
+const rangesMax = 64
+/** A range keeps its first timestamp, so it stops growing after this fraction of the window. */
+const growthShare = 1 / 4
+
+interface Range {
+  readonly from: number
+  to: number
+  readonly verifiedMs: number
+}
+
+/** The byte ranges of a file that this process wrote or verified within the last `windowMs`. */
+export class VerifiedRanges {
+  readonly #windowMs: number
+  /** Oldest first. */
+  readonly #ranges: Range[] = []
+
+  constructor(windowMs: number) {
+    this.#windowMs = windowMs
+  }
+
+  add(from: number, to: number, nowMs: number): void {
+    const ranges = this.#ranges
+    for (let at = ranges.length - 1; at >= 0; at--) {
+      const range = ranges[at] as Range
+      if (nowMs - range.verifiedMs >= this.#windowMs * growthShare) break
+      if (range.from <= from && from <= range.to) {
+        range.to = Math.max(range.to, to)
+        return
+      }
+    }
+    this.#expire(nowMs)
+    if (ranges.push({ from, to, verifiedMs: nowMs }) > rangesMax) ranges.shift()
+  }
+
+  /** Returns the first position at or after `from` that is not verified. */
+  firstUnverified(from: number, nowMs: number): number {
+    this.#expire(nowMs)
+    let position = from
+    for (const range of this.#ranges.toSorted((a, b) => a.from - b.from))
+      if (range.from <= position) position = Math.max(position, range.to)
+    return position
+  }
+
+  #expire(nowMs: number): void {
+    const ranges = this.#ranges
+    while (ranges[0] !== undefined && nowMs - ranges[0].verifiedMs >= this.#windowMs) ranges.shift()
+  }
+}

@@ -1,0 +1,83 @@
+import { type DescriptorRange, type LogEvent, must } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { canUsePrivateApi } from '@trimaran/common/private-apis'
+import type { SendRegions } from '@trimaran/listener/kafka-connection'
+import type { ZeroCopyPort } from '@trimaran/log'
+import type { Settings } from '@trimaran/metadata'
+import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
+import type { RangeVerifier, ResponseSender } from '@trimaran/zero-copy'
+
+/** Connects a node's logs and listener to the zero-copy package, which it loads on first use. */
+export class ZeroCopyFetch implements ZeroCopyPort {
+  readonly verifyIntervalMs: number
+  readonly #logEvent: LogEvent
+  readonly #hasMemoryForThread: boolean
+  /** Null until the first large fetch. */
+  #isAvailable: boolean | Promise<boolean> | null
+  #sender: ResponseSender | null = null
+  #verifier: RangeVerifier | null = null
+  #sentBytes = 0
+
+  constructor(settings: Settings, logEvent: LogEvent) {
+    this.verifyIntervalMs = settings.number('zero.copy.verify.interval.ms')
+    this.#logEvent = logEvent
+    this.#hasMemoryForThread = memoryBudgets(settings).threadCount > 0
+    const isSupported = process.platform === 'linux' && canUsePrivateApi('socket-descriptor')
+    this.#isAvailable = isSupported && settings.boolean('zero.copy.enable') ? null : false
+  }
+
+  get isEnabled(): boolean {
+    return this.#isAvailable !== false
+  }
+
+  isAvailable(): boolean | Promise<boolean> {
+    return (this.#isAvailable ??= this.#load())
+  }
+
+  async verify(range: DescriptorRange): Promise<boolean> {
+    return this.#verifier?.verify(range) ?? false
+  }
+
+  readonly sendRegions: SendRegions = (socket, parts, onSent) =>
+    must(this.#sender, 'a response has a file region, but sendfile is not loaded').send(
+      socket,
+      parts,
+      sizeBytes => {
+        this.#sentBytes += sizeBytes
+        onSent(sizeBytes)
+      },
+    )
+
+  registerMetrics(registry: MetricsRegistry): void {
+    const name = (metric: string, help: string) => bean('trimaran.log', 'ZeroCopy', metric, help)
+    registry.gauge(
+      name('Enabled', '0 if zero-copy fetch is disabled, is unsupported or failed to load, else 1'),
+      () => Number(this.isEnabled),
+    )
+    registry.counted(
+      name('BytesOutPerSec', 'Record bytes sent to consumers with sendfile'),
+      () => this.#sentBytes,
+    )
+  }
+
+  disable(): void {
+    this.#isAvailable = false
+    this.#verifier?.close()
+  }
+
+  async #load(): Promise<boolean> {
+    const logEvent = this.#logEvent
+    try {
+      const loaded = await import('@trimaran/zero-copy')
+      if (!this.isEnabled) return false
+      this.#sender = new loaded.ResponseSender({ sendfile: loaded.loadSendfile(), logEvent })
+      if (this.#hasMemoryForThread) this.#verifier = new loaded.RangeVerifier(logEvent)
+      this.#isAvailable = true
+    } catch (err) {
+      const hint = 'install optional dependencies (x64 and arm64), or set zero.copy.enable=false'
+      logEvent('warn', 'zero-copy fetch is unavailable, copying records instead', { err, hint })
+      this.#isAvailable = false
+    }
+    return this.#isAvailable
+  }
+}

@@ -1,0 +1,138 @@
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { Prng } from '@trimaran/common'
+import { batchesWithin, offsetAfter } from '@trimaran/log'
+import { expect, onTestFinished, test } from 'vitest'
+import { batch, headersIn, marker } from '../../log/test/support.ts'
+import { RangeVerifier } from '../src/index.ts'
+import { KiB, MiB, openLog, readParts, windowMs } from './support.ts'
+
+function flipBit(path, position) {
+  const bytes = readFileSync(path)
+  bytes[position] ^= 1
+  writeFileSync(path, bytes)
+}
+
+test.each([1, 2, 3, 4])('a region has the batches of a normal read (seed %i)', async seed => {
+  const random = new Prng(seed)
+  const indexIntervalBytes = [0, 4 * KiB, 4 * KiB, 100 * KiB][seed - 1]
+  const { log, disk, clock, fetch } = openLog({ segmentBytes: 2 * MiB, indexIntervalBytes })
+  while (log.sizeBytes < 5 * MiB) {
+    const valueBytes = random.between(1, random.pick([100, 100, 5 * KiB, 60 * KiB]))
+    // Gaps between batches are what a follower copies from a compacted log.
+    const baseOffset = log.logEndOffset + random.pick([0, 0, 0, 3])
+    const count = random.between(1, 4)
+    log.appendAsFollower(batch({ count, valueBytes, baseOffset, leaderEpoch: 0 }))
+  }
+  await disk.settled()
+  let regionCount = 0
+  for (let round = 0, offset = 0; round < 150; round++) {
+    clock.advance(random.between(0, windowMs / 4))
+    if (offset >= log.logEndOffset || random.between(0, 2) === 0)
+      offset = random.between(0, log.logEndOffset - 1)
+    const limits = {
+      maxBytes: random.between(100 * KiB, 600 * KiB),
+      endOffset: random.pick([log.logEndOffset, random.between(offset + 1, log.logEndOffset)]),
+      minOneBatch: random.pick([true, false]),
+    }
+    const { region } = await fetch(offset, limits)
+    // A normal read may stop early, so the reference reads everything and applies the limit.
+    const { records } = await fetch(offset, { ...limits, maxBytes: 9 * MiB, allowsRegion: false })
+    if (region === undefined) continue
+    regionCount++
+    const expected = batchesWithin(records, limits)
+    expect((await readParts([region])).equals(expected)).toBe(true)
+    offset = offsetAfter(expected, offset)
+    expect(region.nextOffset).toBeGreaterThanOrEqual(offset)
+    expect(region.nextOffset).toBeLessThanOrEqual(offset + 3)
+  }
+  expect(regionCount).toBeGreaterThan(60)
+})
+
+test('a region is shortened at a batch boundary', async () => {
+  const { fill, fetch } = openLog()
+  await fill(10)
+  const { region } = await fetch(2)
+  const headers = headersIn(await readParts([region.prefix(175 * KiB)]))
+  expect(headers.map(({ baseOffset }) => baseOffset)).toEqual([2, 3, 4])
+  expect(region.prefix(49 * KiB)).toBeNull()
+})
+
+test('read_committed gets the aborted transactions that overlap a region', async () => {
+  const { log, fill, fetch } = openLog()
+  for (const producerId of [7, 8]) {
+    const options = { producerId, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+    log.appendAsLeader(batch(options), 0)
+    await fill(10)
+    log.appendAsLeader(marker({ producerId, committed: false }), 0)
+  }
+  const fetched = await fetch(0, { reader: 'readCommitted', maxBytes: 200 * KiB })
+  expect(fetched.region).toBeDefined()
+  expect(fetched.abortedTransactions).toEqual([{ producerId: 7, firstOffset: 0 }])
+})
+
+test.each([
+  ['a small result', {}, {}, 8],
+  ['a sparse index', { indexIntervalBytes: 129 * KiB }, {}, 0],
+  ['a missing binding', {}, { isAvailable: async () => false }, 0],
+])('%s uses the normal path', async (_, config, port, offset) => {
+  const { fill, fetch } = openLog(config, port)
+  await fill(10)
+  expect(headersIn((await fetch(offset)).records)).toHaveLength(10 - offset)
+})
+
+test('bytes are verified once per window, even while the segment keeps growing', async () => {
+  const { fill, fetch, clock, verified } = openLog()
+  await fill(4)
+  const { region } = await fetch(0)
+  for (let step = 0; step < 10; step++) {
+    await fetch(0, { endOffset: 4 })
+    await fill(1)
+    clock.advance(windowMs / 10)
+  }
+  expect(verified).toEqual([])
+  await fetch(0, { endOffset: 4 })
+  await fetch(0, { endOffset: 4 })
+  expect(verified).toEqual([region.length])
+})
+
+test('corruption is served within the window, and detected by the thread after it', async () => {
+  const verifier = new RangeVerifier(() => {})
+  onTestFinished(() => verifier.close())
+  const { fill, fetch, clock, path } = openLog({}, { verify: range => verifier.verify(range) })
+  await fill(10)
+  flipBit(path, 260 * KiB)
+  clock.advance(windowMs - 1)
+  expect((await fetch(0)).region).toBeDefined()
+  clock.advance(1)
+  expect((await fetch(0, { endOffset: 5 })).region).toBeDefined()
+  expect(headersIn((await fetch(0)).records)).toHaveLength(5)
+  await expect(fetch(5)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('with a window of 0, every fetch is verified', async () => {
+  const { fill, fetch, path } = openLog({}, { verifyIntervalMs: 0 })
+  await fill(10)
+  expect((await fetch(0)).region).toBeDefined()
+  flipBit(path, KiB)
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('a file that has shrunk fails one response, and is then reported as corrupt', async () => {
+  const { fill, fetch, path } = openLog()
+  await fill(1, 500 * KiB)
+  truncateSync(path, 400 * KiB)
+  await expect(readParts([(await fetch(0)).region])).rejects.toThrow('incomplete batch')
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('if the thread fails, that is logged once and fetches use the normal path', async () => {
+  const phrases = []
+  const entry = new URL('data:text/javascript,throw new Error("broken")')
+  const verifier = new RangeVerifier((_, phrase) => phrases.push(phrase), entry)
+  const port = { verifyIntervalMs: 0, verify: range => verifier.verify(range) }
+  const { fill, fetch } = openLog({}, port)
+  await fill(10)
+  for (const offset of [0, 1])
+    expect(headersIn((await fetch(offset)).records)).toHaveLength(10 - offset)
+  expect(phrases).toEqual(['checksum thread failed, copying older records instead'])
+})
