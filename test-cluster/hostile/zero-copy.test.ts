@@ -48,6 +48,14 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
     expect((await sentBytes()) > 0).toBe(isUsed)
   })
 
+  test('incremental fetches with a large minimum size get a backlog without waiting', async () => {
+    const request = fetchRequest(topic, { ...large, minBytes: 4 * MiB, maxWaitMs: 60_000 })
+    const { sessionId } = await client.request(apis.fetch, 12, { ...request, sessionEpoch: 0 })
+    const incremental = { ...request, topics: [], sessionId, sessionEpoch: 1 }
+    const { responses } = await client.request(apis.fetch, 12, incremental)
+    expect(isSegment(responses[0].partitions[0])).toBe(true)
+  })
+
   test('a response that begins with records from memory stays within its limit', async () => {
     const request = fetchRequest(topic, large)
     request.topics.unshift(...fetchRequest(topic, { ...large, fetchOffset: 49 }).topics)
@@ -79,14 +87,14 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
   })
 
   test('consumers that disconnect during a response leave no socket or memory behind', async () => {
-    const socketCount = leader.socketCount(['client'])
+    const socketCount = leader.socketDescriptorCount()
     for (let count = 0; count < 30; count++) {
       const leaving = await RawClient.connect(leader.ports.client)
       leaving.socket.once('data', () => leaving.socket.resetAndDestroy())
       leaving.send(requestBytes(apis.fetch, 12, fetchRequest(topic, large)))
       await leaving.closed
     }
-    await leader.untilSocketsAreClosed(['client'], socketCount)
+    await until('the sockets are closed', () => leader.socketDescriptorCount() <= socketCount)
     await expect.poll(unreadBytes, { timeout: 20_000 }).toBe(0)
   })
 

@@ -146,6 +146,18 @@ describe.each([
     expect(await recordsAfterKill(shell, await allocatePorts())).toBe(1000)
   })
 
+  test.runIf(process.platform === 'linux')(
+    'zero-copy fetch works, and its binding is optional',
+    async () => {
+      const script = join(import.meta.dirname, 'project/zero-copy.sh')
+      const run = async () =>
+        shell(`${source === url ? onOldest : ''} sh '${script}' ${await allocatePorts()}`)
+      expect(await run()).toMatch(/consumed 200\n.*zerocopy_bytesout_total\S* [1-9]/s)
+      await shell('find node_modules -name koffi.node -delete')
+      expect(await run()).toMatch(/consumed 200\n.*zerocopy_enabled\S* 0.*fetch is unavailable/s)
+    },
+  )
+
   // Every installation method installs the same files.
   if (isCiTier && source !== url) return
 

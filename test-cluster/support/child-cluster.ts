@@ -8,7 +8,13 @@ import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-un
 import { must } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
 import { CliCluster, logEntries, statusTimeoutMs, type Settings } from './cli-cluster.ts'
-import { acceptedSockets, memoryBytes, residentBytes, type TcpSocket } from './proc.ts'
+import {
+  acceptedSockets,
+  memoryBytes,
+  residentBytes,
+  socketInodes,
+  type TcpSocket,
+} from './proc.ts'
 import { children, cliMain, isolatedEnvironment, within } from './run.ts'
 
 const readyTimeoutMs = 30_000
@@ -123,6 +129,11 @@ export class NodeProcess {
    */
   socketCount(kinds: readonly PortKind[]): number {
     return this.#sockets(kinds).length
+  }
+
+  /** Unlike `socketCount`, this includes sockets that the peer has reset. */
+  socketDescriptorCount(): number {
+    return socketInodes(this.#child?.pid ?? 0).length
   }
 
   /** Waits until at most `most` sockets are open. The error lists the open ones. */

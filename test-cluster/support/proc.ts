@@ -79,7 +79,7 @@ function orElse<T>(read: () => T, fallback: T): T {
   }
 }
 
-const socketInodes = (pid: number): string[] =>
+export const socketInodes = (pid: number): string[] =>
   readdirSync(`/proc/${pid}/fd`)
     .map(fd => orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), ''))
     .flatMap(target => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? [])

@@ -196,7 +196,7 @@ export interface ServingFile extends FileCalls {
   queueSync(): void
   /**
    * With `preservePages`, the removed bytes stay unchanged in memory, because socket buffers still
-   * refer to them after `sendfile`. This costs a copy of the rest of the file.
+   * refer to them after `sendfile`. This costs a copy of the retained prefix.
    */
   truncate(sizeBytes: number, preservePages?: boolean): void
 }

@@ -22,7 +22,10 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     this.verifyIntervalMs = settings.number('zero.copy.verify.interval.ms')
     this.#logEvent = logEvent
     this.#hasMemoryForThread = memoryBudgets(settings).threadCount > 0
-    const isSupported = process.platform === 'linux' && canUsePrivateApi('socket-descriptor')
+    const isSupported =
+      process.platform === 'linux' &&
+      ['x64', 'arm64'].includes(process.arch) &&
+      canUsePrivateApi('socket-descriptor')
     this.#isAvailable = isSupported && settings.boolean('zero.copy.enable') ? null : false
   }
 
@@ -74,7 +77,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
       if (this.#hasMemoryForThread) this.#verifier = new loaded.RangeVerifier(logEvent)
       this.#isAvailable = true
     } catch (err) {
-      const hint = 'install optional dependencies (x64 and arm64), or set zero.copy.enable=false'
+      const hint = 'install optional dependencies, or set zero.copy.enable=false'
       logEvent('warn', 'zero-copy fetch is unavailable, copying records instead', { err, hint })
       this.#isAvailable = false
     }

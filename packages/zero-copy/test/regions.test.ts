@@ -109,6 +109,32 @@ test('corruption is served within the window, and detected by the thread after i
   await expect(fetch(5)).rejects.toMatchObject({ code: 'CORRUPT' })
 })
 
+test('corruption that another reader has found ends the window', async () => {
+  const { fill, fetch, path } = openLog()
+  await fill(10)
+  flipBit(path, KiB)
+  await expect(fetch(0, { allowsRegion: false })).rejects.toMatchObject({ code: 'CORRUPT' })
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('verifications that wait for the thread do not block other reads', async () => {
+  const { promise, resolve } = Promise.withResolvers()
+  let pendingCount = 0
+  const verify = () => {
+    pendingCount++
+    return promise
+  }
+  const { fill, fetch, clock } = openLog({}, { verify })
+  await fill(10)
+  clock.advance(windowMs)
+  const waiting = Array.from({ length: 100 }, () => fetch(0))
+  await expect.poll(() => pendingCount).toBe(4)
+  expect(headersIn((await fetch(0, { allowsRegion: false })).records)).toHaveLength(10)
+  resolve(true)
+  await Promise.all(waiting)
+  expect(pendingCount).toBe(4)
+})
+
 test('with a window of 0, every fetch is verified', async () => {
   const { fill, fetch, path } = openLog({}, { verifyIntervalMs: 0 })
   await fill(10)

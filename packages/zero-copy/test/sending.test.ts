@@ -143,14 +143,15 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
   test.each([true, false])(
     'truncation preserves a sent but unread response if there is space for a copy (%s)',
     async hasSpace => {
-      const { log, fill, fetch, path, nodeDisk, copyFailures } = openLog()
-      if (!hasSpace) nodeDisk.volume = async () => ({ totalBytes: MiB, usableBytes: KiB })
+      const { log, fill, fetch, path, space, copyFailures } = openLog()
+      if (!hasSpace) space.spareBytes = () => KiB
       await fill(4)
       const kept = (await fetch(0, { endOffset: 1 })).records
       const response = await respond([(await fetch(0)).region], { timeoutMs: 5000 })
       await response.done
       log.truncateTo(1)
       await fill(3)
+      // Without a copy, the kernel delivers the modified pages. The manual documents this limit.
       expect(await response.isIntact()).toBe(hasSpace)
       expect(copyFailures.map(({ code }) => code)).toEqual(hasSpace ? [] : ['DISK_FULL'])
       const stored = fs.readFileSync(path)

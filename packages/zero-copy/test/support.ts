@@ -11,6 +11,7 @@ import { expect, onTestFinished } from 'vitest'
 import { topicId, topicName } from '../../log/test/support.ts'
 import { encodeBatch } from '../../protocol/src/index.ts'
 import { NodeDisk } from '../../storage/src/node-disk.ts'
+import { PrefixCopier } from '../../storage/src/write-behind/prefix-copier.ts'
 import { WriteBehindDisk } from '../../storage/src/write-behind/write-behind-disk.ts'
 import { verifyRange } from '../src/verify-job.ts'
 
@@ -23,11 +24,16 @@ export function openLog(overrides = {}, port = {}) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
   const [failures, copyFailures, verified] = [[], [], []]
   const nodeDisk = new NodeDisk(root)
+  const space = { spareBytes: () => Infinity }
   const disk = new WriteBehindDisk({
     disk: nodeDisk,
     root,
     failed: error => failures.push(error),
-    copyFailed: error => copyFailures.push(error),
+    copier: new PrefixCopier({
+      disk: nodeDisk,
+      space,
+      logEvent: (_level, _phrase, { err }) => copyFailures.push(err),
+    }),
   })
   const clock = new SimClock()
   const config = { ...defaultLogConfig, maxMessageBytes: 64 * MiB, ...overrides }
@@ -57,7 +63,7 @@ export function openLog(overrides = {}, port = {}) {
   return {
     log,
     disk,
-    nodeDisk,
+    space,
     clock,
     verified,
     copyFailures,

@@ -126,9 +126,7 @@ export const logs: Chapter = {
     {
       id: 'logs-14',
       what: 'zero copy with `sendfile`',
-      differs:
-        'Node has no `sendfile`: bytes go from the file through one buffer to the socket, as they are',
-      proof: ['packages/protocol/test/golden.test.ts', 'passes large records by reference'],
+      proof: ['packages/zero-copy/test/sending.test.ts', 'regions and bytes arrive in order'],
     },
     {
       id: 'logs-15',

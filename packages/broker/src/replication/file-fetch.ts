@@ -71,7 +71,7 @@ export class FileFetch {
     if (outcome instanceof ClusterError) throw outcome
     const fetched = must(outcome, 'cannot take records before they are loaded')
     if (fetched.region !== undefined) {
-      // The first records of a response have at least the space that they were read for.
+      // The first region of a response was selected with a limit no larger than this one.
       const region = available.minOneBatch
         ? fetched.region
         : fetched.region.prefix(available.maxBytes)

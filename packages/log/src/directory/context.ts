@@ -50,6 +50,9 @@ const compactionKeyBytesMax = 128 * 1024 * 1024
  */
 const concurrentDirectorySyncsMax = 4
 
+/** One thread verifies file regions. Each queued region holds one of the disk's read slots. */
+const concurrentVerificationsMax = 4
+
 const spaceCheckIntervalMs = 1000
 
 export interface LogDirectoryOptions {
@@ -162,6 +165,7 @@ export class LogContext {
    * Concurrent callers share one fsync.
    */
   readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
+  readonly verifications = new Slots(concurrentVerificationsMax)
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames

@@ -199,7 +199,7 @@ export class PooledFile {
   truncate(sizeBytes: number): void {
     const handle = this.#handle
     const removesSentBytes = sizeBytes < this.#sentEnd
-    if (removesSentBytes) this.#sentEnd = 0
+    this.#sentEnd = Math.min(this.#sentEnd, sizeBytes)
     this.truncationCount++
     handle.truncate(sizeBytes, removesSentBytes)
     handle.queueSync()

@@ -60,7 +60,7 @@ export class RegionFinder {
     this.#verified.add(end - sizeBytes, end, this.#clock.monotonicMs())
   }
 
-  /** Returns null if the batches are small or in any way unusual. The caller then reads them. */
+  /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
   *find(offset: Offset, limits: ReadLimits): Reading<SegmentRegion | null> {
     const segment = this.#segment
     if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
@@ -127,16 +127,19 @@ export class RegionFinder {
   }
 
   *#verify(start: number, end: number): Reading<boolean> {
-    const from = this.#verified.firstUnverified(start, this.#clock.monotonicMs())
-    if (from >= end) return true
+    const firstUnverified = () => this.#verified.firstUnverified(start, this.#clock.monotonicMs())
+    if (firstUnverified() >= end) return true
     const { file } = this.#segment
-    const isValid = yield* fromDisk({
-      file,
-      content: 'records',
-      now: () => false,
-      later: () => file.withDescriptor(from, end - from, range => this.#port.verify(range)),
-    })
-    if (isValid === true) this.#verified.add(from, end, this.#clock.monotonicMs())
-    return isValid === true
+    const verify = async (): Promise<boolean> => {
+      // Another consumer may have verified the range while this one was waiting.
+      const from = firstUnverified()
+      if (from >= end) return true
+      if (file.isClosed) return false
+      const isValid = await file.withDescriptor(from, end - from, range => this.#port.verify(range))
+      if (isValid === true) this.#verified.add(from, end, this.#clock.monotonicMs())
+      return isValid === true
+    }
+    const later = () => this.#segments.context.verifications.run(verify)
+    return yield* fromDisk({ file, content: 'records', now: () => false, later })
   }
 }

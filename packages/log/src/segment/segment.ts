@@ -354,10 +354,7 @@ export class Segment {
     return chunk.subarray(at, taken)
   }
 
-  /**
-   * Guards against bit rot: a batch with an invalid checksum is never served to replicas or
-   * clients.
-   */
+  /** Guards against bit rot: `read` never returns a batch with an invalid checksum. */
   #verify(chunk: Uint8Array, at: number, position: number): void {
     if (verifyBatchCrc(chunk, at, batchSizeBytes(chunk, at))) return
     throw corrupt(this.file.path, 'checksum mismatch', position)

@@ -559,6 +559,7 @@ export class Segments implements SegmentOwner {
   }
 
   #reportCorruption(err: ClusterError): void {
+    for (const segment of this.#list) segment.regionFinder = null
     this.context.events.corruptionDetected(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#corruptionReportedMs < corruptionReportIntervalMs) return

@@ -3,6 +3,7 @@ import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import type { QuorumStore } from '@trimaran/raft'
 import { DiskWatch } from '@trimaran/storage/write-behind/disk-watch'
+import { PrefixCopier } from '@trimaran/storage/write-behind/prefix-copier'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { DiskSpace } from './disk-space.ts'
 import { createServingDisk } from './legacy-disk.ts'
@@ -64,11 +65,7 @@ export function stackDisk(
         watch: (watch = new DiskWatch(options)),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
-        copyFailed: err =>
-          ports.logEvent('warn', 'segment truncated in place after a zero-copy fetch', {
-            err,
-            hint: 'a consumer that has not yet read its response may get a checksum error',
-          }),
+        copier: new PrefixCopier({ disk, space, logEvent: ports.logEvent }),
       }),
   )
   const writeBehind = serving instanceof WriteBehindDisk ? serving : null

@@ -19,7 +19,7 @@ import { WriteBehindHandle } from './write-behind-handle.ts'
 import { KnownNames } from './known-names.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
 import { PendingNames } from './pending-names.ts'
-import { replaceWithPrefix } from './replace-with-prefix.ts'
+import type { PrefixCopier } from './prefix-copier.ts'
 
 /**
  * A disk that never blocks the event loop. A change is immediately visible to every caller, and is
@@ -37,7 +37,7 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #watch: DiskWatch | null
   readonly #hungDisk: HungDiskDetector | undefined
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
-  readonly #copyFailed: ((error: ClusterError) => void) | undefined
+  readonly #copier: PrefixCopier | undefined
   readonly #names = new PendingNames()
   readonly #known: KnownNames
   /** Files that are open or have pending changes, by path. */
@@ -54,8 +54,8 @@ export class WriteBehindDisk implements ServingDisk {
     readonly watch?: DiskWatch
     readonly hungDisk?: HungDiskDetector
     readonly alreadyDeleted?: (error: ClusterError) => void
-    /** Called when `truncateByCopy` has to truncate in place. */
-    readonly copyFailed?: (error: ClusterError) => void
+    /** Without it, `truncateByCopy` truncates in place. */
+    readonly copier?: PrefixCopier
     /** The maximum number of open descriptors, including those of calls in flight. */
     readonly openFileCountMax?: number | undefined
   }) {
@@ -65,7 +65,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#watch = options.watch ?? null
     this.#hungDisk = options.hungDisk
     this.#alreadyDeleted = options.alreadyDeleted
-    this.#copyFailed = options.copyFailed
+    this.#copier = options.copier
     this.#disk = options.disk
     this.#root = options.root
     this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
@@ -359,10 +359,8 @@ export class WriteBehindDisk implements ServingDisk {
     file.truncate(sizeBytes)
     const replace = async (path: string): Promise<void> => {
       const source = await this.#openAsync(file, path)
-      const failure = await replaceWithPrefix(this.#disk, path, source, sizeBytes)
-      if (failure === null) return this.#descriptors.close(file)
-      this.#copyFailed?.(failure)
-      return source.truncateAsync(sizeBytes)
+      if (await this.#copier?.replace(path, source, sizeBytes)) this.#descriptors.close(file)
+      else await source.truncateAsync(sizeBytes)
     }
     void this.#change('truncate', file, replace, this.#descriptors.copies)
   }
@@ -508,9 +506,10 @@ export class WriteBehindDisk implements ServingDisk {
     // No work may start after a failure. The queue sees the failure only after the slot has been
     // passed on.
     if (this.#hasFailed) await new Promise(() => {})
-    const watched = this.#watch?.begin(action, path)
     // Removing a directory or copying a file takes many system calls, even on a healthy disk.
-    const isLong = slots === this.#descriptors.removals || slots === this.#descriptors.copies
+    const isCopy = slots === this.#descriptors.copies
+    const isLong = isCopy || slots === this.#descriptors.removals
+    const watched = isCopy ? undefined : this.#watch?.begin(action, path)
     const operation = isLong ? undefined : this.#hungDisk?.begin('write', path)
     if (file !== null) this.#descriptors.callStarted(file)
     try {

@@ -1,0 +1,87 @@
+import { ClusterError, Prng } from '@trimaran/common'
+import { MetricsRegistry } from '@trimaran/common/metrics'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { crashModes, SimDisk } from '@trimaran/log/testing'
+import { Settings } from '@trimaran/metadata'
+import { expect, test } from 'vitest'
+import { stackDisk } from '../src/node/disk-stack.ts'
+
+const MiB = 1024 * 1024
+const directory = 'logs/orders-0'
+const path = `${directory}/0.log`
+const content = Buffer.alloc(3 * MiB, 'segment')
+const keptBytes = 2 * MiB
+
+/** Returns a node's disk layers over a simulated disk that has one durable segment. */
+async function segmentOnNode(usableBytes = 1024 * MiB) {
+  const disk = new SimDisk({ random: new Prng(1) })
+  disk.makeDirectory(directory)
+  disk.writeFileAtomic(path, content)
+  for (const parent of ['', 'logs']) disk.syncDirectory(parent)
+  disk.volume = async () => ({ totalBytes: 4096 * MiB, usableBytes })
+  const [failures, logged] = [[], []]
+  const { guarded, writeBehind, space } = stackDisk(
+    { disk, config: { nodeId: 1, logDirectory: 'logs' } },
+    new Settings(new Map([['disk.reserve.bytes', String(64 * MiB)]])),
+    {
+      clock: new SimClock(),
+      metrics: new MetricsRegistry(),
+      emit: () => {},
+      failed: error => failures.push(error),
+      logEvent: (_level, _phrase, { err }) => logged.push(err?.code),
+    },
+  )
+  const file = guarded.open(path)
+  writeBehind.startWriteBehind()
+  await space.check()
+  const truncate = async () => {
+    file.truncate(keptBytes, true)
+    await guarded.settled()
+  }
+  const hasPrefix = sizeBytes => content.subarray(0, sizeBytes).equals(disk.content(path))
+  return { disk, space, failures, logged, truncate, hasPrefix }
+}
+
+test('a copy does not change the free space that the node computes', async () => {
+  const { space, truncate, hasPrefix, logged } = await segmentOnNode()
+  const before = space.spareBytes('compaction')
+  await truncate()
+  await space.check()
+  expect(space.spareBytes('compaction')).toBe(before)
+  expect([hasPrefix(keptBytes), logged]).toEqual([true, []])
+})
+
+test('a copy does not use the reserve', async () => {
+  const { truncate, hasPrefix, logged } = await segmentOnNode(65 * MiB)
+  await truncate()
+  expect([hasPrefix(keptBytes), logged]).toEqual([true, ['DISK_FULL']])
+})
+
+test.each(['openAsync', 'renameAsync'])(
+  'if %s fails, the file is truncated in place',
+  async call => {
+    const { disk, truncate, hasPrefix, failures, logged } = await segmentOnNode()
+    disk[call] = () => Promise.reject(new ClusterError('DISK_FULL', 'no space'))
+    await truncate()
+    expect([hasPrefix(keptBytes), logged, failures]).toEqual([true, ['DISK_FULL'], []])
+    expect(disk.list(directory)).toEqual(['0.log'])
+  },
+)
+
+test.each(crashModes)('a crash (%s) at any step leaves the old file or the copy', async mode => {
+  let steps = 0
+  for (let isComplete = false; !isComplete; steps++) {
+    const { disk, truncate, hasPrefix, failures } = await segmentOnNode()
+    let remaining = steps
+    disk.fault = () => {
+      if (remaining-- <= 0) throw new Error('crash')
+      return null
+    }
+    await truncate()
+    isComplete = failures.length === 0
+    disk.fault = () => null
+    disk.crash(mode)
+    expect(hasPrefix(keptBytes) || (!isComplete && hasPrefix(content.length))).toBe(true)
+  }
+  expect(steps).toBeGreaterThan(5)
+})

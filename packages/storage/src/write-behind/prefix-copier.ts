@@ -1,0 +1,59 @@
+import { ClusterError, free } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile, DiskCapacity, LogEvent } from '@trimaran/common'
+import { deletedSuffix } from '@trimaran/log'
+import { parentOf } from './path-map.ts'
+
+const chunkBytes = 1024 * 1024
+
+interface Options {
+  /** Its writes must fail on a full disk instead of waiting, because a partial copy holds space. */
+  readonly disk: AsyncDisk
+  readonly space: Pick<DiskCapacity, 'spareBytes'>
+  readonly logEvent: LogEvent
+}
+
+/** Shortens a file by replacing it with a copy, which leaves its cached pages unchanged. */
+export class PrefixCopier {
+  readonly #options: Options
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  /** Durably replaces the file. Resolves with false if no copy was possible. */
+  async replace(path: string, source: AsyncFile, sizeBytes: number): Promise<boolean> {
+    const { disk, space, logEvent } = this.#options
+    // After a crash, log recovery removes files with this suffix.
+    const copyPath = `${path}.copy${deletedSuffix}`
+    let copy: AsyncFile | null = null
+    try {
+      if (space.spareBytes('compaction') < sizeBytes)
+        throw new ClusterError('DISK_FULL', `not enough free space to copy ${path}`)
+      copy = await disk.openAsync(copyPath, { create: true })
+      await copyPrefix(source, copy, sizeBytes)
+      await disk.renameAsync(copyPath, path)
+    } catch (err) {
+      if (!(err instanceof ClusterError)) throw err
+      const hint = 'a consumer that has not yet read its response may get corrupt batches'
+      logEvent('warn', 'segment truncated in place after a zero-copy fetch', { err, hint })
+      if (copy !== null) await disk.removeFileAsync(copyPath)
+      return false
+    } finally {
+      copy?.close()
+    }
+    await disk.syncDirectoryAsync(parentOf(path))
+    return true
+  }
+}
+
+async function copyPrefix(source: AsyncFile, copy: AsyncFile, sizeBytes: number): Promise<void> {
+  await copy.truncateAsync(0)
+  while (copy.sizeBytes < sizeBytes) {
+    const at = copy.sizeBytes
+    const chunk = await source.readAsync(at, Math.min(chunkBytes, sizeBytes - at))
+    if (chunk.length === 0) throw new ClusterError('CORRUPT', `${source.path} ends at byte ${at}`)
+    await copy.appendAsync([chunk])
+    free(chunk)
+  }
+  await copy.sync()
+}
