@@ -66,11 +66,12 @@ function codec<K extends Kind, Q extends Struct>(
   toWire: (record: RecordOf<K>) => Encodable<Q>,
   fromWire: (value: Decoded<Q>) => RecordOf<K>,
 ): Codec {
-  const body = codecsOf(schema).request(recordVersion)
+  const { request: bodyCodec } = codecsOf(schema)
   return {
     key: schema.key,
-    encode: (writer, record) => body.encode(writer, toWire(record as RecordOf<K>)),
-    decode: reader => fromWire(body.decode(reader)),
+    encode: (writer, record) =>
+      bodyCodec(recordVersion).encode(writer, toWire(record as RecordOf<K>)),
+    decode: reader => fromWire(bodyCodec(recordVersion).decode(reader)),
   }
 }
 

@@ -36,7 +36,14 @@ export function createMessageCodec<T extends object>(
   const entries = Object.entries(fields)
   const numbers = new Set(entries.map(([, { number }]) => number))
   assert(numbers.size === entries.length, `${name} uses a field number twice`)
-  return compile(name, entries, Object.entries(constants))
+  // A node uses few of the messages, so each codec is compiled on first use and replaces the stubs.
+  const compiled = (): MessageCodec<T> =>
+    Object.assign(codec, compile<T>(name, entries, Object.entries(constants)))
+  const codec: MessageCodec<T> = {
+    encode: (writer, value) => compiled().encode(writer, value),
+    decode: (reader, end) => compiled().decode(reader, end),
+  }
+  return codec
 }
 
 function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unknown> {
