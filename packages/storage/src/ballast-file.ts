@@ -65,9 +65,11 @@ export class BallastFile implements Ballast {
     const file = await fs.promises.open(this.#path, 'a')
     try {
       let { size } = await file.stat()
+      // Reused, because malloc would keep the memory of many short-lived buffers.
+      const buffer = Buffer.allocUnsafeSlow(chunkBytes)
       while (size < wantedBytes && restoreAtMs === this.#restoreAtMs) {
         // Random bytes, because zeros would take no space on a compressing file system.
-        const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, wantedBytes - size))
+        const chunk = buffer.subarray(0, wantedBytes - size)
         await promisify(randomFill)(chunk)
         size += (await file.write(chunk)).bytesWritten
       }
