@@ -66,6 +66,7 @@ export const checkQuorumFactor = 1.5
 
 /**
  * After startup, a voter without a leader starts an election after a random delay in this range.
+ * A sole voter waits for the minimum.
  */
 export const coldStartMs = { min: 30, max: 120 } as const
 

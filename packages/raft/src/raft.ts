@@ -194,9 +194,12 @@ function start(q: Quorum): void {
   }
   q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
   const delayMs = isBootstrapping(q) && q.peers.length === 0 ? foundingDelayMs : 0
+  // A sole voter has no leader to discover and cannot split a vote.
+  const isSoleVoter = q.isVoter && q.peers.length === 0 && q.lostPeers.length === 0
+  const waitMsMax = isSoleVoter ? coldStartMs.min : coldStartMs.max
   // Even a previous leader starts unattached. It may have sent entries that it lost in the crash,
   // and continuing to lead would write different entries with the same epoch and offsets.
-  becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max) + delayMs)
+  becomeUnattached(q, q.random.between(coldStartMs.min, waitMsMax) + delayMs)
 }
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {
