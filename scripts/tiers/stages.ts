@@ -137,6 +137,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'test',
+    name: 'startup',
+    about: 'the code that the built package loads before its first acknowledgement',
+    files: ['test-cluster/startup/*'],
+  },
+  {
+    tier: 'test',
     name: 'seeds',
     about: 'simulated clusters under faults',
     command: sim('--seeds', '10'),

@@ -411,6 +411,9 @@ function openLinks(
     nodeId: config.nodeId,
     incarnationId: randomUuid(random),
     listen,
+    expectsPeers:
+      config.bootstrapServers.length > 0 ||
+      config.voters.some(({ nodeId }) => nodeId !== config.nodeId),
     clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
     advertised: config.nodeAdvertised,
     detours: config.testPeerAddresses,

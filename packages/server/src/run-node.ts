@@ -3,21 +3,39 @@ import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import type { ServerConfig } from '@trimaran/config/server-config'
+import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
+import { parseConsoleConfig } from '@trimaran/config/console-config'
+import { claimDirectory, storedClusterId } from '@trimaran/config/data-directory'
+import { withSavedCredentials } from '@trimaran/config/initial-security'
 import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
-import type { LazyConsole, ConsoleNode } from './console/lazy-console.ts'
+import { ensureKey } from './console/key-file.ts'
+import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
 import type { FaultSwitches } from './fault-switches.ts'
-import type { StoredDiscoveryState } from '@trimaran/config/zookeeper'
+import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
-import type { StartupSpace } from './startup-space.ts'
+import { StartupSpace } from './startup-space.ts'
 import type { ClusterNode } from './node.ts'
-import type { HttpServer } from './http/http-server.ts'
-import type { NodeHost } from './node-host.ts'
+import { collectSockets } from './exposure/sockets.ts'
+import { loadHttpAccess } from './http/http-access.ts'
+import { type HttpServer, serveHttp } from './http/http-server.ts'
+import { NodeHost } from './node-host.ts'
+import { openDiskStorage } from './node-storage.ts'
+import { serveRecoveryRequests } from './recovery/recovery-request.ts'
+import { systemClock } from '@trimaran/runtime/clock'
 import { exitImmediately } from '@trimaran/runtime/exit-immediately'
-import type { Logger } from '@trimaran/runtime/logger'
+import {
+  limitGarbage,
+  optimizeEarly,
+  releaseMemoryWhenIdle,
+  tuneHeapGrowth,
+} from '@trimaran/runtime/heap-memory'
+import { joinLoggers, type Logger, openLogger } from '@trimaran/runtime/logger'
+import { useChunkArchive } from '@trimaran/runtime/chunk-archive'
+import { systemRandom } from '@trimaran/runtime/random'
+import { loadLevel } from '@trimaran/storage/quorum-store/load-level'
 
 export interface RunNodeOptions {
   /**
@@ -72,13 +90,10 @@ const bootstrapDelayMs = 500
  * invariant violation, a failed fsync or a second signal exits the process with a nonzero code.
  */
 export async function runNode(options: RunNodeOptions): Promise<void> {
-  // Enable the cache first, so that the sources are not stripped and compiled at every start.
-  module.enableCompileCache?.()
-  await runConfiguredNode(await loadNodeConfig(options), options)
+  await runConfiguredNode(loadNodeConfig(options), options)
 }
 
-export async function loadNodeConfig(options: RunNodeOptions): Promise<ServerConfig> {
-  const { loadConfig } = await import('@trimaran/config/server-config')
+export function loadNodeConfig(options: RunNodeOptions): ServerConfig {
   return loadConfig({
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
@@ -94,9 +109,9 @@ export async function runConfiguredNode(
   options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
 ): Promise<void> {
   widenThreadPool()
-  const { joinLoggers, openLogger } = await import('@trimaran/runtime/logger')
+  useChunkArchive()
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
-  const stored = await storedDiscovery(config)
+  const stored = storedDiscovery(config)
   // A broker without a configured ID gets one during ZooKeeper discovery.
   const nodeId = stored === null || config.discovery?.isIdGiven ? config.nodeId : stored.nodeId
   const base = {
@@ -149,9 +164,8 @@ export async function runConfiguredNode(
  * Returns null unless the node uses ZooKeeper discovery, or did so before `zookeeper.connect` was
  * removed.
  */
-async function storedDiscovery(config: ServerConfig): Promise<StoredDiscoveryState | null> {
+function storedDiscovery(config: ServerConfig): StoredDiscoveryState | null {
   if (config.discovery === null) return null
-  const { storedDiscoveryState } = await import('@trimaran/config/zookeeper')
   try {
     const stored = storedDiscoveryState(config)
     return stored.role === null && config.discovery.ensemble === null ? null : stored
@@ -212,21 +226,6 @@ interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'sta
   readonly stored: StoredDiscoveryState | null
 }
 
-/** Loading gRPC and LevelDB dominates startup time, so both are loaded concurrently and early. */
-async function loadModules() {
-  const [host, storage, clock, random, space, recovery] = await Promise.all([
-    import('./node-host.ts'),
-    import('./node-storage.ts'),
-    import('@trimaran/runtime/clock'),
-    import('@trimaran/runtime/random'),
-    import('./startup-space.ts'),
-    import('./recovery/recovery-request.ts'),
-    import('@grpc/grpc-js'),
-    import('@trimaran/storage/quorum-store/load-level').then(({ loadLevel }) => loadLevel()),
-  ])
-  return { ...host, ...storage, ...clock, ...random, ...space, ...recovery }
-}
-
 /** Resolves to the function that shuts the node down gracefully. */
 async function open(
   initialConfig: ServerConfig,
@@ -237,12 +236,10 @@ async function open(
   const startMs = performance.now()
   const { logEvent } = logger
   for (const { level, phrase, fields } of initialConfig.notices) logEvent(level, phrase, fields)
-  const modules = await loadModules()
-  // Until the flush, Node keeps a copy of each module's code (3 MB in total), and a killed node
-  // would leave no cache.
-  module.flushCompileCache?.()
-  const random = modules.systemRandom()
-  const space = new modules.StartupSpace(initialConfig, logEvent)
+  // On an unsupported platform, fail before writing to the data directory.
+  await loadLevel()
+  const random = systemRandom()
+  const space = new StartupSpace(initialConfig, logEvent)
   const faults = initialConfig.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
   let lazyConsole: LazyConsole | null = null
@@ -261,7 +258,7 @@ async function open(
   const isAlone = initialConfig.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
     const hostContext = { config, clusterId, random, logEvent, space, faults, isAlone }
-    host = await openHost(modules, hostContext, options)
+    host = await openHost(hostContext, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
     const openConsole = await prepareConsole(config, logEvent, options.startedBy)
@@ -270,7 +267,9 @@ async function open(
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
-  if (config.tunesV8 && canUsePrivateApi('v8-flags')) await tuneV8(random, config.memory)
+  // Until the flush, Node keeps a copy of the compiled code, and a killed node leaves no cache.
+  module.flushCompileCache?.()
+  if (config.tunesV8 && canUsePrivateApi('v8-flags')) tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
     endpoints: endpoints.map(({ listener, host: name, port }) => `${listener}://${name}:${port}`),
@@ -287,7 +286,7 @@ async function open(
     await work()
     await start()
   }
-  const stopRecoveryRequests = modules.serveRecoveryRequests({
+  const stopRecoveryRequests = serveRecoveryRequests({
     config,
     logEvent,
     node,
@@ -307,14 +306,13 @@ interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEve
 }
 
 function openHost(
-  modules: Awaited<ReturnType<typeof loadModules>>,
   { config, clusterId, random, logEvent, space, faults, isAlone }: HostContext,
   { die, fatalErrors }: OpenOptions,
 ): Promise<NodeHost> {
-  return modules.NodeHost.open({
+  return NodeHost.open({
     config,
     clusterId,
-    clock: modules.systemClock,
+    clock: systemClock,
     random,
     logEvent,
     openStorage: async () => {
@@ -322,7 +320,7 @@ function openHost(
       const storageOptions = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
       const hasMemoryForThread = config.memory.threadCount > 0
       const opened = await space.retryWhileFull(() =>
-        modules.openDiskStorage({ ...storageOptions, hasMemoryForThread }),
+        openDiskStorage({ ...storageOptions, hasMemoryForThread }),
       )
       const storage = { ...opened, ballast: space.logBallast }
       fatalErrors.write = storage.flushOnFatalError
@@ -355,14 +353,12 @@ async function claimIdentity(
   space: StartupSpace,
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
-  const { claimDirectory, storedClusterId } = await import('@trimaran/config/data-directory')
   const discovered =
     stored === null || initialConfig.discovery === null
       ? null
       : await (
           await import('./zookeeper-discovery/discovery.ts')
         ).discoverCluster(initialConfig, initialConfig.discovery, stored, ports)
-  const { withSavedCredentials } = await import('@trimaran/config/initial-security')
   const config = withSavedCredentials(discovered?.config ?? initialConfig)
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
   const { clusterId } = await space.retryWhileFull(() =>
@@ -390,12 +386,8 @@ async function prepareConsole(
   logEvent: LogEvent,
   startedBy: ConsoleNode['startedBy'] = 'unknown',
 ): Promise<(host: NodeHost, port: number | null) => LazyConsole | null> {
-  const consoleConfig = (await import('@trimaran/config/console-config')).parseConsoleConfig(config)
+  const consoleConfig = parseConsoleConfig(config)
   if (consoleConfig === null) return () => null
-  const [{ LazyConsole }, { ensureKey }] = await Promise.all([
-    import('./console/lazy-console.ts'),
-    import('./console/key-file.ts'),
-  ])
   const noKey = (err: unknown): null => {
     logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
@@ -417,13 +409,10 @@ interface HttpOptions {
 
 /** Returns null if the node has no HTTP listener. */
 async function startHttp(config: ServerConfig, options: HttpOptions): Promise<HttpServer | null> {
-  const { collectSockets } = await import('./exposure/sockets.ts')
   const httpListener = collectSockets(config).find(({ role }) => role === 'http')
   if (httpListener === undefined) return null
   const { faults, node, getConsole, logEvent, onHttp } = options
   const hasConsole = httpListener.services.includes('console')
-  const { serveHttp } = await import('./http/http-server.ts')
-  const { loadHttpAccess } = await import('./http/http-access.ts')
   const access = await loadHttpAccess(config, logEvent)
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.handle.bind(faults), access, hasConsole ? getConsole : null)
@@ -446,9 +435,7 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
   return server
 }
 
-async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
-  const { tuneHeapGrowth, limitGarbage, optimizeEarly, releaseMemoryWhenIdle } =
-    await import('@trimaran/runtime/heap-memory')
+function tuneV8(random: Random, memory: ServerConfig['memory']): void {
   tuneHeapGrowth(memory)
   limitGarbage(memory)
   optimizeEarly()

@@ -82,7 +82,7 @@ export class GrpcLinks implements PeerLinks {
   #closed = false
   #cancelLookupReport: () => void = () => {}
 
-  /** Loads gRPC and listens. Frames are accepted after `start`. */
+  /** Listens for peers. Frames are accepted after `start`. */
   static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
     const [transport, copyGuard = null] = await Promise.all([
       GrpcTransport.load(options.guard),
@@ -100,13 +100,12 @@ export class GrpcLinks implements PeerLinks {
         links.#onRejected(links.#peer(claim.nodeId), rejectionReason)
       return rejectionReason
     }
-    const { clients, logEvent } = options
-    const bound = await transport
-      .listen(options.listen, { accept, clients, rejectionReason: validateClaim, logEvent })
-      .catch((error: unknown) => {
-        transport.close()
-        throw error
-      })
+    const { clients, logEvent, listen, expectsPeers } = options
+    const handlers = { accept, clients, rejectionReason: validateClaim, logEvent }
+    const bound = await transport.listen(listen, handlers, expectsPeers).catch((error: unknown) => {
+      transport.close()
+      throw error
+    })
     links = new GrpcLinks(options, transport, bound, copyGuard)
     for (const stream of waiting) links.#accept(stream)
     return links

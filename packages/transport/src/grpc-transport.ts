@@ -14,6 +14,7 @@ import {
   watchStreams,
   windowBytes,
 } from './grpc/http2-streams.ts'
+import { grpc } from './grpc/library.ts'
 import { type Secure, securedCredentials } from './link-security/credentials.ts'
 import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
 import type { Dial, LinkGuard } from './link-security/link-guard.ts'
@@ -67,12 +68,8 @@ export interface ConnectionHandlers {
   readonly logEvent: LogEvent
 }
 
-/**
- * The network layer of the links: a gRPC server, and two clients per dial. grpc-js is loaded when a
- * node opens its links.
- */
+/** The network layer of the links: a gRPC server, and two clients per dial. */
 export class GrpcTransport {
-  readonly #grpc: typeof Grpc
   readonly #clients = new Set<Grpc.Client>()
   readonly #guard: LinkGuard | null
   readonly #servers = new Set<Grpc.Server>()
@@ -86,12 +83,11 @@ export class GrpcTransport {
   #closed = false
 
   /** Without a guard, links are plaintext. The transport owns the guard and closes it. */
-  static async load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
-    return new GrpcTransport(await import('@grpc/grpc-js'), guard)
+  static load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
+    return Promise.resolve(new GrpcTransport(guard))
   }
 
-  private constructor(grpc: typeof Grpc, guard: LinkGuard | null) {
-    this.#grpc = grpc
+  private constructor(guard: LinkGuard | null) {
     this.#guard = guard
   }
 
@@ -101,13 +97,20 @@ export class GrpcTransport {
 
   /**
    * Listens, on every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN.
+   * Unless `expectsPeers` is true, gRPC is not loaded until a peer connects or is dialed.
    */
-  async listen(address: BindAddress, handlers: ConnectionHandlers): Promise<number> {
+  async listen(
+    address: BindAddress,
+    handlers: ConnectionHandlers,
+    expectsPeers = true,
+  ): Promise<number> {
     const { accept, clients, logEvent } = handlers
-    this.#serve =
+    const createHandler = (): ((socket: Socket) => void) =>
       this.#guard === null
         ? this.#plaintextHandler(accept)
         : this.#securedHandler(this.#guard, handlers)
+    let handler = expectsPeers ? createHandler() : null
+    this.#serve = socket => (handler ??= createHandler())(socket)
     this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
     this.#port = await this.#nodePort.listen(address)
     return this.#port
@@ -162,7 +165,6 @@ export class GrpcTransport {
     grant: LinkGrant,
     receivedBytesMax = messageBytesMax,
   ): { readonly server: Grpc.Server; readonly serve: (socket: Socket) => void } {
-    const grpc = this.#grpc
     const server = new grpc.Server({
       ...commonOptions,
       'grpc.max_receive_message_length': receivedBytesMax,
@@ -237,9 +239,9 @@ export class GrpcTransport {
   }
 
   #call(address: string, path: string, linkId: string, secure: Secure | null): LinkStream {
-    const securing = secure && securedCredentials(this.#grpc, secure)
-    const credentials = securing?.credentials ?? this.#grpc.credentials.createInsecure()
-    const client = new this.#grpc.Client(address, credentials, {
+    const securing = secure && securedCredentials(secure)
+    const credentials = securing?.credentials ?? grpc.credentials.createInsecure()
+    const client = new grpc.Client(address, credentials, {
       ...commonOptions,
       'grpc.keepalive_permit_without_calls': 1,
       'grpc.enable_http_proxy': 0,
@@ -252,7 +254,7 @@ export class GrpcTransport {
       'grpc-node.max_session_memory': sessionMemoryMbMax,
     })
     this.#clients.add(client)
-    const metadata = new this.#grpc.Metadata()
+    const metadata = new grpc.Metadata()
     metadata.set(linkIdKey, linkId)
     const stopWaiting = onDialledStream(path, linkId, created => {
       if (this.#takesOverStreams) stream.takeOver(created)
@@ -277,7 +279,7 @@ export class GrpcTransport {
       client.close()
       securing?.abort()
       this.#clients.delete(client)
-      const { OK, UNIMPLEMENTED } = this.#grpc.status
+      const { OK, UNIMPLEMENTED } = grpc.status
       // The first build of 0.1.0 does not implement the second stream, and responds on the first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
         stream.finish(code === OK ? null : (securing?.rejection ?? details))

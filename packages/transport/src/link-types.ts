@@ -19,6 +19,8 @@ export interface GrpcLinksOptions {
   /** Unique to each start of the process. */
   readonly incarnationId: Uuid
   readonly listen: BindAddress
+  /** If false, gRPC is loaded for the first link instead of at startup. Defaults to true. */
+  readonly expectsPeers?: boolean
   /** Receives the connections to this port that are not from nodes. */
   readonly clients: (socket: Socket) => void
   /** The address at which peers dial this node. Port 0 means the port that was actually bound. */

@@ -57,7 +57,7 @@ async function loadConfig(
   const overrides = Object.fromEntries(parseOverrides(options.override))
   const sources = { configFile: options.config ?? null, overrides }
   if (options.container !== true && environment['TRIMARAN_CONTAINER'] !== 'true') {
-    const config = await loadNodeConfig({ ...sources, environment })
+    const config = loadNodeConfig({ ...sources, environment })
     return { config, settings: options.config ?? 'environment' }
   }
   const { preprocessEnvironment } = await import('@trimaran/container/image/environment')

@@ -8,11 +8,18 @@ import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
  * The "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records of any
  * other non-classic type are ignored.
  */
-const groupTypes: readonly GroupType[] = [consumerType, shareType]
+/** Key types 0 and 1 are offset commits, and 2 is a classic group. */
+const classicKeyTypeMax = 2
+
+/** Tries `shareType` last, because using it makes the built package load share groups. */
+function findType(matches: (type: GroupType) => boolean): GroupType | undefined {
+  if (matches(consumerType)) return consumerType
+  return matches(shareType) ? shareType : undefined
+}
 
 export const typeNamed = (name: ModernTypeName): GroupType =>
   must(
-    groupTypes.find(type => type.name === name),
+    findType(type => type.name === name),
     'unknown group type',
   )
 
@@ -21,9 +28,9 @@ export const isModernRecord = (record: GroupRecord): record is ModernRecord =>
 
 export const typeOfRecord = ({ kind }: ModernRecord): GroupType =>
   must(
-    groupTypes.find(type => kind.startsWith(type.name)),
+    findType(type => kind.startsWith(type.name)),
     'the record belongs to no known group type',
   )
 
 export const typeOfKey = (keyType: number): GroupType | undefined =>
-  groupTypes.find(type => type.keyTypes.includes(keyType))
+  keyType <= classicKeyTypeMax ? undefined : findType(type => type.keyTypes.includes(keyType))

@@ -17,6 +17,7 @@ import { serveJolokia } from './jolokia/serve.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { LazyConsole } from '../console/lazy-console.ts'
 import { healthEvents } from '../health/health-events.ts'
+import { healthMetricsText } from '../health/health-metrics.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
@@ -208,16 +209,15 @@ function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null
 const statusText = (node: ClusterNode, withEvents: boolean): string =>
   JSON.stringify({ ...node.status(), ...(withEvents && { events: healthEvents(node.journal) }) })
 
-/** The health rules are loaded by the first scrape. If they fail, the other series still matter. */
+/** If the health rules fail, the other series still matter. */
 function sendMetrics(response: ServerResponse, node: ClusterNode): void {
-  const text = metricsText(node)
-  void import('../health/health-metrics.ts')
-    .then(({ healthMetricsText }) => healthMetricsText(node))
-    .catch(
-      (error: unknown) =>
-        `# The health rules failed: ${JSON.stringify(String(error))}\ntrimaran_health_status{status="unknown"} 1\n`,
-    )
-    .then(health => respond(response, 200, prometheusType, text + health))
+  let text = metricsText(node)
+  try {
+    text += healthMetricsText(node)
+  } catch (error) {
+    text += `# The health rules failed: ${JSON.stringify(String(error))}\ntrimaran_health_status{status="unknown"} 1\n`
+  }
+  respond(response, 200, prometheusType, text)
 }
 
 function metricsText(node: ClusterNode): string {

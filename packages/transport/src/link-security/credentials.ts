@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
+import { grpc } from '../grpc/library.ts'
 import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import type { Connected } from './link-guard.ts'
 
@@ -21,7 +22,7 @@ export interface SecuredCredentials {
 /**
  * Returns credentials that make one gRPC client run the link handshake in place of a TLS handshake.
  */
-export function securedCredentials(grpc: typeof Grpc, secure: Secure): SecuredCredentials {
+export function securedCredentials(secure: Secure): SecuredCredentials {
   const inProgress = new Set<AbortController>()
   let isAborted = false
   let hasRun = false

@@ -1,0 +1,77 @@
+/**
+ * Assigns modules to chunks. The bundler's own splitting loads no unused module, but produces many
+ * small files, each of which adds about a millisecond to startup. The build therefore runs twice,
+ * and the second pass merges the chunks that a node loads at startup.
+ */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import type { OutputChunk } from 'rolldown'
+import { root } from './entries.ts'
+
+/**
+ * The main modules of the programs and threads that share code with a node, relative to
+ * `packages/`. Each may load the shared code of those before it, so the smallest come first.
+ */
+const programs = {
+  writer: 'storage/src/small-writes/write-worker.ts',
+  cli: 'cli/src/program.ts',
+  launcher: 'cli/src/commands/cluster.ts',
+  client: 'client/src/cluster-client.ts',
+  console: 'server/src/console/worker/console-worker.ts',
+  jobs: 'runtime/src/threads/jobs.ts',
+  config: 'config/src/server-config.ts',
+  cluster: 'testkit/src/local-cluster.ts',
+  node: 'server/src/run-node.ts',
+}
+
+/** Returns the chunk of a program's main module and all chunks that `importsOf` leads to. */
+function reachableChunks(
+  chunks: readonly OutputChunk[],
+  program: keyof typeof programs,
+  importsOf = (chunk: OutputChunk): readonly string[] => chunk.imports,
+): Set<OutputChunk> {
+  const main = join(root, 'packages', programs[program])
+  const reached = new Set(chunks.filter(({ moduleIds }) => moduleIds.includes(main)))
+  if (reached.size === 0) throw new Error(`${main} is not in the bundle; update chunks.ts`)
+  for (const importer of reached) {
+    const imports = importsOf(importer)
+    for (const chunk of chunks) if (imports.includes(chunk.fileName)) reached.add(chunk)
+  }
+  return reached
+}
+
+/**
+ * Maps each of a node's startup modules to the chunk of the first program that loads it. That
+ * program also loads the module's dependencies, so the merged chunks have no import cycles.
+ */
+export function startupChunkNames(chunks: readonly OutputChunk[]): Map<string, string> {
+  const startup = new Set([...reachableChunks(chunks, 'node')].flatMap(chunk => chunk.moduleIds))
+  const names = new Map<string, string>()
+  for (const program of Object.keys(programs) as (keyof typeof programs)[])
+    for (const { moduleIds } of reachableChunks(chunks, program))
+      for (const id of moduleIds)
+        if (startup.has(id) && !names.has(id)) names.set(id, `core-${program}`)
+  return names
+}
+
+/** Compresses the chunks that a node may load after startup, for runtime/src/chunk-archive.ts. */
+export function writeChunkArchive(directory: string, chunks: readonly OutputChunk[]): void {
+  const features = chunks.map(({ fileName }) => fileName).filter(name => name.startsWith('lazy-'))
+  const startup = reachableChunks(chunks, 'node')
+  const all = reachableChunks(chunks, 'node', ({ imports, dynamicImports, code }) => [
+    ...imports,
+    ...dynamicImports,
+    ...features.filter(name => code.includes(name)),
+  ])
+  const index: Record<string, readonly [start: number, end: number] | null> = {}
+  for (const { fileName } of startup) index[fileName] = null
+  let archive = Buffer.alloc(0)
+  for (const { fileName, code } of [...all].filter(chunk => !startup.has(chunk))) {
+    const start = archive.length
+    archive = Buffer.concat([archive, gzipSync(code)])
+    index[fileName] = [start, archive.length]
+  }
+  writeFileSync(join(directory, 'node-chunks.gz'), archive)
+  writeFileSync(join(directory, 'node-chunks.json'), JSON.stringify(index))
+}

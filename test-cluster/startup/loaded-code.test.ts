@@ -1,0 +1,192 @@
+/** Checks which code the built package loads at startup, and that the rest loads on first use. */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { KafkaClient } from '../../packages/server/test/support/kafka-client.ts'
+import { allocatePorts } from '../support/ports.ts'
+import { runOk } from '../support/run.ts'
+
+/** About 3% above the current sizes, which leaves room for fixes but not for a feature. */
+const loadedBytesMax = { node: 2_540_000, startCluster: 2_810_000 }
+
+/** Patterns for source paths, built-in modules and the names of generated codecs. */
+const unusedFeatures = {
+  'key stores and tokens': /node_modules\/(node-forge|jks-js|jose)\//,
+  TLS: /listener\/src\/tls-listeners|security\/src\/(tls-options|throw-away-certificates)/,
+  SASL: /broker\/src\/sasl\/(session|plain|scram|oauth)/,
+  'inter-node authentication': /link-security\/(link-guard|handshake)/,
+  'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
+  'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
+  'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
+  transactions: /coordinator\/src\/transaction\/transaction-shard/,
+  'diagnostic text': /packages\/diagnostics\/src\//,
+  'zero-copy fetch': /packages\/zero-copy\/src\//,
+  Jolokia: /http\/jolokia\//,
+  'codecs of unused messages': /^(kafka\/(JoinGroup|DelegationToken)|rpc\/shareState)/,
+  'lazy getters of built-in modules':
+    /^node:internal\/(deps\/undici|crypto\/webcrypto|fs\/streams)/,
+}
+
+const advice = `Load the code on first use: call import(), or list it in
+scripts/package/lazy-features.ts and do not use its exports during startup. Raise loadedBytesMax only
+for code that every node needs before its first acknowledgement, and give the reason in the commit.`
+
+const root = join(import.meta.dirname, '../..')
+const generated = join(root, 'generated')
+const internalTopics = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic']
+const eventually = { timeout: 25_000 }
+let directory: string
+let child: ChildProcess | undefined
+
+beforeAll(() => {
+  execFileSync(process.execPath, [join(root, 'scripts/package/main.ts')])
+}, 300_000)
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'trimaran-startup-'))
+})
+
+afterEach(async () => {
+  if (child?.kill('SIGKILL')) await once(child, 'exit')
+  rmSync(directory, { recursive: true })
+})
+
+/** Runs Node with the probe, and resolves when it has printed `readyText`. */
+async function launch(args: readonly string[], readyText: string): Promise<void> {
+  const node = [process.execPath, '--import', join(import.meta.dirname, 'probe.mjs'), ...args]
+  child = spawn('sh', ['-c', 'ulimit -n 512 && exec "$@"', 'sh', ...node], {
+    stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
+  })
+  let output = ''
+  child.stdout.on('data', chunk => (output += chunk))
+  await expect.poll(() => output, eventually).toContain(readyText)
+}
+
+async function probe(command: string) {
+  child.send(command)
+  return (await once(child, 'message'))[0]
+}
+
+/** Starts a single node, and resolves when it has acknowledged a record. */
+async function startNode(packageDirectory: string) {
+  const port = await allocatePorts()
+  const overrides = [
+    `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`,
+    `http.listener=127.0.0.1:${port + 2}`,
+    'group.initial.rebalance.delay.ms=0',
+    ...internalTopics.map(prefix => `${prefix}.num.partitions=1`),
+    `log.dirs=${join(directory, 'data')}`,
+  ].flatMap(setting => ['--override', setting])
+  await launch([join(packageDirectory, 'bin/trimaran'), 'start', ...overrides], 'node is ready')
+  const client = new KafkaClient(port)
+  onTestFinished(() => client.close())
+  await client.request(apis.metadata, 9, { topics: [{ name: 'a' }], allowAutoTopicCreation: true })
+  await expect
+    .poll(() => client.produce('a', 0, 'first'), eventually)
+    .toMatchObject({ errorCode: errorCodes.NONE })
+  return { client, address: `127.0.0.1:${port}`, http: `http://127.0.0.1:${port + 2}` }
+}
+
+async function loadedCode() {
+  const urls = [...new Set<string>(await probe('scripts'))]
+  const files = urls
+    .filter(url => url.startsWith('file:') && !url.includes('eval'))
+    .map(url => ({ name: basename(url), code: readFileSync(new URL(url)) }))
+  // The bundler starts each module with a comment that contains its path.
+  const bundled = files.flatMap(
+    ({ code }) => code.toString().match(/(?<=^\/\/ )(packages|node_modules)\/.*/gm) ?? [],
+  )
+  expect(bundled).toContain('packages/broker/src/api/00-produce.ts')
+  return { files, modules: [...bundled, ...urls.filter(url => !url.startsWith('file:'))] }
+}
+
+async function startupProblems(bytesMax: number, unused: Record<string, RegExp>): Promise<string> {
+  const { files, modules } = await loadedCode()
+  const problems = Object.entries(unused).flatMap(([feature, pattern]) => {
+    const loaded = modules.find(name => pattern.test(name))
+    return loaded === undefined ? [] : [`Startup must not load ${feature}, but loads ${loaded}.`]
+  })
+  const bytes = files.reduce((total, { code }) => total + code.length, 0)
+  if (bytes > bytesMax) {
+    const sizes = files.map(({ name, code }) => `  ${code.length} ${name}`)
+    problems.push(`Startup loads ${bytes} bytes of code, and the limit is ${bytesMax}:`, ...sizes)
+  }
+  return problems.length === 0 ? '' : [...problems, advice].join('\n')
+}
+
+test('a node process loads only what its first acknowledgement needs', async () => {
+  await startNode(generated)
+  const problems = await startupProblems(loadedBytesMax.node, {
+    ...unusedFeatures,
+    'gRPC on a single node': /@grpc|^node:(http2|tls)$/,
+    'the client': /packages\/client\/src\//,
+  })
+  expect(problems).toBe('')
+})
+
+test('startCluster loads only what its first acknowledgement needs', async () => {
+  const script = `
+    const { startCluster } = await import(${JSON.stringify(join(generated, 'index.js'))})
+    const cluster = await startCluster()
+    await cluster.createTopic({ name: 'a', records: [{ value: 'first' }] })
+    console.log('acknowledged')`
+  await launch(['--input-type=module', '--eval', script], 'acknowledged')
+  const problems = await startupProblems(loadedBytesMax.startCluster, {
+    ...unusedFeatures,
+    'LevelDB and pino': /node_modules\/(classic-level|pino)\//,
+  })
+  expect(problems).toBe('')
+})
+
+test('each lazy feature can be the first to load', () => {
+  const features = globSync(join(generated, 'lazy-*.js'))
+  expect(features).not.toEqual([])
+  for (const file of features)
+    execFileSync(process.execPath, ['--eval', `require(${JSON.stringify(file)})`])
+})
+
+test('every coordinator works when it is loaded on first use', { timeout: 90_000 }, async () => {
+  const { client, address } = await startNode(generated)
+  const trimaran = async (command: string): Promise<string> => {
+    const args = [join(generated, 'main.js'), ...command.split(' '), '-b', address]
+    return (await runOk(process.execPath, args)).stdout
+  }
+  for (const protocol of ['classic', 'consumer']) {
+    const group = `--group ${protocol} --group-protocol ${protocol}`
+    expect(await trimaran(`consume a -n 1 --from-beginning ${group}`)).toBe('first\n')
+  }
+  const { modules } = await loadedCode()
+  expect(modules.filter(name => unusedFeatures['share groups'].test(name))).toEqual([])
+
+  await trimaran('configs alter group share --set share.auto.offset.reset=earliest')
+  expect(await trimaran('consume a -n 1 --group share --group-protocol share')).toBe('first\n')
+
+  await client.request(apis.findCoordinator, 2, { key: 't', keyType: 1 })
+  const request = { transactionalId: 't', transactionTimeoutMs: 60_000 }
+  await expect
+    .poll(() => client.request(apis.initProducerId, 1, request), eventually)
+    .toMatchObject({ errorCode: errorCodes.NONE })
+})
+
+test('a node loads features after its package is deleted, and without free descriptors', async () => {
+  const copy = join(directory, 'generated')
+  cpSync(generated, copy, { recursive: true, filter: file => !file.endsWith('.map') })
+  cpSync(join(root, 'package.json'), join(directory, 'package.json'))
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
+  const { client, http } = await startNode(copy)
+  rmSync(copy, { recursive: true })
+
+  const metrics = await (await fetch(`${http}/metrics`)).text()
+  expect(metrics).toContain('trimaran_health_status')
+  expect(metrics).not.toContain('The health rules failed')
+
+  expect(await probe('exhaustDescriptors')).toBe('EMFILE')
+  const request = { groupIds: [''], includeAuthorizedOperations: false }
+  expect(await client.request(apis.shareGroupDescribe, 1, request)).toMatchObject({
+    groups: [{ errorCode: errorCodes.INVALID_GROUP_ID }],
+  })
+})
