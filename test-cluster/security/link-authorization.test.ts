@@ -257,6 +257,22 @@ test('a node with an empty disk fetches the metadata, and then authenticates its
   expect(b.links.warnings()).toEqual([])
 })
 
+test.for([
+  ['initiator', 0],
+  ['acceptor', 1],
+])('the %s reads no credential until its snapshot has loaded', async ([, side]) => {
+  const [a, b] = [await scramNode(1, 'old'), await scramNode(2, 'new')]
+  const { guard } = [a, b][side]
+  let [pollsLeft, earlyReads] = [4, 0]
+  const image = () => {
+    if (pollsLeft > 0) earlyReads++
+    return stored
+  }
+  guard.useMetadata(image, () => --pollsLeft > 0)
+  await connect(a, b)
+  expect([earlyReads, scopesOf(a, b), scopesOf(b, a)]).toEqual([0, both, both])
+})
+
 function secretFile(...secrets: string[]) {
   const file = join(scratch, secrets.join('-'))
   writeFileSync(file, secrets.map(name => `the ${name} secret of the links\n`).join(''))

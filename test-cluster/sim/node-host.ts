@@ -4,7 +4,7 @@ import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { DurableState } from '@trimaran/raft'
 import { type Reservation, ResponseBudget } from '@trimaran/listener/response-budget'
 import { Journal } from '@trimaran/server/journal/journal'
-import { ClusterNode } from '@trimaran/server/node'
+import { ClusterNode, type ClusterNodeOptions } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, readSurvivor } from '@trimaran/server/recovery/recover-quorum'
 import { toQuorumWrites } from '../checkers/quorum.ts'
@@ -22,6 +22,7 @@ export interface NodeSpec {
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
   readonly budgets?: SmallBudgets | undefined
+  readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly threads?: ThreadProfile | undefined
   /**
    * How long a sole voter with an empty store waits for an existing quorum before bootstrapping
@@ -197,6 +198,7 @@ export class SimNode {
         threads: threads && simThreads(this.#world, this.owner, this.#random.fork(0), threads),
         disk: this.disks.logs,
         replicasPerTurn: 2,
+        snapshotLoadSlices: this.spec.snapshotLoadSlices,
         birthsPerTurn: 1,
         warmLogBytes: 2048,
         indexBytesMax: 1024,

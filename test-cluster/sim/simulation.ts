@@ -363,6 +363,7 @@ export class Simulation {
         properties,
         budgets: this.#swarm.budgets,
         threads: this.#swarm.threads,
+        snapshotLoadSlices: this.#swarm.snapshotLoadSlices,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
       },

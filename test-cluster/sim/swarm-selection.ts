@@ -22,6 +22,12 @@ interface SwarmOptions {
   readonly trims?: readonly TrimName[]
 }
 
+/** Gives half of the seeds snapshot loads that take many slices. */
+export function drawSlicedLoads(swarm: Swarm, { snapshotLoads: random }: Streams): Swarm {
+  const snapshotLoadSlices = { steps: random.pick([2, 5, 20]), pauseMs: 3 }
+  return random.chance(1, 2) ? { ...swarm, snapshotLoadSlices } : swarm
+}
+
 /**
  * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
  * focus overrides that.
@@ -38,7 +44,8 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
   const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain
   const isSmall = focus === undefined && streams.budgets.chance(1, 5)
-  const swarm = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
+  const budgeted = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
+  const swarm = drawSlicedLoads(budgeted, streams)
   const isDrawn = streams.operators.chance(1, 2)
   const isFocus = focus === 'operators'
   const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)

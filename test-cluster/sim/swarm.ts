@@ -8,6 +8,7 @@ import type { DiskProfile } from './disk.ts'
 import type { GroupProfile } from './group-profile.ts'
 import type { NetworkProfile } from './network.ts'
 import type { OperatorProfile } from './operators/profile.ts'
+import type { ClusterNodeOptions } from '@trimaran/server'
 import type { SmallBudgets } from './small-budgets.ts'
 import type { ThreadProfile } from './threads.ts'
 
@@ -46,6 +47,7 @@ export function createRandomStreams(seed: number) {
     groupClients: new Prng(seed, 600_932),
     timeouts: new Prng(seed, 700_040),
     threads: new Prng(seed, 800_041),
+    snapshotLoads: new Prng(seed, 900_055),
     pauses: new Prng(seed, 900_051),
   }
 }
@@ -111,6 +113,8 @@ export interface Swarm {
   readonly budgets?: SmallBudgets | undefined
   /** Without this every job runs on the event loop. */
   readonly threads?: ThreadProfile | undefined
+  /** Slices so small that commits, elections and faults occur during a snapshot load. */
+  readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly properties: ReadonlyMap<string, string>
   /**
    * True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout

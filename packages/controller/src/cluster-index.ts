@@ -1,9 +1,10 @@
-import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
+import { type BrokerId, noLeader, type Steps, type TopicId } from '@trimaran/common'
 import {
   compareMaps,
   emptyImage,
   type Image,
   type PartitionImage,
+  type ReplicaDeletionImage,
   type TopicImage,
 } from '@trimaran/metadata'
 
@@ -67,7 +68,22 @@ export class ClusterIndex {
   readonly #collisions = new Map<string, Set<string>>()
   readonly #deletionsByTopic = new Map<TopicId, Set<BrokerId>>()
   readonly #deletionsByBroker = new Map<BrokerId, Set<TopicId>>()
-  #partitionCount = 0
+  #partitionCount = 0;
+
+  /** Builds the index of `image`, with one step per topic, partition and deletion. */
+  static *build(image: Image): Steps<ClusterIndex> {
+    const index = new ClusterIndex()
+    index.#image = image
+    for (const { id: topicId, name, partitions } of image.topicsById.values()) {
+      yield index.#indexName(name, true)
+      const refs = partitions.map(({ partition }) => ({ topicId, partition }))
+      for (const ref of refs) yield index.#indexPartition(ref, undefined, partitions[ref.partition])
+      index.#refs.set(topicId, refs)
+      index.#partitionCount += refs.length
+    }
+    for (const deletion of image.deletions.values()) yield index.#indexDeletion(deletion, true)
+    return index
+  }
 
   /** Partitions in which the broker's replica has this role. */
   partitionsWithRole(brokerId: BrokerId, role: ReplicaRole): PartitionSet {
@@ -119,21 +135,25 @@ export class ClusterIndex {
     const previous = this.#image
     this.#image = image
     compareMaps(previous.topicsByName, image.topicsByName, (before, after) => {
-      if (before && !after)
-        setMembership(this.#collisions, collisionKey(before.name), before.name, false)
-      if (after && !before)
-        setMembership(this.#collisions, collisionKey(after.name), after.name, true)
+      if (before && !after) this.#indexName(before.name, false)
+      if (after && !before) this.#indexName(after.name, true)
     })
     compareMaps(previous.topicsById, image.topicsById, (before, after) =>
       this.#indexTopic(before, after),
     )
     compareMaps(previous.deletions, image.deletions, (before, after) => {
       const deletion = after ?? before
-      if (deletion === undefined) return
-      const { topicId, brokerId } = deletion
-      setMembership(this.#deletionsByTopic, topicId, brokerId, after !== undefined)
-      setMembership(this.#deletionsByBroker, brokerId, topicId, after !== undefined)
+      if (deletion !== undefined) this.#indexDeletion(deletion, after !== undefined)
     })
+  }
+
+  #indexName(name: string, exists: boolean): void {
+    setMembership(this.#collisions, collisionKey(name), name, exists)
+  }
+
+  #indexDeletion({ topicId, brokerId }: ReplicaDeletionImage, exists: boolean): void {
+    setMembership(this.#deletionsByTopic, topicId, brokerId, exists)
+    setMembership(this.#deletionsByBroker, brokerId, topicId, exists)
   }
 
   #indexTopic(before: TopicImage | undefined, after: TopicImage | undefined): void {

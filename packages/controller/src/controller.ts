@@ -11,6 +11,7 @@ import {
   OffsetWaiters,
   type QuorumEpoch,
   type Random,
+  type Steps,
 } from '@trimaran/common'
 import {
   type BrokerImage,
@@ -146,7 +147,7 @@ export class Controller {
   readonly #observations = new PeerObservations()
   readonly #mutations: MutationQuotas
   /** Indexes the view while this controller is active, and the committed image otherwise. */
-  readonly #index = new ClusterIndex()
+  #index = new ClusterIndex()
   readonly #declinedLeaderships = new DeclinedLeaderships()
   readonly #unfinished: UnfinishedChanges
   #term: Term | null = null
@@ -250,6 +251,14 @@ export class Controller {
     if (image.endOffset >= term.pendingEnd) term.view = image
     this.#index.updateTo(term.view)
     term.waiters.advance(term.committedEnd)
+  }
+
+  /** Indexes a snapshot's image in steps, so that `committed` has nothing left to do for it. */
+  *rebuildIndex(image: Image): Steps {
+    assert(this.#term === null, 'an active controller cannot load a snapshot')
+    // A standby does not read its index, so release the old one before building another.
+    this.#index = new ClusterIndex()
+    this.#index = yield* ClusterIndex.build(image)
   }
 
   /** Records a committed event, so that later stamps can reference it as their cause. */

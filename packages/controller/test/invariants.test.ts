@@ -1,4 +1,4 @@
-import { Prng } from '@trimaran/common'
+import { Prng, runToCompletion } from '@trimaran/common'
 import {
   decodeRecords,
   deletionKey,
@@ -296,8 +296,8 @@ test('the index is always that of the image, also when it goes back to an earlie
       await happen(cluster, random)
       images.push(cluster.image)
       const image = random.chance(1, 5) ? random.pick(images) : cluster.image
-      const fresh = new ClusterIndex()
-      for (const each of [index, fresh]) each.updateTo(image)
+      const fresh = runToCompletion(ClusterIndex.build(image))
+      index.updateTo(image)
       expect(describeIndex(index, image)).toEqual(describeIndex(fresh, image))
     }
   }

@@ -39,6 +39,8 @@ export interface KafkaListenerOptions {
   readonly limits: ListenerLimits
   /** Returns the current connection limits. If omitted, there are no limits. */
   readonly connectionRules?: () => ConnectionRules
+  /** While true, new connections are closed: dynamic limits and trust stores may be stale. */
+  readonly isLoadingMetadata?: () => boolean
   readonly logEvent: LogEvent
   /** Defaults to the system clock. */
   readonly clock?: Pick<Clock, 'monotonicMs'>
@@ -232,7 +234,8 @@ export class KafkaListener {
       return
     }
     this.#listener.shared.firstFetches.onConnectionAccepted()
-    if (this.#isClosed) socket.on('error', () => {}).destroy()
+    if (this.#isClosed || this.#options.isLoadingMetadata?.() === true)
+      socket.on('error', () => {}).destroy()
     else this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName))
   }
 

@@ -1,5 +1,6 @@
 /** A node in this process, with real sockets. */
-import { afterAll, expect, test, vi } from 'vitest'
+import { createConnection } from 'node:net'
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { randomUuid } from '@trimaran/common'
 import {
   apis,
@@ -217,4 +218,11 @@ test('authentications are counted, and failures log one line without client inpu
   expect(lines[0]).toMatchObject({ listener: 'OUT', remoteAddress: '127.0.0.1' })
   expect(lines.length).toBeLessThan(5)
   expect(JSON.stringify(log)).not.toContain('invented')
+})
+
+test('a new connection is closed while the node loads a metadata snapshot', async () => {
+  node.raft.beginSnapshotLoad()
+  onTestFinished(() => node.raft.endSnapshotLoad())
+  const socket = createConnection(port, '127.0.0.1').resume()
+  await expect.poll(() => socket.readableEnded, { timeout: 5000 }).toBe(true)
 })

@@ -1,17 +1,22 @@
+import { runToCompletion, type Steps } from '@trimaran/common'
 import { Delta } from './delta.ts'
 import type { Image, ImageMap, TopicImage } from './image-types.ts'
 
-function changedKeys<K, V>(
+function* changedKeys<K, V>(
   from: ImageMap<K, V>,
   to: ImageMap<K, V>,
   isSame: (a: V, b: V) => boolean,
-): Set<K> {
+): Steps<Set<K>> {
   const changed = new Set<K>()
   for (const [key, value] of to) {
     const before = from.get(key)
     if (before === undefined || (before !== value && !isSame(before, value))) changed.add(key)
+    yield
   }
-  for (const key of from.keys()) if (!to.has(key)) changed.add(key)
+  for (const key of from.keys()) {
+    if (!to.has(key)) changed.add(key)
+    yield
+  }
   return changed
 }
 
@@ -22,11 +27,12 @@ function isSameText(a: ReadonlyMap<string, string>, b: ReadonlyMap<string, strin
 }
 
 /** The partition epoch increases with every change, so equal epochs mean equal partitions. */
-function changedPartitions(before: TopicImage | undefined, after: TopicImage): Set<number> {
+function* changedPartitions(before: TopicImage | undefined, after: TopicImage): Steps<Set<number>> {
   const changed = new Set<number>()
   if (before === after) return changed
   for (const { partition, partitionEpoch } of after.partitions) {
     if (before?.partitions[partition]?.partitionEpoch !== partitionEpoch) changed.add(partition)
+    yield
   }
   return changed
 }
@@ -35,25 +41,31 @@ function changedPartitions(before: TopicImage | undefined, after: TopicImage): S
  * Computes the delta between two unrelated images, for example after loading a snapshot. Anything
  * missing from the second counts as removed.
  */
-export function deltaBetween(from: Image, to: Image): Delta {
+export const deltaBetween = (from: Image, to: Image): Delta =>
+  runToCompletion(deltaBetweenInSteps(from, to))
+
+/** Works like `deltaBetween`, with one step per partition or map entry. */
+export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
   const topics = new Set<string>()
   const partitions = new Map<string, Set<number>>()
   const removedTopics = new Map<string, TopicImage>()
   for (const [id, topic] of to.topicsById) {
     const before = from.topicsById.get(id)
-    const changed = changedPartitions(before, topic)
+    const changed = yield* changedPartitions(before, topic)
+    yield
     if (before !== undefined && changed.size === 0) continue
     topics.add(id)
     partitions.set(id, changed)
   }
   for (const [id, topic] of from.topicsById) {
     if (!to.topicsById.has(id)) removedTopics.set(id, topic)
+    yield
   }
   return Delta.of(from, to, {
     topics,
     partitions,
     removedTopics,
-    brokers: changedKeys(
+    brokers: yield* changedKeys(
       from.brokers,
       to.brokers,
       (a, b) =>
@@ -61,7 +73,7 @@ export function deltaBetween(from: Image, to: Image): Delta {
         a.fenced === b.fenced &&
         a.inControlledShutdown === b.inControlledShutdown,
     ),
-    configs: changedKeys(from.configs, to.configs, isSameText),
-    deletions: changedKeys(from.deletions, to.deletions, (a, b) => a.state === b.state),
+    configs: yield* changedKeys(from.configs, to.configs, isSameText),
+    deletions: yield* changedKeys(from.deletions, to.deletions, (a, b) => a.state === b.state),
   })
 }

@@ -1,5 +1,5 @@
-import { assert, must } from '@trimaran/common'
-import type { BrokerId, Offset, TopicId } from '@trimaran/common'
+import { assert, must, runToCompletion } from '@trimaran/common'
+import type { BrokerId, Offset, Steps, TopicId } from '@trimaran/common'
 import { computeLocalChanges } from './local-changes.ts'
 import { configKey, createEditor, noConfigs } from './image.ts'
 import type {
@@ -184,6 +184,11 @@ export class Delta {
   }
 
   localChanges(brokerId: BrokerId): LocalChanges {
+    return runToCompletion(this.localChangesInSteps(brokerId))
+  }
+
+  /** Works like `localChanges`, with one step per changed partition. */
+  localChangesInSteps(brokerId: BrokerId): Steps<LocalChanges> {
     return computeLocalChanges(brokerId, this.base, this.view, this.#changes)
   }
 

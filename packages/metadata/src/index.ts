@@ -1,7 +1,7 @@
 export type { ChangeOrigin } from './change-origin.ts'
 export * from './controller-requests.ts'
 export type { ElectionBlocker } from './election-blocker.ts'
-export { deltaBetween } from './delta-between.ts'
+export { deltaBetween, deltaBetweenInSteps } from './delta-between.ts'
 export { Delta } from './delta.ts'
 export * from './features.ts'
 export * from './image-types.ts'

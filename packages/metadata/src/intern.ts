@@ -31,15 +31,17 @@ const overrideMaps = new Interner<ReadonlyMap<string, string>>(1_024)
 const none: readonly BrokerId[] = []
 
 /**
- * Interns a broker list. If `ids` is `before`, the lookup is skipped. A new list is copied, because
- * `ids` may have spare capacity.
+ * Interns a broker list. If `ids` equals `before`, the lookup is skipped. A new list is copied,
+ * because `ids` may have spare capacity.
  */
 export function internIds(
   ids: readonly BrokerId[],
   before: readonly BrokerId[] = none,
 ): readonly BrokerId[] {
   if (ids.length === 0) return none
-  return ids === before ? before : lists.get(ids.join(), () => ids.slice())
+  const isEqual =
+    ids === before || (ids.length === before.length && ids.every((id, at) => id === before[at]))
+  return isEqual ? before : lists.get(ids.join(), () => ids.slice())
 }
 
 /**

@@ -1,11 +1,11 @@
-import { assert, type Offset } from '@trimaran/common'
+import { assert, type Offset, runToCompletion, type Steps } from '@trimaran/common'
 import { Delta } from './delta.ts'
-import { deltaBetween } from './delta-between.ts'
+import { deltaBetweenInSteps } from './delta-between.ts'
 import { emptyImage } from './image.ts'
 import type { Image } from './image-types.ts'
 import { decodeRecords } from './record-codec.ts'
 import type { MetadataRecord } from './records.ts'
-import { decodeSnapshot } from './snapshot.ts'
+import { decodeSnapshotInSteps } from './snapshot.ts'
 import type { TransitionListener } from './state-change-log.ts'
 
 /**
@@ -28,6 +28,12 @@ export interface EntryObserver {
   onRecord(record: MetadataRecord, before: Image): void
   /** Called after the last record of the entry at this offset. */
   onEntry(offset: Offset): void
+}
+
+interface SnapshotHooks {
+  onRecord(): void
+  /** Returns the steps that build state derived from the image, before it is published. */
+  prepare(image: Image): Iterable<void>
 }
 
 /** Builds images from committed entries and snapshots. It is a node's only source of metadata. */
@@ -80,9 +86,18 @@ export class MetadataLoader {
 
   /** Replaces the image with a snapshot that covers all entries below `endOffset`. */
   snapshotLoaded(state: Uint8Array, endOffset: Offset): void {
-    assert(endOffset >= this.#image.endOffset, 'cannot load a snapshot older than the image')
-    const image = decodeSnapshot(state, endOffset)
-    this.#publish(deltaBetween(this.#image, image), image)
+    runToCompletion(this.loadSnapshotInSteps(state, endOffset))
+  }
+
+  /** Works like `snapshotLoaded`. The previous image stays in place until the last step. */
+  *loadSnapshotInSteps(state: Uint8Array, endOffset: Offset, hooks?: SnapshotHooks): Steps {
+    const base = this.#image
+    assert(endOffset >= base.endOffset, 'cannot load a snapshot older than the image')
+    const image = yield* decodeSnapshotInSteps(state, endOffset, () => hooks?.onRecord())
+    yield* hooks?.prepare(image) ?? []
+    const delta = yield* deltaBetweenInSteps(base, image)
+    assert(this.#image === base, 'the image must not change while a snapshot is loading')
+    this.#publish(delta, image)
   }
 
   #publish(delta: Delta, image: Image): void {

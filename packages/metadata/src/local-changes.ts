@@ -1,13 +1,13 @@
-import type { BrokerId } from '@trimaran/common'
+import type { BrokerId, Steps } from '@trimaran/common'
 import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
 /** Scans only the changes, so the cost does not grow with the image. */
-export function computeLocalChanges(
+export function* computeLocalChanges(
   brokerId: BrokerId,
   base: Image,
   view: Image,
   changes: Changes,
-): LocalChanges {
+): Steps<LocalChanges> {
   const leaders: LocalPartition[] = []
   const followers: LocalPartition[] = []
   const deletes: LocalChanges['deletes'][number][] = []
@@ -16,6 +16,7 @@ export function computeLocalChanges(
     const after = view.topicsById.get(topicId)
     if (after === undefined) continue
     for (const partition of partitions) {
+      yield
       const old = before?.partitions[partition]
       const image = after.partitions[partition]
       if (image === undefined) continue
@@ -30,11 +31,13 @@ export function computeLocalChanges(
   }
   for (const [topicId, topic] of changes.removedTopics) {
     for (const { partition, replicas } of topic.partitions) {
+      yield
       if (replicas.includes(brokerId)) deletes.push({ topicId, topicName: topic.name, partition })
     }
   }
   const deletions = []
   for (const key of changes.deletions) {
+    yield
     const deletion = view.deletions.get(key)
     if (deletion?.brokerId === brokerId && deletion.state === 'started') deletions.push(deletion)
   }

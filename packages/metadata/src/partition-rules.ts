@@ -14,10 +14,11 @@ const eligibleFields = (
 })
 
 export function newPartition(record: PartitionRecord): PartitionImage {
+  const replicas = internIds(record.replicas)
   return {
     partition: record.partition,
-    replicas: internIds(record.replicas),
-    isr: internIds(record.isr),
+    replicas,
+    isr: internIds(record.isr, replicas),
     addingReplicas: internIds(record.addingReplicas),
     removingReplicas: internIds(record.removingReplicas),
     leader: record.leader,

@@ -135,12 +135,21 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       elr: record.elr ?? null,
       lastKnownElr: record.lastKnownElr ?? null,
     }),
-    ({ elr, lastKnownElr, ...value }) => ({
+    // The fields are listed because object rest and spread cost more than decoding the record.
+    value => ({
       kind: 'partition',
-      ...value,
+      topicId: value.topicId,
+      partition: value.partition,
+      replicas: value.replicas,
+      isr: value.isr,
+      addingReplicas: value.addingReplicas,
+      removingReplicas: value.removingReplicas,
+      leader: value.leader,
+      leaderEpoch: value.leaderEpoch,
+      partitionEpoch: value.partitionEpoch,
       recovering: value.recovering === 1,
-      ...optional('elr', elr),
-      ...optional('lastKnownElr', lastKnownElr),
+      ...(value.elr !== null && { elr: value.elr }),
+      ...(value.lastKnownElr !== null && { lastKnownElr: value.lastKnownElr }),
     }),
   ),
   partitionChange: codec<'partitionChange', (typeof schemas.partitionChange)['request']>(

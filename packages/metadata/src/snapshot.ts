@@ -1,4 +1,4 @@
-import { ClusterError, type Offset } from '@trimaran/common'
+import { ClusterError, type Offset, runToCompletion, type Steps } from '@trimaran/common'
 import { Writer } from '@trimaran/protocol'
 import { Delta } from './delta.ts'
 import { parseConfigResource, emptyImage } from './image.ts'
@@ -76,16 +76,26 @@ export const encodeSnapshot = (image: Image): Uint8Array =>
   encodeSnapshotInSlices(image, Infinity).next().value as Uint8Array
 
 /** Throws ClusterError CORRUPT, or AssertionError if the records are inconsistent. */
-export function decodeSnapshot(bytes: Uint8Array, endOffset: Offset): Image {
+export const decodeSnapshot = (bytes: Uint8Array, endOffset: Offset): Image =>
+  runToCompletion(decodeSnapshotInSteps(bytes, endOffset))
+
+/** Works like `decodeSnapshot`, with one step per record. */
+export function* decodeSnapshotInSteps(
+  bytes: Uint8Array,
+  endOffset: Offset,
+  onRecord?: () => void,
+): Steps<Image> {
   const delta = new Delta(emptyImage)
-  const deletions: [string, ReplicaDeletionImage][] = []
+  const deletions = PersistentMap.empty<string, ReplicaDeletionImage>().edit()
   for (const record of recordsIn(bytes)) {
     // The deleted topic no longer exists, so restore the state directly instead of replaying a
     // transition.
-    if (record.kind === 'replicaDeletion') deletions.push(deletionEntry(record))
+    if (record.kind === 'replicaDeletion') deletions.set(...deletionEntry(record))
     else delta.replay(record)
+    onRecord?.()
+    yield
   }
-  return Object.freeze({ ...delta.apply(endOffset), deletions: PersistentMap.from(deletions) })
+  return Object.freeze({ ...delta.apply(endOffset), deletions: deletions.freeze() })
 }
 
 function deletionEntry(record: ReplicaDeletionRecord): [string, ReplicaDeletionImage] {

@@ -72,6 +72,8 @@ export class StateChangeLog {
     after: PartitionImage,
     view: Image,
   ): void {
+    // Every state of a new partition or replica is reachable, so there is nothing to validate.
+    if (before === undefined && this.#notify === null) return
     this.#reportPartitionPath(topic, before, after)
     const removed = before?.replicas.filter(id => !after.replicas.includes(id)) ?? []
     for (const brokerId of [...after.replicas, ...removed]) {

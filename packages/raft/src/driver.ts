@@ -230,6 +230,23 @@ export class RaftDriver {
   }
 
   /**
+   * The listener calls this from `snapshotLoaded` if it continues loading after it returns. Until
+   * `endSnapshotLoad`, notices are queued. The node still votes and replicates, but starts no
+   * election and downloads no other snapshot.
+   */
+  beginSnapshotLoad(): void {
+    this.#step({ kind: 'beginSnapshotLoad' })
+  }
+
+  endSnapshotLoad(): void {
+    this.#step({ kind: 'endSnapshotLoad' })
+  }
+
+  get isLoadingSnapshot(): boolean {
+    return this.#raft.state.snapshotLoad !== null
+  }
+
+  /**
    * Transfers leadership before shutdown. Resolves when another node is the leader, or after the
    * election timeout.
    */
@@ -348,12 +365,13 @@ export class RaftDriver {
   }
 
   #notify(): void {
-    if (this.#notifying || this.#cancelDeferredNotify !== null) return
+    if (this.#notifying || this.#cancelDeferredNotify !== null || this.isLoadingSnapshot) return
     this.#notifying = true
     try {
       for (let next = this.#notices.shift(); next !== undefined; next = this.#notices.shift()) {
         if (this.#stopped) return
         this.#deliver(next.kind === 'committed' ? this.#takeWithinBudget(next) : next)
+        if (this.isLoadingSnapshot) return
         if (this.#bytesLeft > 0) continue
         this.#deferNotify()
         return

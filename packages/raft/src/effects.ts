@@ -24,6 +24,7 @@ export type Input =
   /** Part of a large message was received from the peer or delivered to it. */
   | { readonly kind: 'partReceived' | 'partDelivered'; readonly nodeId: NodeId }
   | { readonly kind: 'saveSnapshot'; readonly state: Uint8Array; readonly endOffset: Offset }
+  | { readonly kind: 'beginSnapshotLoad' | 'endSnapshotLoad' }
   | { readonly kind: 'resign' }
   | { readonly kind: 'deadline' }
 

@@ -1,6 +1,6 @@
 import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
 import { withdrawToKeepCommitted } from './history.ts'
-import { leaderQueryBackoffMs, lostElectionBackoffMs } from './limits.ts'
+import { entryOverheadBytes, leaderQueryBackoffMs, lostElectionBackoffMs } from './limits.ts'
 import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import { parkedFetchMs } from './replication.ts'
@@ -101,11 +101,16 @@ const fetchRetryMs = (q: Quorum): number =>
 
 function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void {
   const { baseOffset, entries } = response
+  const load = q.snapshotLoad
+  const isBacklogFull = load !== null && load.backlogBytes >= q.limits.loadBacklogBytesMax
+  if (isBacklogFull) return retryLater(q, role)
   if (baseOffset !== q.log.endOffset || !areEpochsValid(q, entries)) {
     retryLater(q, role)
     return
   }
   for (const entry of entries) q.append(entry)
+  if (load !== null)
+    for (const { payload } of entries) load.backlogBytes += entryOverheadBytes + payload.length
   const highWatermark = Math.min(response.highWatermark, q.log.endOffset)
   // A new leader may still have a lower high watermark than this node.
   if (highWatermark > q.highWatermark) q.setHighWatermark(highWatermark)
@@ -140,7 +145,8 @@ function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): 
 }
 
 function startSnapshotDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
-  if (id === null) retryLater(q, role)
+  // Abandoning a load for each newer snapshot could starve it, so the download waits.
+  if (id === null || q.snapshotLoad !== null) retryLater(q, role)
   // The snapshot ends within this log's committed range but with an epoch that is not in this log,
   // so the two conflict.
   else if (id.endOffset <= q.committedOffset && id.epoch > q.log.lastEpoch)
@@ -149,7 +155,7 @@ function startSnapshotDownload(q: Quorum, role: Follower, id: SnapshotId | null)
   else retryLater(q, role)
 }
 
-/** Backs off after an invalid response, to avoid a tight retry loop. */
+/** Backs off after a response that cannot be used, to avoid a tight retry loop. */
 function retryLater(q: Quorum, role: Follower): void {
   role.nextFetchAtMs =
     q.nowMs + q.random.between(lostElectionBackoffMs.min, lostElectionBackoffMs.max)

@@ -26,6 +26,11 @@ export const defaultLimits = {
    */
   committedBytesPerIteration: 64 * 1024,
   /**
+   * A follower stops appending after this much while its listener loads a snapshot, because it can
+   * neither apply nor compact entries then. It equals the default log size between two snapshots.
+   */
+  loadBacklogBytesMax: 20 * 1024 * 1024,
+  /**
    * How long voters with empty logs wait for all configured voters before a majority bootstraps the
    * quorum.
    */

@@ -110,6 +110,8 @@ export class Quorum {
   lostElectionCount = 0
   /** A graceful shutdown is in progress, so this node starts no more elections. */
   isLeaving = false
+  /** Set while the listener loads a snapshot, with the size of the entries fetched meanwhile. */
+  snapshotLoad: { backlogBytes: number } | null = null
   /**
    * The latest epoch on disk. No message may carry a later one, because a crash would roll it back.
    */

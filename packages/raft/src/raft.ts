@@ -168,6 +168,12 @@ export class Raft {
       case 'saveSnapshot':
         saveSnapshot(q, input.state, input.endOffset)
         break
+      case 'beginSnapshotLoad':
+        q.snapshotLoad = { backlogBytes: 0 }
+        break
+      case 'endSnapshotLoad':
+        endSnapshotLoad(q)
+        break
       case 'resign':
         q.isLeaving = true
         if (q.role.kind === 'leader') becomeResigned(q)
@@ -200,6 +206,15 @@ function start(q: Quorum): void {
   // Even a previous leader starts unattached. It may have sent entries that it lost in the crash,
   // and continuing to lead would write different entries with the same epoch and offsets.
   becomeUnattached(q, q.random.between(coldStartMs.min, waitMsMax) + delayMs)
+}
+
+/** An election that the load has postponed must not wait for another election timeout. */
+function endSnapshotLoad(q: Quorum): void {
+  q.snapshotLoad = null
+  const { role } = q
+  if (role.kind !== 'unattached' || role.electionAtMs === Infinity) return
+  const soonMs = q.nowMs + q.random.between(coldStartMs.min, coldStartMs.max)
+  role.electionAtMs = Math.min(role.electionAtMs, soonMs)
 }
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {

@@ -48,7 +48,8 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
  * the pre-vote.
  */
 export function becomeProspective(q: Quorum): void {
-  if (!q.mayStartElection || q.isLeaving) {
+  // A node that is loading a snapshot could not act as leader until it has finished.
+  if (!q.mayStartElection || q.isLeaving || q.snapshotLoad !== null) {
     becomeUnattached(q)
     return
   }

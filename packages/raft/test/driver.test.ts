@@ -28,6 +28,7 @@ function rig(
     store?: (disk: DurableLog) => QuorumStore
     onTold?: (rig: Rig, line: string) => void
     committedBytesPerIteration?: number
+    loadBacklogBytesMax?: number
   } = {},
 ): Rig {
   const { voters = [1], disk = new DurableLog(), onTold = () => {} } = options
@@ -84,6 +85,7 @@ function rig(
       ...defaultLimits,
       committedBytesPerIteration:
         options.committedBytesPerIteration ?? defaultLimits.committedBytesPerIteration,
+      loadBacklogBytesMax: options.loadBacklogBytesMax ?? defaultLimits.loadBacklogBytesMax,
       bootstrapWaitMs: 0,
     },
     logEvent: (level, phrase, fields) => made.roles.push([level, phrase, fields]),
@@ -371,4 +373,36 @@ test('a node has not caught up while its listener waits for a part of the commit
   const { clock, driver } = rig({ disk: first.disk, committedBytesPerIteration: 1, onTold })
   clock.advance(150)
   expect([...seen, driver.status.hasCaughtUp]).toEqual([false, true])
+})
+
+test('entries fetched during a snapshot load are bounded, and delivered in order afterwards', () => {
+  const { clock, driver, sent, told } = rig({
+    voters: [1, 2, 3],
+    loadBacklogBytesMax: 2 * entryOverheadBytes,
+  })
+  const header = { epoch: 1, history: '', knowsReceiver: true }
+  const receiveEntry = text => {
+    const { fetchId, history, fetchOffset } = sent.findLast(
+      ({ message }) => message.kind === 'fetchRequest',
+    ).message
+    const entries = [{ epoch: 1, kind: 'data', payload: encode(text) }]
+    const log = {
+      highWatermark: 4,
+      logStartOffset: 0,
+      baseOffset: fetchOffset,
+      entries,
+      hint: null,
+    }
+    const response = { kind: 'fetchResponse', fetchId, history, leaderId: 2, outcome: 'entries' }
+    driver.receive(2, { ...header, ...response, ...log })
+    clock.advance(100)
+  }
+  driver.receive(2, { ...header, kind: 'beginQuorumEpoch' })
+  told.length = 0
+  driver.beginSnapshotLoad()
+  for (const text of 'abcc') receiveEntry(text)
+  expect([told, driver.status.logEndOffset]).toEqual([[], 3])
+  driver.endSnapshotLoad()
+  receiveEntry('c')
+  expect(told).toEqual(['committed 1=a end=2', 'committed 2=b end=3', 'committed 3=c end=4'])
 })

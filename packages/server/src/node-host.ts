@@ -146,6 +146,7 @@ export class NodeHost {
       sasl,
       limits: config.limits,
       sendRegions: zeroCopy.sendRegions,
+      isLoadingMetadata: () => node?.raft.isLoadingSnapshot === true,
       connectionRules: connectionRules(config, () => node?.image ?? emptyImage, logEvent),
       logEvent,
       clock: faults?.clock ?? clock,
@@ -314,7 +315,10 @@ export class NodeHost {
     this.#node = node
     this.#readiness = this.#watchReadiness(node)
     this.#copyGuard?.guard.setConfiguredVoters([...voters, ...config.testPeerAddresses])
-    this.#links.guard?.useMetadata(metadataForLinks(durable, node))
+    this.#links.guard?.useMetadata(
+      metadataForLinks(durable, node),
+      () => node.raft.isLoadingSnapshot,
+    )
     node.start()
     void offerInitialSecurity(node, initial, logEvent, config.properties)
     for (const stores of [tls, this.#links.guard])

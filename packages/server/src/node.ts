@@ -44,6 +44,7 @@ import { QuorumWatch } from './node/quorum-watch.ts'
 import { buildRaftConfig } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { PeerMonitor } from './node/peer-monitor.ts'
+import { SnapshotLoad } from './node/snapshot-load.ts'
 import { StartGate } from './node/start-gate.ts'
 import { OverrideWatch } from './overrides/override-watch.ts'
 import { hashingWith } from '@trimaran/runtime/hashing'
@@ -103,6 +104,7 @@ export class ClusterNode {
   readonly #storage: DiskStack
   readonly #space: DiskSpace
   readonly #loader: MetadataLoader
+  readonly #snapshotLoad: SnapshotLoad
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
   readonly #endpoint: ControllerEndpoint
@@ -121,8 +123,7 @@ export class ClusterNode {
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
-    const { config, random } = options
-    this.#options = options
+    const { config, random } = (this.#options = options)
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
@@ -155,6 +156,7 @@ export class ClusterNode {
     const observer = new ReplicatedEvents(this.#record, logEvent)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
     this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings, clock)
+    this.#snapshotLoad = new SnapshotLoad(options, this.#ports, this, this.#loader)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#createController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
@@ -252,7 +254,8 @@ export class ClusterNode {
         failStop.guard(() => this.raft.messageMoved(nodeId, direction)),
       lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
       isMember: nodeId => this.#addresses.isMember(nodeId),
-      isBroker: nodeId => this.#addresses.isBroker(nodeId),
+      // Any peer may be a broker in the new image, and brokers get no plaintext fallback.
+      isBroker: nodeId => this.raft.isLoadingSnapshot || this.#addresses.isBroker(nodeId),
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
@@ -270,9 +273,9 @@ export class ClusterNode {
       return Promise.reject(new CloseConnection('the node is stopping'))
     if (this.raft.isWithdrawn)
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
-    if (!isAtController && !this.#startGate.isOpen) {
-      return this.#startGate.hold(() => this.handle(connection, frame))
-    }
+    const isStarting = !isAtController && !this.#startGate.isOpen
+    const gate = isStarting ? this.#startGate : this.#snapshotLoad.gate
+    if (gate !== null) return gate.hold(() => this.handle(connection, frame))
     return part.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
@@ -368,6 +371,7 @@ export class ClusterNode {
     this.#rpc.halt()
     this.#activation.halt()
     this.#startGate.rejectAll()
+    this.#snapshotLoad.gate?.rejectAll()
     this.#abortTransfer()
   }
 
@@ -505,7 +509,8 @@ export class ClusterNode {
         const toOffset = snapshot.id.endOffset
         const isLocal = toOffset === this.#options.durable.snapshot?.id.endOffset
         this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isLocal })
-        this.#metadataLog.snapshotLoaded(snapshot)
+        this.#metadataLog.reset()
+        this.#snapshotLoad.start(snapshot)
       },
       leading: epoch => this.#activation.activate(epoch, this.image),
       resigned: () => {

@@ -83,7 +83,7 @@ test('a large snapshot is encoded in slices, and has nothing that was committed 
 test("the leader's snapshot cancels the encoding of the node's own", () => {
   const { snapshots, clock, log, commit } = rig()
   commit({}, settingsOfGroups(snapshotSliceRecords))
-  log.snapshotLoaded({ state: encodeRecords([]), id: { endOffset: 9, epoch: 1 } })
+  log.reset()
   clock.advance(1000)
   expect(snapshots).toEqual([])
 })

@@ -94,7 +94,10 @@ export class AccessCluster {
 
   constructor(options: {
     readonly streams: Streams
-    readonly swarm: Pick<Swarm, 'nodeCount' | 'network' | 'disk' | 'properties'>
+    readonly swarm: Pick<
+      Swarm,
+      'nodeCount' | 'network' | 'disk' | 'properties' | 'snapshotLoadSlices'
+    >
     readonly settings: AuthorizerSettings
     readonly log: (
       nodeId: NodeId,
@@ -141,6 +144,7 @@ export class AccessCluster {
           foundingDelayMs: 0,
           wallSkewMs: 0,
           turnUs: 0,
+          snapshotLoadSlices: swarm.snapshotLoadSlices,
         },
         world,
         owner,

@@ -19,6 +19,7 @@ import { focused } from '../focus.ts'
 import { controllerListenerName, type SimNode } from '../node-host.ts'
 import type { FailureKind, Outcome, SimulationOptions } from '../simulation.ts'
 import { drawSwarm, createRandomStreams } from '../swarm.ts'
+import { drawSlicedLoads } from '../swarm-selection.ts'
 import { fieldsText, Trace } from '../trace.ts'
 import {
   AccessCluster,
@@ -137,7 +138,7 @@ export class AccessSimulation {
     }
     this.#cluster = new AccessCluster({
       streams,
-      swarm: focused(drawSwarm(streams, options.nodes, false), 'access'),
+      swarm: drawSlicedLoads(focused(drawSwarm(streams, options.nodes, false), 'access'), streams),
       settings: this.#settings,
       log: (nodeId, level, phrase, fields) => {
         if (this.#trace !== null)

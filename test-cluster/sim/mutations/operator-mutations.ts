@@ -108,7 +108,7 @@ export const operatorMutations = {
   deniesAtStart: {
     row: null,
     rule: 'a broker serves requests before loading metadata and reports existing topics as unknown',
-    edits: [node('if (!isAtController && !this.#startGate.isOpen) {', 'if (false) {')],
+    edits: [node('!isAtController && !this.#startGate.isOpen', 'false')],
     focus: 'operators',
   },
   cutDestroys: {

@@ -1,5 +1,4 @@
 import {
-  type BrokerId,
   type ClusterError,
   noLeader,
   type Offset,
@@ -9,9 +8,7 @@ import {
 } from '@trimaran/common'
 import { type PartitionLog, ReadError } from '@trimaran/log'
 import {
-  deltaBetween,
   type ElectionBlocker,
-  emptyImage,
   type Image,
   type LocalChanges,
   type LocalPartition,
@@ -61,12 +58,7 @@ import type {
 import { DeletedTopics } from './maintenance/deleted-topics.ts'
 import { Housekeeping } from './maintenance/housekeeping.ts'
 import { compactNow, retentionStartOffset } from './maintenance/on-demand.ts'
-
-export interface ReplicaDelta {
-  readonly changedBrokers: ReadonlySet<BrokerId>
-  readonly changedConfigs: ReadonlySet<string>
-  localChanges(brokerId: BrokerId): LocalChanges
-}
+import { findAllReplicas, findReplicaChanges, type ReplicaDelta } from './replica-changes.ts'
 
 /**
  * At about 20 µs per replica, one event loop iteration takes a few milliseconds, however large the
@@ -210,8 +202,12 @@ export class ReplicaManager {
       this.#startWhenRegistered()
       return
     }
-    const changes = delta.localChanges(this.#context.brokerId)
-    this.#work.run(this.#apply(changes, delta.changedConfigs, delta.changedBrokers.size > 0))
+    this.#work.run(this.#applyDelta(delta))
+  }
+
+  *#applyDelta(delta: ReplicaDelta): Generator<void> {
+    const changes = yield* findReplicaChanges(delta, this.#context.brokerId)
+    yield* this.#apply(changes, delta.changedConfigs, delta.changedBrokers.size > 0)
   }
 
   #startWhenRegistered(): void {
@@ -228,11 +224,11 @@ export class ReplicaManager {
       return
     }
     this.#isStarted = true
-    const changes = deltaBetween(emptyImage, image).localChanges(brokerId)
-    this.#work.run(this.#start(changes))
+    this.#work.run(this.#start(image))
   }
 
-  *#start(changes: LocalChanges): Generator<void> {
+  *#start(image: Image): Generator<void> {
+    const changes = yield* findAllReplicas(image, this.#context.brokerId)
     // Apply the controller's deletions first, so that only logs unknown to the metadata are
     // quarantined.
     for (const { topicId, partitions } of changes.deletions) {

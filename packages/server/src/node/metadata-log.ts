@@ -9,7 +9,7 @@ import {
   type Settings,
   type Stamp,
 } from '@trimaran/metadata'
-import type { RaftDriver, Snapshot } from '@trimaran/raft'
+import type { RaftDriver } from '@trimaran/raft'
 import type { ReplicatedEvents } from './replicated-events.ts'
 
 /**
@@ -104,11 +104,11 @@ export class QuorumMetadataLog implements MetadataLog {
     this.#cancelSlice = this.#clock.wakeAt(atMs, () => this.#encodeSlice(slices, endOffset))
   }
 
-  snapshotLoaded({ state, id }: Pick<Snapshot, 'state' | 'id'>): void {
+  /** Discards the state derived from earlier entries, before a snapshot replaces them. */
+  reset(): void {
     this.#cancelSlice?.()
     this.#cancelSlice = null
     this.#events.reset()
-    this.#loader.snapshotLoaded(state, id.endOffset)
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
   }
 }

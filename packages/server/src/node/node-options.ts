@@ -97,6 +97,8 @@ export interface ClusterNodeOptions {
    * and use a lower value.
    */
   readonly replicasPerTurn?: number
+  /** The work per slice of a snapshot load and the pause between slices, for simulations. */
+  readonly snapshotLoadSlices?: { readonly steps: number; readonly pauseMs: number } | undefined
   /** Passed on as `LogDirectoryOptions.warmBytes`. */
   readonly warmLogBytes?: number
   /** Passed on as `LogDirectoryOptions.indexBytesMax`. */

@@ -1,4 +1,10 @@
-import { emptyImage, type Image, MetadataLoader } from '@trimaran/metadata'
+import {
+  decodeRecords,
+  Delta,
+  emptyImage,
+  type Image,
+  type MetadataRecord,
+} from '@trimaran/metadata'
 import type { DurableState } from '@trimaran/raft'
 import type { ClusterNode } from '../node.ts'
 
@@ -13,20 +19,30 @@ export function metadataForLinks(
 ): () => Image {
   const endOffset = durable.logStartOffset + durable.entries.length
   let stored: Image | null = null
-  return () =>
-    node.image.endOffset >= endOffset || node.raft.status.hasCaughtUp
+  return () => {
+    // New handshakes wait for a load. One that began earlier must not accept a revoked credential.
+    if (node.raft.isLoadingSnapshot) return emptyImage
+    return node.image.endOffset >= endOffset || node.raft.status.hasCaughtUp
       ? node.image
-      : (stored ??= storedScramUsers(durable, endOffset))
+      : (stored ??= storedScramUsers(durable, node.image))
+  }
 }
 
-function storedScramUsers(durable: DurableState, endOffset: number): Image {
-  const { snapshot, entries, logStartOffset } = durable
-  const loader = new MetadataLoader({ publishers: [] })
-  if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
-  const data = entries.flatMap(({ kind, payload }, at) =>
-    kind === 'data' ? [{ offset: logStartOffset + at, payload }] : [],
-  )
-  loader.committed(data, endOffset)
-  const { scramCredentials, scramDecoyKey } = loader.image
-  return { ...emptyImage, scramCredentials, scramDecoyKey }
+/** `applied` includes the stored snapshot, which therefore need not be decoded again. */
+function storedScramUsers({ entries, logStartOffset }: DurableState, applied: Image): Image {
+  const { scramCredentials, scramDecoyKey, endOffset } = applied
+  const delta = new Delta({ ...emptyImage, scramCredentials, scramDecoyKey })
+  for (const { kind, payload } of entries.slice(endOffset - logStartOffset)) {
+    if (kind !== 'data') continue
+    for (const record of decodeRecords(payload))
+      if (changesScramUsers(record, delta.view)) delta.replay(record)
+  }
+  return delta.apply(0)
+}
+
+function changesScramUsers(record: MetadataRecord, { scramCredentials }: Image): boolean {
+  // The leader may have replaced the uncommitted entry that added the credential.
+  if (record.kind === 'removeScramCredential')
+    return scramCredentials.get(record.user)?.has(record.mechanism) === true
+  return record.kind === 'scramCredential' || record.kind === 'scramDecoyKey'
 }

@@ -18,6 +18,7 @@ export class Nodes {
   /** May change a frame in transit, or drop it by returning null. */
   onTheWay = (_from, _to, frame) => frame
   delayMs = 1
+  snapshotLoadSlices = undefined
   readonly #machines = new Map()
   readonly #receivers = new Map()
 
@@ -65,6 +66,7 @@ export class Nodes {
       clock: this.clock,
       random: this.random.fork(this.random.between(0, 1e6)),
       disk,
+      snapshotLoadSlices: this.snapshotLoadSlices,
       durable: store.load(),
       store: {
         write: (write, done) => {

@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
 import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
@@ -26,6 +27,8 @@ const handshakeTimeoutMs = 10_000
  * oldest is closed.
  */
 const unauthenticatedMax = 256
+/** About the duration of one slice of a snapshot load. */
+const metadataPollMs = 20
 /**
  * Rejections are rate limited in the log: rejected nodes redial twice a second, and other peers at
  * any rate.
@@ -69,6 +72,7 @@ export class LinkGuard {
   readonly #fallbacks = new Map<NodeId, string>()
   readonly #timer: NodeJS.Timeout
   #image: () => Image = () => emptyImage
+  #isLoadingMetadata = (): boolean => false
 
   constructor(
     config: LinkConfig,
@@ -106,6 +110,7 @@ export class LinkGuard {
     this.watchUnauthenticated(socket)
     socket.read(securedPreface.length)
     try {
+      if (this.#isLoadingMetadata()) await this.#awaitMetadata(socket)
       const secured = await acceptHandshake(socket, this.#credentials(), {
         unavailableReason: this.#unavailableReason,
         rejectionReason,
@@ -125,7 +130,11 @@ export class LinkGuard {
    * Closes the connection if it does not authenticate in time, or if too many newer ones arrive.
    */
   watchUnauthenticated(socket: Socket): void {
-    const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref()
+    const timer: NodeJS.Timeout = setTimeout(() => {
+      // Closing a handshake that waits for the metadata could make the peer fall back to plaintext.
+      if (this.#isLoadingMetadata()) timer.refresh()
+      else socket.destroy()
+    }, handshakeTimeoutMs).unref()
     const untrack = (): void => {
       clearTimeout(timer)
       this.#unauthenticated.delete(socket)
@@ -156,6 +165,8 @@ export class LinkGuard {
     const { toNodeId } = dial.claim
     signal.addEventListener('abort', () => socket.destroy())
     socket.on('error', () => {})
+    // Outside the try block, because a failure here must not cause a fallback to plaintext.
+    if (this.#isLoadingMetadata()) await this.#awaitMetadata(socket)
     let hasResponded = false
     const onResponse = (): void => {
       hasResponded = true
@@ -215,8 +226,9 @@ export class LinkGuard {
     return lines
   }
 
-  /** Sets the metadata against which SCRAM users are verified. */
-  useMetadata(image: () => Image): void {
+  /** Sets the metadata against which SCRAM users are verified. Handshakes wait while it loads. */
+  useMetadata(image: () => Image, isLoading = (): boolean => false): void {
+    this.#isLoadingMetadata = isLoading
     this.#image = image
   }
 
@@ -237,6 +249,19 @@ export class LinkGuard {
   close(): void {
     clearInterval(this.#timer)
     for (const socket of this.#unauthenticated.keys()) socket.destroy()
+  }
+
+  /**
+   * Waits for the SCRAM users and dynamic TLS stores of a snapshot that is loading. It polls, so
+   * that a closed connection leaves no waiter behind.
+   */
+  async #awaitMetadata(socket: Socket): Promise<void> {
+    // An error destroys the socket, which is reported below.
+    socket.on('error', () => {})
+    while (this.#isLoadingMetadata() && !socket.destroyed)
+      await sleep(metadataPollMs, undefined, { ref: false })
+    await this.#lastLoad
+    if (socket.destroyed) throw new Error('the connection closed while the metadata was loading')
   }
 
   #credentials() {

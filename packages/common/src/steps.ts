@@ -1,0 +1,18 @@
+/** A computation that yields after each unit of work, so that its caller can interrupt it. */
+export type Steps<Result = void> = Generator<void, Result>
+
+export function runToCompletion<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next()
+    if (step.done === true) return step.value
+  }
+}
+
+/** Yields once per `stepsPerSlice` steps. A shorter computation completes without yielding. */
+export function* inSlices<Result>(steps: Steps<Result>, stepsPerSlice: number): Steps<Result> {
+  for (let count = 1; ; count++) {
+    const step = steps.next()
+    if (step.done === true) return step.value
+    if (count % stepsPerSlice === 0) yield
+  }
+}
