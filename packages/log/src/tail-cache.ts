@@ -1,4 +1,13 @@
-import { emptyBytes, lend, release, markOwned, share, type Offset } from '@trimaran/common'
+import {
+  emptyBytes,
+  isOwned,
+  lend,
+  markOwned,
+  release,
+  retain,
+  share,
+  type Offset,
+} from '@trimaran/common'
 import type { ReadLimits } from './segment/segment.ts'
 
 /** Default tail cache size per log: twice what a producer has in flight for one partition. */
@@ -19,6 +28,8 @@ const tailBatchesMax = 1024
 /** Blocks double from the first size to the largest, so that an idle partition holds little. */
 const firstBlockBytes = 1024
 const blockBytesMax = 256 * 1024
+/** A batch is cached by reference only if it fills this fraction of the buffer that it retains. */
+const referencedShareMin = 7 / 8
 
 /**
  * Consecutive batches, laid out as in the file. Written bytes never change, so readers can be given
@@ -51,8 +62,9 @@ const evictedBatch: TailBatch = {
 
 /**
  * Caches the most recently appended batches, so that caught-up followers and consumers need no disk
- * read. Batches are copied once into contiguous blocks. Readers can then get several as one view,
- * and the request buffers can be freed immediately.
+ * read. Batches are copied into contiguous blocks. Readers can then get several as one view, and
+ * the request buffers can be freed immediately. A large batch that fills its request buffer uses
+ * that buffer as its block.
  *
  * Invariant: the batches are contiguous, and the last one ends at the log end offset.
  */
@@ -64,6 +76,8 @@ export class TailCache {
   #sizeBytes = 0
   #bytesMax = defaultBytesMax
   #hasGrown = false
+  /** Bytes appended since the last lookup. */
+  #unreadBytes = 0
 
   constructor(budget: TailBudget) {
     this.#budget = budget
@@ -76,7 +90,9 @@ export class TailCache {
 
   append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void {
     const sizeBytes = bytes.length
-    if (sizeBytes > expandedBytesMax) return this.clear()
+    this.#unreadBytes += sizeBytes
+    // Any reader now lags by more than the cache can hold, so stop copying until the next lookup.
+    if (this.#unreadBytes > expandedBytesMax) return this.clear()
     this.#hasGrown = true
     const block = this.#blockFor(bytes)
     const at = block.used - sizeBytes
@@ -120,6 +136,7 @@ export class TailCache {
 
   /** Returns true if the cache contains `offset`. A near miss enlarges the cache. */
   contains(offset: Offset): boolean {
+    this.#unreadBytes = 0
     const first = this.#batches[this.#first]
     if (first === undefined) return false
     if (offset < first.baseOffset) this.#expand(first, offset)
@@ -203,16 +220,17 @@ export class TailCache {
       last.used += sizeBytes
       return last
     }
-    const block = { bytes: this.#allocateBlock(last, sizeBytes), used: sizeBytes }
-    block.bytes.set(bytes)
+    const block = referenceAsBlock(bytes) ?? this.#copyToNewBlock(last, bytes)
     this.#sizeBytes += block.bytes.length
     return block
   }
 
   /** A log's first block is small. Later blocks are allocated at full size. */
-  #allocateBlock(last: Block | undefined, sizeBytes: number): Uint8Array {
+  #copyToNewBlock(last: Block | undefined, batch: Uint8Array): Block {
     const defaultBytes = last === undefined ? firstBlockBytes : blockBytesMax
-    return share(Buffer.allocUnsafeSlow(Math.max(defaultBytes, sizeBytes)))
+    const bytes = share(Buffer.allocUnsafeSlow(Math.max(defaultBytes, batch.length)))
+    bytes.set(batch)
+    return { bytes, used: batch.length }
   }
 
   /** Readers keep their views of the old buffer. */
@@ -238,6 +256,17 @@ export class TailCache {
     this.#batches = this.#batches.slice(this.#first)
     this.#first = 0
   }
+}
+
+/**
+ * Retains the batch's buffer as a block, or returns null if the batch must be copied. The block
+ * spans the whole buffer, so that the budget counts all of it, and is too large to be appended to.
+ */
+function referenceAsBlock(batch: Uint8Array): Block | null {
+  if (batch.length < blockBytesMax || !isOwned(batch)) return null
+  if (batch.length < batch.buffer.byteLength * referencedShareMin) return null
+  retain(batch)
+  return { bytes: Buffer.from(batch.buffer), used: batch.byteOffset + batch.length }
 }
 
 /**

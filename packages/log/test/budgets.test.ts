@@ -6,7 +6,11 @@ const MiB = 1024 * 1024
 const batch = new Uint8Array(MiB / 4)
 
 function fill(tail: TailCache, from: number, to: number): void {
-  for (let offset = from; offset < to; offset++) tail.append(offset, offset + 1, batch)
+  for (let offset = from; offset < to; offset++) {
+    tail.append(offset, offset + 1, batch)
+    // A log that nobody reads is not cached.
+    tail.contains(offset)
+  }
 }
 
 test('the least recently used tail cache is evicted first (bound: log tail cache)', () => {

@@ -158,7 +158,7 @@ function append(
     timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
     partitions: batches,
   })
-  // The log has copied the records, so free the request's memory while waiting for acks.
+  // The log retains the records that it still needs, so free the request while waiting for acks.
   freeRecords(request)
   const finish = request.acks === 0 ? closeOnError : buildResponse
   return acknowledged.then(results => finish(topics, results, context))
