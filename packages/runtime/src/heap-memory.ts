@@ -3,6 +3,7 @@ import { runInNewContext } from 'node:vm'
 import type { Random } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
+import { allowYoungGenerationGrowth } from './young-generation.ts'
 
 /**
  * Tunes V8's garbage collector for a node. A node's heap is small, and its traffic passes through
@@ -11,7 +12,7 @@ import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
  * a 20 MB heap. It also marks after every 64 MB of allocated buffers, which is ten times a second
  * at full load: a few objects hold many buffers, so the young generation is rarely full.
  *
- * This function therefore lets the heap grow further, fixes the size of the young generation, and
+ * This function therefore lets the heap grow further, caps the size of the young generation, and
  * enables `countDeadBuffers`, which triggers scavenges based on traffic. Scavenges are
  * single-threaded, because waking helper threads takes longer than the scavenge. (V8 can count
  * buffers as heap and collect sooner. At full load that costs 10% more CPU and does not lower peak
@@ -26,6 +27,7 @@ export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))):
   setFlagsFromString('--no-parallel-scavenge')
   deadBytesMax = memory.deadBytes
   deadBytes = 0
+  mayYoungGenerationGrow = memory.limitBytes >= youngGrowthLimitBytesMin
 }
 
 /**
@@ -37,6 +39,10 @@ export function optimizeEarly(): void {
   setFlagsFromString('--invocation-count-for-maglev=100')
   setFlagsFromString('--minimum-invocations-after-ic-update=50')
 }
+
+/** A node with a lower memory limit has no room for a larger young generation and its garbage. */
+const youngGrowthLimitBytesMin = 512 * 1024 * 1024
+let mayYoungGenerationGrow = false
 
 /** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
 let deadBytesMax = Infinity
@@ -133,6 +139,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
+    allowYoungGenerationGrowth(mayYoungGenerationGrow && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
     if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
     const heap = getHeapStatistics()
