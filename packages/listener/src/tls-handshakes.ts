@@ -13,6 +13,8 @@ import type { RateLimitedLogger } from './rate-limited-logger.ts'
  * MiB.
  */
 const handshakeRecord = 0x16
+/** OpenSSL's errors for first bytes that are not TLS. It sends no alert for them. */
+const plaintextErrors = /^ERR_SSL_(?:WRONG_VERSION_NUMBER|HTTP_REQUEST|HTTPS_PROXY_REQUEST)$/
 const subjectCharsMax = 256
 
 export interface SecuredConnection {
@@ -34,6 +36,7 @@ export interface TlsHandshakesOptions {
 }
 
 interface Handshake {
+  readonly socket: Socket
   reject(message: string, fields: Readonly<Record<string, unknown>>): void
   succeed(secured: SecuredConnection): void
 }
@@ -89,25 +92,33 @@ export class TlsHandshakes {
       done(secured)
     }
     const closed = (): void => end(null)
+    const handshake = { socket, reject, succeed: end }
+    const start = (): void => {
+      this.#open.set(socket, handshake)
+      this.#server.emit('connection', socket)
+    }
     const peek = (): void => {
       const prefix = socket.read() as Buffer | null
       if (prefix === null) return
       socket.off('readable', peek)
       if (prefix[0] !== handshakeRecord) {
-        const hint = "set the client's security.protocol to SSL or SASL_SSL"
-        reject('rejected a plaintext client on a TLS listener', { hint })
+        rejectPlaintext(handshake)
         return
       }
       socket.unshift(prefix)
-      this.#open.set(socket, { reject, succeed: end })
-      this.#server.emit('connection', socket)
+      start()
     }
     // A client that sends FIN now cannot finish the handshake.
     socket.allowHalfOpen = false
-    socket
-      .on('error', () => {})
-      .on('close', closed)
-      .on('readable', peek)
+    socket.on('error', () => {}).on('close', closed)
+    // Node sizes a connection's TLS input buffer by its first read. After a peek, that is the size
+    // of the ClientHello instead of 64 KiB, and bulk input takes four times as many system calls.
+    // The fallback has to peek, because it cannot attribute every handshake error.
+    if (this.#usesParent && socket.readableLength === 0) {
+      start()
+      return
+    }
+    socket.on('readable', peek)
     // The inter-node port may have peeked at the first bytes already, and `readable` does not fire
     // for them again.
     peek()
@@ -145,9 +156,15 @@ export class TlsHandshakes {
 
   #onHandshakeError(error: Error & { code?: string; reason?: string }, socket: TLSSocket): void {
     const handshake = this.#handshakeOf(socket)
-    if (handshake !== undefined && socket.authorizationError) rejectCertificate(handshake, socket)
+    // A connection that sent nothing, such as a TCP health check, is not worth a warning.
+    if (handshake === undefined || handshake.socket.bytesRead === 0) {
+      socket.destroy()
+      return
+    }
+    if (socket.authorizationError) rejectCertificate(handshake, socket)
+    else if (plaintextErrors.test(error.code ?? '')) rejectPlaintext(handshake)
     else
-      handshake?.reject('TLS handshake failed', {
+      handshake.reject('TLS handshake failed', {
         reason: error.reason ?? error.message,
         hint: hintForError(error.code ?? ''),
       })
@@ -164,6 +181,11 @@ export class TlsHandshakes {
       : this.#byAddressPair.get(addressPairOf(socket))
     return underlying && this.#open.get(underlying)
   }
+}
+
+function rejectPlaintext(handshake: Handshake): void {
+  const hint = "set the client's security.protocol to SSL or SASL_SSL"
+  handshake.reject('rejected a plaintext client on a TLS listener', { hint })
 }
 
 function rejectCertificate(handshake: Handshake, socket: TLSSocket): void {

@@ -153,16 +153,21 @@ test('renegotiation is rejected', async () => {
   expect((await once(client.socket, 'error'))[0].message).toMatch(/no renegotiation/)
 })
 
-test('plaintext clients log one line, and a port probe logs none', async () => {
-  const { dial, ask, lines } = await tlsListening()
-  const probe = dial()
-  probe.socket.end()
-  await probe.ended
-  for (let count = 0; count < 3; count++) expect(await ask(dial())).toBe('refused')
-  expect(lines).toMatchObject([
-    { phrase: 'rejected a plaintext client on a TLS listener', listener: 'OUT' },
-  ])
-})
+test.each(['', 'tls-parent'])(
+  'plaintext clients log one line, and a port probe logs none (disabled private APIs: %j)',
+  async disabled => {
+    vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', disabled)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { dial, ask, lines } = await tlsListening()
+    const probe = dial()
+    probe.socket.end()
+    await probe.ended
+    for (let count = 0; count < 3; count++) expect(await ask(dial())).toBe('refused')
+    expect(lines).toMatchObject([
+      { phrase: 'rejected a plaintext client on a TLS listener', listener: 'OUT' },
+    ])
+  },
+)
 
 test('TLS clients on a plaintext listener log one line', async () => {
   const { port, log } = await listening(echo)
