@@ -9,6 +9,7 @@ export const privateApis = [
   'zlib-handle',
   'grpc-stream',
   'socket-descriptor',
+  'socket-onread',
   'tls-parent',
   'tls-context',
   'v8-flags',

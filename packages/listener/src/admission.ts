@@ -126,6 +126,10 @@ export class Admission {
   #heldBytes = 0
   /** The part of `#heldBytes` that belongs to complete frames. */
   #completeBytes = 0
+  /** The part of `#heldBytes` that is allocated for the current frame but has not arrived. */
+  #reservedBytes = 0
+  /** All bytes received since authentication. */
+  #receivedBytes = 0
   #inFlightBytes = 0
   /** Bytes of responses that are queued behind earlier ones. */
   #unwrittenBytes = 0
@@ -183,10 +187,29 @@ export class Admission {
   }
 
   onBytesReceived(byteCount: number): void {
-    this.#heldBytes += byteCount
-    this.#shared.requests.acquire(byteCount)
+    const reservedBytes = Math.min(byteCount, this.#reservedBytes)
+    this.#reservedBytes -= reservedBytes
+    this.#acquire(byteCount - reservedBytes)
+    this.#receivedBytes += byteCount
     this.#sentBytes += byteCount
     if (this.#sentBytes >= progressBytes) this.#onProgress()
+  }
+
+  /**
+   * Charges the rest of the current frame to the request budget before it arrives, or returns
+   * false. The declared size is untrusted, so a client cannot reserve more than it has sent so far.
+   */
+  reserveFrame(missingBytes: number): boolean {
+    if (missingBytes > Math.min(this.#receivedBytes, requestBytesMax)) return false
+    if (!this.#shared.requests.mayPreallocate(missingBytes)) return false
+    this.#reservedBytes = missingBytes
+    this.#acquire(missingBytes)
+    return true
+  }
+
+  #acquire(byteCount: number): void {
+    this.#heldBytes += byteCount
+    this.#shared.requests.acquire(byteCount)
   }
 
   /** Records a completely received frame. `byteCount` includes its size field. */

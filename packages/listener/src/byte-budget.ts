@@ -5,6 +5,11 @@ const stalledFramesShare = 7 / 8
  * Partial frames therefore do not wait for their release.
  */
 const longPollShare = 1 / 8
+/**
+ * Frames are preallocated only while partial frames stay within this fraction of the limit, so
+ * bytes that were announced but never sent cannot exhaust the budget.
+ */
+const preallocationShare = 1 / 8
 
 /**
  * Limits the request bytes that a node holds: partial frames, and complete ones that are queued or
@@ -45,6 +50,13 @@ export class ByteBudget {
 
   mayRead(client: object): boolean {
     return this.hasCapacity || this.#privileged === client
+  }
+
+  mayPreallocate(count: number): boolean {
+    return (
+      this.#partialBytes + count <= this.#limitBytes * preallocationShare &&
+      this.#heldBytes + count < this.#limitBytes
+    )
   }
 
   isPrivileged(client: object): boolean {

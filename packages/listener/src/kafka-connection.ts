@@ -30,6 +30,7 @@ import {
 } from './connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
 import { Mute } from './mute.ts'
+import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 
 /**
@@ -127,7 +128,9 @@ export class KafkaConnection {
     this.#socket = socket
     this.context = context
     this.#listener = listener
-    this.#frames = new FrameReader(listener.limits.requestMaxBytes)
+    this.#frames = new FrameReader(listener.limits.requestMaxBytes, undefined, missingBytes =>
+      this.#reserveFrame(missingBytes),
+    )
     this.#openedMs = listener.nowMs()
     this.#lastActiveMs = this.#openedMs
     this.#admission = new Admission(socket, listener.shared, listener.nowMs, () =>
@@ -142,7 +145,11 @@ export class KafkaConnection {
       })
     }
     socket.setNoDelay(true)
-    socket.on('data', chunk => this.#onData(chunk))
+    readSocket(socket, {
+      onChunk: chunk => this.#onData(chunk),
+      onBorrowed: bytes => this.#onData(bytes, true),
+      readTarget: () => (this.#closing ? null : this.#frames.readTarget()),
+    })
     socket.on('drain', () => {
       this.#admission.updateUnreadBytes()
       this.#processFrames()
@@ -188,16 +195,23 @@ export class KafkaConnection {
     this.#flush()
   }
 
-  #onData(chunk: Buffer): void {
+  #onData(chunk: Buffer, isBorrowed = false): void {
     if (this.#closing) return
     this.#lastActiveMs = this.#listener.nowMs()
     if (this.#authenticator !== null) {
-      this.#authenticator.received(chunk)
+      this.#authenticator.received(isBorrowed ? Buffer.from(new Uint8Array(chunk).buffer) : chunk)
       return
     }
-    this.#frames.add(chunk)
     this.#admission.onBytesReceived(chunk.length)
+    if (isBorrowed) this.#frames.addBorrowed(chunk)
+    else this.#frames.add(chunk)
     this.#processFrames()
+  }
+
+  /** A client whose requests have to wait gets no memory beyond its read-ahead. */
+  #reserveFrame(missingBytes: number): boolean {
+    const isWaiting = this.#next !== null || this.context.mutedForMs !== undefined
+    return !isWaiting && this.#admission.reserveFrame(missingBytes)
   }
 
   #onAuthenticated(rest: readonly Buffer[]): void {

@@ -4,6 +4,12 @@ const sizeBytes = 4
 /** Maximum response size. A fetch requests at most 50 MiB, and may get one additional batch. */
 export const responseBytesMax = 256 * 1024 * 1024
 
+/**
+ * A frame is preallocated only after this much of it has arrived, including its size field. This is
+ * one TLS record.
+ */
+const preallocateAfterBytes = 16 * 1024
+
 export const tlsOnPlaintext = 'a TLS handshake on a plaintext listener'
 
 /**
@@ -22,19 +28,30 @@ export class FramingError extends Error {
 
 /**
  * Splits a byte stream into frames: a four-byte size, then that many bytes. Chunks are buffered as
- * received, and nothing is allocated based on the declared size. A frame within one chunk is a view
- * of that chunk.
+ * received, and a frame within one chunk is a view of that chunk. Nothing is allocated based on the
+ * declared size unless `reserve` allows it.
  */
 export class FrameReader {
   readonly #frameBytesMax: number
   readonly #limitKey: string
+  readonly #reserve: ((missingBytes: number) => boolean) | undefined
+  /** The preallocated current frame. Its bytes precede those of `#chunks`. */
+  #frame: Buffer | null = null
   #chunks: Buffer[] = []
   #bufferedBytes = 0
   /** Size of the frame that is being received; −1 while the size itself is not complete. */
   #frameBytes = -1
 
-  /** `limitKey` is the config key that sets the limit, for use in error messages. */
-  constructor(frameBytesMax = responseBytesMax, limitKey = 'socket.request.max.bytes') {
+  /**
+   * `limitKey` is the config key that sets the limit, for use in error messages. `reserve` returns
+   * whether memory may be allocated for the part of a frame that has not arrived yet.
+   */
+  constructor(
+    frameBytesMax = responseBytesMax,
+    limitKey = 'socket.request.max.bytes',
+    reserve?: (missingBytes: number) => boolean,
+  ) {
+    this.#reserve = reserve
     this.#limitKey = limitKey
     this.#frameBytesMax = frameBytesMax
   }
@@ -45,8 +62,62 @@ export class FrameReader {
 
   /** Takes ownership of the chunk: its memory is freed once it has been copied into a frame. */
   add(chunk: Buffer): void {
+    const rest = this.#fillFrame(chunk)
+    if (rest === null) release(chunk)
+    else this.#chunks.push(rest)
+  }
+
+  /**
+   * Adds bytes whose memory the caller reuses. They are copied, unless they were read into
+   * `readTarget`.
+   */
+  addBorrowed(bytes: Buffer): void {
+    const rest = this.#fillFrame(bytes)
+    if (rest === null) return
+    // A slice of Node's buffer pool would retain more memory than the caller accounts for.
+    const chunk = Buffer.allocUnsafeSlow(rest.length)
+    chunk.set(rest)
     this.#chunks.push(chunk)
-    this.#bufferedBytes += chunk.length
+  }
+
+  /** Returns the missing part of a preallocated frame, or null if there is none. */
+  readTarget(): Buffer | null {
+    if (this.#frame === null || this.#bufferedBytes >= this.#frameBytes) return null
+    return this.#frame.subarray(this.#bufferedBytes)
+  }
+
+  /** Counts the input as buffered, and returns the part that no preallocated frame has taken. */
+  #fillFrame(input: Buffer): Buffer | null {
+    const bytes = this.#frame === null ? this.#preallocate(input) : input
+    const frame = this.#frame
+    const at = this.#bufferedBytes
+    this.#bufferedBytes += bytes.length
+    if (frame === null || at >= frame.length) return bytes
+    if (bytes.buffer === frame.buffer) return null
+    const copiedBytes = bytes.copy(frame, at)
+    return copiedBytes === bytes.length ? null : bytes.subarray(copiedBytes)
+  }
+
+  /**
+   * Allocates the current frame if `input` leaves it incomplete and `reserve` allows it. Returns
+   * `input`, without the size field if that was consumed.
+   */
+  #preallocate(input: Buffer): Buffer {
+    const startsFrame = this.#frameBytes < 0 && this.#bufferedBytes === 0
+    const arrivedBytes = this.#bufferedBytes + input.length - (startsFrame ? sizeBytes : 0)
+    if (sizeBytes + arrivedBytes < preallocateAfterBytes) return input
+    const size = startsFrame ? input.readInt32BE(0) : this.#frameBytes
+    // `next` reports an invalid size.
+    if (size <= arrivedBytes || size > this.#frameBytesMax) return input
+    if (this.#reserve?.(size - arrivedBytes) !== true) return input
+    this.#frameBytes = size
+    this.#frame = Buffer.allocUnsafeSlow(size)
+    let at = 0
+    for (const chunk of this.#chunks.splice(0)) {
+      at += chunk.copy(this.#frame, at)
+      release(chunk)
+    }
+    return startsFrame ? input.subarray(sizeBytes) : input
   }
 
   /** Returns the next complete frame without its size, or null. Throws FramingError. */
@@ -74,6 +145,11 @@ export class FrameReader {
 
   #take(count: number): Buffer {
     this.#bufferedBytes -= count
+    const preallocated = this.#frame
+    if (preallocated !== null) {
+      this.#frame = null
+      return markOwned(preallocated)
+    }
     const first = this.#chunks[0] as Buffer
     if (first.length > count) {
       this.#chunks[0] = first.subarray(count)

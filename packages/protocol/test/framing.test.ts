@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { FrameReader } from '../src/framing.ts'
+import { FrameReader, FramingError } from '../src/framing.ts'
 
 const frameOf = (content: string): Buffer => {
   const size = Buffer.alloc(4)
@@ -53,4 +53,42 @@ test('memory that a chunk shares with others is left alone', () => {
     reader.add(part)
   expect([...(reader.next() as Uint8Array)]).toEqual([1, 2, 3, 4])
   expect([...shared]).toEqual([0, 0, 0, 4, 1, 2, 3, 4])
+})
+
+test.each(['owned', 'borrowed', 'in place'])(
+  'preallocated frames are intact with %s input',
+  mode => {
+    const contents = [70_000, 3, 16_380, 200_000, 65_532, 40_000, 1].map(size =>
+      Buffer.alloc(size, `frame of ${size} bytes`).toString(),
+    )
+    const stream = Buffer.concat(contents.map(frameOf))
+    for (const readBytes of [1_001, 16_384, 35_003, 65_536]) {
+      for (const readsPerDrain of [1, 3]) {
+        let attempts = 0
+        const reader = new FrameReader(200_000, 'limit', () => ++attempts % 3 !== 0)
+        const shared = Buffer.alloc(readBytes)
+        const frames: Buffer[] = []
+        for (let at = 0, reads = 1; at < stream.length; reads++) {
+          const target = (mode === 'in place' && reader.readTarget()) || shared
+          const bytes = target.subarray(0, stream.copy(target, 0, at, at + readBytes))
+          at += bytes.length
+          if (mode === 'owned') reader.add(chunksOf(bytes)[0] as Buffer)
+          else reader.addBorrowed(bytes)
+          shared.fill(0)
+          if (reads % readsPerDrain !== 0 && at < stream.length) continue
+          for (let frame = reader.next(); frame !== null; frame = reader.next()) frames.push(frame)
+        }
+        expect(attempts).toBeGreaterThan(0)
+        expect(frames.map(textOf)).toEqual(contents)
+        expect(reader.bufferedBytes).toBe(0)
+      }
+    }
+  },
+)
+
+test('a frame above the size limit is not preallocated', () => {
+  const reader = new FrameReader(50_000, 'limit', () => true)
+  reader.add(frameOf('x'.repeat(50_001)).subarray(0, 30_000))
+  expect(reader.readTarget()).toBeNull()
+  expect(() => reader.next()).toThrow(FramingError)
 })

@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { free } from '@trimaran/common'
+import { FrameReader } from '@trimaran/protocol'
+import { type Client, framed, type Handle, listening } from './support/listening.ts'
+import { tlsListening } from './support/tls-listening.ts'
+
+const echoAndFree: Handle = (_connection, frame) => {
+  const response = framed(frame)
+  free(frame)
+  return Promise.resolve([response])
+}
+
+async function expectEcho(client: Client, sizes: readonly number[]): Promise<void> {
+  const sent = Buffer.concat(sizes.map(size => framed(randomBytes(size).fill(0, 0, 2))))
+  client.send(sent)
+  expect((await client.receive(sent.length)).equals(sent)).toBe(true)
+}
+
+describe.each([
+  ['direct reads', ''],
+  ['data events', 'socket-onread'],
+])('with %s', (_name, disabled) => {
+  beforeEach(() => void vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', disabled))
+  afterEach(() => {
+    vi.unstubAllEnvs()
+    vi.restoreAllMocks()
+  })
+  const request = framed(Buffer.alloc(899_996))
+
+  test.each(['PLAINTEXT', 'SSL'])('concurrent %s requests arrive intact', async protocol => {
+    const addBorrowed = vi.spyOn(FrameReader.prototype, 'addBorrowed')
+    const dial =
+      protocol === 'SSL'
+        ? (await tlsListening({}, { handle: echoAndFree })).dialTls
+        : (await listening(echoAndFree)).dial
+    const sizes = [10, 900_000, 65_532, ...Array<number>(200).fill(500), 300_000, 16_380, 700_000]
+    await Promise.all([dial(), dial(), dial()].map(client => expectEcho(client, sizes)))
+    expect(addBorrowed.mock.calls.length > 0).toBe(disabled === '')
+  })
+
+  test('a client cannot reserve more memory than it has sent', async () => {
+    const { dial, listener } = await listening(echoAndFree)
+    const client = dial()
+    client.send(request.subarray(0, 440_000))
+    await expect.poll(() => listener.requestBytes).toBe(440_000)
+    client.send(request.subarray(440_000, 460_000))
+    await expect.poll(() => listener.requestBytes).toBe(900_000)
+    client.send(request.subarray(460_000))
+    await client.receive(request.length)
+    expect(listener.requestBytes).toBe(0)
+    client.send(request.subarray(0, 100))
+    await expect.poll(() => listener.requestBytes).toBe(100)
+  })
+
+  test('reservations take at most an eighth of the budget, and end with the connection', async () => {
+    const { dial, listener } = await listening(echoAndFree, { queuedMaxBytes: 8_000_000 })
+    const [first, second] = [dial(), dial()] as const
+    for (const client of [first, second]) await expectEcho(client, [900_000])
+    first.send(request.subarray(0, 20_000))
+    await expect.poll(() => listener.requestBytes).toBe(900_000)
+    second.send(request.subarray(0, 20_000))
+    await expect.poll(() => listener.requestBytes).toBe(920_000)
+    first.socket.destroy()
+    await expect.poll(() => listener.requestBytes).toBe(20_000)
+  })
+})
