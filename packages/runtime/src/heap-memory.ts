@@ -1,6 +1,6 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import type { Random } from '@trimaran/common'
+import { free, markOwned, type Random } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { allowYoungGenerationGrowth } from './young-generation.ts'
@@ -27,7 +27,7 @@ export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))):
   setFlagsFromString('--no-parallel-scavenge')
   deadBytesMax = memory.deadBytes
   deadBytes = 0
-  mayYoungGenerationGrow = memory.limitBytes >= youngGrowthLimitBytesMin
+  hasSpareMemory = memory.limitBytes >= spareMemoryLimitBytesMin
 }
 
 /**
@@ -40,9 +40,9 @@ export function optimizeEarly(): void {
   setFlagsFromString('--minimum-invocations-after-ic-update=50')
 }
 
-/** A node with a lower memory limit has no room for a larger young generation and its garbage. */
-const youngGrowthLimitBytesMin = 512 * 1024 * 1024
-let mayYoungGenerationGrow = false
+/** From this memory limit on, a busy node uses some tens of megabytes more to save CPU time. */
+const spareMemoryLimitBytesMin = 512 * 1024 * 1024
+let hasSpareMemory = false
 
 /** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
 let deadBytesMax = Infinity
@@ -139,9 +139,12 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
-    allowYoungGenerationGrowth(mayYoungGenerationGrow && !isIdle)
+    allowYoungGenerationGrowth(hasSpareMemory && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
+    if (!isIdle && ++busyChecks === busyChecksMin) {
+      setMemoryReducer(false)
+      if (hasSpareMemory) raiseMallocTrimThreshold()
+    }
     const heap = getHeapStatistics()
     // V8 may have released memory on its own.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
@@ -161,6 +164,15 @@ export function releaseMemoryWhenIdle(random: Random): void {
     })
   }, periodMs)
   timer.unref()
+}
+
+/**
+ * Lets glibc keep 32 MiB of freed memory, so that each burst of requests does not fault its pages
+ * in again. Freeing a mapped block sets the trim threshold to twice the block's size; see
+ * mallopt(3). This has no effect if the environment sets a threshold, or with other allocators.
+ */
+function raiseMallocTrimThreshold(): void {
+  free(markOwned(Buffer.allocUnsafeSlow(16 * 1024 * 1024)))
 }
 
 /**
