@@ -92,7 +92,8 @@ test('a link frees the buffers that it has sent, and passes on ownership of thos
       expect(isOwned(frame)).toBe(true)
       free(frame)
     }
-    expect(sent.filter(({ length }) => length > 0)).toHaveLength(0)
+    // A write can complete after the peer has received its bytes.
+    await expect.poll(() => sent.filter(({ length }) => length > 0).length).toBe(0)
   }
 })
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { Prng } from '@trimaran/common'
+import { free, markOwned, Prng } from '@trimaran/common'
 import { frameMessages, GatheredMessage, MessageReader } from '../src/grpc/message-framing.ts'
 
 test('a message is prefixed with a zero flag and its length, as in gRPC', () => {
   const message = new GatheredMessage([Buffer.from('ab'), Buffer.from('c')])
-  expect(frameMessages([message, new GatheredMessage([])]).toString('hex')).toBe(
+  expect(Buffer.concat(frameMessages([message, new GatheredMessage([])])).toString('hex')).toBe(
     '00000000036162630000000000',
   )
 })
@@ -15,7 +15,7 @@ test('messages round-trip wherever the stream is split', () => {
     const sent = Array.from({ length: random.between(1, 6) }, () =>
       Buffer.from(random.bytes(random.between(0, seed % 2 === 0 ? 3 : 600))),
     )
-    const framed = frameMessages(sent.map(message => new GatheredMessage([message])))
+    const framed = Buffer.concat(frameMessages(sent.map(message => new GatheredMessage([message]))))
     const reader = new MessageReader(600)
     const received = []
     for (let at = 0, end = 0; at < framed.length; at = end) {
@@ -25,6 +25,20 @@ test('messages round-trip wherever the stream is split', () => {
     const asText = messages => messages.map(message => message.toString('hex'))
     expect(asText(received), `seed ${seed}`).toEqual(asText(sent))
   }
+})
+
+test('large owned pieces are not copied, and stay valid until the written buffers are freed', () => {
+  const owned = [1, 2, 3].map(fill => markOwned(Buffer.alloc(70_000, fill)))
+  const unowned = Buffer.alloc(70_000, 4)
+  const sent = [[Buffer.from('head'), owned[0], owned[1]], [unowned, owned[2]], [Buffer.from('z')]]
+  const expected = sent.map(pieces => Buffer.concat(pieces).toString())
+  const buffers = frameMessages(sent.map(pieces => new GatheredMessage(pieces)))
+  unowned.fill(0)
+  const sources = buffers.map(({ buffer }) => owned.findIndex(piece => piece.buffer === buffer))
+  expect(sources).toEqual([-1, 0, 1, -1, 2, -1])
+  expect(new MessageReader(200_000).add(Buffer.concat(buffers)).map(String)).toEqual(expected)
+  for (const buffer of buffers) free(buffer)
+  expect(owned.map(piece => piece.length)).toEqual([0, 0, 0])
 })
 
 test('an oversized or compressed message is rejected at its prefix', () => {

@@ -94,17 +94,22 @@ export class CallStream implements LinkStream {
   readonly #flush = (): void => {
     const stream = this.#stream
     if (this.#waiting.length === 0 || stream === null) return
-    const framed = frameMessages(this.#waiting)
+    const buffers = frameMessages(this.#waiting)
     const sizeBytes = this.#waitingBytes
     this.#waiting = []
     this.#waitingBytes = 0
     // grpc-js reports why a stream has ended.
     if (!stream.writable) return
-    stream.write(framed, error => {
+    const last = buffers.pop() as Uint8Array
+    if (buffers.length > 0) stream.cork()
+    for (const buffer of buffers) stream.write(buffer)
+    stream.write(last, error => {
       if (error) return
       this.#queuedBytes -= sizeBytes
-      free(framed)
+      for (const buffer of buffers) free(buffer)
+      free(last)
     })
+    if (buffers.length > 0) stream.uncork()
   }
 
   destroy(reason?: string): void {

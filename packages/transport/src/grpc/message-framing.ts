@@ -2,47 +2,73 @@
  * gRPC message framing on an HTTP/2 stream: a one-byte compression flag, a four-byte length, and
  * the payload.
  */
-import { assert, free, markOwned, totalLength } from '@trimaran/common'
+import { assert, free, isOwned, lend, markOwned, totalLength } from '@trimaran/common'
 import { invalid } from '../rpc/frame-assembler.ts'
 
 const prefixBytes = 5
+/** Smaller pieces are cheaper to copy than to write separately. */
+const referencedBytesMin = 64 * 1024
 
 /**
  * A message made of several buffers. Those marked with `markOwned` are freed after they are copied.
  */
 export class GatheredMessage {
   readonly length: number
-  readonly #pieces: readonly Uint8Array[]
+  readonly pieces: readonly Uint8Array[]
 
   constructor(pieces: readonly Uint8Array[]) {
-    this.#pieces = pieces
+    this.pieces = pieces
     this.length = totalLength(pieces)
   }
 
   copy(target: Uint8Array, targetStart: number): number {
     let at = targetStart
-    for (const piece of this.#pieces) {
+    for (const piece of this.pieces) {
       target.set(piece, at)
       at += piece.length
     }
     assert(at === targetStart + this.length, 'a piece of a message was freed before it was sent')
-    for (const piece of this.#pieces) free(piece)
+    for (const piece of this.pieces) free(piece)
     return this.length
   }
 }
 
-/** Concatenates the messages, each with its prefix. The caller owns the buffer. */
-export function frameMessages(messages: readonly GatheredMessage[]): Buffer {
-  let sizeBytes = 0
-  for (const message of messages) sizeBytes += prefixBytes + message.length
-  const framed = Buffer.allocUnsafe(sizeBytes)
-  let at = 0
-  for (const message of messages) {
-    framed[at] = 0
-    framed.writeUInt32BE(message.length, at + 1)
-    at += prefixBytes + message.copy(framed, at + prefixBytes)
+/** Only an owned buffer is known to stay unchanged until the write completes. */
+const isReferenced = (piece: Uint8Array): boolean =>
+  piece.length >= referencedBytesMin && isOwned(piece)
+
+/**
+ * Returns the buffers to write for the messages, each with its prefix. Large pieces are referenced
+ * and the rest is concatenated. The caller frees all buffers once the last one is written.
+ */
+export function frameMessages(messages: readonly GatheredMessage[]): Uint8Array[] {
+  let copiedBytes = 0
+  for (const { pieces } of messages) {
+    copiedBytes += prefixBytes
+    for (const piece of pieces) if (!isReferenced(piece)) copiedBytes += piece.length
   }
-  return markOwned(framed)
+  const copied = markOwned(Buffer.allocUnsafe(copiedBytes))
+  const buffers: Uint8Array[] = []
+  let start = 0
+  let at = 0
+  for (const { pieces, length } of messages) {
+    assert(totalLength(pieces) === length, 'a piece of a message was freed before it was sent')
+    copied[at] = 0
+    at = copied.writeUInt32BE(length, at + 1)
+    for (const piece of pieces) {
+      if (isReferenced(piece)) {
+        if (at > start) buffers.push(copied.subarray(start, at))
+        buffers.push(lend(piece.subarray()))
+        start = at
+      } else {
+        copied.set(piece, at)
+        at += piece.length
+      }
+    }
+    for (const piece of pieces) free(piece)
+  }
+  if (at > start) buffers.push(start === 0 ? copied : copied.subarray(start))
+  return buffers
 }
 
 /**
