@@ -43,9 +43,7 @@ ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:
     NODE_ENV=production \
     TRIMARAN_CONTAINER=true \
     NODE_COMPILE_CACHE=/opt/trimaran/.compile-cache \
-    MALLOC_ARENA_MAX=1 \
-    MALLOC_TRIM_THRESHOLD_=12582912 \
-    MALLOC_MMAP_THRESHOLD_=4194304
+    MALLOC_ARENA_MAX=1
 
 COPY --from=libraries /opt/trimaran /opt/trimaran
 COPY --from=build /opt/trimaran/generated /opt/trimaran/generated

@@ -141,10 +141,10 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
     allowYoungGenerationGrowth(hasSpareMemory && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
-    if (!isIdle && ++busyChecks === busyChecksMin) {
-      setMemoryReducer(false)
-      if (hasSpareMemory) raiseMallocTrimThreshold()
-    }
+    if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
+    // Startup alone can make the first check a busy one.
+    const isWarmingUp = !isIdle && busyChecks > 1 && busyChecks <= busyChecksMin
+    if (isWarmingUp && hasSpareMemory) raiseMallocTrimThreshold()
     const heap = getHeapStatistics()
     // V8 may have released memory on its own.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)

@@ -21,16 +21,10 @@ const nodeProcess = fileURLToPath(siblingModuleUrl(import.meta, 'node-process'))
 /**
  * glibc malloc settings for nodes. Most of a node's memory is buffers of 64 KiB to 1 MiB, and each
  * garbage collection frees hundreds of them. A single arena for all threads saves a loaded node 10%
- * of its CPU time and 10 MB. By default, malloc returns freed memory to the OS after each
- * collection and mmaps large buffers individually, so new buffers cause page faults. These
- * thresholds retain some memory for reuse, and use mmap only for allocations larger than inter-node
- * messages.
+ * of its CPU time and 10 MB. Setting a trim or mmap threshold here would keep a busy node from
+ * raising it (runtime/src/heap-memory.ts).
  */
-export const mallocSettings = {
-  MALLOC_ARENA_MAX: '1',
-  MALLOC_TRIM_THRESHOLD_: String(12 * 1024 * 1024),
-  MALLOC_MMAP_THRESHOLD_: String(4 * 1024 * 1024),
-}
+export const mallocSettings = { MALLOC_ARENA_MAX: '1' }
 /**
  * Some Node releases, such as 22.15, start the thread pool before a program can resize it (see
  * server/src/run-node.ts).
