@@ -453,18 +453,14 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'bench',
-    about: 'the benchmark, without a comparison cluster',
+    about: 'the benchmark, without Kafka or an earlier release',
     command: ['node', 'test-cluster/bench/main.ts'],
   },
   {
     tier: 'extended',
     name: 'more-bench',
-    about: 'the benchmark measurements that a default run omits',
-    command: [
-      'node',
-      'test-cluster/bench/main.ts',
-      '--only',
-      'secured-start,security,quotas,groups,console,silent-partition',
-    ],
+    about: 'fencing, memory and quotas under full load and with misbehaving clients',
+    files: ['test-cluster/bench/checks/*'],
+    workers: 1,
   },
 ]

@@ -2,6 +2,8 @@
  * The benchmark's minimal client. It sends prebuilt batches over single connections, so that no
  * queueing or linger inflates the timings.
  */
+import type { ClientSecurity } from '@trimaran/client'
+import { zeroUuid } from '@trimaran/common'
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
@@ -9,18 +11,22 @@ import { KafkaConnection } from 'trimaran/client'
 export interface Address {
   readonly host: string
   readonly port: number
+  readonly security?: ClientSecurity | undefined
 }
+
+export const formatBootstrap = (addresses: readonly Address[]): string =>
+  addresses.map(({ host, port }) => `${host}:${port}`).join(',')
 
 /**
  * The pause between two attempts while a cluster comes up or a leader moves. Kafka's own clients
  * wait 100 ms.
  */
-export const retryPauseMs = 5
+export const retryBackoffMs = 5
 /**
  * The backoff after a refused connection. Each attempt takes a millisecond of CPU time from the
  * starting nodes.
  */
-const connectPauseMs = 25
+const reconnectBackoffMs = 25
 /** The timeout for any wait. A JVM cluster on a busy machine takes 30 s to format and start. */
 const waitTimeoutMs = 90_000
 
@@ -37,8 +43,8 @@ export async function connect(address: Address): Promise<KafkaConnection> {
 }
 
 /** Connects to the first address that responds. */
-export async function untilConnected(addresses: readonly Address[]): Promise<KafkaConnection> {
-  return untilGiven(
+async function untilConnected(addresses: readonly Address[]): Promise<KafkaConnection> {
+  return poll(
     'a broker listens',
     async () => {
       for (const address of addresses) {
@@ -50,7 +56,7 @@ export async function untilConnected(addresses: readonly Address[]): Promise<Kaf
       }
       return null
     },
-    connectPauseMs,
+    reconnectBackoffMs,
   )
 }
 
@@ -63,25 +69,15 @@ export async function withConnection<T>(
   return use(connection).finally(() => connection.close())
 }
 
-/** Returns the broker addresses by node ID, from the first broker that responds. */
-export async function brokersOf(
-  addresses: readonly Address[],
-): Promise<ReadonlyMap<number, Address>> {
-  return withConnection(addresses, async connection => {
-    const { brokers } = await connection.request(apis.metadata, { topics: [] })
-    return new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
-  })
-}
-
 /** Polls with the benchmark's timeout, at intervals too short to distort a measurement. */
-export const untilGiven = <T>(
+export const poll = <T>(
   what: string,
   attempt: () => Promise<T | null>,
-  pauseMs = retryPauseMs,
-  withinMs = waitTimeoutMs,
-): Promise<T> => until(what, attempt, withinMs, pauseMs)
+  intervalMs = retryBackoffMs,
+  timeoutMs = waitTimeoutMs,
+): Promise<T> => until(what, attempt, timeoutMs, intervalMs)
 
-export interface NewTopic {
+interface NewTopic {
   readonly name: string
   readonly partitions?: number
   readonly replicationFactor?: number
@@ -98,8 +94,8 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
     'min.insync.replicas': String(Math.min(2, replicationFactor)),
     ...topic.configs,
   }
-  let refusal = ''
-  await untilGiven(`topic ${name} is created`, async () => {
+  let lastError = ''
+  await poll(`topic ${name} is created`, async () => {
     const response = await connection.request(apis.createTopics, {
       topics: [
         {
@@ -116,11 +112,11 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
     })
     const { errorCode = errorCodes.UNKNOWN_SERVER_ERROR, errorMessage = null } =
       response.topics[0] ?? {}
-    refusal = errorMessage ?? errorInfo(errorCode).name
-    const isThere = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS
-    return isThere ? true : null
+    lastError = errorMessage ?? errorInfo(errorCode).name
+    const exists = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS
+    return exists ? true : null
   }).catch((error: unknown) => {
-    throw new Error(`${(error as Error).message}: ${refusal}`, { cause: error })
+    throw new Error(`${(error as Error).message}: ${lastError}`, { cause: error })
   })
 }
 
@@ -128,7 +124,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
  * Returns null if this broker knows a partition without a leader or, with `inSync`, a replica out
  * of sync.
  */
-export async function layoutOf(
+export async function describeTopic(
   connection: KafkaConnection,
   name: string,
   { inSync = false }: { readonly inSync?: boolean } = {},
@@ -140,10 +136,10 @@ export async function layoutOf(
   const topic = response.topics[0]
   if (topic === undefined || topic.errorCode !== errorCodes.NONE) return null
   const partitions = topic.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
-  const isWhole = partitions.every(
+  const isInSync = partitions.every(
     ({ isrNodes, replicaNodes }) => isrNodes.length === replicaNodes.length,
   )
-  if (inSync && !isWhole) return null
+  if (inSync && !isInSync) return null
   const addresses = new Map(
     response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),
   )
@@ -189,28 +185,86 @@ export function prepareBatch(recordCount: number, valueBytes: number): Uint8Arra
   return encodeBatch({ records: Array.from({ length: recordCount }, () => record) })
 }
 
-/**
- * Resolves when the cluster has acknowledged its first record with acks=all, whatever state it is
- * in before.
- */
-export async function untilFirstAck(addresses: readonly Address[]): Promise<void> {
-  const name = 'first'
+/** Creates a topic and writes one record to each partition. The cluster may still be starting. */
+export async function seedTopic(addresses: readonly Address[], topic: NewTopic): Promise<void> {
   const batch = prepareBatch(1, 100)
   const bootstrap = await untilConnected(addresses)
-  await createTopic(bootstrap, { name })
   const connections = new Map<number, KafkaConnection>()
+  const tryProduce = async (partition: number): Promise<true | null> => {
+    const layout = await describeTopic(bootstrap, topic.name)
+    const leader = layout?.leaders[partition] ?? -1
+    const address = layout?.addresses.get(leader)
+    if (layout === null || address === undefined) return null
+    const connection = connections.get(leader) ?? (await untilConnected([address]))
+    connections.set(leader, connection)
+    return (await produce(connection, layout, partition, batch)) === errorCodes.NONE ? true : null
+  }
   try {
-    await untilGiven('a record is acknowledged', async () => {
-      const layout = await layoutOf(bootstrap, name)
-      const leader = layout?.leaders[0]
-      const address = leader === undefined ? undefined : layout?.addresses.get(leader)
-      if (layout === null || leader === undefined || address === undefined) return null
-      const connection = connections.get(leader) ?? (await connect(address))
-      connections.set(leader, connection)
-      return (await produce(connection, layout, 0, batch)) === errorCodes.NONE ? true : null
-    })
+    await createTopic(bootstrap, topic)
+    for (let partition = 0; partition < (topic.partitions ?? 1); partition++)
+      await poll('a record is acknowledged', () => tryProduce(partition))
   } finally {
     bootstrap.close()
     for (const connection of connections.values()) connection.close()
+  }
+}
+
+export async function deleteTopic(addresses: readonly Address[], name: string): Promise<void> {
+  const timeoutMs = waitTimeoutMs
+  const request = { topics: [{ name, topicId: zeroUuid }], topicNames: [name], timeoutMs }
+  const { responses } = await withConnection(addresses, connection =>
+    connection.request(apis.deleteTopics, request, timeoutMs),
+  )
+  const errorCode = responses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
+  // The topic is already gone if the broker has retried the request.
+  if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    throw new Error(`cannot delete topic ${name}: ${errorInfo(errorCode).name}`)
+}
+
+const healthIntervalMs = 50
+const quorum = {
+  topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+}
+
+/**
+ * Waits until every broker sees all of them, the same leader of the quorum, and every replica in
+ * sync. Resolves with the id of that leader.
+ */
+export async function untilHealthy(addresses: readonly Address[]): Promise<number> {
+  return poll(
+    'the cluster is healthy',
+    async () => {
+      const leaders = await Promise.all(
+        addresses.map(address => quorumLeaderIfHealthy(address, addresses.length)),
+      )
+      return leaders.every(leader => leader === leaders[0]) ? (leaders[0] ?? null) : null
+    },
+    healthIntervalMs,
+  )
+}
+
+async function quorumLeaderIfHealthy(
+  address: Address,
+  brokerCount: number,
+): Promise<number | null> {
+  let connection: KafkaConnection | null = null
+  try {
+    connection = await connect(address)
+    const { brokers, topics } = await connection.request(apis.metadata, { topics: null })
+    const isInSync = topics.every(topic =>
+      topic.partitions.every(
+        ({ leaderId, isrNodes, replicaNodes }) =>
+          leaderId >= 0 && isrNodes.length === replicaNodes.length,
+      ),
+    )
+    if (brokers.length < brokerCount || !isInSync) return null
+    const response = await connection.request(apis.describeQuorum, quorum)
+    const { errorCode, leaderId = -1 } = response.topics[0]?.partitions[0] ?? {}
+    return errorCode === errorCodes.NONE && leaderId >= 0 ? leaderId : null
+  } catch {
+    // The node is not up yet, or has gone away meanwhile.
+    return null
+  } finally {
+    connection?.close()
   }
 }

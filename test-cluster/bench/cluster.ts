@@ -1,111 +1,93 @@
-/**
- * A cluster under test: the working tree, an earlier release or the comparison cluster. All are
- * observed through the Kafka protocol.
- */
-import { apis, errorCodes } from '@trimaran/protocol'
-import type { KafkaConnection } from 'trimaran/client'
-import { productVersion } from '@trimaran/common/tool'
-import { connect, withConnection, untilGiven, type Address } from './client.ts'
-import type { Processes } from './processes.ts'
-import type { Side } from './sides.ts'
+import { readdirSync } from 'node:fs'
+import type { ClientSecurity } from '@trimaran/client'
+import { CliCluster, type CliClusterOptions, type Settings } from '../support/cli-cluster.ts'
+import { findListener } from '../support/proc.ts'
+import {
+  type Address,
+  createTopic,
+  deleteTopic,
+  describeTopic,
+  poll,
+  withConnection,
+} from './client.ts'
 
+/** A local Trimaran or Kafka cluster. Node N is at index N - 1 of the arrays. */
 export interface Cluster {
-  readonly side: Side
-  /** The progress output prints this after the name of a round. */
-  readonly label: string
   readonly addresses: readonly Address[]
-  /**
-   * True if the cluster runs before and after a round. The round has to remove what it creates
-   * there.
-   */
-  readonly isLasting: boolean
-  /** Starts the nodes on empty directories. Resolves once they accept connections. */
+  readonly pids: readonly number[]
+  dataDirectory(nodeId: number): string
   launch(): Promise<void>
-  /**
-   * Returns how long its oldest process has run. Null means that the time counts from the launch.
-   */
-  ageMs(): Promise<number | null>
-  processes(): Promise<Processes>
-  /** Sends SIGKILL to a node. */
-  kill(nodeId: number): Promise<void>
   restart(nodeId: number): Promise<void>
-  /** Stops the nodes and removes their data. */
+  /** Kills the nodes and deletes their data. */
   stop(): Promise<void>
 }
 
-export interface ClusterFacts {
-  readonly clusterId: string
-  readonly brokerCount: number
-  /** The finalized feature level, or null if there is none. */
-  readonly metadataVersion: number | null
+export const sharedSettings: Settings = {
+  'group.initial.rebalance.delay.ms': '0',
+  // Free the disk space and page cache of a round's topic before the next round.
+  'log.segment.delete.delay.ms': '100',
 }
 
-const healthPauseMs = 50
-const quorum = {
-  topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
-}
+export class TrimaranCluster extends CliCluster implements Cluster {
+  readonly #security: ClientSecurity | undefined
 
-/**
- * Waits until every broker sees all of them, the same leader of the quorum, and every replica in
- * sync. Resolves with the id of that leader.
- */
-export async function untilHealthy(addresses: readonly Address[]): Promise<number> {
-  return untilGiven(
-    'the cluster is healthy',
-    async () => {
-      const leaders = await Promise.all(
-        addresses.map(address => quorumLeaderIfHealthy(address, addresses.length)),
-      )
-      return leaders.every(leader => leader === leaders[0]) ? (leaders[0] ?? null) : null
-    },
-    healthPauseMs,
-  )
-}
+  constructor(options: CliClusterOptions, security?: ClientSecurity) {
+    super({ ...options, settings: { ...sharedSettings, ...options.settings } })
+    this.#security = security
+  }
 
-async function quorumLeaderIfHealthy(
-  address: Address,
-  brokerCount: number,
-): Promise<number | null> {
-  let connection: KafkaConnection | null = null
-  try {
-    connection = await connect(address)
-    const { brokers, topics } = await connection.request(apis.metadata, { topics: null })
-    const isWhole = topics.every(topic =>
-      topic.partitions.every(
-        ({ leaderId, isrNodes, replicaNodes }) =>
-          leaderId >= 0 && isrNodes.length === replicaNodes.length,
-      ),
+  address(nodeId: number): Address {
+    return { host: '127.0.0.1', port: this.portOf(nodeId), security: this.#security }
+  }
+
+  get addresses(): readonly Address[] {
+    return this.nodeIds.map(nodeId => this.address(nodeId))
+  }
+
+  get pids(): readonly number[] {
+    return this.nodeIds.map(nodeId => this.pid(nodeId))
+  }
+
+  restart(nodeId: number): Promise<void> {
+    return this.one('restart', nodeId)
+  }
+
+  async stop(): Promise<void> {
+    this.signalAll('SIGKILL')
+    // Wait for the processes to exit, because the next cluster reuses their ports.
+    const ports = this.addresses.map(({ port }) => port)
+    await poll(
+      'the nodes have exited',
+      async () => ports.every(port => findListener(port) === null) || null,
     )
-    if (brokers.length < brokerCount || !isWhole) return null
-    const response = await connection.request(apis.describeQuorum, quorum)
-    const { errorCode, leaderId = -1 } = response.topics[0]?.partitions[0] ?? {}
-    return errorCode === errorCodes.NONE && leaderId >= 0 ? leaderId : null
-  } catch {
-    // The node is not up yet, or has gone away meanwhile.
-    return null
-  } finally {
-    connection?.close()
+    this.destroy()
   }
 }
 
-export async function factsOf(addresses: readonly Address[]): Promise<ClusterFacts> {
-  return withConnection(addresses, async connection => {
-    const { brokers, clusterId } = await connection.request(apis.metadata, { topics: [] })
-    const software = { clientSoftwareName: 'trimaran-bench', clientSoftwareVersion: productVersion }
-    const { finalizedFeatures } = await connection.request(apis.apiVersions, software)
-    const level = finalizedFeatures.find(({ name }) => name === 'metadata.version')
-    return {
-      clusterId: clusterId ?? 'unknown',
-      brokerCount: brokers.length,
-      metadataVersion: level?.maxVersionLevel ?? null,
-    }
-  })
+let topicCount = 0
+
+/** Creates a topic of six partitions with a replica on every node, and returns its name. */
+export async function createLoadTopic(
+  { addresses }: Cluster,
+  configs: Settings = {},
+): Promise<string> {
+  const name = `load${++topicCount}`
+  const topic = { name, partitions: 6, replicationFactor: addresses.length, configs }
+  await withConnection(addresses, admin => createTopic(admin, topic))
+  for (const address of addresses) {
+    await withConnection([address], admin =>
+      poll(`topic ${name} is in sync`, () => describeTopic(admin, name, { inSync: true })),
+    )
+  }
+  return name
 }
 
-/** Returns the topics that are not internal. */
-export async function topicNames(addresses: readonly Address[]): Promise<readonly string[]> {
-  return withConnection(addresses, async connection => {
-    const { topics } = await connection.request(apis.metadata, { topics: null })
-    return topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name ?? '')
-  })
+/** Waits until the files are deleted, which bounds disk use and keeps that work out of a round. */
+export async function deleteLoadTopic(cluster: Cluster, name: string): Promise<void> {
+  await deleteTopic(cluster.addresses, name)
+  const hasFiles = (): boolean =>
+    cluster.addresses
+      .flatMap((_, index) => readdirSync(cluster.dataDirectory(index + 1)))
+      .some(entry => entry.startsWith(`${name}-`))
+  await poll(`the files of ${name} are deleted`, async () => (hasFiles() ? null : true), 20)
 }

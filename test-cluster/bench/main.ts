@@ -1,117 +1,94 @@
-/** Runs the benchmarks for docs/reference/benchmarks.md as an external client; see --help. */
+/** Runs the benchmarks of docs/reference/benchmarks.md; see --help. */
+import { existsSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseOptions, usage, UsageError, type BenchOptions } from './arguments.ts'
-import { ComparisonCluster } from './comparison-cluster.ts'
-import type { ClusterFacts } from './cluster.ts'
-import { readConditions } from './conditions.ts'
-import { measurements } from './measurements.ts'
-import { writePages } from './page.ts'
+import { root } from './builds.ts'
+import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runRatios } from './ratios/main.ts'
-import { findRelease, type Release } from './release.ts'
-import { allHold, jsonReport, textReport, type Results } from './report.ts'
-import { Run } from './run.ts'
-import { assertSameRun, readSamples, saveSamples, rotateSamples, withAttempt } from './samples.ts'
+import { checkTargets, publish, textReport } from './report.ts'
+import {
+  assertSameSetup,
+  loadResults,
+  readConditions,
+  type Results,
+  saveResults,
+} from './results.ts'
+import { runWorkload } from './runner.ts'
+import { Testbed } from './testbed.ts'
 
-const root = join(import.meta.dirname, '..', '..')
+const log = (text: string): void => void process.stderr.write(`${text}\n`)
 
-const say = (text: string): void => {
-  process.stderr.write(`${text}\n`)
+/** Returns the saved results for --again, and otherwise starts a new file. */
+function openResults({ samples, isRepeat }: Options, empty: Results): Results {
+  if (samples === null) return empty
+  log(`Saving results to ${samples}.`)
+  if (isRepeat) {
+    const saved = loadResults(samples)
+    assertSameSetup(saved, empty)
+    return saved
+  }
+  if (existsSync(samples)) renameSync(samples, `${samples}.old`)
+  saveResults(samples, empty)
+  return empty
 }
 
-/** Errors here are usage errors, so this runs before any measurement. */
-async function describeBeside(cluster: ComparisonCluster): Promise<ClusterFacts> {
-  say('— inspecting the comparison cluster')
+async function measure(options: Options): Promise<Results> {
+  const { release, samples, isSmoke } = options
+  const conditions = readConditions()
+  const testbed = new Testbed(realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-'))))
+  const interrupted = Promise.withResolvers<never>()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+    process.once(signal, () => interrupted.reject(new Error(`interrupted by ${signal}`)))
+  // Requests of a failed workload can still be pending, and must not abort the other workloads.
+  process.on('unhandledRejection', error => log(`  background task failed: ${String(error)}`))
   try {
-    return await cluster.describe()
-  } catch (error) {
-    await cluster.stop().catch(() => null)
-    throw new UsageError((error as Error).message, { cause: error })
-  }
-}
-
-/**
- * Returns the initial results: the saved samples with --again, otherwise only the current
- * conditions.
- */
-async function firstResults(
-  options: BenchOptions,
-  beside: ComparisonCluster | null,
-  release: Release | null,
-): Promise<Results> {
-  const { samples, isRepeat, besideName } = options
-  const conditions = {
-    ...readConditions(root),
-    ...(release !== null && { release: release.commit }),
-  }
-  const saved = isRepeat && samples !== null ? readSamples(samples) : null
-  if (saved !== null) assertSameRun(saved.conditions, conditions, beside !== null)
-  const facts = beside === null ? null : await describeBeside(beside)
-  if (saved !== null) return saved
-  if (samples !== null) rotateSamples(samples)
-  const other = facts === null ? {} : { beside: facts, ...(besideName !== null && { besideName }) }
-  return { conditions: { ...conditions, ...other }, outcomes: [], failures: [] }
-}
-
-async function measureAll(options: BenchOptions): Promise<Results> {
-  const { beside, besideControl, only, samples } = options
-  const besideCluster = beside === null ? null : new ComparisonCluster(beside, besideControl)
-  const release = options.release === null ? null : findRelease(root, options.release)
-  const run = new Run({ ...options, root, besideCluster, say })
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => {
-      say('Stopping and cleaning up…')
-      void run.end().finally(() => process.exit(130))
-    })
-  }
-  // A concurrent load may fail before it is awaited. That must not abort the run.
-  process.on('unhandledRejection', error => say(`    background task failed: ${String(error)}`))
-  const chosen = measurements.filter(({ name, isOnDemand = false }) =>
-    only.length === 0 ? !isOnDemand : only.includes(name),
-  )
-  try {
-    if (release !== null) await run.addRelease(release)
-    let results = await firstResults(options, besideCluster, release)
-    if (samples !== null) {
-      saveSamples(samples, results)
-      say(`Saving samples to ${samples}.`)
-    }
-    for await (const attempt of run.attempts(chosen)) {
-      results = withAttempt(results, attempt)
-      if (samples !== null) saveSamples(samples, results)
+    log('Building…')
+    await Promise.race([testbed.prepare(release, options.hasKafka), interrupted.promise])
+    const versions = { release: release?.commit ?? null, kafka: testbed.kafka?.version ?? null }
+    const results = openResults(options, { conditions, ...versions, isSmoke, workloads: {} })
+    for (const workload of options.workloads) {
+      const rounds = options.rounds.get(workload.name) ?? options.rounds.get(null)
+      const running = runWorkload(workload, testbed, { rounds, isSmoke, log })
+      const result = await Promise.race([running, interrupted.promise])
+      if (result.error === undefined) results.workloads[workload.name] = result
+      else {
+        // A failed repeat keeps the earlier result.
+        results.workloads[workload.name] ??= result
+        process.exitCode = 1
+      }
+      if (samples !== null) saveResults(samples, results)
     }
     return results
   } finally {
-    await run.end()
+    await testbed.stopAll()
+    rmSync(testbed.directory, { recursive: true, force: true, maxRetries: 5 })
   }
 }
 
-async function main(): Promise<number> {
-  if (process.argv.includes('--ratios')) return runRatios(process.argv.slice(2), root, say)
-  const options = parseOptions(
-    process.argv.slice(2),
-    measurements.map(({ name }) => name),
-  )
-  if (options.help) {
-    process.stdout.write(usage(measurements))
-    return 0
+async function main(args: string[]): Promise<void> {
+  if (args.includes('--ratios')) {
+    process.exitCode = await runRatios(args, root, log)
+    return
   }
+  const options = parseOptions(args, text => log(`warning: ${text}`))
+  if (options.help) process.stdout.write(usage)
+  if (options.help || options.workloads.length === 0) return
   const { samples, isMeasuring } = options
-  const results = isMeasuring || samples === null ? await measureAll(options) : readSamples(samples)
-  process.stdout.write(
-    options.json ? `${JSON.stringify(jsonReport(results), null, 2)}\n` : `\n${textReport(results)}`,
-  )
-  if (options.writesPages) {
-    const problems = writePages(root, results)
-    say(problems.length === 0 ? 'Updated the results in the documentation.' : problems.join('\n'))
-    if (problems.length > 0) return 1
-  }
-  return allHold(results) ? 0 : 1
+  const results = isMeasuring || samples === null ? await measure(options) : loadResults(samples)
+  const targets = checkTargets(results)
+  const report = options.json
+    ? JSON.stringify({ ...results, targets }, null, 2)
+    : textReport(results)
+  process.stdout.write(`${report}\n`)
+  const missing = options.isPublishing ? publish(root, results) : []
+  if (options.isPublishing) log('Updated docs/reference/benchmarks.md and README.md.')
+  if (missing.length > 0) log(`Some results are missing; add them with --again ${missing.join()}.`)
+  if (missing.length > 0 || targets.some(({ isMet }) => !isMet)) process.exitCode = 1
 }
 
-try {
-  process.exitCode = await main()
-} catch (error) {
-  if (!(error instanceof UsageError)) throw error
-  say(`error: ${error.message}\n(run with --help for usage)`)
-  process.exitCode = 2
-}
+await main(process.argv.slice(2)).catch((error: unknown) => {
+  const isUsage = error instanceof UsageError
+  log(`error: ${(error as Error).message}${isUsage ? '\n(run with --help for usage)' : ''}`)
+  // Exit explicitly, because an interrupted workload is still running.
+  process.exit(isUsage ? 2 : 1)
+})

@@ -1,74 +1,35 @@
-/** Finds a cluster's processes and measures their memory and CPU time. Linux only. */
-import { lookup } from 'node:dns/promises'
-import { writeFileSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
-import { setTimeout as sleep } from 'node:timers/promises'
+/** Reads the CPU time and memory of processes. Linux only. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { processFields } from '@trimaran/local-cluster/processes/state'
-import { findListener, memoryBytes, procText, residentBytes } from '../support/proc.ts'
-import type { Address } from './client.ts'
+import { memoryBytes, procText, residentBytes } from '../support/proc.ts'
 
-/** Process ids, each once, or why they are not known. */
-export type Processes = { readonly pids: readonly number[] } | { readonly why: string }
-
-/** USER_HZ, in which /proc counts, is 100 on every machine that Node runs on. */
+/** USER_HZ, the unit of /proc/PID/stat, is 100 on every platform that Node supports. */
 const tickMs = 10
 const megabyte = 1_000_000
-export const pidsOf = (processes: Processes): readonly number[] | null =>
-  'pids' in processes ? processes.pids : null
 
-/** Port forwarders for containers, whose resource usage is not the node's. */
-const forwarders: ReadonlySet<string> = new Set(['docker-proxy', 'rootlessport', 'slirp4netns'])
-
-/**
- * Returns the processes that listen at these addresses, if they are local and their open files can
- * be read.
- */
-export async function processesAt(addresses: readonly Address[]): Promise<Processes> {
-  for (const { host } of addresses) {
-    if (!(await isThisMachine(host))) return { why: `${host} is not this machine` }
-  }
-  const pids = new Set<number>()
-  for (const { port } of addresses) {
-    const pid = findListener(port)
-    if (pid === null)
-      return { why: `the process that listens on port ${port} cannot be seen from here` }
-    if (forwarders.has(commandOf(pid)))
-      return { why: `port ${port} is forwarded to a container by ${commandOf(pid)}` }
-    pids.add(pid)
-  }
-  return { pids: [...pids] }
-}
-
-async function isThisMachine(host: string): Promise<boolean> {
-  const own = Object.values(networkInterfaces()).flatMap(each => each ?? [])
-  try {
-    const { address } = await lookup(host.replace(/^\[|\]$/g, ''))
-    return address.startsWith('127.') || own.some(each => each.address === address)
-  } catch {
-    return false
-  }
-}
-
-const commandOf = (pid: number): string => procText(`${pid}/comm`).trim()
-
-function statOf(pid: number): readonly string[] {
-  const fields = processFields(pid)
-  if (fields.length === 0) throw new Error(`process ${pid} has ended, or this system has no /proc`)
-  return fields
-}
-
-/** Returns the process's user and system CPU time. */
-export function processorMs(pid: number): number {
-  const stat = statOf(pid)
+/** Returns the user and system CPU time of all threads. */
+export function cpuTimeMs(pid: number): number {
+  const stat = processFields(pid)
+  if (stat.length === 0) throw new Error(`process ${pid} has exited, or this system has no /proc`)
   return (Number(stat[11]) + Number(stat[12])) * tickMs
 }
 
-export function ageMsOf(pid: number): number {
-  const upSeconds = Number(procText('uptime').split(' ')[0])
-  return upSeconds * 1000 - Number(statOf(pid)[19]) * tickMs
-}
+const parseSchedstatMs = (text: string): number => Number(text.split(' ')[0]) / 1e6
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)
+/** Node.js runs its event loop on the main thread, whose ID is the process ID. */
+export const mainThreadTimeMs = (pid: number): number =>
+  parseSchedstatMs(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, 'utf8'))
+
+/** Returns the CPU time of a JVM's JIT compiler threads. */
+export const jitTimeMs = (pid: number): number =>
+  sum(
+    readdirSync(`/proc/${pid}/task`)
+      .filter(thread => /^C[12] Compiler/.test(procText(`${pid}/task/${thread}/comm`)))
+      .map(thread => parseSchedstatMs(procText(`${pid}/task/${thread}/schedstat`))),
+  )
+
+export const sum = (numbers: readonly number[]): number =>
+  numbers.reduce((all, each) => all + each, 0)
 
 export const residentMegabytes = (pids: readonly number[]): number =>
   sum(pids.map(residentBytes)) / megabyte
@@ -77,18 +38,10 @@ export const residentMegabytes = (pids: readonly number[]): number =>
 const resetPeak = '5'
 
 /** Resets the kernel's peak RSS for these processes, so that no polling is needed. */
-export function watchPeaks(pids: readonly number[]): void {
+export function resetPeakMemory(pids: readonly number[]): void {
   for (const pid of pids) writeFileSync(`/proc/${pid}/clear_refs`, resetPeak)
 }
 
-/** Returns the sum of the peaks since `watchPeaks`, an upper bound on their combined usage. */
+/** Returns the sum of the peaks since `resetPeakMemory`, an upper bound on their combined usage. */
 export const peakMegabytes = (pids: readonly number[]): number =>
   sum(pids.map(pid => memoryBytes(pid, 'VmHWM'))) / megabyte
-
-/** Returns their combined CPU usage in cores. */
-export async function busyCores(pids: readonly number[], durationMs: number): Promise<number> {
-  const startMs = performance.now()
-  const before = sum(pids.map(processorMs))
-  await sleep(durationMs)
-  return (sum(pids.map(processorMs)) - before) / (performance.now() - startMs)
-}

@@ -10,12 +10,10 @@ const rangeSize = 50
 const offsets = [0, 1000, 2000, 3300]
 /**
  * Stays below the ephemeral range, where an outgoing connection could take a port before the
- * server binds it. The gaps are the fixed ports of the backup procedure and of the benchmark.
+ * server binds it. The gap is for the fixed ports of the backup procedure.
  */
 const isUsable = (port: number): boolean =>
-  (port >= 12_500 && port < 18_000) ||
-  (port >= 18_500 && port < 25_000) ||
-  (port >= 28_000 && port < 32_000)
+  (port >= 12_500 && port < 18_000) || (port >= 18_500 && port < 32_000)
 const candidates = Array.from({ length: 32_000 / rangeSize }, (_, at) => at * rangeSize).filter(
   first => offsets.every(offset => isUsable(first + offset)),
 )

@@ -7,9 +7,6 @@ const script = join(import.meta.dirname, 'support/idle-replicas.ts')
 /** A replica uses 1,600 B, measured to within a few percent. The limit adds 25%. */
 const bytesMax = 2_000
 
-/**
- * `test-cluster/bench --only idle` measures the resident memory, which includes code and garbage.
- */
 test('an idle replica uses little heap, including its metadata', { timeout: 120_000 }, async () => {
   const { stdout } = await promisify(execFile)(process.execPath, ['--expose-gc', script])
   expect(Number(stdout)).toBeGreaterThan(300)

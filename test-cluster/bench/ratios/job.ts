@@ -1,12 +1,12 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import type { OwnCluster } from '../own-cluster.ts'
+import type { TrimaranCluster } from '../cluster.ts'
 import type { Cost } from './meter.ts'
 
 /** Jobs that run sequentially on one cluster, each using the state that the previous one left. */
 export interface Series {
   /** The name and the title of each job, in their order. */
   readonly jobs: readonly (readonly [name: string, title: string])[]
-  readonly usualSize: number
+  readonly baseSize: number
   readonly nodeCount: number
   /** Properties of the nodes that only these jobs need. */
   readonly settings?: Readonly<Record<string, string>>
@@ -15,7 +15,7 @@ export interface Series {
    * needs it. A `warmUpSize` of 0 disables the warm-up.
    */
   run(
-    cluster: OwnCluster,
+    cluster: TrimaranCluster,
     size: number,
     warmUpSize: number,
     chosen: readonly string[],
@@ -23,9 +23,9 @@ export interface Series {
 }
 
 /** A large job on a shared machine takes minutes. */
-export const patienceMs = 600_000
+export const jobTimeoutMs = 600_000
 /** Polling costs the nodes CPU time, in proportion to the job's duration. */
-export const pollPauseMs = 200
+export const pollIntervalMs = 200
 
 export function requireNone(what: string, errorCode: number | undefined): void {
   if (errorCode === errorCodes.NONE) return

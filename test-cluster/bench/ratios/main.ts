@@ -1,16 +1,14 @@
-/** Runs each job at a usual size and at ten times that, and compares what they cost the nodes. */
-import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+/** Runs each job at a base size and at ten times that, and compares what they cost the nodes. */
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { UsageError } from '../arguments.ts'
-import { readConditions } from '../conditions.ts'
-import { conditionsMarkdown } from '../markdown.ts'
-import { OwnCluster } from '../own-cluster.ts'
-import { replaceBlock } from '../page.ts'
-import { conditionsText } from '../report.ts'
-import { writeAtomically } from '../samples.ts'
-import { patienceMs, type Series } from './job.ts'
+import { allocatePorts } from '../../support/ports.ts'
+import { TrimaranCluster } from '../cluster.ts'
+import { UsageError } from '../options.ts'
+import { formatConditions, writeBlock } from '../report.ts'
+import { readConditions } from '../results.ts'
+import { jobTimeoutMs, type Series } from './job.ts'
 import type { Cost } from './meter.ts'
 import { connections, groups, keys, producers } from './one-node.ts'
 import { partitions } from './partitions.ts'
@@ -23,7 +21,7 @@ const jobNames = allSeries.flatMap(({ jobs }) => jobs.map(([name]) => name))
 const settings = {
   'group.initial.rebalance.delay.ms': '0',
   'auto.leader.rebalance.enable': 'false',
-  'replica.lag.time.max.ms': String(patienceMs),
+  'replica.lag.time.max.ms': String(jobTimeoutMs),
   'broker.session.timeout.ms': '60000',
   'controller.quorum.fetch.timeout.ms': '60000',
 }
@@ -73,7 +71,7 @@ export function parseRatioOptions(args: readonly string[]): Options {
   }
 }
 
-/** The sizes of a job and of its warm-up, as multiples of the usual one. */
+/** The sizes of a job and of its warm-up, as multiples of the base one. */
 interface Run {
   readonly factor: number
   readonly warmUpFactor: number
@@ -85,33 +83,37 @@ interface Run {
  * ratio of 9.7 / 0.7 or more.
  */
 const runs = {
-  usualTime: { factor: 1, warmUpFactor: 0.3 },
-  usualMemory: { factor: 1, warmUpFactor: 0 },
+  baseTime: { factor: 1, warmUpFactor: 0.3 },
+  baseMemory: { factor: 1, warmUpFactor: 0 },
   tenfold: { factor: 10, warmUpFactor: 0 },
 } satisfies Record<string, Run>
 
-type Say = (text: string) => void
+let defaultPort: Promise<number> | undefined
+
+type Log = (text: string) => void
 
 /**
  * Returns the costs of the jobs up to the last chosen one, on a new cluster. There are fewer if a
  * job has failed.
  */
-async function costsOf(
+async function measureCosts(
   series: Series,
   { factor, warmUpFactor }: Run,
   { only, scale, port }: Options,
-  say: Say,
+  log: Log,
 ): Promise<(Cost | null)[]> {
   const count = series.jobs.findLastIndex(([name]) => only.includes(name)) + 1
   const costs: (Cost | null)[] = []
   if (count === 0) return costs
-  const sizeOf = (times: number): number => Math.ceil(series.usualSize * scale * times)
+  const sizeOf = (times: number): number => Math.ceil(series.baseSize * scale * times)
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
   const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
-  const cluster = new OwnCluster(
-    { directory, onEnd: () => {} },
-    { nodes: series.nodeCount, settings: { ...settings, ...series.settings }, port },
-  )
+  const cluster = new TrimaranCluster({
+    parent: directory,
+    nodes: series.nodeCount,
+    settings: { ...settings, ...series.settings },
+    port: port ?? (await (defaultPort ??= allocatePorts())),
+  })
   process.once('exit', remove)
   const label = (): string =>
     `${series.jobs[costs.length]?.[0]} at size ${sizeOf(factor)}${warmUpFactor > 0 ? ', warm' : ''}`
@@ -119,11 +121,11 @@ async function costsOf(
     await cluster.launch()
     for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(warmUpFactor), only)) {
       if (cost !== null)
-        say(`— ${label()}: ${Math.round(cost.processorMs)} ms, ${Math.round(cost.megabytes)} MB`)
+        log(`— ${label()}: ${Math.round(cost.cpuTimeMs)} ms, ${Math.round(cost.megabytes)} MB`)
       if (costs.push(cost) === count) break
     }
   } catch (error) {
-    say(`— ${label()} failed: ${(error as Error).message}`)
+    log(`— ${label()} failed: ${(error as Error).message}`)
   } finally {
     cluster.destroy()
     remove()
@@ -133,7 +135,7 @@ async function costsOf(
 }
 
 /** Returns the exit code. */
-export async function runRatios(args: readonly string[], root: string, say: Say): Promise<number> {
+export async function runRatios(args: readonly string[], root: string, log: Log): Promise<number> {
   const options = parseRatioOptions(args)
   if (options.help) {
     process.stdout.write(usage)
@@ -141,31 +143,29 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
   // A concurrent request may fail before it is awaited.
-  process.on('unhandledRejection', error => say(`    background task failed: ${String(error)}`))
-  const conditions = readConditions(root)
+  process.on('unhandledRejection', error => log(`    background task failed: ${String(error)}`))
+  const conditions = formatConditions(readConditions())
   const rows: Row[] = []
   for (const series of allSeries) {
-    const warmCosts = await costsOf(series, runs.usualTime, options, say)
-    const coldCosts = await costsOf(series, runs.usualMemory, options, say)
-    const tenfoldCosts = await costsOf(series, runs.tenfold, options, say)
-    const size = Math.ceil(series.usualSize * options.scale)
+    const warmCosts = await measureCosts(series, runs.baseTime, options, log)
+    const coldCosts = await measureCosts(series, runs.baseMemory, options, log)
+    const tenfoldCosts = await measureCosts(series, runs.tenfold, options, log)
+    const size = Math.ceil(series.baseSize * options.scale)
     for (const [at, [name, title]] of series.jobs.entries()) {
       const [warm, cold, tenfold] = [warmCosts[at], coldCosts[at], tenfoldCosts[at]]
       if (!warm || !cold || !tenfold || !options.only.includes(name)) continue
-      const usual = { processorMs: warm.processorMs, megabytes: cold.megabytes }
-      rows.push({ title, size, usual, tenfold })
+      const base = { cpuTimeMs: warm.cpuTimeMs, megabytes: cold.megabytes }
+      rows.push({ title, size, base, tenfold })
     }
   }
-  const text = `${ratiosMarkdown(rows)}\n\n${conditionsText({ conditions, outcomes: [], failures: [] })}`
+  const text = `${ratiosMarkdown(rows)}\n\n${conditions}`
   process.stdout.write(`\n${text}\n`)
-  const isWhole = rows.length === new Set(options.only).size
-  if (options.writesPage && isWhole) {
+  const isComplete = rows.length === new Set(options.only).size
+  if (options.writesPage && isComplete) {
     const page = join(root, 'docs/reference/benchmarks.md')
     // Missed targets are marked in the terminal only.
-    const block = `${ratiosMarkdown(rows).replaceAll(' ✗', '')}\n\n${conditionsMarkdown(conditions)}`
-    const replaced = replaceBlock(readFileSync(page, 'utf8'), block, 'bench-ratios')
-    if (replaced === null) throw new Error(`${page} has no <!-- bench-ratios:start -->`)
-    writeAtomically(page, replaced)
+    const block = `${ratiosMarkdown(rows).replaceAll(' ✗', '')}\n\n${conditions}`
+    writeBlock(page, 'bench-ratios', block)
   }
-  return isWhole && rows.every(isLinear) ? 0 : 1
+  return isComplete && rows.every(isLinear) ? 0 : 1
 }

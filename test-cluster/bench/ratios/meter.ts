@@ -1,9 +1,9 @@
 /** Measures what a job costs the nodes of a cluster. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { peakMegabytes, processorMs, residentMegabytes, watchPeaks } from '../processes.ts'
+import { peakMegabytes, cpuTimeMs, residentMegabytes, resetPeakMemory } from '../processes.ts'
 
 export interface Cost {
-  readonly processorMs: number
+  readonly cpuTimeMs: number
   /** The nodes' peak memory above their baseline when empty. */
   readonly megabytes: number
 }
@@ -37,9 +37,9 @@ export class Meter {
   /** Records each node's idle usage. */
   static async of(nodes: Nodes): Promise<Meter> {
     const halves = async (pid: number): Promise<number> => {
-      const before = processorMs(pid)
+      const before = cpuTimeMs(pid)
       await sleep(idleMs / 2)
-      return (processorMs(pid) - before) / (idleMs / 2)
+      return (cpuTimeMs(pid) - before) / (idleMs / 2)
     }
     const empty = nodes.nodeIds.map(async nodeId => {
       const pid = nodes.pid(nodeId)
@@ -57,21 +57,21 @@ export class Meter {
   async measure(job: () => Promise<void>, down: readonly number[] = []): Promise<Cost> {
     const counted = [...this.#empty].filter(([nodeId]) => !down.includes(nodeId))
     const pidsNow = (): number[] => counted.map(([nodeId]) => this.#nodes.pid(nodeId))
-    const before = new Map(pidsNow().map(pid => [pid, processorMs(pid)]))
+    const before = new Map(pidsNow().map(pid => [pid, cpuTimeMs(pid)]))
     const idleShare = counted.reduce((sum, [, empty]) => sum + empty.idleShare, 0)
-    watchPeaks(pidsNow())
+    resetPeakMemory(pidsNow())
     const startMs = performance.now()
     await job()
     const pids = pidsNow()
     const usedMs = (): number =>
-      pids.reduce((sum, pid) => sum + processorMs(pid) - (before.get(pid) ?? 0), 0)
+      pids.reduce((sum, pid) => sum + cpuTimeMs(pid) - (before.get(pid) ?? 0), 0)
     for (let waitedMs = 0; waitedMs < quietWithinMs; waitedMs += quietMs) {
       const soFarMs = usedMs()
       await sleep(quietMs)
       if (usedMs() - soFarMs <= (idleShare + quietShare) * quietMs) break
     }
     return {
-      processorMs: usedMs() - idleShare * (performance.now() - startMs),
+      cpuTimeMs: usedMs() - idleShare * (performance.now() - startMs),
       megabytes: counted.reduce((left, [, empty]) => left - empty.megabytes, peakMegabytes(pids)),
     }
   }

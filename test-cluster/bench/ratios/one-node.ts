@@ -5,20 +5,20 @@ import type { KafkaConnection } from 'trimaran/client'
 import {
   connect,
   createTopic,
-  layoutOf,
+  describeTopic,
   prepareBatch,
   produce,
   type TopicLayout,
-  untilGiven,
+  poll,
+  untilHealthy,
   withConnection,
 } from '../client.ts'
-import { untilHealthy } from '../cluster.ts'
-import type { OwnCluster } from '../own-cluster.ts'
-import { numbersBelow, patienceMs, pollPauseMs, requireNone, type Series } from './job.ts'
+import type { TrimaranCluster } from '../cluster.ts'
+import { numbersBelow, jobTimeoutMs, pollIntervalMs, requireNone, type Series } from './job.ts'
 import { Meter } from './meter.ts'
 
 interface Task {
-  readonly cluster: OwnCluster
+  readonly cluster: TrimaranCluster
   readonly admin: KafkaConnection
   /** A new topic with one partition. */
   readonly topic: TopicLayout
@@ -31,9 +31,9 @@ type Prepare = (task: Task) => Promise<() => Promise<void>>
 const clientCount = 20
 const hourMs = 3_600_000
 
-const series = (job: Series['jobs'][number], usualSize: number, prepare: Prepare): Series => ({
+const series = (job: Series['jobs'][number], baseSize: number, prepare: Prepare): Series => ({
   jobs: [job],
-  usualSize,
+  baseSize,
   nodeCount: 1,
   async *run(cluster, size, warmUpSize) {
     await untilHealthy(cluster.addresses)
@@ -44,7 +44,7 @@ const series = (job: Series['jobs'][number], usualSize: number, prepare: Prepare
           replicationFactor: 1,
           configs: { 'segment.ms': String(hourMs) },
         })
-        const topic = await untilGiven(`${name} has a leader`, () => layoutOf(admin, name))
+        const topic = await poll(`${name} has a leader`, () => describeTopic(admin, name))
         return prepare({ cluster, admin, topic, size: count })
       }
       if (warmUpSize > 0) await prepared('warm', warmUpSize).then(warmUp => warmUp())
@@ -109,11 +109,11 @@ const compaction = series(
       requireNone('setting cleanup.policy', responses[0]?.errorCode)
       const topics = [{ name: topic.name, partitions: [{ partitionIndex: 0, timestamp: 1 }] }]
       const isCompacted = async (): Promise<true | null> => {
-        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: patienceMs }
-        const response = await admin.request(apis.listOffsets, request, patienceMs)
+        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: jobTimeoutMs }
+        const response = await admin.request(apis.listOffsets, request, jobTimeoutMs)
         return (response.topics[0]?.partitions[0]?.offset ?? 0) > 0 ? true : null
       }
-      await untilGiven('compaction removes the first record', isCompacted, pollPauseMs, patienceMs)
+      await poll('compaction removes the first record', isCompacted, pollIntervalMs, jobTimeoutMs)
     }
   },
 )
@@ -129,8 +129,8 @@ export const groups = series(['groups', 'groups join and commit'], 1_000, async 
     connection.request(apis.joinGroup, {
       groupId,
       memberId,
-      sessionTimeoutMs: patienceMs,
-      rebalanceTimeoutMs: patienceMs,
+      sessionTimeoutMs: jobTimeoutMs,
+      rebalanceTimeoutMs: jobTimeoutMs,
       protocolType: 'bench',
       protocols: [{ name: 'none', metadata: bytes }],
     })
@@ -138,7 +138,7 @@ export const groups = series(['groups', 'groups join and commit'], 1_000, async 
   return () =>
     byClients(task, async (connection, number) => {
       const groupId = `${topic.name}-${number}`
-      const memberId = await untilGiven(`${groupId} has a coordinator`, async () => {
+      const memberId = await poll(`${groupId} has a coordinator`, async () => {
         const { errorCode, memberId: given } = await join(connection, groupId, '')
         return errorCode === errorCodes.MEMBER_ID_REQUIRED ? given : null
       })
@@ -171,7 +171,7 @@ export const producers = series(
   10_000,
   async task => () =>
     byClients(task, async connection => {
-      const { producerId, producerEpoch } = await untilGiven('a producer has an id', async () => {
+      const { producerId, producerEpoch } = await poll('a producer has an id', async () => {
         const request = { transactionalId: null, transactionTimeoutMs: hourMs }
         const response = await connection.request(apis.initProducerId, request)
         return response.errorCode === errorCodes.NONE ? response : null
@@ -191,7 +191,7 @@ export const connections = series(
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000 }]
     const topics = [{ topic: topic.name, topicId: topic.topicId, partitions }]
     const request = {
-      maxWaitMs: patienceMs,
+      maxWaitMs: jobTimeoutMs,
       minBytes: 1,
       maxBytes: 1_000,
       isolationLevel: 0,
@@ -199,7 +199,7 @@ export const connections = series(
     }
     const fetched: Promise<void>[] = []
     const fetch = async (connection: KafkaConnection): Promise<void> => {
-      const { responses } = await connection.request(apis.fetch, request, patienceMs)
+      const { responses } = await connection.request(apis.fetch, request, jobTimeoutMs)
       if (!responses[0]?.partitions[0]?.records?.length)
         throw new Error('a fetch returned no records')
     }

@@ -6,16 +6,24 @@ import { readdir } from 'node:fs/promises'
 import { spawnNode } from '@trimaran/local-cluster/processes/processes'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
-import { connect, prepareBatch, untilGiven, withConnection } from '../client.ts'
-import { untilHealthy } from '../cluster.ts'
-import { deleteTopics, topicsOf } from '../many-topics.ts'
-import type { OwnCluster } from '../own-cluster.ts'
-import { numbersBelow, patienceMs, pollPauseMs, requireNone, type Series } from './job.ts'
+import {
+  connect,
+  deleteTopic,
+  prepareBatch,
+  poll,
+  untilHealthy,
+  withConnection,
+} from '../client.ts'
+import type { TrimaranCluster } from '../cluster.ts'
+import { numbersBelow, jobTimeoutMs, pollIntervalMs, requireNone, type Series } from './job.ts'
 import { Meter } from './meter.ts'
 
 /** The topics grow with the job, so that work that is quadratic within one topic shows, too. */
 const topicCount = 10
 const latest = -1
+
+const topicNames = (prefix: string): string[] =>
+  numbersBelow(topicCount).map(index => `${prefix}-${index}`)
 
 export const partitions: Series = {
   jobs: [
@@ -26,7 +34,7 @@ export const partitions: Series = {
     ['fail-over', 'fail over from one of these'],
     ['delete', 'delete them'],
   ],
-  usualSize: 3_000,
+  baseSize: 3_000,
   nodeCount: 3,
   async *run(cluster, size, warmUpSize, chosen) {
     const failsOver = chosen.includes('fail-over')
@@ -39,14 +47,14 @@ export const partitions: Series = {
       // `cluster restart` would ask the nodes for all their partitions again and again.
       spawnNode(cluster.directory, cluster.state, first)
       const listens = () => connect(cluster.address(first)).catch(() => null)
-      const connection = await untilGiven(`node ${first} listens`, listens, pollPauseMs, patienceMs)
+      const connection = await poll(`node ${first} listens`, listens, pollIntervalMs, jobTimeoutMs)
       connection.close()
     }
     const emptyStart = await (await Meter.of(cluster)).measure(restart)
     await untilHealthy(cluster.addresses)
     const holder = moves ? controller : first
     if (warmUpSize > 0) {
-      const warm = new Topics(cluster, controller, topicsOf('warm', topicCount), warmUpSize)
+      const warm = new Topics(cluster, controller, topicNames('warm'), warmUpSize)
       await warm.create(first)
       await warm.write(first)
       if (moves) await warm.move(first, [second, controller])
@@ -54,14 +62,17 @@ export const partitions: Series = {
     }
 
     const meter = await Meter.of(cluster)
-    const topics = new Topics(cluster, controller, topicsOf('wide', topicCount), size)
+    const topics = new Topics(cluster, controller, topicNames('wide'), size)
     yield await meter.measure(() => topics.create(first))
     yield await meter.measure(() => topics.write(first))
     const startAgain = () => restart().then(() => topics.untilServed(first, 1))
     const start = chosen.includes('restart') ? await meter.measure(startAgain) : null
-    yield start && { ...start, processorMs: start.processorMs - emptyStart.processorMs }
+    yield start && { ...start, cpuTimeMs: start.cpuTimeMs - emptyStart.cpuTimeMs }
     yield moves ? await meter.measure(() => topics.move(first, [second, controller])) : null
-    const failOver = () => cluster.kill(second).then(() => topics.untilServed(controller, 1))
+    const failOver = () => {
+      process.kill(cluster.pid(second), 'SIGKILL')
+      return topics.untilServed(controller, 1)
+    }
     yield failsOver ? await meter.measure(failOver, [second]) : null
     yield await meter.measure(() => topics.delete(holder), failsOver ? [second] : [])
   },
@@ -69,13 +80,18 @@ export const partitions: Series = {
 
 /** Each step resolves when it has completed for every partition. */
 class Topics {
-  readonly #cluster: OwnCluster
+  readonly #cluster: TrimaranCluster
   readonly #controller: number
   readonly #names: readonly string[]
   readonly #indexes: readonly number[]
   readonly #ids = new Map<string, string>()
 
-  constructor(cluster: OwnCluster, controller: number, names: readonly string[], size: number) {
+  constructor(
+    cluster: TrimaranCluster,
+    controller: number,
+    names: readonly string[],
+    size: number,
+  ) {
     this.#cluster = cluster
     this.#controller = controller
     this.#names = names
@@ -90,8 +106,8 @@ class Topics {
     const configs = [{ name: 'min.insync.replicas', value: '1' }]
     await this.#each(this.#controller, async (connection, name) => {
       const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs }
-      const request = { topics: [topic], timeoutMs: patienceMs, validateOnly: false }
-      const [created] = (await connection.request(apis.createTopics, request, patienceMs)).topics
+      const request = { topics: [topic], timeoutMs: jobTimeoutMs, validateOnly: false }
+      const [created] = (await connection.request(apis.createTopics, request, jobTimeoutMs)).topics
       requireNone(`creating ${name}`, created?.errorCode)
       this.#ids.set(name, created?.topicId ?? '')
     })
@@ -103,8 +119,8 @@ class Topics {
     const partitionData = this.#indexes.map(index => ({ index, records }))
     return this.#each(leader, async (connection, name) => {
       const topicData = [{ name, topicId: this.#ids.get(name) ?? '', partitionData }]
-      const request = { transactionalId: null, acks: -1, timeoutMs: patienceMs, topicData }
-      const { responses } = await connection.request(apis.produce, request, patienceMs)
+      const request = { transactionalId: null, acks: -1, timeoutMs: jobTimeoutMs, topicData }
+      const { responses } = await connection.request(apis.produce, request, jobTimeoutMs)
       for (const { errorCode } of responses.flatMap(each => each.partitionResponses))
         requireNone(`writing to ${name}`, errorCode)
     })
@@ -114,11 +130,11 @@ class Topics {
     const moves = this.#indexes.map(partitionIndex => ({ partitionIndex, replicas: [...replicas] }))
     await this.#each(this.#controller, async (connection, name) => {
       const topics = [{ name, partitions: moves }]
-      const request = { timeoutMs: patienceMs, allowReplicationFactorChange: true, topics }
+      const request = { timeoutMs: jobTimeoutMs, allowReplicationFactorChange: true, topics }
       const response = await connection.request(
         apis.alterPartitionReassignments,
         request,
-        patienceMs,
+        jobTimeoutMs,
       )
       for (const { errorCode } of [
         response,
@@ -132,7 +148,7 @@ class Topics {
 
   async delete(holder: number): Promise<void> {
     for (const name of this.#names)
-      await deleteTopics([this.#cluster.address(this.#controller)], [name])
+      await deleteTopic([this.#cluster.address(this.#controller)], name)
     await this.#untilRemoved(holder)
   }
 
@@ -142,8 +158,8 @@ class Topics {
       const lacking = async (indexes: readonly number[]): Promise<number[]> => {
         const asked = indexes.map(partitionIndex => ({ partitionIndex, timestamp: latest }))
         const topics = [{ name, partitions: asked }]
-        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: patienceMs }
-        const response = await connection.request(apis.listOffsets, request, patienceMs)
+        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: jobTimeoutMs }
+        const response = await connection.request(apis.listOffsets, request, jobTimeoutMs)
         return response.topics
           .flatMap(topic => topic.partitions)
           .filter(({ errorCode, offset }) => errorCode !== errorCodes.NONE || offset !== endOffset)
@@ -154,7 +170,7 @@ class Topics {
         if ((await lacking(left.slice(-1))).length === 0) left = await lacking(left)
         return left.length === 0 ? true : null
       }
-      await untilGiven(`node ${nodeId} serves ${name}`, isServed, pollPauseMs, patienceMs)
+      await poll(`node ${nodeId} serves ${name}`, isServed, pollIntervalMs, jobTimeoutMs)
     })
   }
 
@@ -163,7 +179,7 @@ class Topics {
       const entries = await readdir(this.#cluster.dataDirectory(nodeId))
       return entries.some(entry => this.#names.some(name => entry.startsWith(name))) ? null : true
     }
-    await untilGiven(`node ${nodeId} has removed the logs`, isRemoved, 5 * pollPauseMs, patienceMs)
+    await poll(`node ${nodeId} has removed the logs`, isRemoved, 5 * pollIntervalMs, jobTimeoutMs)
   }
 
   #each(

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest'
 import { parseRatioOptions } from '../ratios/main.ts'
 import { isLinear, ratiosMarkdown } from '../ratios/table.ts'
 
-const row = (processorMs: number, megabytes: number) => ({
+const row = (cpuTimeMs: number, megabytes: number) => ({
   title: 'a job',
   size: 3000,
-  usual: { processorMs: 1000, megabytes: 2 },
-  tenfold: { processorMs, megabytes },
+  base: { cpuTimeMs: 1000, megabytes: 2 },
+  tenfold: { cpuTimeMs, megabytes },
 })
 
 test('a ratio above 13 is a defect, of time or of memory, and noise makes none', () => {

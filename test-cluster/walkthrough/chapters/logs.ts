@@ -153,8 +153,8 @@ export const logs: Chapter = {
       id: 'logs-19',
       what: 'a million records a second',
       differs:
-        'where three nodes and their client share two cores, [a little fewer](/docs/reference/benchmarks.md#throughput) of 100 B are written, and more are read',
-      proof: ['test-cluster/bench/throughput.ts', '1 KiB and 100 B records'],
+        'where three nodes and their client share two cores, 894,000 of 100 B are written (one 6 s round of four `trimaran perf` producers, 16 KiB batches, acks=all), and more are read',
+      proof: ['test-cluster/bench/workloads.ts', 'produce 100 B records'],
     },
     {
       id: 'logs-20',

@@ -1,0 +1,89 @@
+import type { Sample, Side, WorkloadResult } from './results.ts'
+import type { Testbed } from './testbed.ts'
+
+export interface Workload {
+  readonly name: string
+  readonly title: string
+  readonly unit: 'MB/s' | 'records/s' | 'ms' | 'MB'
+  readonly rounds: number
+  /** True if it runs only when selected by name. Its results are not published. */
+  readonly isOptional?: boolean
+  measure(run: WorkloadRun): Promise<void>
+}
+
+export interface RunOptions {
+  /** Overrides the workload's number of rounds, and lifts its time budget. */
+  readonly rounds: number | undefined
+  readonly isSmoke: boolean
+  readonly log: (text: string) => void
+}
+
+export const roundsMin = 3
+/** Rounds beyond the minimum are skipped after this time, to finish within three minutes. */
+const timeBudgetMs = 160_000
+
+/** Schedules and records the rounds of one workload. */
+export class WorkloadRun {
+  readonly testbed: Testbed
+  readonly isSmoke: boolean
+  readonly rounds: number
+  readonly log: (text: string) => void
+  readonly result: WorkloadResult = {
+    samples: { kafka: [], current: [], release: [] },
+    warmUpSeconds: {},
+    seconds: 0,
+  }
+  readonly #unit: string
+  readonly #deadlineMs: number
+
+  constructor(workload: Workload, testbed: Testbed, { rounds, isSmoke, log }: RunOptions) {
+    this.testbed = testbed
+    this.isSmoke = isSmoke
+    this.rounds = rounds ?? (isSmoke ? 1 : workload.rounds)
+    this.log = log
+    this.#unit = workload.unit
+    this.#deadlineMs = rounds === undefined ? performance.now() + timeBudgetMs : Infinity
+  }
+
+  record(side: Side, sample: Sample): void {
+    const round = this.result.samples[side].push(sample)
+    this.log(`  round ${round}, ${side}: ${sample.value.toFixed(1)} ${this.#unit}`)
+  }
+
+  /** Measures the sides in turns. The order rotates, so that no side always runs first. */
+  async interleave(
+    measure: (side: Side, round: number) => Promise<Sample>,
+    kafkaRoundsMax = Infinity,
+  ): Promise<void> {
+    for (let round = 1; round <= this.rounds; round++) {
+      if (round > roundsMin && performance.now() > this.#deadlineMs) return
+      const sides = this.testbed.sides.filter(side => side !== 'kafka' || round <= kafkaRoundsMax)
+      const first = (round - 1) % sides.length
+      for (const side of [...sides.slice(first), ...sides.slice(0, first)]) {
+        await this.testbed.untilIdle()
+        this.record(side, await measure(side, round))
+      }
+    }
+  }
+}
+
+/** A failure is part of the result. It discards the clusters, whose state is then unknown. */
+export async function runWorkload(
+  workload: Workload,
+  testbed: Testbed,
+  options: RunOptions,
+): Promise<WorkloadResult> {
+  const run = new WorkloadRun(workload, testbed, options)
+  const startMs = performance.now()
+  options.log(`${workload.name}: ${workload.title}`)
+  try {
+    await workload.measure(run)
+  } catch (error) {
+    run.result.error = String(error)
+    options.log(`  failed: ${run.result.error}`)
+    await testbed.stopAll().catch(cause => options.log(`  cleanup failed: ${String(cause)}`))
+  }
+  run.result.seconds = Math.round((performance.now() - startMs) / 1000)
+  options.log(`  ${run.result.seconds} s`)
+  return run.result
+}
