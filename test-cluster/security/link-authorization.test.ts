@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs'
+import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { concatBytes } from '@trimaran/common'
 import { controllerCalls, emptyImage } from '@trimaran/metadata'
 import { parseCredentials } from '@trimaran/config/initial-users'
 import { calls, decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import { delimitedTag, encodePieces } from '@trimaran/transport/rpc/wire'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { closePeers, frame } from '../../packages/transport/test/support/peers.ts'
 import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
 import {
@@ -271,6 +272,24 @@ test.for([
   guard.useMetadata(image, () => --pollsLeft > 0)
   await connect(a, b)
   expect([earlyReads, scopesOf(a, b), scopesOf(b, a)]).toEqual([0, both, both])
+})
+
+test('the handshake timeout is extended until the snapshot has loaded', async () => {
+  const { guard } = await scramNode(1, 'old')
+  let isLoading = true
+  guard.useMetadata(
+    () => stored,
+    () => isLoading,
+  )
+  vi.useFakeTimers()
+  onTestFinished(() => void vi.useRealTimers())
+  const socket = new Socket()
+  guard.watchUnauthenticated(socket)
+  vi.advanceTimersByTime(35_000)
+  expect(socket.destroyed).toBe(false)
+  isLoading = false
+  vi.advanceTimersByTime(10_000)
+  expect(socket.destroyed).toBe(true)
 })
 
 function secretFile(...secrets: string[]) {

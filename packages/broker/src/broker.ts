@@ -75,6 +75,7 @@ export interface BrokerOptions {
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']
   readonly hungDisk?: LifecycleOptions['hungDisk']
+  readonly wantsFencing?: LifecycleOptions['wantsFencing']
   /** Maximum replicas to update per event loop iteration when applying metadata. */
   readonly replicasPerTurn?: number
 }
@@ -350,6 +351,7 @@ function lifecycleOptions({
   onFatal,
   diskReport,
   hungDisk,
+  wantsFencing,
 }: BrokerOptions): LifecycleOptions {
   const {
     endpoints,
@@ -377,6 +379,7 @@ function lifecycleOptions({
     previousBrokerEpoch: logs.previousBrokerEpoch,
     diskReport,
     hungDisk,
+    wantsFencing,
     onRegistered: brokerEpoch => logs.beginIncarnation(brokerEpoch),
     heartbeatIntervalMs,
     idleHeartbeatIntervalMs: config.idleHeartbeatIntervalMs,

@@ -55,6 +55,8 @@ export interface LifecycleOptions {
   readonly hungDisk?:
     | { readonly stall: DiskStall | null; readonly areReadsStalled: boolean }
     | undefined
+  /** True while the node cannot serve clients, so that its partitions should fail over. */
+  readonly wantsFencing?: (() => boolean) | undefined
   /**
    * Called when the controller assigns a broker epoch, before anything is written in that epoch.
    */
@@ -249,8 +251,8 @@ export class BrokerLifecycle {
   }
 
   #isIdle(): boolean {
-    const { clock, diskReport, hungDisk } = this.#options
-    if (this.#hasReportedStall || hungDisk?.stall) return false
+    const { clock, diskReport, hungDisk, wantsFencing } = this.#options
+    if (this.#hasReportedStall || hungDisk?.stall || wantsFencing?.() === true) return false
     const isHealthy =
       this.#state === 'running' && !this.#fenced && (diskReport?.() ?? null) === null
     return isHealthy && clock.monotonicMs() < this.#idleUntilMs
@@ -321,7 +323,7 @@ export class BrokerLifecycle {
         brokerId: registration.brokerId,
         brokerEpoch,
         metadataOffset: this.#image?.endOffset ?? 0,
-        wantFence: false,
+        wantFence: this.#options.wantsFencing?.() ?? false,
         wantShutDown: this.#state === 'pendingControlledShutdown',
         disk: this.#options.diskReport?.() ?? null,
         diskStall,

@@ -16,6 +16,7 @@ import { ByteBudget } from './byte-budget.ts'
 import { ConnectionGate, noRules } from './connection-gate.ts'
 import type { ConnectionRules } from '@trimaran/config/connection-rules'
 import { FirstFetches } from './first-fetches.ts'
+import { HeldConnections } from './held-connections.ts'
 import { Reservation, ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ListenerContext, SendRegions } from './kafka-connection.ts'
@@ -39,7 +40,7 @@ export interface KafkaListenerOptions {
   readonly limits: ListenerLimits
   /** Returns the current connection limits. If omitted, there are no limits. */
   readonly connectionRules?: () => ConnectionRules
-  /** While true, new connections are closed: dynamic limits and trust stores may be stale. */
+  /** While true, new connections wait: dynamic limits and trust stores may be stale. */
   readonly isLoadingMetadata?: () => boolean
   readonly logEvent: LogEvent
   /** Defaults to the system clock. */
@@ -67,6 +68,10 @@ export class KafkaListener {
   readonly #handshakes = new Set<Socket>()
   readonly #rateLimitedLogger: RateLimitedLogger
   readonly #limiter: ConnectionGate
+  readonly #held = new HeldConnections(
+    () => this.#options.isLoadingMetadata?.() === true,
+    () => this.tls?.whenStoresLoaded(),
+  )
   #nextId = 1
   #stopSweeping = (): void => {}
   #isClosed = false
@@ -199,6 +204,7 @@ export class KafkaListener {
     this.#isClosed = true
     this.#stopSweeping()
     this.#ports.close()
+    this.#held.close()
     this.#limiter.close()
     this.#nodePort?.close()
     this.#options.tls?.close()
@@ -234,9 +240,11 @@ export class KafkaListener {
       return
     }
     this.#listener.shared.firstFetches.onConnectionAccepted()
-    if (this.#isClosed || this.#options.isLoadingMetadata?.() === true)
-      socket.on('error', () => {}).destroy()
-    else this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName))
+    if (this.#isClosed) socket.on('error', () => {}).destroy()
+    else
+      this.#held.afterLoad(socket, () =>
+        this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName)),
+      )
   }
 
   #onAdmitted(socket: Socket, listenerName: string): void {

@@ -102,6 +102,11 @@ export class TlsListeners {
     this.#refreshSoon()
   }
 
+  /** Resolves when the pending store reloads have finished. */
+  whenStoresLoaded(): Promise<unknown> {
+    return this.#last
+  }
+
   /**
    * Validates dynamic TLS store configs, and returns the problem or null. As in Kafka, setting the
    * same file name again reloads the file.

@@ -1,5 +1,5 @@
 /** A node in this process, with real sockets. */
-import { createConnection } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { randomUuid } from '@trimaran/common'
 import {
@@ -220,9 +220,13 @@ test('authentications are counted, and failures log one line without client inpu
   expect(JSON.stringify(log)).not.toContain('invented')
 })
 
-test('a new connection is closed while the node loads a metadata snapshot', async () => {
+test('a new connection waits while the node loads a metadata snapshot', async () => {
+  const { accepted } = host.listener
   node.raft.beginSnapshotLoad()
   onTestFinished(() => node.raft.endSnapshotLoad())
-  const socket = createConnection(port, '127.0.0.1').resume()
-  await expect.poll(() => socket.readableEnded, { timeout: 5000 }).toBe(true)
+  const responses = answersTo([asA], { ends: true })
+  await sleep(200)
+  expect(host.listener.accepted).toBe(accepted)
+  node.raft.endSnapshotLoad()
+  expect(await responses).toHaveLength(2)
 })

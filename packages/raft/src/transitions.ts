@@ -142,7 +142,7 @@ export function becomeResigned(q: Quorum): void {
  */
 export function runAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const at = preferredSuccessors.indexOf(q.nodeId)
-  if (at === 0 && q.isVoter && !q.isLeaving) {
+  if (at === 0 && q.isVoter && !q.isLeaving && q.snapshotLoad === null) {
     becomeCandidate(q)
     return
   }

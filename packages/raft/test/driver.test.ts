@@ -406,3 +406,15 @@ test('entries fetched during a snapshot load are bounded, and delivered in order
   receiveEntry('c')
   expect(told).toEqual(['committed 1=a end=2', 'committed 2=b end=3', 'committed 3=c end=4'])
 })
+
+test.for([
+  [false, 'candidate'],
+  [true, 'unattached'],
+])('a preferred successor with isLoadingSnapshot=%s becomes %s', ([isLoading, role]) => {
+  const { driver } = rig({ voters: [1, 2, 3] })
+  const header = { epoch: 1, history: '', knowsReceiver: true }
+  driver.receive(2, { ...header, kind: 'beginQuorumEpoch' })
+  if (isLoading) driver.beginSnapshotLoad()
+  driver.receive(2, { ...header, kind: 'endQuorumEpoch', preferredSuccessors: [1, 3] })
+  expect(driver.status.role).toBe(role)
+})

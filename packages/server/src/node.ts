@@ -26,7 +26,6 @@ import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
-import type { DiskSpace } from './node/disk-space.ts'
 import { type DiskStack, stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { nodeFacts } from './node/node-facts.ts'
@@ -102,7 +101,6 @@ export class ClusterNode {
   }
   readonly #disk: GuardedDisk
   readonly #storage: DiskStack
-  readonly #space: DiskSpace
   readonly #loader: MetadataLoader
   readonly #snapshotLoad: SnapshotLoad
   readonly #rpc: PeerRpc
@@ -147,7 +145,6 @@ export class ClusterNode {
     this.#storage = stackDisk(options, settings, diskPorts)
     const { guarded, writeBehind, space, diskReport, hungDisk } = this.#storage
     this.#disk = guarded
-    this.#space = space
     this.#addresses = new AddressBook(config, options.links)
     this.#startGate = new StartGate(clock)
     this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
@@ -188,6 +185,7 @@ export class ClusterNode {
             metrics,
             diskReport,
             hungDisk,
+            wantsFencing: () => this.#snapshotLoad.isProlonged,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#createEndpoint(settings, metrics)
@@ -218,7 +216,7 @@ export class ClusterNode {
   }
 
   get diskState(): DiskState {
-    return this.#space.state
+    return this.#storage.space.state
   }
 
   get isDiskHung(): boolean {
@@ -237,7 +235,7 @@ export class ClusterNode {
   start(): void {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
-    this.#space.start()
+    this.#storage.space.start()
     this.#overrides = new OverrideWatch(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.addConfiguredPeers()
@@ -275,7 +273,7 @@ export class ClusterNode {
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
     const isStarting = !isAtController && !this.#startGate.isOpen
     const gate = isStarting ? this.#startGate : this.#snapshotLoad.gate
-    if (gate !== null) return gate.hold(() => this.handle(connection, frame))
+    if (gate !== null) return gate.hold(connection, () => this.handle(connection, frame))
     return part.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
@@ -324,7 +322,7 @@ export class ClusterNode {
     const localState = () => ({
       clock,
       startedMs,
-      space: this.#space,
+      space: this.#storage.space,
       connectionCount: clients?.connectionCount ?? 0,
       consolePort: this.#options.consolePort?.() ?? -1,
     })
@@ -347,7 +345,7 @@ export class ClusterNode {
       broker,
       warnings: [
         ...hungDisk.warnings,
-        ...this.#space.warnings,
+        ...this.#storage.space.warnings,
         ...this.#quorumWatch.warnings,
         ...lockdownWarnings(image, config.properties),
         ...(this.#overrides?.warnings() ?? []),
@@ -366,7 +364,7 @@ export class ClusterNode {
   #haltComponents(): void {
     this.raft.stop()
     this.#disk.halt()
-    this.#space.halt()
+    this.#storage.space.halt()
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
@@ -379,7 +377,7 @@ export class ClusterNode {
     if (this.#failStop.isHalted) return
     this.#events.emitLifecycle('node.stopping')
     if (handOver) await this.#awaitTransfer(this.broker?.controlledShutdown())
-    this.#space.stop()
+    this.#storage.space.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })

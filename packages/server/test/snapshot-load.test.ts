@@ -55,14 +55,15 @@ async function loadingFollower(slices) {
   return { nodes, node, id, leaderId }
 }
 
-function requestMetadata(node) {
+const newConnection = () => new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
+
+function requestMetadata(node, context = newConnection()) {
   const request = encodeRequest(
     apis.metadata,
     1,
     { correlationId: 1, clientId: '' },
     { topics: null },
   )
-  const context = new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
   return node.handle(context, concatBytes(request).subarray(4))
 }
 
@@ -150,6 +151,30 @@ test('a client request during a load is served from the new image', async () => 
   const { nodes, node } = await loadingFollower({ steps: 2, pauseMs: 5 })
   const [response] = await Promise.all([requestMetadata(node), nodes.run(1500)])
   expect(Buffer.concat(response).includes('missed')).toBe(true)
+})
+
+test('a timeout also fails the later requests of the same connection', async () => {
+  const { nodes, node } = await loadingFollower(slow)
+  const connection = newConnection()
+  const failed = []
+  const send = (name, context) => void requestMetadata(node, context).catch(() => failed.push(name))
+  send('first', connection)
+  await nodes.run(1500)
+  send('second', connection)
+  send('other', newConnection())
+  await nodes.run(600)
+  expect(failed).toEqual(['first', 'second'])
+})
+
+test('a broker is fenced during a long load, and unfenced afterwards', async () => {
+  const { nodes, node, id, leaderId } = await loadingFollower(slow)
+  const isFenced = () => nodes.running.get(leaderId).image.brokers.get(id).fenced
+  await nodes.run(1500)
+  expect(isFenced()).toBe(false)
+  await nodes.run(3000)
+  expect([isFenced(), node.raft.isLoadingSnapshot]).toEqual([true, true])
+  await runUntil(nodes, () => !isFenced())
+  expect([node.raft.isLoadingSnapshot, nodes.fatal]).toEqual([false, []])
 })
 
 test('a held request fails if the node halts', async () => {

@@ -3,7 +3,7 @@ import type { Controller } from '@trimaran/controller'
 import type { MetadataLoader } from '@trimaran/metadata'
 import type { RaftDriver, Snapshot } from '@trimaran/raft'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { StartGate } from './start-gate.ts'
+import { holdMaxMs, StartGate } from './start-gate.ts'
 
 /** A step decodes, compares or indexes one record, in at most about 5 µs. */
 const defaultSlices = { steps: 5_000, pauseMs: 0 }
@@ -25,6 +25,7 @@ interface Options {
 export class SnapshotLoad {
   readonly #options: Options
   #gate: StartGate | null = null
+  #isProlonged = false
   #progress = { phase: 'decoding', records: 0 }
 
   constructor(
@@ -41,6 +42,11 @@ export class SnapshotLoad {
     return this.#gate
   }
 
+  /** True once the current load has lasted long enough for client requests to time out. */
+  get isProlonged(): boolean {
+    return this.#isProlonged
+  }
+
   /** A snapshot that fits in one slice is published before this returns. */
   start(snapshot: Snapshot): void {
     const { clock, logEvent, node, slices: { steps, pauseMs } = defaultSlices } = this.#options
@@ -54,6 +60,7 @@ export class SnapshotLoad {
       const { done } = slices.next()
       const nowMs = clock.monotonicMs()
       const elapsedMs = Math.round(nowMs - startedMs)
+      this.#isProlonged = done !== true && elapsedMs >= holdMaxMs
       if (done === true) {
         logEvent('info', 'metadata snapshot loaded', { ...fields, elapsedMs })
         this.#gate = null

@@ -5,7 +5,13 @@ import type { Clock } from '@trimaran/common'
  * A broker usually starts serving within this time. If it does not, the client should try another
  * broker.
  */
-const holdMaxMs = 2_000
+export const holdMaxMs = 2_000
+
+interface HeldRequest {
+  readonly connection: object
+  readonly release: () => void
+  readonly reject: () => void
+}
 
 /**
  * Holds client requests until the broker has current metadata. Before that, it would report
@@ -14,7 +20,7 @@ const holdMaxMs = 2_000
  */
 export class StartGate {
   readonly #clock: Clock
-  readonly #held = new Set<{ readonly release: () => void; readonly reject: () => void }>()
+  readonly #held = new Set<HeldRequest>()
   #isOpen = false
 
   constructor(clock: Clock) {
@@ -26,13 +32,14 @@ export class StartGate {
   }
 
   /** Calls `handle` when the gate opens, in call order. Rejects with CloseConnection on timeout. */
-  hold<T>(handle: () => Promise<T>): Promise<T> {
+  hold<T>(connection: object, handle: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         cancel()
         this.#held.delete(request)
       }
       const request = {
+        connection,
         release: () => {
           end()
           resolve(handle())
@@ -42,7 +49,9 @@ export class StartGate {
           reject(new CloseConnection('the broker has not loaded the metadata yet'))
         },
       }
-      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, request.reject)
+      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, () =>
+        this.#rejectAllOf(connection),
+      )
       this.#held.add(request)
     })
   }
@@ -50,6 +59,11 @@ export class StartGate {
   open(): void {
     this.#isOpen = true
     for (const { release } of this.#held) release()
+  }
+
+  /** Handling a request after an earlier one has timed out would reorder a producer's records. */
+  #rejectAllOf(connection: object): void {
+    for (const request of this.#held) if (request.connection === connection) request.reject()
   }
 
   rejectAll(): void {

@@ -1,0 +1,51 @@
+import type { Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { waitingMax } from './connection-gate.ts'
+
+/** About the duration of one slice of a snapshot load. */
+const pollIntervalMs = 20
+
+/**
+ * Holds new connections while a metadata snapshot loads, because the dynamic connection limits and
+ * trust stores are stale until it has finished.
+ */
+export class HeldConnections {
+  readonly #isLoading: () => boolean
+  readonly #whenStoresLoaded: () => Promise<unknown> | undefined
+  readonly #held = new Map<Socket, () => void>()
+  #isPolling = false
+
+  constructor(isLoading: () => boolean, whenStoresLoaded: () => Promise<unknown> | undefined) {
+    this.#isLoading = isLoading
+    this.#whenStoresLoaded = whenStoresLoaded
+  }
+
+  /** Calls `admit` now or after the load, or closes the socket if too many are waiting. */
+  afterLoad(socket: Socket, admit: () => void): void {
+    if (!this.#isPolling && !this.#isLoading()) return admit()
+    const destroy = (): void => void socket.destroy()
+    socket.on('error', destroy)
+    if (this.#held.size >= waitingMax) return destroy()
+    // A paused socket emits `end` only if its client has sent nothing.
+    socket.once('end', destroy).once('close', () => this.#held.delete(socket))
+    this.#held.set(socket, () => {
+      if (!socket.off('end', destroy).destroyed) admit()
+    })
+    if (!this.#isPolling) void this.#releaseWhenLoaded()
+  }
+
+  close(): void {
+    for (const socket of this.#held.keys()) socket.destroy()
+  }
+
+  async #releaseWhenLoaded(): Promise<void> {
+    this.#isPolling = true
+    while (this.#held.size > 0 && this.#isLoading()) {
+      await sleep(pollIntervalMs)
+      if (!this.#isLoading()) await this.#whenStoresLoaded()
+    }
+    this.#isPolling = false
+    for (const release of this.#held.values()) release()
+    this.#held.clear()
+  }
+}
