@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { isMainThread } from 'node:worker_threads'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 
 export interface SocketReceiver {
@@ -57,8 +58,35 @@ function enableDirectReads(socket: Socket, receiver: SocketReceiver): void {
     }
     return !socket.isPaused()
   }
-  // TLS can deliver records during a write or after `destroy`, before Node has replaced that
-  // pointer. It therefore always uses the shared buffer, which is never freed.
-  if (!('encrypted' in socket)) internals[nextBuffer] = () => receiver.readTarget() ?? shared
+  // Node may read again without having updated that pointer: TLS delivers records during a write or
+  // after `destroy`, and a worker thread can be terminated during the callback. Both therefore use
+  // only the shared buffer, which is never freed.
+  if (isMainThread && !('encrypted' in socket)) {
+    internals[nextBuffer] = (): Buffer => {
+      const target = receiver.readTarget() ?? shared
+      if (target !== internals[buffer]) destroyOnUncaughtException(socket)
+      return target
+    }
+  }
   handle.useUserBuffer(shared)
+}
+
+/** The last socket that changed its read target in this event loop iteration. */
+let retargetedSocket: Socket | null = null
+const destroyRetargetedSocket = (): void => void retargetedSocket?.destroy()
+
+/**
+ * Node applies a new read target only after running the `nextTick` queue, and not at all if a
+ * callback in it throws. An application that embeds the broker may survive that exception. The next
+ * read would then write to the old target, which may be freed, and leave the new one uninitialized.
+ */
+function destroyOnUncaughtException(socket: Socket): void {
+  if (retargetedSocket === null) {
+    process.on('uncaughtExceptionMonitor', destroyRetargetedSocket)
+    setImmediate(() => {
+      process.off('uncaughtExceptionMonitor', destroyRetargetedSocket)
+      retargetedSocket = null
+    })
+  }
+  retargetedSocket = socket
 }

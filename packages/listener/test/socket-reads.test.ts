@@ -1,4 +1,9 @@
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import { Worker } from 'node:worker_threads'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { free } from '@trimaran/common'
 import { FrameReader } from '@trimaran/protocol'
@@ -39,6 +44,22 @@ describe.each([
     expect(addBorrowed.mock.calls.length > 0).toBe(disabled === '')
   })
 
+  test.each(['PLAINTEXT', 'SSL'])('a paused %s client can half-close', async protocol => {
+    const handle: Handle = (context, frame) => setTimeout(5).then(() => echoAndFree(context, frame))
+    const tls = protocol === 'SSL' ? await tlsListening({}, { handle }) : null
+    const { dial, listener } = tls ?? (await listening(handle))
+    const client = tls?.dialTls() ?? dial()
+    await expectEcho(client, [900_000])
+    const echoedBytes = client.received.length
+    // Requests of one API other than Produce are serialized, so the socket pauses repeatedly.
+    const sizes = [300_000, 10, 200_000, 70_000, 10, 10, 40_000]
+    const sent = Buffer.concat(sizes.map(size => framed(randomBytes(size).fill(1, 0, 2))))
+    client.socket.end(Buffer.concat([sent, request.subarray(0, 300_000)]))
+    await client.ended
+    expect(client.received.subarray(echoedBytes).equals(sent)).toBe(true)
+    await expect.poll(() => listener.requestBytes).toBe(0)
+  })
+
   test('a client cannot reserve more memory than it has sent', async () => {
     const { dial, listener } = await listening(echoAndFree)
     const client = dial()
@@ -63,5 +84,18 @@ describe.each([
     await expect.poll(() => listener.requestBytes).toBe(920_000)
     first.socket.destroy()
     await expect.poll(() => listener.requestBytes).toBe(20_000)
+  })
+})
+
+describe('after an uncaught exception during a read', () => {
+  const program = join(import.meta.dirname, 'support/read-after-exception.ts')
+  const env = { ...process.env, TRIMARAN_DISABLE_PRIVATE_APIS: '' }
+
+  test('the connection closes instead of delivering bytes that were never received', () => {
+    expect(execFileSync(process.execPath, [program], { env, encoding: 'utf8' })).toBe('ab\n')
+  })
+
+  test('a worker thread is unaffected, because it reads only into the shared buffer', async () => {
+    expect(await text(new Worker(program, { env, stdout: true }).stdout)).toBe('abc\n')
   })
 })
