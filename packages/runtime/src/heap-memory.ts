@@ -40,7 +40,7 @@ export function optimizeEarly(): void {
   setFlagsFromString('--minimum-invocations-after-ic-update=50')
 }
 
-/** From this memory limit on, a busy node uses some tens of megabytes more to save CPU time. */
+/** With at least this memory limit, a busy node trades tens of megabytes for less CPU time. */
 const spareMemoryLimitBytesMin = 512 * 1024 * 1024
 let hasSpareMemory = false
 

@@ -11,6 +11,9 @@ let observer: PerformanceObserver | null = null
  * Lets the young generation grow to 16 MiB, or stops its growth. V8 shrinks it to 2 MiB in an idle
  * process. Under load, that would mean a scavenge every few dozen requests, each of which copies
  * all requests in flight. V8's own maximum is too large and cannot be changed at run time.
+ *
+ * The limit is checked between event loop iterations. A single task that spans several scavenges
+ * while growth is allowed can therefore exceed it, up to V8's maximum.
  */
 export function allowYoungGenerationGrowth(isAllowed: boolean): void {
   const shouldGrow = isAllowed && semiSpaceBytes() < growthLimitBytes

@@ -10,23 +10,24 @@ const program = `
   import { collectGarbage, tuneHeapGrowth } from ${sourceUrl('heap-memory')}
   import { allowYoungGenerationGrowth } from ${sourceUrl('young-generation')}
 
-  async function sizeAfterLoadMiB() {
+  async function capacityAfterLoadMiB() {
     const live = []
     for (let round = 0; round < 1_000; round++) {
       live[round % 50] = new Array(10_000).fill(round)
       await setImmediate()
     }
-    const { space_size } = getHeapSpaceStatistics().find(each => each.space_name === 'new_space')
-    return Math.round(space_size / 2 ** 20)
+    const space = getHeapSpaceStatistics().find(each => each.space_name === 'new_space')
+    // space_size counts only committed pages, and Node 26 commits them on demand.
+    return Math.round((space.space_used_size + space.space_available_size) / 2 ** 20)
   }
   tuneHeapGrowth()
   await collectGarbage('last-resort')
-  const before = await sizeAfterLoadMiB()
+  const before = await capacityAfterLoadMiB()
   allowYoungGenerationGrowth(true)
-  console.log(JSON.stringify([before, await sizeAfterLoadMiB()]))
+  console.log(JSON.stringify([before, await capacityAfterLoadMiB()]))
 `
 
-test('a young generation that has shrunk grows back to 16 MiB under load, and no further', () => {
+test('the capacity of a semi-space grows back to 8 MiB under load, and no further', () => {
   const output = execFileSync(process.execPath, ['--input-type=module', '-e', program])
-  expect(JSON.parse(output.toString())).toEqual([2, 16])
+  expect(JSON.parse(output.toString())).toEqual([1, 8])
 })
