@@ -10,17 +10,25 @@ const unmappedPackages =
   /packages\/(admin|cli|console|container|dump|kafka-scripts|terminal)\/src\//
 
 /**
- * Source maps of these packages and of libraries would add megabytes. The bundled code keeps its
- * names, so stack traces stay readable.
+ * To limit the installed size, a chunk has a source map only if it contains code that users are
+ * likely to debug: the test kit, the client, or request handling. core-config is mostly
+ * configuration definitions.
+ */
+const needsSourceMap = ({ name, moduleIds }: OutputChunk): boolean =>
+  name !== 'core-config' &&
+  moduleIds.some(id => /packages[\\/](broker|client|coordinator|testkit)[\\/]src/.test(id))
+
+/**
+ * Source maps of all packages and libraries would add megabytes. The bundled code keeps its names,
+ * so stack traces stay readable.
  */
 const withoutNeedlessMaps: Plugin = {
   name: 'without-needless-maps',
   transform: (code, id) =>
     libraryOf(id) === null && !unmappedPackages.test(id) ? null : { code, map: { mappings: '' } },
-  // Each empty map would take a disk block.
   generateBundle(_, files) {
     for (const chunk of Object.values(files)) {
-      if (chunk.type !== 'chunk' || chunk.map?.sources.length !== 0) continue
+      if (chunk.type !== 'chunk' || needsSourceMap(chunk)) continue
       chunk.code = chunk.code.replace(/^\/\/# sourceMappingURL=.*/m, '')
       delete files[`${chunk.fileName}.map`]
     }
