@@ -25,6 +25,21 @@ const programs = {
   node: 'server/src/run-node.ts',
 }
 
+/**
+ * Small modules that both a lazy feature and an `import()` can reach. They are loaded at startup,
+ * because on Node 22 `require` throws if it reaches a module that `import()` is still loading. Each
+ * is listed under a program that already loads its dependencies.
+ */
+const sharedWithFeatures = {
+  client: ['protocol/src/internal/versioned.ts', 'protocol/src/internal/consumer-protocol.ts'],
+  config: ['security/src/der-reader.ts'],
+  cluster: [
+    'broker/src/index.ts',
+    'server/src/health/health-events.ts',
+    'server/src/warning-lines.ts',
+  ],
+}
+
 /** Returns the chunk of a program's main module and all chunks that `importsOf` leads to. */
 function reachableChunks(
   chunks: readonly OutputChunk[],
@@ -52,6 +67,11 @@ export function startupChunkNames(chunks: readonly OutputChunk[]): Map<string, s
     for (const { moduleIds } of reachableChunks(chunks, program))
       for (const id of moduleIds)
         if (startup.has(id) && !names.has(id)) names.set(id, `core-${program}`)
+  for (const [program, files] of Object.entries(sharedWithFeatures))
+    for (const file of files) names.set(join(root, 'packages', file), `core-${program}`)
+  // Features also import the proxies of lazy modules, and `startCluster` loads core-node on demand.
+  for (const [id, name] of names)
+    if (id.startsWith('lazy:') && name === 'core-node') names.set(id, 'core-cluster')
   return names
 }
 

@@ -5,7 +5,8 @@
  * access throws.
  *
  * Outside a feature, use its exports only inside functions, never at the top level of a module. Do
- * not also load its modules with `import()`: `require` fails while an import is in progress.
+ * not also load its modules or their dependencies with `import()` (see `sharedWithFeatures` in
+ * chunks.ts).
  */
 import { globSync } from 'node:fs'
 import { join } from 'node:path'

@@ -149,6 +149,36 @@ test('each lazy feature can be the first to load', () => {
     execFileSync(process.execPath, ['--eval', `require(${JSON.stringify(file)})`])
 })
 
+const staticImport = /^(?:import|export) .*"\.\/(.*\.js)";$/gm
+const anyImport = /(?:^(?:import|export) .*|import\()"\.\/(.*?\.js)"/gm
+
+/** Returns the chunks that match the globs, and all chunks that they import. */
+function reachableChunks(globs: string[], importPattern: RegExp): Set<string> {
+  const reached = new Set(globSync(globs, { cwd: generated }))
+  expect(reached.size).toBeGreaterThanOrEqual(globs.length)
+  for (const file of reached)
+    for (const [, name] of readFileSync(join(generated, file), 'utf8').matchAll(importPattern))
+      reached.add(name)
+  return reached
+}
+
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const publicFiles = JSON.stringify(manifest.exports).match(/[\w-]+\.js\b/g)
+
+// On Node 22, `require` throws if it reaches a module that `import()` is still loading.
+test.each([
+  { program: 'a node process', main: 'run-node-*.js', entries: [] },
+  { program: 'startCluster', main: 'index.js', entries: publicFiles },
+])('in $program, no chunk can be loaded by both require and import()', ({ main, entries }) => {
+  const startup = reachableChunks([main], staticImport)
+  const imported = reachableChunks([...new Set([main, ...entries])], anyImport)
+  const required = [...reachableChunks(['lazy-*.js'], staticImport)]
+  expect(
+    required.filter(name => imported.has(name) && !startup.has(name)),
+    'Add their modules to sharedWithFeatures in scripts/package/chunks.ts',
+  ).toEqual([])
+})
+
 test('every coordinator works when it is loaded on first use', { timeout: 90_000 }, async () => {
   const { client, address } = await startNode(generated)
   const trimaran = async (command: string): Promise<string> => {

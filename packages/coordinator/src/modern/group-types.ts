@@ -4,14 +4,14 @@ import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share/share-type.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'
 
-/**
- * The "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records of any
- * other non-classic type are ignored.
- */
 /** Key types 0 and 1 are offset commits, and 2 is a classic group. */
 const classicKeyTypeMax = 2
 
-/** Tries `shareType` last, because using it makes the built package load share groups. */
+/**
+ * Searches the "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records
+ * of any other non-classic type are ignored. `shareType` is tried last, because using it makes the
+ * built package load share groups.
+ */
 function findType(matches: (type: GroupType) => boolean): GroupType | undefined {
   if (matches(consumerType)) return consumerType
   return matches(shareType) ? shareType : undefined
