@@ -112,6 +112,11 @@ export interface FileCalls {
   /** Works like `read`, off the event loop. */
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
   /**
+   * Returns the file's descriptor for an immediate, non-blocking read. Null if the file has no open
+   * descriptor, or if the bytes before `end` are not all written.
+   */
+  descriptorIfOpen?(end: number): number | null
+  /**
    * Lends the file's descriptor, for reading only, until `use` settles. Resolves with null if the
    * file has no descriptor or the range is not written yet.
    */

@@ -5,7 +5,7 @@ import type { SendRegions } from '@trimaran/listener/kafka-connection'
 import type { ZeroCopyPort } from '@trimaran/log'
 import type { Settings } from '@trimaran/metadata'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
-import type { RangeVerifier, ResponseSender } from '@trimaran/zero-copy'
+import type { RangeVerifier, ResponseSender, SystemCalls } from '@trimaran/zero-copy'
 
 /** Connects a node's logs and listener to the zero-copy package, which it loads on first use. */
 export class ZeroCopyFetch implements ZeroCopyPort {
@@ -16,7 +16,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
   #isAvailable: boolean | Promise<boolean> | null
   #sender: ResponseSender | null = null
   #verifier: RangeVerifier | null = null
-  #sentBytes = 0
+  #calls: SystemCalls | null = null
 
   constructor(settings: Settings, logEvent: LogEvent) {
     this.verifyIntervalMs = settings.number('zero.copy.verify.interval.ms')
@@ -37,19 +37,16 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     return (this.#isAvailable ??= this.#load())
   }
 
+  readCached(range: DescriptorRange): Uint8Array | null {
+    return this.#calls?.readCached(range) ?? null
+  }
+
   async verify(range: DescriptorRange): Promise<boolean> {
     return this.#verifier?.verify(range) ?? false
   }
 
-  readonly sendRegions: SendRegions = (socket, parts, onSent) =>
-    must(this.#sender, 'a response has a file region, but sendfile is not loaded').send(
-      socket,
-      parts,
-      sizeBytes => {
-        this.#sentBytes += sizeBytes
-        onSent(sizeBytes)
-      },
-    )
+  readonly sendRegions: SendRegions = (...args) =>
+    must(this.#sender, 'a response has a file region, but sendfile is not loaded').send(...args)
 
   registerMetrics(registry: MetricsRegistry): void {
     const name = (metric: string, help: string) => bean('trimaran.log', 'ZeroCopy', metric, help)
@@ -59,7 +56,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     )
     registry.counted(
       name('BytesOutPerSec', 'Record bytes sent to consumers with sendfile'),
-      () => this.#sentBytes,
+      () => this.#sender?.sendfileBytes ?? 0,
     )
   }
 
@@ -73,7 +70,8 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     try {
       const loaded = await import('@trimaran/zero-copy')
       if (!this.isEnabled) return false
-      this.#sender = new loaded.ResponseSender({ sendfile: loaded.loadSendfile(), logEvent })
+      this.#calls = loaded.loadSystemCalls()
+      this.#sender = new loaded.ResponseSender({ calls: this.#calls, logEvent })
       if (this.#hasMemoryForThread) this.#verifier = new loaded.RangeVerifier(logEvent)
       this.#isAvailable = true
     } catch (err) {

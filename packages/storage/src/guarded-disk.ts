@@ -202,6 +202,11 @@ class GuardedFile implements ServingFile {
     return bytes
   }
 
+  descriptorIfOpen(end: number): number | null {
+    this.#guards.check()
+    return this.#file.descriptorIfOpen?.(end) ?? null
+  }
+
   async withDescriptor<T>(
     position: number,
     lengthBytes: number,

@@ -309,6 +309,10 @@ class NodeDiskFile implements AsyncFile {
     })
   }
 
+  descriptorIfOpen(): number | null {
+    return this.#closed ? null : this.#fd
+  }
+
   async withDescriptor<T>(
     position: number,
     lengthBytes: number,

@@ -7,7 +7,7 @@ import {
   type OpenRegion,
   readRegions,
 } from '@trimaran/common'
-import type { Sendfile } from './sendfile.ts'
+import type { SystemCalls } from './system-calls.ts'
 
 /**
  * After this time, the rest of a response is read into memory, so that a slow consumer does not
@@ -23,13 +23,14 @@ const probeBytes = 16 * 1024
 const disconnectErrors: ReadonlySet<string> = new Set(['EPIPE', 'ECONNRESET', 'ETIMEDOUT'])
 
 interface Options {
-  readonly sendfile: Sendfile
+  readonly calls: SystemCalls
   readonly logEvent: LogEvent
   readonly timeoutMs?: number
 }
 
 /** Sends responses that contain file regions. */
 export class ResponseSender {
+  sendfileBytes = 0
   readonly #options: Options
   readonly #loggedErrors = new Set<string>()
 
@@ -40,7 +41,7 @@ export class ResponseSender {
   /**
    * Sends the parts up to the last region, or until the timeout. Resolves with the remaining bytes,
    * which the caller must write. Nothing else may write to the socket in the meantime. `onSent`
-   * receives the byte counts of `sendfile`, which the socket's own counter omits.
+   * receives the bytes that bypass Node, which the socket's own counter omits.
    */
   async send(
     socket: Socket,
@@ -48,11 +49,12 @@ export class ResponseSender {
     onSent: (sizeBytes: number) => void,
   ): Promise<Uint8Array[]> {
     const transfer: Transfer = async range => {
-      const result = await this.#options.sendfile(socket, range)
+      const result = await this.#options.calls.sendfile(socket, range)
       if (typeof result === 'string') {
         this.#logError(result)
         return null
       }
+      this.sendfileBytes += result
       onSent(result)
       return result
     }
@@ -64,7 +66,8 @@ export class ResponseSender {
           unsent.push(part)
           continue
         }
-        await writer.write(unsent.splice(0))
+        onSent(this.#sendHeader(socket, unsent))
+        if (unsent.length > 0) await writer.write(unsent.splice(0))
         const sentBytes = await sendRegion(part, transfer, writer)
         if (socket.destroyed) return []
         if (sentBytes === part.length) continue
@@ -75,6 +78,19 @@ export class ResponseSender {
     } finally {
       writer.stop()
     }
+  }
+
+  /**
+   * Lets a partition's header share a packet with its records, which saves the consumer a wakeup.
+   * Removes what it has sent from `unsent`, and returns the number of bytes.
+   */
+  #sendHeader(socket: Socket, unsent: Uint8Array[]): number {
+    const [header] = unsent
+    if (header === undefined || unsent.length > 1 || socket.writableLength > 0) return 0
+    const sentBytes = this.#options.calls.sendMore(socket, header)
+    if (sentBytes === header.length) unsent.pop()
+    else unsent[0] = header.subarray(sentBytes)
+    return sentBytes
   }
 
   #logError(error: string): void {

@@ -15,7 +15,8 @@ function flipBit(path, position) {
 test.each([1, 2, 3, 4])('a region has the batches of a normal read (seed %i)', async seed => {
   const random = new Prng(seed)
   const indexIntervalBytes = [0, 4 * KiB, 4 * KiB, 100 * KiB][seed - 1]
-  const { log, disk, clock, fetch } = openLog({ segmentBytes: 2 * MiB, indexIntervalBytes })
+  const port = seed === 3 ? { readCached: () => null } : {}
+  const { log, disk, clock, fetch } = openLog({ segmentBytes: 2 * MiB, indexIntervalBytes }, port)
   while (log.sizeBytes < 5 * MiB) {
     const valueBytes = random.between(1, random.pick([100, 100, 5 * KiB, 60 * KiB]))
     // Gaps between batches are what a follower copies from a compacted log.

@@ -3,7 +3,7 @@ import * as fs from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { withOpenRegions } from '@trimaran/common'
 import { describe, expect, test, vi } from 'vitest'
-import { loadSendfile, ResponseSender } from '../src/index.ts'
+import { loadSystemCalls, ResponseSender } from '../src/index.ts'
 import { KiB, MiB, openLog, readParts, socketPair } from './support.ts'
 
 /** Frames the regions and sends them as the listener does. The client reads only on request. */
@@ -13,10 +13,11 @@ async function respond(regions, options = {}) {
   const pair = await socketPair()
   const state = { sentBytes: 0, logged: [] }
   const logEvent = (_level, _phrase, { error }) => state.logged.push(error)
-  const sendfile = loadSendfile()
-  const sender = new ResponseSender({ sendfile, logEvent, timeoutMs: 60_000, ...options })
+  const { timeoutMs = 60_000, ...overrides } = options
+  const calls = { ...loadSystemCalls(), ...overrides }
+  const sender = new ResponseSender({ calls, logEvent, timeoutMs })
   const done = withOpenRegions(parts, opened =>
-    sender.send(pair.socket, opened, count => (state.sentBytes += count)),
+    sender.send(pair.socket, opened, () => (state.sentBytes = sender.sendfileBytes)),
   ).then(
     rest => void pair.socket.end(Buffer.concat(rest)),
     error => {
@@ -55,6 +56,14 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     expect(response.state.logged).toEqual([])
   })
 
+  test('a header that the kernel accepts only in part is completed', async () => {
+    const { fill, fetch } = openLog()
+    await fill(4)
+    const { region } = await fetch(0)
+    const sendMore = (socket, bytes) => loadSystemCalls().sendMore(socket, bytes.subarray(0, 1))
+    expect(await (await respond([region, region], { sendMore })).isIntact()).toBe(true)
+  })
+
   test('consumers that do not read hold no pool thread', async () => {
     const { region } = await largeRegion()
     const stalled = []
@@ -77,7 +86,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     const number = first.socket._handle.fd
     // Occupy the pool, so that the call starts only after the descriptor has been reused.
     for (let at = 0; at < poolSize; at++) fs.read(pipe, Buffer.alloc(1), 0, 1, null, () => {})
-    const sent = loadSendfile()(first.socket, { fd, position: 0, lengthBytes: KiB })
+    const sent = loadSystemCalls().sendfile(first.socket, { fd, position: 0, lengthBytes: KiB })
     first.socket.destroy()
     const others = []
     while (!others.includes(number) && others.length < 100)
@@ -92,7 +101,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
 
   test('a failing sendfile is logged, and the records are copied', async () => {
     const { region } = await largeRegion()
-    const sendfile = (socket, range) => loadSendfile()(socket, { ...range, fd: -1 })
+    const sendfile = (socket, range) => loadSystemCalls().sendfile(socket, { ...range, fd: -1 })
     const response = await respond([region, region], { sendfile })
     expect(await response.isIntact()).toBe(true)
     expect(response.state).toEqual({ sentBytes: 0, logged: ['EBADF'] })

@@ -13,11 +13,14 @@ import { encodeBatch } from '../../protocol/src/index.ts'
 import { NodeDisk } from '../../storage/src/node-disk.ts'
 import { PrefixCopier } from '../../storage/src/write-behind/prefix-copier.ts'
 import { WriteBehindDisk } from '../../storage/src/write-behind/write-behind-disk.ts'
+import { loadSystemCalls } from '../src/index.ts'
 import { verifyRange } from '../src/verify-job.ts'
 
 export const KiB = 1024
 export const MiB = 1024 * KiB
 export const windowMs = 60_000
+
+const readCached = process.platform === 'linux' ? loadSystemCalls().readCached : () => null
 
 /** Opens a log on real files, without a tail cache and with a virtual clock. */
 export function openLog(overrides = {}, port = {}) {
@@ -49,7 +52,7 @@ export function openLog(overrides = {}, port = {}) {
     logEvent: () => {},
     configFor: () => config,
     tailBytesMax: 0,
-    zeroCopy: { verifyIntervalMs: windowMs, isAvailable: () => true, verify, ...port },
+    zeroCopy: { verifyIntervalMs: windowMs, isAvailable: () => true, verify, readCached, ...port },
   })
   disk.startWriteBehind()
   const log = directory.create({ topicId, topicName, partition: 0, config })

@@ -47,6 +47,8 @@ export interface ScanRange {
   readonly minOffset: Offset
   /** Verify the checksum of every batch before visiting it. */
   readonly verify: boolean
+  /** Tried before each read. The result need only stay valid until the scan reads again. */
+  readonly readCached?: (position: number, lengthBytes: number) => Uint8Array | null
   /** Selects the batches for which the visitor calls `bytes`. */
   readonly wantsBytes?: (header: BatchHeader) => boolean
 }
@@ -64,7 +66,8 @@ export function* scanBatches(
   let chunkBytes = range.verify ? chunkBytesMax : firstChunkBytes
   function* load(minBytes: number): Reading<void> {
     const lengthBytes = Math.min(Math.max(minBytes, chunkBytes), range.to - position)
-    chunk = yield* readBytes(file, position, lengthBytes)
+    chunk =
+      range.readCached?.(position, lengthBytes) ?? (yield* readBytes(file, position, lengthBytes))
     chunkStart = position
     chunkBytes = Math.min(chunkBytes * 4, chunkBytesMax)
   }

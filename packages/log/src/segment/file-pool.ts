@@ -170,6 +170,10 @@ export class PooledFile {
     return this.#trackCall(handle => handle.readAsync(position, lengthBytes))
   }
 
+  descriptorIfOpen(end: number): number | null {
+    return this.#isClosed ? null : (this.#handle.descriptorIfOpen?.(end) ?? null)
+  }
+
   withDescriptor<T>(
     position: number,
     lengthBytes: number,

@@ -14,6 +14,8 @@ export interface ZeroCopyPort {
   readonly verifyIntervalMs: number
   /** Returns whether regions can be sent, or a promise of that while the binding loads. */
   isAvailable(): boolean | Promise<boolean>
+  /** Reads a small range if it is in the page cache. The result is valid until the next call. */
+  readCached(range: DescriptorRange): Uint8Array | null
   /**
    * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
    * cannot be verified. The normal read path then finds and reports the cause.
@@ -118,7 +120,12 @@ export class RegionFinder {
   *#seek(from: number, matches: (batch: Cursor) => boolean): Reading<Cursor | null> {
     const { file, sizeBytes, baseOffset } = this.#segment
     let found: Cursor | null = null
-    const range = { from, to: sizeBytes, minOffset: baseOffset, verify: false }
+    // A thread pool call would cost the event loop more than reading a cached header.
+    const readCached = (position: number, lengthBytes: number): Uint8Array | null => {
+      const fd = file.descriptorIfOpen(position + lengthBytes)
+      return fd === null ? null : this.#port.readCached({ fd, position, lengthBytes })
+    }
+    const range = { from, to: sizeBytes, minOffset: baseOffset, verify: false, readCached }
     yield* scanBatches(file, range, batch => {
       if (matches(batch)) found = { position: batch.position, header: batch.header }
       return found === null

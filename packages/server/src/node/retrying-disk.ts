@@ -177,6 +177,10 @@ class RetryingFile implements AsyncFile {
     return this.#file.readAsync(position, lengthBytes)
   }
 
+  descriptorIfOpen(end: number): number | null {
+    return this.#file.descriptorIfOpen?.(end) ?? null
+  }
+
   async withDescriptor<T>(
     position: number,
     lengthBytes: number,

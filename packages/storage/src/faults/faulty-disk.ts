@@ -309,6 +309,10 @@ class FaultyFile implements AsyncFile {
     return bytes
   }
 
+  descriptorIfOpen(end: number): number | null {
+    return this.#file.descriptorIfOpen?.(end) ?? null
+  }
+
   async withDescriptor<T>(
     position: number,
     lengthBytes: number,

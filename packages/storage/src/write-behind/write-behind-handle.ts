@@ -39,6 +39,11 @@ export class WriteBehindHandle implements ServingFile {
     return this.#disk.readAsync(this.#openFile, position, lengthBytes)
   }
 
+  descriptorIfOpen(end: number): number | null {
+    const { underlying, writtenBytes } = this.#openFile
+    return end <= writtenBytes ? (underlying?.descriptorIfOpen?.(end) ?? null) : null
+  }
+
   withDescriptor<T>(
     position: number,
     lengthBytes: number,

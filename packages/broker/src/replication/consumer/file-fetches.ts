@@ -19,6 +19,9 @@ const readsPerResponseMax = 256
  */
 const sendThresholdBytes = 256 * 1024
 
+/** A response of that size is also sent once it is this full: another batch rarely fits. */
+const nearlyFullShare = 15 / 16
+
 /** A fetched partition whose records must be read from disk. */
 export interface DiskRead {
   readonly part: FetchPartition
@@ -129,7 +132,8 @@ async function loadParts(
     hasFailure ||= fetches.some(fetch => fetch.hasFailed)
     if (hasFailure && loaded.size >= readsPerResponseMax) return 'enough'
     if (sizeBytes > 0 && loaded.size >= readsPerResponseMax) break
-    if (sizeBytes === before && sizeBytes >= sendThresholdBytes) break
+    const isFull = sizeBytes === before || sizeBytes >= request.maxBytes * nearlyFullShare
+    if (isFull && sizeBytes >= sendThresholdBytes) break
   }
   return 'done'
 }
