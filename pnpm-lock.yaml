@@ -719,9 +719,6 @@ importers:
 
   packages/server:
     dependencies:
-      '@grpc/grpc-js':
-        specifier: 'catalog:'
-        version: 1.14.7
       '@trimaran/broker':
         specifier: workspace:*
         version: link:../broker
