@@ -12,15 +12,3 @@ const staticAccessKeys: readonly RegExp[] = [
  */
 export const isStaticAccessKey = (key: string): boolean =>
   staticAccessKeys.some(pattern => pattern.test(key))
-
-/**
- * Returns a warning for each of these dynamic broker configs that only appears to change access.
- */
-export const staticAccessWarnings = (keys: readonly string[]): string[] =>
-  keys
-    .filter(isStaticAccessKey)
-    .map(
-      key =>
-        `The dynamic value of ${key} is ignored, so access has not changed. Set the key in ` +
-        "each node's configuration, restart the nodes, and delete the dynamic value.",
-    )

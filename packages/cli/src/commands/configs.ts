@@ -1,5 +1,5 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
-import { staticAccessWarnings } from '@trimaran/common'
+import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { printable, printableWord } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
@@ -64,7 +64,7 @@ async function fetchConfigs(
 }
 
 function warnAboutIgnoredKeys(dynamicKeys: readonly string[]): void {
-  for (const warning of staticAccessWarnings(dynamicKeys)) printWarning(warning)
+  for (const warning of ignoredKeyWarnings(dynamicKeys)) printWarning(warning)
 }
 
 export async function describe(

@@ -1,7 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
-import { staticAccessWarnings } from '@trimaran/common'
+import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { ResponseError } from '@trimaran/admin/client'
 import { listGroups } from '@trimaran/admin/groups'
@@ -173,7 +173,7 @@ async function alter(
   const responses = await alterConfigs(broker, [toConfigResource(type, name)], changes)
   for (const each of responses) throwIfError(each)
   const setKeys = changes.filter(([, value]) => value !== null).map(([key]) => key)
-  for (const warning of staticAccessWarnings(setKeys)) printWarning(warning)
+  for (const warning of ignoredKeyWarnings(setKeys)) printWarning(warning)
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`
