@@ -4,7 +4,9 @@ import {
   type BatchHeader,
   type DecodedRecord,
   type TimestampType,
+  verifyBatchCrc,
 } from '@trimaran/protocol'
+import { ClientError } from './errors.ts'
 
 /** A record, with the type of its timestamp. */
 export interface FetchedRecord extends DecodedRecord {
@@ -37,6 +39,12 @@ export function fetchedRecords(
   let next = nextOffset
   const aborted = new AbortedProducers(abortedTransactions ?? [])
   forEachBatch(records, (header, at) => {
+    // With zero-copy fetch, brokers do not verify every batch that they send.
+    if (!verifyBatchCrc(records, at, header.sizeBytes))
+      throw new ClientError(
+        `the batch at offset ${header.baseOffset} is corrupt (checksum mismatch). Retry in a ` +
+          'minute, and run `trimaran why` if it fails again',
+      )
     if (!aborted.isAborted(header, records, at) && !header.isControl) {
       const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
       for (const record of decodeBatch(records, at).records) {

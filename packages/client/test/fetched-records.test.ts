@@ -83,3 +83,9 @@ describe('fetched records', () => {
     expect(read.nextOffset).toBe(3)
   })
 })
+
+test('a batch with a wrong checksum is rejected', () => {
+  const bytes = encodeBatch(written(7, 1, 'value'))
+  bytes[bytes.length - 2] ^= 1
+  expect(() => fetchedRecords(bytes, 7, null)).toThrow('offset 7 is corrupt')
+})
