@@ -20,6 +20,8 @@ const jvmOptions = [
   '-XX:InitiatingHeapOccupancyPercent=35',
   '-XX:+ExplicitGCInvokesConcurrent',
   '-XX:MaxInlineLevel=15',
+  // The CPU time of a compiler thread that has exited would be missing from the JIT share.
+  '-XX:-UseDynamicNumberOfCompilerThreads',
 ]
 const logOption = `-Dlog4j2.configurationFile=${join(root, 'scripts/apache-kafka/log4j2.xml')}`
 
@@ -52,6 +54,10 @@ function nodeSettings({ nodes, port }: KafkaOptions, nodeId: number, data: strin
     'offsets.topic.replication.factor': String(nodes),
     // By default, Kafka deletes no files in its first 30 s.
     'log.initial.task.delay.ms': '100',
+    // Kafka's fixed socket buffers would disable the TCP autotuning that Trimaran uses.
+    'socket.send.buffer.bytes': '-1',
+    'socket.receive.buffer.bytes': '-1',
+    'replica.socket.receive.buffer.bytes': '-1',
   }
 }
 

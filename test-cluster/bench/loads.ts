@@ -18,7 +18,7 @@ const smokeRoundMs = 200
 /** Longer than a measured round, so that less of the warm-up is spent on creating topics. */
 const warmUpRoundMs = 4_000
 /** New processes need a longer warm-up than those that have served another workload. */
-const coldWarmUpSeconds = { min: 12, max: 60 }
+const coldWarmUpSeconds = { min: 20, max: 60 }
 /** Kafka is warm after two consecutive rounds in which compilation is below this CPU share. */
 const warmJitPercent = 5
 const recordBytes = 1024
@@ -233,7 +233,7 @@ export const underLoad =
 /** Reads each topic exactly once, because a second read would find the data already verified. */
 export async function consumeBacklog(run: WorkloadRun): Promise<void> {
   const { testbed, isSmoke } = run
-  await testbed.use('single')
+  const warmUpSeconds = (await testbed.use('single')) ? { min: 0, max: 25 } : coldWarmUpSeconds
   const records = toRecords(isSmoke ? consumedBytes.smoke : backlogBytes / run.rounds)
   const pending: Record<Side, Round[]> = { kafka: [], current: [], release: [] }
   for (const side of testbed.sides) {
@@ -253,7 +253,7 @@ export async function consumeBacklog(run: WorkloadRun): Promise<void> {
     const flushed = runOk('sync', ['-f', testbed.directory], { timeoutMs: 2 * backlogAgeMs })
     await Promise.all([
       sleep(backlogAgeMs),
-      flushed.then(() => warmUp(run, consume(1), { min: 0, max: 25 })),
+      flushed.then(() => warmUp(run, consume(1), warmUpSeconds)),
     ])
   }
   await run.interleave((side, round) =>

@@ -83,7 +83,8 @@ async function main(args: string[]): Promise<void> {
   const missing = options.isPublishing ? publish(root, results) : []
   if (options.isPublishing) log('Updated docs/reference/benchmarks.md and README.md.')
   if (missing.length > 0) log(`Some results are missing; add them with --again ${missing.join()}.`)
-  if (missing.length > 0 || targets.some(({ isMet }) => !isMet)) process.exitCode = 1
+  if (missing.length > 0 || (isMeasuring && targets.some(({ isMet }) => !isMet)))
+    process.exitCode = 1
 }
 
 await main(process.argv.slice(2)).catch((error: unknown) => {
