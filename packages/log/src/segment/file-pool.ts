@@ -33,6 +33,10 @@ export class FilePool {
     return handle
   }
 
+  handleIfOpen(file: PooledFile): ServingFile | undefined {
+    return this.#open.get(file)
+  }
+
   adopt(file: PooledFile, handle: ServingFile): void {
     this.#open.set(file, handle)
     this.#newest = file
@@ -171,7 +175,7 @@ export class PooledFile {
   }
 
   descriptorIfOpen(end: number): number | null {
-    return this.#isClosed ? null : (this.#handle.descriptorIfOpen?.(end) ?? null)
+    return this.#pool.handleIfOpen(this)?.descriptorIfOpen?.(end) ?? null
   }
 
   withDescriptor<T>(
