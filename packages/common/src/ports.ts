@@ -112,11 +112,6 @@ export interface FileCalls {
   /** Works like `read`, off the event loop. */
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
   /**
-   * Returns the file's descriptor for an immediate, non-blocking read. Null if the file has no open
-   * descriptor, or if the bytes before `end` are not all written.
-   */
-  descriptorIfOpen?(end: number): number | null
-  /**
    * Lends the file's descriptor, for reading only, until `use` settles. Resolves with null if the
    * file has no descriptor or the range is not written yet.
    */
@@ -200,6 +195,11 @@ export interface ServingFile extends FileCalls {
    */
   queueSync(): void
   /**
+   * Returns the file's descriptor for an immediate, non-blocking read. Null if the file has no open
+   * descriptor, or if the bytes before `end` are not all written.
+   */
+  descriptorIfOpen?(end: number): number | null
+  /**
    * With `preservePages`, the removed bytes stay unchanged in memory, because socket buffers still
    * refer to them after `sendfile`. This costs a copy of the retained prefix.
    */
@@ -227,6 +227,8 @@ export interface AsyncDisk extends Disk {
 }
 
 export interface AsyncFile extends DiskFile {
+  /** Null if the file is closed or has no descriptor. */
+  readonly descriptor?: number | null
   /** Works like `append`. The parts must not change before it resolves. */
   appendAsync(parts: readonly Uint8Array[]): Promise<void>
   truncateAsync(sizeBytes: number): Promise<void>

@@ -309,7 +309,7 @@ class NodeDiskFile implements AsyncFile {
     })
   }
 
-  descriptorIfOpen(): number | null {
+  get descriptor(): number | null {
     return this.#closed ? null : this.#fd
   }
 

@@ -177,8 +177,8 @@ class RetryingFile implements AsyncFile {
     return this.#file.readAsync(position, lengthBytes)
   }
 
-  descriptorIfOpen(end: number): number | null {
-    return this.#file.descriptorIfOpen?.(end) ?? null
+  get descriptor(): number | null {
+    return this.#file.descriptor ?? null
   }
 
   async withDescriptor<T>(

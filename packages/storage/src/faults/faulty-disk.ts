@@ -309,8 +309,8 @@ class FaultyFile implements AsyncFile {
     return bytes
   }
 
-  descriptorIfOpen(end: number): number | null {
-    return this.#file.descriptorIfOpen?.(end) ?? null
+  get descriptor(): number | null {
+    return this.#file.descriptor ?? null
   }
 
   async withDescriptor<T>(

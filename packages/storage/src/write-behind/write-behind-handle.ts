@@ -41,7 +41,7 @@ export class WriteBehindHandle implements ServingFile {
 
   descriptorIfOpen(end: number): number | null {
     const { underlying, writtenBytes } = this.#openFile
-    return end <= writtenBytes ? (underlying?.descriptorIfOpen?.(end) ?? null) : null
+    return end <= writtenBytes ? (underlying?.descriptor ?? null) : null
   }
 
   withDescriptor<T>(
