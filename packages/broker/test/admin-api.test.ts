@@ -76,6 +76,20 @@ test('a request about thousands of partitions goes to the controller in parts', 
   expect(sizes).toEqual([25, 25, 25, 20])
 })
 
+test('no further part is sent after the request has timed out', async () => {
+  const { controller, clock } = cluster
+  const request = controller.request.bind(controller)
+  controller.request = async (...args) => {
+    const response = await request(...args)
+    clock.advance(200)
+    return response
+  }
+  const topics = [newTopic('first', partitionsPerForwardMax), newTopic('late')]
+  const created = await createTopics(topics, { timeoutMs: 100 })
+  const codes = created.topics.map(topic => topic.errorCode)
+  expect(codes).toEqual([errorCodes.NONE, errorCodes.REQUEST_TIMED_OUT])
+})
+
 test('when the controller is lost in the middle, the finished parts are reported, and the rest is not tried', async () => {
   const { controller } = cluster
   const request = controller.request.bind(controller)

@@ -11,11 +11,11 @@
  * - When `controller_mutation_rate` is exceeded, v6+ rejects topics, and older versions are only
  *   throttled (KIP-599).
  */
-import { configSources, describeTopicConfigs } from '@trimaran/metadata'
+import { configSources, type ControllerRequests, describeTopicConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { forwardChange } from './forward-change.ts'
+import { partForwarder } from './forward-change.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -66,13 +66,13 @@ async function create(
   responses: Map<string, TopicResponse>,
   context: AdminContext,
 ): Promise<void> {
-  const deadlineMs = context.clock.monotonicMs() + request.timeoutMs
+  const forwardPart = partForwarder(context, 'createTopics', request.timeoutMs)
   const created: string[] = []
   let failure: Failure | null = null
   // Topics of one request are created independently of each other, as in Kafka.
   for (const part of splitByPartitionCount(validTopics, partitionCountOf)) {
     const forwarded: Forwarded<'createTopics'> =
-      failure ?? (await forwardPart(part, request, deadlineMs, context))
+      failure ?? (await forwardPart(toControllerRequest(part, request, context)))
     if (forwarded.kind === 'responded') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       collectResults(forwarded.response.topics, part, created, responses, context)
@@ -92,12 +92,11 @@ async function create(
 const partitionCountOf = (topic: TopicRequest): number =>
   Math.max(topic.numPartitions, topic.assignments.length)
 
-function forwardPart(
+function toControllerRequest(
   part: readonly TopicRequest[],
   { validateOnly }: Request,
-  deadlineMs: number,
   context: AdminContext,
-): Promise<Forwarded<'createTopics'>> {
+): ControllerRequests['createTopics']['request'] {
   const topics = part.map(topic => ({
     name: topic.name,
     partitionCount: topic.numPartitions,
@@ -108,9 +107,8 @@ function forwardPart(
     })),
     configs: topic.configs,
   }))
-  const remainingMs = deadlineMs - context.clock.monotonicMs()
   const client = context.quota?.mutatingClient(6) ?? null
-  return forwardChange(context, 'createTopics', { validateOnly, topics, client }, remainingMs)
+  return { validateOnly, topics, client }
 }
 
 function collectResults(

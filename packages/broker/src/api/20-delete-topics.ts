@@ -11,7 +11,7 @@ import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { forwardChange } from './forward-change.ts'
+import { partForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
@@ -102,8 +102,7 @@ async function remove(
   { timeoutMs }: Request,
   context: AdminContext,
 ): Promise<TopicResponse[]> {
-  const { clock } = context
-  const deadlineMs = clock.monotonicMs() + timeoutMs
+  const forwardPart = partForwarder(context, 'deleteTopics', timeoutMs)
   const responses: TopicResponse[] = []
   const client = context.quota?.mutatingClient(5) ?? null
   let failure: Failure | null = null
@@ -114,14 +113,7 @@ async function remove(
       name,
       topicId: name === null ? topicId : null,
     }))
-    const forwarded: Forwarded<'deleteTopics'> =
-      failure ??
-      (await forwardChange(
-        context,
-        'deleteTopics',
-        { topics, client },
-        deadlineMs - clock.monotonicMs(),
-      ))
+    const forwarded: Forwarded<'deleteTopics'> = failure ?? (await forwardPart({ topics, client }))
     if (forwarded.kind === 'responded') {
       context.quota?.throttle(forwarded.response.throttleTimeMs)
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)

@@ -12,7 +12,7 @@
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { forwardChange } from './forward-change.ts'
+import { partForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
@@ -84,19 +84,13 @@ async function reassign(
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
-  const { clock, propagation } = context
-  const deadlineMs = clock.monotonicMs() + timeoutMs
+  const { propagation } = context
+  const forwardPart = partForwarder(context, 'alterPartitionReassignments', timeoutMs)
   const responses: PartitionResponse[] = []
   let failure: Failure | null = null
   for (const partitions of splitByPartitionCount(validReassignments, () => 1)) {
     const forwarded: Forwarded<'alterPartitionReassignments'> =
-      failure ??
-      (await forwardChange(
-        context,
-        'alterPartitionReassignments',
-        { allowReplicationFactorChange, partitions },
-        deadlineMs - clock.monotonicMs(),
-      ))
+      failure ?? (await forwardPart({ allowReplicationFactorChange, partitions }))
     if (forwarded.kind === 'responded') {
       responses.push(...forwarded.response.partitions)
       continue

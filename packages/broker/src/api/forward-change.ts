@@ -1,5 +1,6 @@
 import { anonymous } from '@trimaran/common'
 import type { ChangeOrigin, ControllerRequests } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
 import { forward, type Forwarded } from '../forward.ts'
 import type { AdminContext, RequestOrigin } from './handler.ts'
 
@@ -29,4 +30,29 @@ export function forwardChange<K extends keyof ControllerRequests>(
     { ...change, asker: buildChangeOrigin(context) },
     timeoutMs,
   )
+}
+
+/**
+ * Returns a function that forwards the parts of one request, which share its timeout. A part that
+ * is sent with no time left can still succeed, so the deadline is also checked between parts.
+ */
+export function partForwarder<K extends keyof ControllerRequests>(
+  context: AdminContext,
+  kind: K,
+  timeoutMs: number,
+): (part: ControllerRequests[K]['request']) => Promise<Forwarded<K>> {
+  const deadlineMs = context.clock.monotonicMs() + timeoutMs
+  let sentCount = 0
+  return part => {
+    const remainingMs = deadlineMs - context.clock.monotonicMs()
+    // A client that sets no timeout still expects its change to be made.
+    if (sentCount++ === 0 || timeoutMs <= 0 || remainingMs > 0)
+      return forwardChange(context, kind, part, remainingMs)
+    const errorMessage = 'The request timed out before this change was sent to the controller.'
+    return Promise.resolve({
+      kind: 'failed',
+      errorCode: errorCodes.REQUEST_TIMED_OUT,
+      errorMessage,
+    })
+  }
 }
