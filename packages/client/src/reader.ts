@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import { fetchedRecords, type AbortedTransaction, type FetchedRecord } from './fetched-records.ts'
+import { apis, errorCodes, errorInfo, type ResponseOf } from '@trimaran/protocol'
+import { fetchedRecords, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
@@ -21,6 +21,8 @@ export interface Position {
   /** The high watermark is −1 until a fetch has reported it. */
   highWatermark: number
 }
+
+type TopicResponses = ResponseOf<typeof apis.fetch>['responses']
 
 /** The `listOffsets` timestamp for the log start offset. */
 export const earliest = -2
@@ -146,12 +148,13 @@ export class PartitionReader {
       await sleep(retryBackoffMs)
       return []
     }
+    const positions = [...groups.values()].flat()
     // A poll waits for all leaders, so an idle leader must not delay it while another has records.
-    const isBehind = [...groups.values()].flat().some(each => each.nextOffset < each.highWatermark)
-    const batches = await Promise.all(
+    const isBehind = positions.some(each => each.nextOffset < each.highWatermark)
+    const responses = await Promise.all(
       [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)),
     )
-    return batches.flat()
+    return this.#handleResponses(positions, responses.flat())
   }
 
   async #leaderOf(position: Position): Promise<number | null> {
@@ -172,7 +175,7 @@ export class PartitionReader {
     leaderId: number,
     positions: readonly Position[],
     waitMs: number,
-  ): Promise<ConsumedRecord[]> {
+  ): Promise<TopicResponses> {
     try {
       const connection = await this.#client.broker(leaderId)
       const topics = [...Map.groupBy(positions, position => position.topic)].map(
@@ -196,7 +199,7 @@ export class PartitionReader {
       })
       if (response.errorCode !== errorCodes.NONE)
         throw new ConnectionError(outcomeText(response.errorCode))
-      return this.#handleResponses(positions, response.responses)
+      return response.responses
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       for (const topic of this.#topics.keys()) this.#stale.add(topic)
@@ -205,22 +208,10 @@ export class PartitionReader {
     }
   }
 
-  #handleResponses(
-    positions: readonly Position[],
-    responses: readonly {
-      readonly topic: string
-      readonly topicId: string
-      readonly partitions: readonly {
-        readonly partitionIndex: number
-        readonly errorCode: number
-        readonly highWatermark: number
-        readonly lastStableOffset: number
-        readonly abortedTransactions: readonly AbortedTransaction[] | null
-        readonly records: Uint8Array | null
-      }[]
-    }[],
-  ): ConsumedRecord[] {
+  /** Advances no position if it throws, because the caller would never get those records. */
+  #handleResponses(positions: readonly Position[], responses: TopicResponses): ConsumedRecord[] {
     const consumed: ConsumedRecord[] = []
+    const nextOffsets = new Map<Position, number>()
     for (const response of responses) {
       for (const data of response.partitions) {
         const position = positions.find(
@@ -241,9 +232,10 @@ export class PartitionReader {
         for (const record of records) {
           consumed.push({ ...record, topic: position.topic, partition: position.partition })
         }
-        position.nextOffset = nextOffset
+        nextOffsets.set(position, nextOffset)
       }
     }
+    for (const [position, nextOffset] of nextOffsets) position.nextOffset = nextOffset
     return consumed
   }
 

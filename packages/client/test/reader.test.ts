@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { apis } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
-import { ClusterClient, PartitionReader, Producer } from '../src/index.ts'
+import { ClusterClient, listOffsets, PartitionReader, Producer } from '../src/index.ts'
 
 test('partitions that have a leader are read while another one of the topic has none', async () => {
   await using cluster = await startCluster({ nodes: 3 })
@@ -61,5 +61,25 @@ test('deleted records are skipped, unless their offset was requested explicitly'
   const strict = new PartitionReader(client, { readCommitted: false })
   strict.assign(positionAt(0))
   await expect(strict.poll()).rejects.toThrow('Offset 0 of orders-0 is out of range')
+  await client.close()
+})
+
+test.each([1, 2])('a failed poll skips no record of another partition (%i nodes)', async nodes => {
+  await using cluster = await startCluster({ nodes })
+  await cluster.createTopic({ name: 'orders', partitions: 2, replicationFactor: 1 })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  const producer = new Producer(client, { topic: 'orders', acks: -1 })
+  await producer.open()
+  await producer.send({ key: null, value: Buffer.from('a') }, 0)
+  await producer.flush()
+  const healthy = { topic: 'orders', partition: 0, nextOffset: 0, highWatermark: -1 }
+  const failing = { ...healthy, partition: 1, nextOffset: 100 }
+  const reader = new PartitionReader(client, { readCommitted: false })
+  reader.assign([healthy, failing])
+  await expect(reader.poll()).rejects.toThrow('Offset 100 of orders-1 is out of range')
+  // Requests on a connection are ordered, so the first leader's fetch has completed after this.
+  await listOffsets(client, 'orders', [0], -1)
+  failing.nextOffset = 0
+  expect(await reader.poll(0)).toMatchObject([{ partition: 0, offset: 0 }])
   await client.close()
 })
