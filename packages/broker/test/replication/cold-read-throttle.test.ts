@@ -43,3 +43,15 @@ test('readers of old records do not wait while there is no other load', async ()
     expect(clock.monotonicMs()).toBe(nowMs)
   }
 })
+
+test('a burst of produce requests that has ended does not throttle a new reader', async () => {
+  const clock = new SimClock()
+  let appendedBytes = 0
+  const throttle = new ColdReadThrottle(clock, new TimerQueue(clock), () => appendedBytes)
+  appendedBytes += 500e6
+  await clock.run(60_000)
+  let readCount = 0
+  for (let read = 0; read < 3; read++) void throttle.acquire(readBytes).then(() => readCount++)
+  await clock.run(1)
+  expect(readCount).toBe(3)
+})

@@ -13,6 +13,8 @@ const coldBytesPerMs = 64_000
  * noise.
  */
 const sampleMinMs = 50
+/** A longer sample may describe load that has ended, so it only starts a new measurement. */
+const sampleMaxMs = 1_000
 
 /** Slows down readers of old records while producers are busy. */
 export class ColdReadThrottle {
@@ -48,7 +50,8 @@ export class ColdReadThrottle {
     const elapsedMs = nowMs - this.#sampledMs
     if (elapsedMs < sampleMinMs) return
     const bytes = this.#appendedBytes()
-    this.#isBusy = bytes - this.#sampledBytes >= elapsedMs * busyBytesPerMs
+    this.#isBusy =
+      elapsedMs <= sampleMaxMs && bytes - this.#sampledBytes >= elapsedMs * busyBytesPerMs
     this.#sampledMs = nowMs
     this.#sampledBytes = bytes
   }
