@@ -1,5 +1,5 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
-import { Prng } from '@trimaran/common'
+import { ClusterError, Prng } from '@trimaran/common'
 import { batchesWithin, offsetAfter } from '@trimaran/log'
 import { expect, onTestFinished, test } from 'vitest'
 import { batch, headersIn, marker } from '../../log/test/support.ts'
@@ -94,6 +94,58 @@ test('bytes are verified once per window, even while the segment keeps growing',
   await fetch(0, { endOffset: 4 })
   await fetch(0, { endOffset: 4 })
   expect(verified).toEqual([region.length])
+})
+
+/** Returns a log of 100 batches that all need verification, and a consumer of 4 per fetch. */
+async function openBacklog(port) {
+  const opened = openLog({}, port)
+  await opened.fill(100)
+  opened.clock.advance(windowMs)
+  const offsets = []
+  const consume = async (fetchCount, pauseMs = 0) => {
+    for (let at = 0; at < fetchCount; at++) {
+      const { region, records } = await opened.fetch(offsets.length, { maxBytes: 210 * KiB })
+      offsets.push(...headersIn(await readParts([region ?? records])).map(each => each.baseOffset))
+      opened.clock.advance(pauseMs)
+    }
+  }
+  const verifiedBatches = () => opened.verified.map(bytes => Math.round(bytes / (50 * KiB)))
+  return { ...opened, offsets, consume, verifiedBatches }
+}
+
+const firstOffsets = count => [...Array(count).keys()]
+
+test('readahead verifies each batch once, and stays close to the consumer', async () => {
+  const { consume, offsets, verifiedBatches } = await openBacklog()
+  await consume(5)
+  expect(verifiedBatches()).toEqual([4, 4, 16, 16])
+  await consume(20)
+  expect(verifiedBatches()).toEqual([4, 4, 16, 16, 16, 16, 16, 12])
+  expect(offsets).toEqual(firstOffsets(100))
+})
+
+test('random reads and slow consumers cause no readahead', async () => {
+  const { consume, fetch, verifiedBatches } = await openBacklog()
+  for (const offset of [50, 70]) await fetch(offset, { maxBytes: 210 * KiB })
+  await consume(4, windowMs / 8)
+  expect(verifiedBatches()).toEqual([4, 4, 4, 4, 4, 4])
+})
+
+test('corruption found by readahead fails only the fetch that reaches it', async () => {
+  const { consume, offsets, path } = await openBacklog()
+  flipBit(path, 18.5 * 50 * KiB)
+  await expect(consume(25)).rejects.toMatchObject({ code: 'CORRUPT' })
+  expect(offsets).toEqual(firstOffsets(18))
+})
+
+test('a disk error during readahead fails only the fetch that reaches it', async () => {
+  const verify = async ({ position, lengthBytes }) => {
+    if (position + lengthBytes > 18 * 50 * KiB) throw new ClusterError('DISK_FAILED', 'bad sector')
+    return true
+  }
+  const { consume, offsets } = await openBacklog({ verify })
+  await expect(consume(25)).rejects.toThrow('bad sector')
+  expect(offsets).toEqual(firstOffsets(16))
 })
 
 test('corruption is served within the window, and detected by the thread after it', async () => {

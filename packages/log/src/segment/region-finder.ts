@@ -4,9 +4,9 @@ import { scanBatches } from './batch-scan.ts'
 import { floorPosition, lastEntryWithin } from './offset-index.ts'
 import { fromDisk, type Reading } from './reading.ts'
 import { regionBytesMin, SegmentRegion } from './segment-region.ts'
+import { SegmentVerifier } from './segment-verifier.ts'
 import type { ReadLimits, Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
-import { VerifiedRanges } from './verified-ranges.ts'
 
 /** What the log needs in order to serve file regions. */
 export interface ZeroCopyPort {
@@ -44,22 +44,22 @@ export class RegionFinder {
   readonly #segments: Segments
   readonly #port: ZeroCopyPort
   readonly #clock: Clock
-  readonly #verified: VerifiedRanges
+  readonly #verifier: SegmentVerifier
   /** The batches that follow recently returned regions, newest first. */
-  #cursors: readonly Cursor[] = []
+  #cursors: readonly (Cursor & { readonly createdMs: number })[] = []
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort, clock: Clock) {
     this.#segment = segment
     this.#segments = segments
     this.#port = port
     this.#clock = clock
-    this.#verified = new VerifiedRanges(port.verifyIntervalMs)
+    this.#verifier = new SegmentVerifier(segment, segments.context, port)
   }
 
   /** Batches are validated before they are appended, so new bytes count as verified. */
   onAppend(sizeBytes: number): void {
     const end = this.#segment.sizeBytes
-    this.#verified.add(end - sizeBytes, end, this.#clock.monotonicMs())
+    this.#verifier.markVerified(end - sizeBytes, end)
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
@@ -77,10 +77,14 @@ export class RegionFinder {
     const { position, header } = first
     const maxBytes = Math.max(limits.maxBytes, limits.minOneBatch ? header.sizeBytes : 0)
     if (header.sizeBytes > maxBytes) return null
+    yield* this.#verifier.awaitReadahead({ from, to: position + maxBytes })
     const end = yield* this.#findEnd(first, position + maxBytes, limits.endOffset)
     if (end === null || end.position - position < regionBytesMin) return null
     // Start at `from`, because a corrupt header could have made the search skip a batch.
-    if (!(yield* this.#verify(from, end.position))) return null
+    const fetched = { from, to: end.position }
+    if (!(yield* this.#verifier.verify(fetched))) return null
+    if (cursor !== undefined)
+      this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)
     const range = { position, length: end.position - position, nextOffset: end.nextOffset }
     return new SegmentRegion(segment, this.#segments, range)
   }
@@ -112,7 +116,8 @@ export class RegionFinder {
     if (last.position === entry?.position && last.header.lastOffset !== entry.lastOffset)
       return null
     if (!isExcluded(last)) return { position: sizeBytes, nextOffset: last.header.lastOffset + 1 }
-    this.#cursors = [last, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
+    const next = { ...last, createdMs: this.#clock.monotonicMs() }
+    this.#cursors = [next, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
     return { position: last.position, nextOffset: last.header.baseOffset }
   }
 
@@ -131,22 +136,5 @@ export class RegionFinder {
       return found === null
     })
     return found
-  }
-
-  *#verify(start: number, end: number): Reading<boolean> {
-    const firstUnverified = () => this.#verified.firstUnverified(start, this.#clock.monotonicMs())
-    if (firstUnverified() >= end) return true
-    const { file } = this.#segment
-    const verify = async (): Promise<boolean> => {
-      // Another consumer may have verified the range while this one was waiting.
-      const from = firstUnverified()
-      if (from >= end) return true
-      if (file.isClosed) return false
-      const isValid = await file.withDescriptor(from, end - from, range => this.#port.verify(range))
-      if (isValid === true) this.#verified.add(from, end, this.#clock.monotonicMs())
-      return isValid === true
-    }
-    const later = () => this.#segments.context.verifications.run(verify)
-    return yield* fromDisk({ file, content: 'records', now: () => false, later })
   }
 }

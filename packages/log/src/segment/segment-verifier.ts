@@ -1,0 +1,99 @@
+import { ClusterError } from '@trimaran/common'
+import type { IndexEntries } from './index-entries.ts'
+import { lastEntryWithin } from './offset-index.ts'
+import { fromDisk, type Reading } from './reading.ts'
+import type { ZeroCopyPort } from './region-finder.ts'
+import type { Segment } from './segment.ts'
+import type { Segments } from './segments.ts'
+import { VerifiedRanges } from './verified-ranges.ts'
+
+/** One readahead covers this many fetches of the same size, up to the maximum. */
+const readaheadFetches = 4
+const readaheadBytesMax = 8 * 1024 * 1024
+
+interface ByteRange {
+  readonly from: number
+  readonly to: number
+}
+
+/** Verifies the checksums of a segment's batches before they are sent as file regions. */
+export class SegmentVerifier {
+  readonly #segment: Segment
+  readonly #context: Segments['context']
+  readonly #port: ZeroCopyPort
+  readonly #verified: VerifiedRanges
+  #readahead: (ByteRange & { readonly done: Promise<void> }) | null = null
+
+  constructor(segment: Segment, context: Segments['context'], port: ZeroCopyPort) {
+    this.#segment = segment
+    this.#context = context
+    this.#port = port
+    this.#verified = new VerifiedRanges(port.verifyIntervalMs)
+  }
+
+  markVerified(from: number, to: number): void {
+    this.#verified.add(from, to, this.#context.clock.monotonicMs())
+  }
+
+  /** Returns false if the range is corrupt or cannot be verified. */
+  *verify(range: ByteRange): Reading<boolean> {
+    if (this.#firstUnverified(range.from) >= range.to) return true
+    const { file } = this.#segment
+    const later = () => this.#verifyAsync(range)
+    return yield* fromDisk({ file, content: 'records', now: () => false, later })
+  }
+
+  /** Waits for a readahead that overlaps the range, so that nothing is read twice. */
+  *awaitReadahead({ from, to }: ByteRange): Reading<void> {
+    const readahead = this.#readahead
+    if (readahead === null || readahead.from >= to || readahead.to <= from) return
+    yield* fromDisk({ file: this.#segment.file, now: () => {}, later: () => readahead.done })
+  }
+
+  /**
+   * Starts to verify the batches after a sequential fetch, so that disk reads overlap with sending.
+   * `intervalMs` is the time since the consumer's previous fetch from this segment.
+   */
+  readAhead(fetched: ByteRange, intervalMs: number, offsets: IndexEntries): void {
+    // The result would expire before a slow consumer reaches its end.
+    if (2 * readaheadFetches * intervalMs >= this.#port.verifyIntervalMs) return
+    if (this.#readahead !== null) return
+    const { baseOffset, sizeBytes } = this.#segment
+    const windowBytes = Math.min(readaheadFetches * (fetched.to - fetched.from), readaheadBytesMax)
+    const from = this.#firstUnverified(fetched.to)
+    if (from - fetched.to >= windowBytes) return
+    const to =
+      from + windowBytes >= sizeBytes
+        ? sizeBytes
+        : (lastEntryWithin(offsets, baseOffset, from + windowBytes)?.position ?? 0)
+    if (to > from) this.#readahead = { from, to, done: this.#runReadahead({ from, to }) }
+  }
+
+  async #runReadahead(range: ByteRange): Promise<void> {
+    try {
+      await this.#verifyAsync(range)
+    } catch (error) {
+      // The range stays unverified, so the fetch that needs it reads it again and reports this.
+      if (!(error instanceof ClusterError)) throw error
+    } finally {
+      this.#readahead = null
+    }
+  }
+
+  #verifyAsync({ from: start, to }: ByteRange): Promise<boolean> {
+    const { file } = this.#segment
+    return this.#context.verifications.run(async () => {
+      // Another consumer may have verified the range while this one was waiting.
+      const from = this.#firstUnverified(start)
+      if (from >= to) return true
+      if (file.isClosed) return false
+      const isValid = await file.withDescriptor(from, to - from, range => this.#port.verify(range))
+      if (isValid === true) this.markVerified(from, to)
+      return isValid === true
+    })
+  }
+
+  #firstUnverified(from: number): number {
+    return this.#verified.firstUnverified(from, this.#context.clock.monotonicMs())
+  }
+}
