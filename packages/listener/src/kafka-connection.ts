@@ -354,6 +354,8 @@ export class KafkaConnection {
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#admission.end(slot, slot.responseBytes)
     if (this.context.closed) return
+    // A later request could take effect, but would never get its response.
+    if (slot.closeReason !== null) this.#closing = true
     this.#lastActiveMs = this.#listener.nowMs()
     this.#flush()
     this.#processFrames()

@@ -234,6 +234,29 @@ test('a handler can close its connection, after earlier responses are written (K
   expect(failures).toEqual([])
 })
 
+test('no request is handled after a failed one, while an earlier one is in flight', async () => {
+  const slow = Promise.withResolvers()
+  const handled = []
+  const { dial } = await listening((_connection, frame) => {
+    const name = Buffer.from(frame).toString()
+    handled.push(name)
+    if (name === 'bad') return Promise.reject(new CloseConnection('malformed request'))
+    return name === 'slow' ? slow.promise : Promise.resolve([framed(frame)])
+  })
+  const client = dial()
+  client.send(Buffer.concat([text('slow'), text('bad')]))
+  await expect.poll(() => handled).toEqual(['slow', 'bad'])
+  client.send(text('late'))
+  // A round trip on a new connection gives the listener time to read that request.
+  const witness = dial()
+  witness.send(text('ping'))
+  await witness.receive(8)
+  slow.resolve([text('done')])
+  await client.ended
+  expect(handled).toEqual(['slow', 'bad', 'ping'])
+  expect(client.received).toEqual(text('done'))
+})
+
 test('a handler that breaks an invariant is reported and closes its connection', async () => {
   const { dial, failures } = await listening(() =>
     Promise.reject(new AssertionError('high watermark went back')),
