@@ -166,17 +166,27 @@ test.skipIf(!hasApacheKafka || !hasKcat || !hasJava())(
       .poll(() => offsetsOf(admin, 'billing', 'orders'), patience)
       .toEqual([100, 100, 100])
     await expect.poll(() => offsetsOf(admin, 'connect-payments', 'payments'), patience).toEqual([2])
-    const behind = (): Promise<number[]> => offsetsOf(admin, 'behind', 'orders')
-    await expect.poll(async () => Math.min(...(await behind())), patience).toBeGreaterThan(0)
     const shown = await operator.run(look)
     expect(shown).toMatch(/^orders:0:100$[^]*^billing +orders +0 +100 +100 +0 /m)
     expect(shown).not.toContain('.internal:')
 
+    // MirrorMaker drops offset syncs during a burst, so `behind` may get no offset. It must
+    // translate an offset above the sync that it used for `billing`.
+    const messages = seq(300, 359).map(n => ({ partition: n % 3, value: `${n}` }))
+    await (await connected(old.producer())).send({ topic: 'orders', messages })
+    const partitions = seq(0, 2).map(partition => ({ partition, offset: '110' }))
+    await oldAdmin.setOffsets({ groupId: 'lagging', topic: 'orders', partitions })
+    const lagging = (): Promise<number[]> => offsetsOf(admin, 'lagging', 'orders')
+    await expect.poll(async () => Math.min(...(await lagging())), patience).toBeGreaterThan(0)
+    await expect.poll(() => operator.values('orders'), patience).toHaveLength(360)
+
     mirror.child.kill('SIGINT')
     await mirror.outcome(patience.timeout)
-    measured(`a group at offset 60 of 100 goes on at ${(await behind()).join(', ')}`)
-    expect(Math.max(...(await behind()))).toBeLessThanOrEqual(60)
-    expect(await operator.values('orders')).toHaveLength(300)
+    const behind = await offsetsOf(admin, 'behind', 'orders')
+    measured(`a group at offset 60 resumes at ${behind.join(', ')}`)
+    expect(Math.max(...behind)).toBeLessThanOrEqual(60)
+    expect(Math.max(...(await lagging()))).toBeLessThanOrEqual(110)
+    expect(await operator.values('orders')).toHaveLength(360)
     const inOld = (await oldAdmin.listTopics()).filter(name => !name.startsWith('__'))
     expect(inOld.toSorted()).toEqual(names.toSorted())
   },
