@@ -1,9 +1,11 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { ClusterError, Prng } from '@trimaran/common'
 import { batchesWithin, offsetAfter } from '@trimaran/log'
 import { expect, onTestFinished, test } from 'vitest'
 import { batch, headersIn, marker } from '../../log/test/support.ts'
 import { RangeVerifier } from '../src/index.ts'
+import { verifyRange } from '../src/verify-job.ts'
 import { KiB, MiB, openLog, readParts, windowMs } from './support.ts'
 
 function flipBit(path, position) {
@@ -115,7 +117,7 @@ async function openBacklog(port) {
 
 const firstOffsets = count => [...Array(count).keys()]
 
-test('readahead verifies each batch once, and stays close to the consumer', async () => {
+test('readahead verifies four fetches at a time, and stays close to the consumer', async () => {
   const { consume, offsets, verifiedBatches } = await openBacklog()
   await consume(5)
   expect(verifiedBatches()).toEqual([4, 4, 16, 16])
@@ -132,13 +134,14 @@ test('random reads and slow consumers cause no readahead', async () => {
 })
 
 test('corruption found by readahead fails only the fetch that reaches it', async () => {
-  const { consume, offsets, path } = await openBacklog()
+  const { consume, offsets, path, verifiedBatches } = await openBacklog()
   flipBit(path, 18.5 * 50 * KiB)
   await expect(consume(25)).rejects.toMatchObject({ code: 'CORRUPT' })
   expect(offsets).toEqual(firstOffsets(18))
+  expect(verifiedBatches().filter(count => count > 4)).toEqual([16])
 })
 
-test('a disk error during readahead fails only the fetch that reaches it', async () => {
+test('a rejected readahead fails only the fetch that reaches it', async () => {
   const verify = async ({ position, lengthBytes }) => {
     if (position + lengthBytes > 18 * 50 * KiB) throw new ClusterError('DISK_FAILED', 'bad sector')
     return true
@@ -146,6 +149,48 @@ test('a disk error during readahead fails only the fetch that reaches it', async
   const { consume, offsets } = await openBacklog({ verify })
   await expect(consume(25)).rejects.toThrow('bad sector')
   expect(offsets).toEqual(firstOffsets(16))
+})
+
+/** Returns a port on which readaheads, which are larger than a fetch, wait for `resume`. */
+function pausedReadahead() {
+  const { promise, resolve } = Promise.withResolvers()
+  const port = { pendingCount: 0, resume: () => resolve(true) }
+  port.verify = async range => {
+    if (range.lengthBytes < 300 * KiB) return verifyRange.run({ data: range }).data
+    port.pendingCount++
+    return promise
+  }
+  return port
+}
+
+test('a readahead that ends after a truncation does not verify the new records', async () => {
+  const port = pausedReadahead()
+  const { consume, log, fill, clock, path } = await openBacklog(port)
+  await consume(2)
+  await expect.poll(() => port.pendingCount).toBe(1)
+  log.truncateTo(8)
+  await fill(20)
+  flipBit(path, 8.5 * 50 * KiB)
+  clock.advance(windowMs)
+  port.resume()
+  await nextTurn()
+  await expect(consume(1)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test('at most six readaheads are pending', async () => {
+  const port = pausedReadahead()
+  const { fill, fetch, clock, log } = openLog({ segmentBytes: MiB }, port)
+  await fill(200)
+  clock.advance(windowMs)
+  const bases = firstOffsets(10).map(segment => 20 * segment)
+  const limits = { maxBytes: 210 * KiB }
+  // Verify the first eight batches of each segment in reverse order, which starts no readahead.
+  for (const base of bases) for (const at of [4, 0]) await fetch(base + at, limits)
+  for (const base of bases) await fetch(base + 4, limits)
+  port.resume()
+  // This verification is queued behind all readaheads.
+  await fetch(log.logEndOffset - 4, limits)
+  expect(port.pendingCount).toBe(6)
 })
 
 test('corruption is served within the window, and detected by the thread after it', async () => {

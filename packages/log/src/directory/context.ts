@@ -166,6 +166,8 @@ export class LogContext {
    */
   readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
   readonly verifications = new Slots(concurrentVerificationsMax)
+  /** The running and queued verifications that no fetch has requested yet. */
+  readaheadCount = 0
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames

@@ -10,6 +10,8 @@ import { VerifiedRanges } from './verified-ranges.ts'
 /** One readahead covers this many fetches of the same size, up to the maximum. */
 const readaheadFetches = 4
 const readaheadBytesMax = 8 * 1024 * 1024
+/** Bounds the delay of a fetch whose verification is queued behind readaheads. */
+const pendingReadaheadsMax = 6
 
 interface ByteRange {
   readonly from: number
@@ -23,6 +25,8 @@ export class SegmentVerifier {
   readonly #port: ZeroCopyPort
   readonly #verified: VerifiedRanges
   #readahead: (ByteRange & { readonly done: Promise<void> }) | null = null
+  /** The end of the last failed readahead. Repeating it could block on a bad sector again. */
+  #failedEnd = 0
 
   constructor(segment: Segment, context: Segments['context'], port: ZeroCopyPort) {
     this.#segment = segment
@@ -57,11 +61,11 @@ export class SegmentVerifier {
   readAhead(fetched: ByteRange, intervalMs: number, offsets: IndexEntries): void {
     // The result would expire before a slow consumer reaches its end.
     if (2 * readaheadFetches * intervalMs >= this.#port.verifyIntervalMs) return
-    if (this.#readahead !== null) return
+    if (this.#readahead !== null || this.#context.readaheadCount >= pendingReadaheadsMax) return
     const { baseOffset, sizeBytes } = this.#segment
     const windowBytes = Math.min(readaheadFetches * (fetched.to - fetched.from), readaheadBytesMax)
     const from = this.#firstUnverified(fetched.to)
-    if (from - fetched.to >= windowBytes) return
+    if (from - fetched.to >= windowBytes || from < this.#failedEnd) return
     const to =
       from + windowBytes >= sizeBytes
         ? sizeBytes
@@ -70,12 +74,15 @@ export class SegmentVerifier {
   }
 
   async #runReadahead(range: ByteRange): Promise<void> {
+    this.#context.readaheadCount++
     try {
-      await this.#verifyAsync(range)
+      if (!(await this.#verifyAsync(range))) this.#failedEnd = range.to
     } catch (error) {
       // The range stays unverified, so the fetch that needs it reads it again and reports this.
       if (!(error instanceof ClusterError)) throw error
+      this.#failedEnd = range.to
     } finally {
+      this.#context.readaheadCount--
       this.#readahead = null
     }
   }
