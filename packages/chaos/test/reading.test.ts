@@ -1,12 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ClusterClient, PartitionReader, Producer } from '@trimaran/client'
+import { ClusterClient, KafkaConnection, PartitionReader, Producer } from '@trimaran/client'
 import { startCluster } from '@trimaran/testkit'
 import { apis } from '@trimaran/protocol'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { HistoryFile } from '../src/history-file.ts'
 import { LoadCounters } from '../src/load/counters.ts'
+import { Load } from '../src/load/load.ts'
 import { readAll } from '../src/load/reading.ts'
 import { plainRecord } from '../src/load/records.ts'
 import { singleTopic } from '../src/load/topics.ts'
@@ -72,4 +73,34 @@ test('a leader without new records does not slow the reading of another', async 
     { topic: 't', partition: 1, nextOffset: 0, highWatermark: 0 },
   ])
   expect(await reader.poll()).toHaveLength(1)
+})
+
+test('a corrupt response is reported, even if the retry succeeds', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  await cluster.createTopic({ name: 't', partitions: 1 })
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-reading-'))
+  const file = new HistoryFile(join(directory, 'history.jsonl'))
+  const request = Reflect.get(KafkaConnection.prototype, 'request')
+  const spy = vi.spyOn(KafkaConnection.prototype, 'request')
+  spy.mockImplementation(async function (api, ...rest) {
+    const response = await request.call(this, api, ...rest)
+    const records = api === apis.fetch ? response.responses[0]?.partitions[0]?.records : null
+    if (records?.length > 0) {
+      records[records.length - 1] ^= 1
+      spy.mockRestore()
+    }
+    return response
+  })
+  const { bootstrapServers } = cluster
+  const workload = { producers: 1, consumers: 1, acks: -1, recordsPerSecond: 100, seed: 1 }
+  const load = new Load({ ...workload, bootstrapServers, topics: singleTopic('t', 1, {}), file })
+  onTestFinished(async () => {
+    spy.mockRestore()
+    await load.close()
+    file.close()
+    rmSync(directory, { recursive: true })
+  })
+  load.start()
+  await expect.poll(() => load.counters.read, { timeout: 10_000 }).toBeGreaterThan(0)
+  expect(await load.finish()).toEqual([expect.stringMatching(/^t-0: the batch .* is corrupt/)])
 })

@@ -21,6 +21,9 @@ export interface AbortedTransaction {
   readonly firstOffset: number
 }
 
+/** A broker sent a batch with a wrong checksum. */
+export class CorruptBatchError extends ClientError {}
+
 /** A control record's key is a 2-byte version followed by a 2-byte type. */
 const markerTypeOffset = 2
 const abortMarker = 0
@@ -34,6 +37,7 @@ export function fetchedRecords(
   records: Uint8Array,
   nextOffset: number,
   abortedTransactions: readonly AbortedTransaction[] | null,
+  partitionName: string,
 ): { readonly records: FetchedRecord[]; readonly nextOffset: number } {
   const visible: FetchedRecord[] = []
   let next = nextOffset
@@ -41,9 +45,9 @@ export function fetchedRecords(
   forEachBatch(records, (header, at) => {
     // With zero-copy fetch, brokers do not verify every batch that they send.
     if (!verifyBatchCrc(records, at, header.sizeBytes))
-      throw new ClientError(
-        `the batch at offset ${header.baseOffset} is corrupt (checksum mismatch). Retry in a ` +
-          'minute, and run `trimaran why` if it fails again',
+      throw new CorruptBatchError(
+        `${partitionName}: the batch at offset ${header.baseOffset} is corrupt (checksum ` +
+          'mismatch). Retry in a minute, and run `trimaran why` if it fails again',
       )
     if (!aborted.isAborted(header, records, at) && !header.isControl) {
       const { timestampType, partitionLeaderEpoch: leaderEpoch } = header

@@ -6,6 +6,7 @@ import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { requestOffsets } from './list-offsets.ts'
 import { outcomeText } from './outcome.ts'
+import { toPartitionName } from './partition-name.ts'
 
 /** A record with the topic and partition that it was read from. */
 export interface ConsumedRecord extends FetchedRecord {
@@ -228,7 +229,12 @@ export class PartitionReader {
         position.highWatermark = this.#readCommitted ? data.lastStableOffset : data.highWatermark
         if (data.records === null) continue
         const aborted = this.#readCommitted ? data.abortedTransactions : null
-        const { records, nextOffset } = fetchedRecords(data.records, position.nextOffset, aborted)
+        const { records, nextOffset } = fetchedRecords(
+          data.records,
+          position.nextOffset,
+          aborted,
+          toPartitionName(position),
+        )
         for (const record of records) {
           consumed.push({ ...record, topic: position.topic, partition: position.partition })
         }

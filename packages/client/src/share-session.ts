@@ -121,7 +121,7 @@ export class ShareSession {
           )
         fetched.isStale ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
-        const sent = fetchedRecords(data.records, 0, null).records
+        const sent = fetchedRecords(data.records, 0, null, toPartitionName(at)).records
         const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
         for (const gap of gaps) this.acknowledge(at, { ...gap, type: acknowledgeTypes.gap })
         const { topic, partition } = at

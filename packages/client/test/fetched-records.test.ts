@@ -87,5 +87,7 @@ describe('fetched records', () => {
 test('a batch with a wrong checksum is rejected', () => {
   const bytes = encodeBatch(written(7, 1, 'value'))
   bytes[bytes.length - 2] ^= 1
-  expect(() => fetchedRecords(bytes, 7, null)).toThrow('offset 7 is corrupt')
+  expect(() => fetchedRecords(bytes, 7, null, 'orders-3')).toThrow(
+    'orders-3: the batch at offset 7 is corrupt',
+  )
 })

@@ -190,6 +190,7 @@ async function fetchIntoLedger(
     response.records ?? new Uint8Array(),
     ledger.position,
     null,
+    `${topic}-${fetchPartition.partition}`,
   )
   for (const { key, offset } of records) ledger.recordFound(parseOrderNumber(key, offset), offset)
   if (nextOffset >= response.highWatermark) ledger.onReachedEnd()

@@ -1,3 +1,5 @@
+import { CorruptBatchError } from '@trimaran/client/fetched-records'
+
 /** Workload counters for the live progress output. The history has the details. */
 export class LoadCounters {
   unknown = 0
@@ -5,6 +7,8 @@ export class LoadCounters {
   read = 0
   committed = 0
   lastError = ''
+  /** The first checksum error. A corrupt batch is never decoded, so the history cannot show it. */
+  corruption: string | null = null
   /** When each partition of every topic last acknowledged a record. */
   readonly #lastAckMs = new Map<string, number>()
   #acknowledged = 0
@@ -24,9 +28,10 @@ export class LoadCounters {
     this.#lastAckMs.set(partition, performance.now())
   }
 
-  recordError(error: string): void {
+  recordError(error: Error | string): void {
     this.errors++
-    this.lastError = error
+    this.lastError = typeof error === 'string' ? error : error.message
+    if (error instanceof CorruptBatchError) this.corruption ??= error.message
   }
 
   get acknowledgedCount(): number {

@@ -179,7 +179,7 @@ export class GroupReader implements LoadMember {
       await commitOffsets(this.#offsets, group, offsets, { memberId, generationId: generation })
     } catch (error) {
       for (const op of ops) file.end('commit', op, 'info')
-      counters.recordError((error as Error).message)
+      counters.recordError(error as Error)
       await sleep(errorBackoffMs)
       return false
     }

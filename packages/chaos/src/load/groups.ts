@@ -95,7 +95,7 @@ export class GroupLoad {
     const laggingGroups: string[] = []
     const isDone = (type: GroupType): Promise<boolean> =>
       hasReadAll(client, topic, type).catch((error: Error) => {
-        counters.recordError(error.message)
+        counters.recordError(error)
         return false
       })
     for (const type of types) {
@@ -123,7 +123,7 @@ export class GroupLoad {
   async #runMemberLoop(type: GroupType, name: string, random: Prng): Promise<void> {
     const { topic, file, counters } = this.#options
     const onError = (error: Error): Promise<void> => {
-      counters.recordError(error.message)
+      counters.recordError(error)
       return sleep(errorBackoffMs)
     }
     for (let incarnation = 1; !this.#isStopped; incarnation++) {

@@ -175,7 +175,9 @@ export class Load {
     const unread = await readAll(reading, blockedPartitions)
     this.#stopReading = true
     await this.#reading
+    const { corruption } = this.counters
     return [
+      ...(corruption === null ? [] : [corruption]),
       ...unread.map(partition => `${partition} could not be read to its end`),
       ...laggingGroups,
       ...this.#transactionWriters.flatMap(writer => writer.inconclusiveReasons),

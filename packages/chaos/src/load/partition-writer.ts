@@ -60,7 +60,7 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
     try {
       sender ??= await Sender.open(options)
     } catch (error) {
-      counters.recordError((error as Error).message)
+      counters.recordError(error as Error)
       await sleep(errorBackoffMs)
       continue
     }

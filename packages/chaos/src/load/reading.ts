@@ -82,7 +82,7 @@ async function tryListOffset(
     const found = await listOffsets(client, topic, [partition], timestamp, readCommitted)
     return found.get(partition) ?? null
   } catch (error) {
-    counters.recordError((error as Error).message)
+    counters.recordError(error as Error)
     return null
   }
 }
@@ -118,7 +118,7 @@ export async function consumeContinuously(
       recordPolls(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
       // Rewind, to verify that the records already read still exist.
-      counters.recordError((error as Error).message)
+      counters.recordError(error as Error)
       reader = null
       await sleep(errorBackoffMs)
     }
@@ -167,7 +167,7 @@ export async function readAll(
       return await readOnce(options, blockedPartitions, `${options.process}#${attempt}`)
     } catch (error) {
       if (attempt === drainAttempts) throw error
-      options.counters.recordError((error as Error).message)
+      options.counters.recordError(error as Error)
     }
   }
 }
