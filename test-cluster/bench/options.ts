@@ -29,7 +29,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
 Workloads:
 ${workloads.map(({ name, title, isOptional }) => `  ${name.padEnd(18)} ${isOptional ? '*' : ' '} ${title}`).join('\n')}
 
-Exits with code 1 if a workload fails or misses a target, and 2 on a usage error.
+Exits with code 1 if a measured workload fails or misses a target, and 2 on a usage error.
 `
 
 const replacedWorkloads = new Map([

@@ -354,7 +354,7 @@ export class KafkaConnection {
     for (const part of slot.response ?? []) slot.responseBytes += part.length
     this.#admission.end(slot, slot.responseBytes)
     if (this.context.closed) return
-    // A later request could take effect, but would never get its response.
+    // Start no further requests, because their responses would never be written.
     if (slot.closeReason !== null) this.#closing = true
     this.#lastActiveMs = this.#listener.nowMs()
     this.#flush()

@@ -234,7 +234,7 @@ test('a handler can close its connection, after earlier responses are written (K
   expect(failures).toEqual([])
 })
 
-test('no request is handled after a failed one, while an earlier one is in flight', async () => {
+test('a request that arrives after a failure is dropped, even with an earlier one in flight', async () => {
   const slow = Promise.withResolvers()
   const handled = []
   const { dial } = await listening((_connection, frame) => {

@@ -78,7 +78,7 @@ async function create(
       collectResults(forwarded.response.topics, part, created, responses, context)
       continue
     }
-    // The controller is not responding. Fail the remaining parts instead of timing out on each.
+    // The controller is not responding or the request has timed out, so fail the remaining parts.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const { name } of part) responses.set(name, failed(name, errorCode, errorMessage))

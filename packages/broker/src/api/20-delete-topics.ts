@@ -125,7 +125,7 @@ async function remove(
         })
       continue
     }
-    // The controller is not responding. Fail the remaining parts instead of timing out on each.
+    // The controller is not responding or the request has timed out, so fail the remaining parts.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const topic of part) responses.push(failed(topic, errorCode, errorMessage))

@@ -96,7 +96,7 @@ async function reassign(
       continue
     }
     if (responses.length === 0) return { responses, failure: forwarded }
-    // The controller is not responding. Fail the remaining parts instead of timing out on each.
+    // The controller is not responding or the request has timed out, so fail the remaining parts.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
