@@ -103,9 +103,9 @@ describe.skipIf(!hasApacheKafka)("Apache's administration tools", { timeout: tim
     const before = await describeGroup()
     expect(new Set(before.map(row => row[2]))).toEqual(new Set(['0', '1', '2']))
     expect([3, 4, 5].map(column => total(before, column))).toEqual([500, 500, 0])
-    expect(await groups('--describe', '--group', 'console-group', '--state')).toMatch(
-      /console-group\s+127\.0\.0\.1:2113\d\s+\([123]\)\s+-?\s*Empty\s+0/,
-    )
+    const state = await groups('--describe', '--group', 'console-group', '--state')
+    const coordinator = /console-group\s+(\S+)\s+\([123]\)\s+-?\s*Empty\s+0/.exec(state)?.[1]
+    expect(cluster.bootstrapServers.split(','), state).toContain(coordinator)
     expect(await groups('--list', '--state')).toMatch(/console-group\s+Empty/)
 
     const reset = ['--reset-offsets', '--group', 'console-group', '--topic', 'console']
