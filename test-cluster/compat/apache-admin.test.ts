@@ -105,7 +105,7 @@ describe.skipIf(!hasApacheKafka)("Apache's administration tools", { timeout: tim
     expect([3, 4, 5].map(column => total(before, column))).toEqual([500, 500, 0])
     const state = await groups('--describe', '--group', 'console-group', '--state')
     const coordinator = /console-group\s+(\S+)\s+\([123]\)\s+-?\s*Empty\s+0/.exec(state)?.[1]
-    expect(cluster.bootstrapServers.split(','), state).toContain(coordinator)
+    expect(cluster.bootstrapServers.split(',')).toContain(coordinator)
     expect(await groups('--list', '--state')).toMatch(/console-group\s+Empty/)
 
     const reset = ['--reset-offsets', '--group', 'console-group', '--topic', 'console']
