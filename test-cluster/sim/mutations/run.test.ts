@@ -3,7 +3,8 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { parseOptions } from '../options.ts'
 import { packagesUrl } from './mutation.ts'
-import { failureIn } from './scripted-tests.ts'
+import { mutations } from './mutations.ts'
+import { failureIn, runScriptedTest } from './scripted-tests.ts'
 
 const main = fileURLToPath(new URL('../main.ts', import.meta.url))
 
@@ -28,6 +29,13 @@ test('a simulator that crashes on startup detects nothing, and the run fails', (
   const { status, stdout } = bank(['--bug', 'B06'], { NODE_OPTIONS: dying })
   expect(stdout).toContain('\n    1 by nothing\n        B06\n✗ B06: 4 seeds in a row crash')
   expect(status).toBe(1)
+})
+
+test('a scripted test that is killed reports the timeout', async () => {
+  expect(await runScriptedTest(mutations.B22.test, null, 1)).toEqual({
+    kind: 'broken',
+    message: 'vitest wrote no report: timed out after 1 ms',
+  })
 })
 
 test.for([

@@ -23,7 +23,7 @@ import {
   computeScore,
   scoreText,
 } from './score.ts'
-import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
+import { runScriptedTest } from './scripted-tests.ts'
 
 /** Print a progress line after this long without output. */
 const progressIntervalMs = 10_000
@@ -32,7 +32,7 @@ const progressIntervalMs = 10_000
 export async function runMutations(options: RunOptions): Promise<number> {
   const bugs = options.bug === null ? bugNames : [options.bug]
   const startedMs = performance.now()
-  using searches = new Searches(options, bugs)
+  using searches = new Searches(options)
   const say = (line: string): void => {
     if (!options.json) console.log(line)
     progress.refresh()
@@ -59,19 +59,16 @@ export async function runMutations(options: RunOptions): Promise<number> {
   return findings.some(({ complaints }) => complaints.length > 0) ? 1 : 0
 }
 
-/** Runs the processes for `judge`. Unmutated runs are cached because many mutations share them. */
+/** Runs the processes for `judge`. Unmutated seeds are cached because mutations share them. */
 class Searches {
   readonly #options: RunOptions
-  readonly #bugs: readonly BugName[]
   readonly #doing = new Map<BugName, string>()
-  readonly #sound = new SimulatorProcess(null)
-  readonly #soundSeeds = new Map<string, Promise<Failure | null>>()
-  #lastSoundSeed: Promise<Failure | null> = Promise.resolve(null)
-  #soundTests: Promise<TestReport> | null = null
+  readonly #unmutated = new SimulatorProcess(null)
+  readonly #unmutatedSeeds = new Map<string, Promise<Failure | null>>()
+  #lastUnmutatedSeed: Promise<Failure | null> = Promise.resolve(null)
 
-  constructor(options: RunOptions, bugs: readonly BugName[]) {
+  constructor(options: RunOptions) {
     this.#options = options
-    this.#bugs = bugs
   }
 
   get doing(): string {
@@ -100,12 +97,12 @@ class Searches {
     const trials: Trials = {
       seed: async (seed, hasBug) => {
         this.#doing.set(bug, `seed ${seed} ${hasBug ? `of ${seeds.last}` : 'unmutated'}`)
-        if (!hasBug) return this.#soundSeed(seed, settings)
+        if (!hasBug) return this.#unmutatedSeed(seed, settings)
         return (await simulator.run({ seed, ...settings })).failure
       },
-      test: async (test, hasBug) => {
-        this.#doing.set(bug, hasBug ? 'its test' : 'unmutated tests')
-        return failureIn(await (hasBug ? runTests([test], bug) : this.#allSoundTests()), test)
+      test: (test, hasBug) => {
+        this.#doing.set(bug, hasBug ? 'its test' : 'its test, unmutated')
+        return runScriptedTest(test, hasBug ? bug : null)
       },
       raftSeeds: isRaftBug(bug)
         ? (range, hasBug) => {
@@ -120,22 +117,17 @@ class Searches {
   }
 
   /** Runs unmutated seeds sequentially in one warm process. */
-  #soundSeed(seed: number, settings: SeedSettings): Promise<Failure | null> {
+  #unmutatedSeed(seed: number, settings: SeedSettings): Promise<Failure | null> {
     const key = JSON.stringify([seed, settings])
-    const known = this.#soundSeeds.get(key)
+    const known = this.#unmutatedSeeds.get(key)
     if (known !== undefined) return known
-    const run = async () => (await this.#sound.run({ seed, ...settings })).failure
-    this.#lastSoundSeed = this.#lastSoundSeed.then(run)
-    this.#soundSeeds.set(key, this.#lastSoundSeed)
-    return this.#lastSoundSeed
-  }
-
-  #allSoundTests(): Promise<TestReport> {
-    const tests = this.#bugs.flatMap(bug => mutations[bug].test ?? [])
-    return (this.#soundTests ??= runTests(tests, null))
+    const run = async () => (await this.#unmutated.run({ seed, ...settings })).failure
+    this.#lastUnmutatedSeed = this.#lastUnmutatedSeed.then(run)
+    this.#unmutatedSeeds.set(key, this.#lastUnmutatedSeed)
+    return this.#lastUnmutatedSeed
   }
 
   [Symbol.dispose](): void {
-    this.#sound[Symbol.dispose]()
+    this.#unmutated[Symbol.dispose]()
   }
 }

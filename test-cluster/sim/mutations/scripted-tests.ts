@@ -1,5 +1,6 @@
 /** Runs individual package tests, with or without a mutation, and parses the vitest report. */
-import { execFile } from 'node:child_process'
+import { execFile, type ExecFileException } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -12,7 +13,7 @@ import { packagesUrl, type ScriptedTest } from './mutation.ts'
 import type { BugName } from './mutations.ts'
 
 /** The fields of vitest's JSON report that are used here. */
-export interface TestReport {
+interface TestReport {
   readonly testResults: readonly {
     readonly name: string
     /** The error of a file that did not load. */
@@ -28,19 +29,20 @@ export interface TestReport {
 const vitestManifest = createRequire(import.meta.url).resolve('vitest/package.json')
 const vitestPath = join(dirname(vitestManifest), 'vitest.mjs')
 const configPath = fileURLToPath(new URL('vitest.config.ts', import.meta.url))
-/** The tests take seconds, so a run this long is in an infinite loop. */
+/** A test takes seconds, so a run this long is in an infinite loop. */
 const hangAfterMs = 300_000
 
 const testFilePath = ({ file }: ScriptedTest): string => fileURLToPath(new URL(file, packagesUrl))
 const toTitlePattern = ({ title }: ScriptedTest): string =>
   title.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&').replaceAll(/%[sij]/g, '.*')
 
-/** Runs the tests in one process. Returns an empty report if vitest wrote none. */
-export async function runTests(
-  tests: readonly ScriptedTest[],
+/** Runs the test in its own process. Returns null if it passed. */
+export async function runScriptedTest(
+  test: ScriptedTest,
   bug: BugName | null,
-): Promise<TestReport> {
-  const directory = await mkdtemp(join(tmpdir(), 'trimaran-bank-'))
+  timeoutMs = hangAfterMs,
+): Promise<TestFailure | null> {
+  const directory = await mkdtemp(join(tmpdir(), 'trimaran-mutation-'))
   const reportPath = join(directory, 'report.json')
   const args = [
     vitestPath,
@@ -48,19 +50,24 @@ export async function runTests(
     `--config=${configPath}`,
     '--reporter=json',
     `--outputFile=${reportPath}`,
-    `--testNamePattern=${tests.map(toTitlePattern).join('|')}`,
-    ...new Set(tests.map(testFilePath)),
+    `--testNamePattern=${toTitlePattern(test)}`,
+    testFilePath(test),
   ]
   const options = {
     env: buildProcessOptions(bug).env,
-    timeout: hangAfterMs,
+    timeout: timeoutMs,
     killSignal: 'SIGKILL' as const,
   }
   try {
     // The exit code does not distinguish a failed test from a failed run, so read the report.
-    await promisify(execFile)(process.execPath, args, options).catch(() => {})
-    const text = await readFile(reportPath, 'utf8').catch(() => '{ "testResults": [] }')
-    return JSON.parse(text) as TestReport
+    const outcome = await promisify(execFile)(process.execPath, args, options).then(
+      () => 'exited with code 0',
+      (error: ExecFileException) =>
+        error.killed ? `timed out after ${timeoutMs} ms` : error.message,
+    )
+    if (!existsSync(reportPath))
+      return { kind: 'broken', message: `vitest wrote no report: ${outcome}` }
+    return failureIn(JSON.parse(await readFile(reportPath, 'utf8')) as TestReport, test)
   } finally {
     await rm(directory, { recursive: true, force: true })
   }
