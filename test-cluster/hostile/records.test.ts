@@ -1,5 +1,6 @@
-import { promisify } from 'node:util'
-import { gzip } from 'node:zlib'
+import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
+import { createGzip } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, updateCrc } from '@trimaran/protocol'
 import { allocatePorts } from '../support/ports.ts'
@@ -69,6 +70,11 @@ function compressed(codec: number, content: Uint8Array): Buffer {
   batch.writeInt16BE(codec, ATTRIBUTES)
   updateCrc(batch, 0, batch.length)
   return batch
+}
+
+function gzipZeros(mebibytes: number): Promise<Buffer> {
+  const chunks = Array.from({ length: mebibytes }).fill(Buffer.alloc(1024 * 1024))
+  return buffer(Readable.from(chunks).pipe(createGzip()))
 }
 
 const { CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE } = errorCodes
@@ -172,7 +178,7 @@ test('a stored batch that cannot be decompressed breaks neither lookups nor the 
   await scene.createTopic('unseen', { configs })
   const leader = await scene.leaderOf('unseen')
   const client = await connectToLeader('unseen')
-  const bomb = compressed(1, await promisify(gzip)(Buffer.alloc(512 * 1024 * 1024)))
+  const bomb = compressed(1, await gzipZeros(512))
   const place = { topic: 'unseen', partition: 0 }
   const before = leader.rssBytes()
   for (const bytes of [...unreadable.map(([, make]) => make()), bomb, good()])
@@ -243,10 +249,19 @@ test('records with incorrect lengths are rejected (K32)', async () => {
 
 test('half a gigabyte compressed to half a megabyte is rejected without being decompressed (K33)', async () => {
   const client = await connectToLeader('compacted')
-  const bomb = compressed(1, await promisify(gzip)(Buffer.alloc(512 * 1024 * 1024)))
+  const produce = async (batch: Buffer): Promise<number> =>
+    (await client.produce({ topic: 'compacted', partition: 0 }, batch)).errorCode
+  // The gzip checksum is wrong, which the broker notices only if it decompresses everything.
+  const zeros = async (mebibytes: number): Promise<Buffer> => {
+    const content = await gzipZeros(mebibytes)
+    content[content.length - 8] ^= 1
+    return compressed(1, content)
+  }
+  const bomb = await zeros(512)
+  // This request also starts the broker's worker thread, which is not part of the measurement.
+  expect(await produce(await zeros(1))).toBe(INVALID_RECORD)
   const startMs = performance.now()
-  const { errorCode } = await client.produce({ topic: 'compacted', partition: 0 }, bomb)
-  expect(errorCode).toBe(MESSAGE_TOO_LARGE)
+  expect(await produce(bomb)).toBe(MESSAGE_TOO_LARGE)
   expect(performance.now() - startMs).toBeLessThan(1_000)
 })
 
