@@ -185,11 +185,10 @@ describe.each([
   })
 
   test('tests of vitest, Jest and Node kill a leader', async () => {
-    // The build scripts of their dependencies are not needed here, and pnpm would end with an error
-    // because of them.
-    await shell(
-      `${add} vitest jest kafkajs typescript @types/node${add === pnpm ? ' --ignore-scripts' : ''}`,
-    )
+    // pnpm fails on Jest's unapproved build scripts, which are not needed here. --ignore-scripts
+    // would also skip our build, because adding the vitest peer dependency reinstalls the package.
+    const flags = add === pnpm ? '--config.strict-dep-builds=false' : ''
+    await shell(`${add} vitest jest kafkajs typescript @types/node ${flags}`)
     cpSync(join(import.meta.dirname, 'project'), directory, { recursive: true })
     expect(await shell('npx vitest run')).toContain('1 passed')
     expect(await shell('npx jest kill-leader')).toContain('1 passed')
