@@ -7,10 +7,12 @@
  *
  * With --tally, the summary includes earlier runs that used the same file.
  */
+import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { runStage } from './run-stage.ts'
-import { type Stage, stages } from './stages.ts'
+import { root, type Stage, stages } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
 
 const listText = (listed: readonly Stage[]): string =>
@@ -34,6 +36,15 @@ function parse() {
   }
 }
 
+/**
+ * Makes the tests start commands and nodes from the built package. It is what users run, and it
+ * starts twice as fast as the sources.
+ */
+function useBuiltPackage(): void {
+  execFileSync(process.execPath, [join(root, 'scripts/package/main.ts')], { stdio: 'inherit' })
+  process.env['TRIMARAN_TEST_CLI'] = join(root, 'generated/main.js')
+}
+
 const { values, positionals } = parse()
 const [tier, ...names] = positionals
 const ofTier = stages.filter(
@@ -53,6 +64,7 @@ if (values.list) {
     file !== undefined && existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
+  if (tier === 'ci' && chosen.some(stage => 'files' in stage)) useBuiltPackage()
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { defaultDirectory, writeState } from '@trimaran/local-cluster/processes/state'
 import { onTestFinished, vi } from 'vitest'
+import { cliMain } from '../support/run.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -47,7 +48,7 @@ export class Operator {
     const program = (name: string, line: string): void =>
       writeFileSync(join(this.#bin, name), `#!/bin/sh\n${line}\n`, { mode: 0o755 })
     program('npx', 'exec "$@"')
-    program('trimaran', `exec '${process.execPath}' '${root}/packages/cli/src/main.ts' "$@"`)
+    program('trimaran', `exec '${process.execPath}' '${cliMain}' "$@"`)
     onTestFinished(async () => {
       await this.run('trimaran cluster down || true')
       rmSync(this.directory, { recursive: true, force: true })

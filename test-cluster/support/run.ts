@@ -4,8 +4,9 @@ import { join } from 'node:path'
 
 export { until } from '@trimaran/local-cluster/processes/wait-until'
 
-/** Node runs this file as the `trimaran` command. */
-export const cliMain = join(import.meta.dirname, '../../packages/cli/src/main.ts')
+/** Node runs this file as the `trimaran` command. The `ci` tier selects the built package. */
+export const cliMain =
+  process.env['TRIMARAN_TEST_CLI'] ?? join(import.meta.dirname, '../../packages/cli/src/main.ts')
 
 export interface Outcome {
   readonly code: number | null

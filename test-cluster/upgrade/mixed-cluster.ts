@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { dirname } from 'node:path'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import type { CliCluster } from '../support/cli-cluster.ts'
 import { procText } from '../support/proc.ts'
@@ -26,7 +27,9 @@ export class MixedCluster {
 
   /** Checks the running process, so that a node started with the wrong program cannot pass. */
   versionOf(node: number): Version {
-    return procText(`${this.cluster.pid(node)}/cmdline`).includes('node-process.ts') ? 'new' : 'old'
+    const commandLine = procText(`${this.cluster.pid(node)}/cmdline`)
+    assert.match(commandLine, /node-process/)
+    return commandLine.includes(`${dirname(this.#mains.old)}/`) ? 'old' : 'new'
   }
 
   expectNoneDied(): void {

@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { join } from 'node:path'
 
-const main = join(import.meta.dirname, '../../src/main.ts')
+const main = process.env['TRIMARAN_TEST_CLI'] ?? join(import.meta.dirname, '../../src/main.ts')
 
 export interface Outcome {
   readonly code: number
