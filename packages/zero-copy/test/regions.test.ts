@@ -141,14 +141,26 @@ test('corruption found by readahead fails only the fetch that reaches it', async
   expect(verifiedBatches().filter(count => count > 4)).toEqual([16])
 })
 
+test('a failed readahead does not disable readahead for earlier records', async () => {
+  const { consume, fetch, path, verifiedBatches } = await openBacklog()
+  flipBit(path, 90.5 * 50 * KiB)
+  for (const offset of [70, 74, 78]) await fetch(offset, { maxBytes: 210 * KiB })
+  expect(verifiedBatches()).toEqual([4, 4, 16, 4])
+  await consume(5)
+  expect(verifiedBatches().slice(4)).toEqual([4, 4, 16, 16])
+})
+
 test('a rejected readahead fails only the fetch that reaches it', async () => {
+  let readaheadCount = 0
   const verify = async ({ position, lengthBytes }) => {
+    if (lengthBytes > 300 * KiB) readaheadCount++
     if (position + lengthBytes > 18 * 50 * KiB) throw new ClusterError('DISK_FAILED', 'bad sector')
     return true
   }
   const { consume, offsets } = await openBacklog({ verify })
   await expect(consume(25)).rejects.toThrow('bad sector')
   expect(offsets).toEqual(firstOffsets(16))
+  expect(readaheadCount).toBe(1)
 })
 
 /** Returns a port on which readaheads, which are larger than a fetch, wait for `resume`. */

@@ -166,7 +166,7 @@ export class LogContext {
    */
   readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
   readonly verifications = new Slots(concurrentVerificationsMax)
-  /** The running and queued verifications that no fetch has requested yet. */
+  /** The number of running and queued readaheads. */
   readaheadCount = 0
   readonly strays: StrayFolders
   readonly directory: string

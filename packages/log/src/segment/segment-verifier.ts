@@ -18,6 +18,8 @@ interface ByteRange {
   readonly to: number
 }
 
+const overlaps = (a: ByteRange, b: ByteRange): boolean => a.from < b.to && b.from < a.to
+
 /** Verifies the checksums of a segment's batches before they are sent as file regions. */
 export class SegmentVerifier {
   readonly #segment: Segment
@@ -25,8 +27,8 @@ export class SegmentVerifier {
   readonly #port: ZeroCopyPort
   readonly #verified: VerifiedRanges
   #readahead: (ByteRange & { readonly done: Promise<void> }) | null = null
-  /** The end of the last failed readahead. Repeating it could block on a bad sector again. */
-  #failedEnd = 0
+  /** The last failed readahead. Repeating it could block on a bad sector again. */
+  #failed: ByteRange | null = null
 
   constructor(segment: Segment, context: Segments['context'], port: ZeroCopyPort) {
     this.#segment = segment
@@ -48,9 +50,9 @@ export class SegmentVerifier {
   }
 
   /** Waits for a readahead that overlaps the range, so that nothing is read twice. */
-  *awaitReadahead({ from, to }: ByteRange): Reading<void> {
+  *awaitReadahead(range: ByteRange): Reading<void> {
     const readahead = this.#readahead
-    if (readahead === null || readahead.from >= to || readahead.to <= from) return
+    if (readahead === null || !overlaps(readahead, range)) return
     yield* fromDisk({ file: this.#segment.file, now: () => {}, later: () => readahead.done })
   }
 
@@ -65,22 +67,24 @@ export class SegmentVerifier {
     const { baseOffset, sizeBytes } = this.#segment
     const windowBytes = Math.min(readaheadFetches * (fetched.to - fetched.from), readaheadBytesMax)
     const from = this.#firstUnverified(fetched.to)
-    if (from - fetched.to >= windowBytes || from < this.#failedEnd) return
+    if (from - fetched.to >= windowBytes) return
     const to =
       from + windowBytes >= sizeBytes
         ? sizeBytes
         : (lastEntryWithin(offsets, baseOffset, from + windowBytes)?.position ?? 0)
-    if (to > from) this.#readahead = { from, to, done: this.#runReadahead({ from, to }) }
+    const range = { from, to }
+    if (to <= from || (this.#failed !== null && overlaps(this.#failed, range))) return
+    this.#readahead = { ...range, done: this.#runReadahead(range) }
   }
 
   async #runReadahead(range: ByteRange): Promise<void> {
     this.#context.readaheadCount++
     try {
-      if (!(await this.#verifyAsync(range))) this.#failedEnd = range.to
+      if (!(await this.#verifyAsync(range))) this.#failed = range
     } catch (error) {
       // The range stays unverified, so the fetch that needs it reads it again and reports this.
       if (!(error instanceof ClusterError)) throw error
-      this.#failedEnd = range.to
+      this.#failed = range
     } finally {
       this.#context.readaheadCount--
       this.#readahead = null
