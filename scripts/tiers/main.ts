@@ -7,7 +7,6 @@
  *
  * With --tally, the summary includes earlier runs that used the same file.
  */
-import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -40,8 +39,9 @@ function parse() {
  * Makes the tests start commands and nodes from the built package. It is what users run, and it
  * starts twice as fast as the sources.
  */
-function useBuiltPackage(): void {
-  execFileSync(process.execPath, [join(root, 'scripts/package/main.ts')], { stdio: 'inherit' })
+async function useBuiltPackage(tally: Tally): Promise<void> {
+  const command = ['node', 'scripts/package/main.ts'] as const
+  await runStage({ tier: 'ci', name: 'build', about: 'the package under test', command }, tally)
   process.env['TRIMARAN_TEST_CLI'] = join(root, 'generated/main.js')
 }
 
@@ -64,7 +64,7 @@ if (values.list) {
     file !== undefined && existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
-  if (tier === 'ci' && chosen.some(stage => 'files' in stage)) useBuiltPackage()
+  if (tier === 'ci' && chosen.some(stage => 'files' in stage)) await useBuiltPackage(tally)
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

@@ -247,7 +247,7 @@ test('records with incorrect lengths are rejected (K32)', async () => {
   }
 })
 
-test('half a gigabyte compressed to half a megabyte is rejected without being decompressed (K33)', async () => {
+test('a 512 MiB decompression bomb is rejected before its end is reached (K33)', async () => {
   const client = await connectToLeader('compacted')
   const produce = async (batch: Buffer): Promise<number> =>
     (await client.produce({ topic: 'compacted', partition: 0 }, batch)).errorCode
@@ -258,8 +258,8 @@ test('half a gigabyte compressed to half a megabyte is rejected without being de
     return compressed(1, content)
   }
   const bomb = await zeros(512)
-  // This request also starts the broker's worker thread, which is not part of the measurement.
-  expect(await produce(await zeros(1))).toBe(INVALID_RECORD)
+  // Too large to check on the event loop, so it starts the worker thread before the measurement.
+  expect(await produce(await zeros(16))).toBe(INVALID_RECORD)
   const startMs = performance.now()
   expect(await produce(bomb)).toBe(MESSAGE_TOO_LARGE)
   expect(performance.now() - startMs).toBeLessThan(1_000)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { realpathSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import type { CliCluster } from '../support/cli-cluster.ts'
@@ -29,7 +30,7 @@ export class MixedCluster {
   versionOf(node: number): Version {
     const commandLine = procText(`${this.cluster.pid(node)}/cmdline`)
     assert.match(commandLine, /node-process/)
-    return commandLine.includes(`${dirname(this.#mains.old)}/`) ? 'old' : 'new'
+    return commandLine.includes(`${dirname(realpathSync(this.#mains.old))}/`) ? 'old' : 'new'
   }
 
   expectNoneDied(): void {

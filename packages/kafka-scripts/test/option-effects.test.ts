@@ -257,7 +257,7 @@ test('a script wrapper falls back to another Node or installation, and never run
     writeFileSync(file, text.replace(new RegExp(`^${variable}=.*`, 'm'), `${variable}=/gone`))
     return spawnSync(file, ['a b'], { env: { PATH: path }, encoding: 'utf8' })
   }
-  expect(without('node').stdout).toMatch(/^node \S+main.ts script kafka-topics.sh a b\n$/)
+  expect(without('node').stdout).toMatch(/^node \S+main\.[jt]s script kafka-topics.sh a b\n$/)
   expect(without('program')).toMatchObject({
     status: 1,
     stdout: '',
