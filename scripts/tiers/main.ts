@@ -8,10 +8,9 @@
  * With --tally, the summary includes earlier runs that used the same file.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { runStage } from './run-stage.ts'
-import { root, type Stage, stages } from './stages.ts'
+import { type Stage, stages } from './stages.ts'
 import { emptyTally, summaryText, type Tally } from './tally.ts'
 
 const listText = (listed: readonly Stage[]): string =>
@@ -35,14 +34,11 @@ function parse() {
   }
 }
 
-/**
- * Makes the tests start commands and nodes from the built package. It is what users run, and it
- * starts twice as fast as the sources.
- */
-async function useBuiltPackage(tally: Tally): Promise<void> {
-  const command = ['node', 'scripts/package/main.ts'] as const
-  await runStage({ tier: 'ci', name: 'build', about: 'the package under test', command }, tally)
-  process.env['TRIMARAN_TEST_CLI'] = join(root, 'generated/main.js')
+const build: Stage = {
+  tier: 'ci',
+  name: 'build',
+  about: 'the package under test',
+  command: ['node', 'scripts/package/main.ts'],
 }
 
 const { values, positionals } = parse()
@@ -64,7 +60,7 @@ if (values.list) {
     file !== undefined && existsSync(file)
       ? (JSON.parse(readFileSync(file, 'utf8')) as Tally)
       : emptyTally()
-  if (tier === 'ci' && chosen.some(stage => 'files' in stage)) await useBuiltPackage(tally)
+  if (chosen.some(stage => 'files' in stage && stage.usesBuiltPackage)) await runStage(build, tally)
   for (const stage of chosen) await runStage(stage, tally)
   if (values['fail-on-skip'] && tally.skipped.length > 0)
     tally.failures.push('Tests were skipped. Install the tools listed in CONTRIBUTING.md.')

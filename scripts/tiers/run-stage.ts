@@ -89,7 +89,12 @@ function runTests(stage: TestStage, tally: Tally): void {
   const { status } = spawnSync(join(root, 'node_modules/.bin/vitest'), args, {
     cwd: root,
     stdio: 'inherit',
-    env: { ...process.env, TRIMARAN_TIER: stage.tier, [errorsFileVariable]: errors },
+    env: {
+      ...process.env,
+      TRIMARAN_TIER: stage.tier,
+      [errorsFileVariable]: errors,
+      ...(stage.usesBuiltPackage && { TRIMARAN_TEST_CLI: join(root, 'generated/main.js') }),
+    },
   })
   const failuresBefore = tally.failures.length
   try {

@@ -38,6 +38,11 @@ export interface TestStage extends Named {
    * more for tests that mostly wait.
    */
   readonly workers?: number
+  /**
+   * Starts commands and nodes from the built package. It is what users run, and it starts twice as
+   * fast as the sources.
+   */
+  readonly usesBuiltPackage?: boolean
 }
 
 export type Stage = CommandStage | TestStage
@@ -191,6 +196,7 @@ export const stages: readonly Stage[] = [
     about: "the CLI, Kafka's scripts, the node process, examples and slower library tests",
     files: [cli, slowServer, slowLibrary, 'examples/**/*', 'test-cluster/async-api/*'],
     except: [slowCli],
+    usesBuiltPackage: true,
     workers: 3,
   },
   {
@@ -198,6 +204,7 @@ export const stages: readonly Stage[] = [
     name: 'more-cli',
     about: 'commands that start clusters or generate load, including quorum recover',
     files: [slowCli],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
@@ -262,6 +269,7 @@ export const stages: readonly Stage[] = [
     name: 'upgrade',
     about: 'rolling upgrades under load, and data stored by earlier releases',
     files: ['test-cluster/upgrade/*'],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
@@ -269,6 +277,7 @@ export const stages: readonly Stage[] = [
     about: 'backup and restore, quorum recovery, corruption and full disks',
     files: ['test-cluster/{recipes,full-disk}/*', corruption],
     except: [migration],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 
 export { until } from '@trimaran/local-cluster/processes/wait-until'
 
-/** Node runs this file as the `trimaran` command. The `ci` tier selects the built package. */
+/** Node runs this file as the `trimaran` command. Some stages select the built package. */
 export const cliMain =
   process.env['TRIMARAN_TEST_CLI'] ?? join(import.meta.dirname, '../../packages/cli/src/main.ts')
 
