@@ -204,7 +204,6 @@ export const stages: readonly Stage[] = [
     name: 'more-cli',
     about: 'commands that start clusters or generate load, including quorum recover',
     files: [slowCli],
-    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
