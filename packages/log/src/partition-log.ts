@@ -379,9 +379,9 @@ export class PartitionLog {
 
   /**
    * Advances the log start offset, for DeleteRecords or to follow the leader. `to` must not exceed
-   * the high watermark.
+   * the high watermark. With `keepsPreviousEpoch`, `leaderEpochAt(to - 1)` remains known.
    */
-  incrementLogStartOffset(to: Offset): void {
+  incrementLogStartOffset(to: Offset, { keepsPreviousEpoch = false } = {}): void {
     const state = this.#state
     assert(to <= state.logEndOffset, 'the log start offset must not exceed the log end offset')
     if (state.segments === null || to <= state.logStartOffset) return
@@ -390,7 +390,7 @@ export class PartitionLog {
       const fields = { directory: this.directory, logStartOffset: to }
       this.#context.logEvent('debug', 'log starts inside an open transaction', fields)
     }
-    state.epochs.truncateFromStart(to)
+    state.epochs.truncateFromStart(keepsPreviousEpoch ? to - 1 : to)
     if (this.startsInsideSegment) this.#context.events.startOffsetAdvanced()
   }
 

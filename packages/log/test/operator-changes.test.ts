@@ -38,6 +38,20 @@ function markAsEarlierRelease({ disk }: Bench): void {
   disk.writeFileAtomic('data/.kafka_cleanshutdown', marker)
 }
 
+test('the last missing epoch is unknown if the epoch checkpoint may be stale', async () => {
+  const bench = await fourSegments()
+  await stopCleanly(bench)
+  const stale = bench.disk.content('data/orders-0/leader-epoch-checkpoint').slice()
+  bench.open()
+  appendSegment(bench, 5, 4)
+  await stops['kill -9'](bench)
+  bench.disk.writeFileAtomic('data/orders-0/leader-epoch-checkpoint', stale)
+  remove(bench, /[01][05]\.log$/)
+  bench.open()
+  expect(bench.log.logStartOffset).toBe(25)
+  expect(bench.log.leaderEpochAt(24)).toBe(-1)
+})
+
 describe.each(Object.entries(stops))('after %s', (_, stop) => {
   test('a log without its oldest segments opens, and is named in one registration', async () => {
     const bench = await fourSegments()
@@ -56,6 +70,22 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(bench.readAll()).toHaveLength(1000)
     bench.log.incrementLogStartOffset(11)
     expect(findings(bench)).toMatchObject(intact)
+  })
+
+  test.each([
+    ['some', /0[05]\.log$/, 10, 1],
+    ['all', /[01][05]\.log$/, 20, 3],
+  ])('a log without %s records keeps the last missing epoch', async (_n, files, start, epoch) => {
+    const bench = await fourSegments()
+    bench.log.roll()
+    await stopCleanly(bench)
+    remove(bench, files)
+    for (let restart = 0; restart < 3; restart++) {
+      bench.open()
+      expect(bench.log.logStartOffset).toBe(start)
+      expect(bench.log.leaderEpochAt(start - 1)).toBe(epoch)
+      await stop(bench)
+    }
   })
 
   test('a deletion of all old files, hidden ones included, is detected', async () => {

@@ -160,6 +160,40 @@ test('a replica that ends within the missing prefix quarantines its records', as
   expect(cluster.replica(2).logEndOffset).toBe(4)
 })
 
+test('a replica that ends exactly at the end of the missing prefix keeps its records', async () => {
+  const cluster = await append(await startedCluster(), 2)
+  const reconnect = await disconnect(cluster, 2)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 3] })
+  // The remaining records are in a later epoch, so they say nothing about broker 2's log.
+  cluster.elect(1)
+  await append(cluster, 2)
+  for (const id of [1, 3]) cluster.node(id).logs.missingPrefixes.dropDeleted(cluster.log(id), 2)
+  reconnect()
+  await cluster.clock.run(5_000)
+  expect([startsOf(cluster), straysOf(cluster)]).toEqual([[2, 0, 2], []])
+  expect(cluster.replica(2)).toMatchObject({ role: 'leader', logEndOffset: 4 })
+})
+
+test('a diverged replica that ends at the end of the missing prefix resets its log', async () => {
+  const cluster = await append(await startedCluster(), 1)
+  const reconnectOthers = [await disconnect(cluster, 2), await disconnect(cluster, 3)]
+  void cluster.append(1, { acks: 1 })
+  await cluster.clock.run(100)
+  expect(cluster.nodes.map(({ id }) => cluster.log(id).logEndOffset)).toEqual([2, 1, 1])
+  for (const reconnect of reconnectOthers.reverse()) reconnect()
+  const disconnecting = disconnect(cluster, 1)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, leader: 2, isr: [2, 3] })
+  const reconnect = await disconnecting
+  await cluster.appendWithin(2_000, 2)
+  cluster.elect(2)
+  await cluster.appendWithin(2_000, 2)
+  for (const id of [2, 3]) cluster.node(id).logs.missingPrefixes.dropDeleted(cluster.log(id), 2)
+  reconnect()
+  await cluster.clock.run(5_000)
+  expect(cluster.replica(1)).toMatchObject({ logStartOffset: 2, logEndOffset: 3 })
+  expect(straysOf(cluster)).toContainEqual(expect.objectContaining({ firstOffset: 0 }))
+})
+
 test('an unreachable ISR member delays the leader only until it leaves the ISR', async () => {
   const cluster = await append(await startedCluster(), 4)
   await cluster.cutOff(2)

@@ -32,6 +32,16 @@ function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
   })
 }
 
+const reaches = ({ fromOffset, toOffset }: MissingPrefix, logStartOffset: Offset): boolean =>
+  fromOffset < logStartOffset && logStartOffset <= toOffset
+
+/** Like `MissingPrefixes.of`, for a log that is still being opened. */
+export const hasMissingPrefix = (
+  disk: ServingDisk,
+  directory: string,
+  logStartOffset: Offset,
+): boolean => readMarkers(disk, directory).some(prefix => reaches(prefix, logStartOffset))
+
 function writeMarker(disk: ServingDisk, directory: string, prefix: MissingPrefix | null): void {
   const path = prefix && markerPath(directory, prefix)
   const outdated = readMarkers(disk, directory)
@@ -81,7 +91,7 @@ export class MissingPrefixes {
     const toOffset = log.logStartOffset
     const markers = readMarkers(this.#context.disk, log.directory)
     if (markers.length === 0) return
-    const found = markers.find(each => each.fromOffset < toOffset && toOffset <= each.toOffset)
+    const found = markers.find(prefix => reaches(prefix, toOffset))
     this.#store(log, found === undefined ? null : { ...found, toOffset })
   }
 
@@ -123,7 +133,7 @@ export class MissingPrefixes {
     // Write the marker first. Otherwise, after a crash, the deletion would be mistaken for
     // retention.
     this.#store(log, { fromOffset, toOffset, isNew: true })
-    log.incrementLogStartOffset(toOffset)
+    log.incrementLogStartOffset(toOffset, { keepsPreviousEpoch: true })
     log.enforceRetention(toOffset, this.#context.clock.wallMs())
   }
 

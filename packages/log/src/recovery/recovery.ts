@@ -8,6 +8,7 @@ import {
   swapSuffix,
   truncatingFileName,
 } from '../directory/file-names.ts'
+import { hasMissingPrefix } from '../directory/missing-prefixes.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, createLogState, type RecoveryReport } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
@@ -128,7 +129,7 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
     producers = readSync(segments.producersAt(logEndOffset))
   }
   epochs.truncateFromEnd(logEndOffset)
-  epochs.truncateFromStart(logStartOffset)
+  epochs.truncateFromStart(firstOffsetWithEpoch(logStartOffset, options))
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
   markIfUpgraded(segments)
@@ -140,6 +141,18 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
     // A killed process may have left directory entries that were never synced.
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
   )
+}
+
+/**
+ * Keeps the epoch of the last record of a missing prefix, so that a leader can verify a follower
+ * whose log ends there and may be the last copy. Only the epoch checkpoint still has that epoch, and
+ * it is complete only below the recovery point.
+ */
+function firstOffsetWithEpoch(logStartOffset: Offset, options: OpenLogOptions): Offset {
+  const keepsPreviousEpoch =
+    logStartOffset <= options.recoveryPoint &&
+    hasMissingPrefix(options.context.disk, options.directory, logStartOffset)
+  return keepsPreviousEpoch ? logStartOffset - 1 : logStartOffset
 }
 
 /**

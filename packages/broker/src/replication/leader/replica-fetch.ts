@@ -1,4 +1,4 @@
-import { ClusterError, emptyBytes } from '@trimaran/common'
+import { ClusterError, emptyBytes, type LeaderEpoch, noEpoch } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type {
@@ -256,9 +256,15 @@ function isUnverifiable({ log, leading }: Partition, position: FollowerPosition)
   return (
     fetchOffset === log.logStartOffset &&
     position.logStartOffset < fetchOffset &&
-    position.lastFetchedEpoch !== log.leaderEpochAt(fetchOffset) &&
+    position.lastFetchedEpoch !== epochAtLogStart(log) &&
     leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
   )
+}
+
+/** The epoch before the log start offset is known only after a missing prefix. */
+function epochAtLogStart(log: PartitionLog): LeaderEpoch {
+  const previous = log.leaderEpochAt(log.logStartOffset - 1)
+  return previous === noEpoch ? log.leaderEpochAt(log.logStartOffset) : previous
 }
 
 /** `partition` is null if this broker does not host it. */
