@@ -88,6 +88,18 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     }
   })
 
+  test('a corrupt epoch of a missing prefix does not invalidate the remaining log', async () => {
+    const bench = await fourSegments()
+    await stopCleanly(bench)
+    remove(bench, /(00|05|10)\.log$/)
+    bench.open()
+    await stop(bench)
+    bench.disk.writeFileAtomic('data/orders-0/leader-epoch-checkpoint', Buffer.from('0\n1\n7 14\n'))
+    bench.open()
+    expect(bench.readAll()).toHaveLength(500)
+    expect([14, 15].map(offset => bench.log.leaderEpochAt(offset))).toEqual([-1, 3])
+  })
+
   test('a deletion of all old files, hidden ones included, is detected', async () => {
     const bench = await fourSegments()
     await stop(bench)

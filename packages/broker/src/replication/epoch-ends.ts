@@ -20,7 +20,7 @@ export interface EpochView {
 
 /**
  * Returns the leader's largest epoch not above `epoch`, and its end offset (KIP-101, KIP-279). A
- * log contains only the epochs of its batches, but the leader's current epoch starts at its
+ * log records an epoch only with its first batch, but the leader's current epoch starts at its
  * election even without records. Kafka checkpoints that start offset and returns the same result.
  */
 export function endOffsetAtLeader(
@@ -66,4 +66,22 @@ export function findDivergingEpoch(
   const end = log.endOffsetForEpoch(lastFetchedEpoch)
   if (end.endOffset < 0) return 'unknown'
   return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : null
+}
+
+/**
+ * An epoch can end inside a missing prefix. A consumer that resumed there would be out of range and
+ * might reset to the latest offset, so it gets the log start offset instead, as in Kafka.
+ */
+export const clampToLogStart = (end: EpochEnd, { logStartOffset }: EpochView): EpochEnd =>
+  end.endOffset < 0 ? end : { ...end, endOffset: Math.max(end.endOffset, logStartOffset) }
+
+/** Like `findDivergingEpoch`, but ignores divergence below the log start offset. */
+export function findConsumerDivergence(
+  fetchOffset: Offset,
+  lastFetchedEpoch: LeaderEpoch,
+  log: EpochView,
+): EpochEnd | 'unknown' | null {
+  const end = findDivergingEpoch(fetchOffset, lastFetchedEpoch, log)
+  if (end === null || end === 'unknown' || end.endOffset >= log.logStartOffset) return end
+  return fetchOffset > log.logStartOffset ? clampToLogStart(end, log) : null
 }

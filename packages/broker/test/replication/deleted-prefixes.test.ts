@@ -1,6 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
+import { findConsumerDivergence } from '../../src/replication/epoch-ends.ts'
 import { type Cluster, replicaConfig, startedCluster, topicId } from '../support/replica-cluster.ts'
 
 const startsOf = (cluster: Cluster) => cluster.nodes.map(({ id }) => cluster.log(id).logStartOffset)
@@ -192,6 +193,19 @@ test('a diverged replica that ends at the end of the missing prefix resets its l
   await cluster.clock.run(5_000)
   expect(cluster.replica(1)).toMatchObject({ logStartOffset: 2, logEndOffset: 3 })
   expect(straysOf(cluster)).toContainEqual(expect.objectContaining({ firstOffset: 0 }))
+})
+
+test('a consumer is not sent to the end of an epoch inside the missing prefix', async () => {
+  const cluster = await append(await startedCluster(), 1)
+  cluster.elect(1)
+  await append(cluster, 3)
+  for (const { id, logs } of cluster.nodes) logs.missingPrefixes.dropDeleted(cluster.log(id), 2)
+  await cluster.clock.run(2_000)
+  const { leader } = cluster.replica(1)
+  const request = { topicId, partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }
+  expect(cluster.node(leader).manager.reads.offsetForLeaderEpoch(request).endOffset).toBe(2)
+  expect(findConsumerDivergence(2, 0, cluster.replica(leader))).toBeNull()
+  expect(findConsumerDivergence(3, 0, cluster.replica(leader))).toEqual({ epoch: 0, endOffset: 2 })
 })
 
 test('an unreachable ISR member delays the leader only until it leaves the ISR', async () => {

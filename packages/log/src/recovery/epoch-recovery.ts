@@ -39,7 +39,10 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
     return rebuildEpochs(segments, range.from)
   if (range.shutdownSnapshotOffset !== null) {
     const snapshot = readSync(readSnapshot(disk, segments.directory, range.shutdownSnapshotOffset))
-    if (snapshot?.epochsCrc === crc32c(bytes)) return epochs
+    const expectedCrc = snapshot?.epochsCrc ?? null
+    if (expectedCrc === crc32c(bytes)) return epochs
+    // The file may be corrupt, so keep only the entries that the batches can confirm.
+    if (expectedCrc !== null) epochs.truncateFromStart(segments.first.baseOffset)
   }
   return agreeWithBatches(epochs, segments, range.from)
     ? epochs
@@ -72,7 +75,7 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
   for (const start of epochs.starts) {
     if (start.startOffset >= endOffset) break
     const header = headerAt(segments, start.startOffset)
-    // The epoch starts after the last batch and has no records yet.
+    // The epoch starts in a deleted segment, or has no records yet.
     if (header === null) continue
     const isCompacted = header.baseOffset > start.startOffset
     const epoch = isCompacted ? epochs.epochAt(header.baseOffset) : start.epoch

@@ -145,8 +145,8 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
 
 /**
  * Keeps the epoch of the last record of a missing prefix, so that a leader can verify a follower
- * whose log ends there and may be the last copy. Only the epoch checkpoint still has that epoch, and
- * it is complete only below the recovery point.
+ * whose log ends there and may be the last copy. Only the epoch checkpoint still has that epoch,
+ * and it is complete only below the recovery point.
  */
 function firstOffsetWithEpoch(logStartOffset: Offset, options: OpenLogOptions): Offset {
   const keepsPreviousEpoch =
@@ -381,6 +381,8 @@ function recoverSegment(
   const scanning = scanBatches(segment.file, range, batch => {
     const { header } = batch
     const epoch = header.partitionLeaderEpoch
+    // The epochs of deleted segments cannot be verified, so they must not invalidate the log.
+    if (nextOffset === segments.first.baseOffset && epoch < epochs.latestEpoch) epochs.clear()
     if (epoch >= 0 && epoch < epochs.latestEpoch) {
       epochDecreased = true
       return false

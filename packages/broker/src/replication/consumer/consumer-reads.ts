@@ -18,7 +18,7 @@ import {
 } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
-import { findDivergingEpoch } from '../epoch-ends.ts'
+import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
 import { leaderEpochError } from '../partition-table.ts'
 import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
@@ -182,7 +182,7 @@ export class ConsumerReads {
     if (!partition.leading) {
       return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, leaderEpoch: -1, endOffset: -1 }
     }
-    const end = partition.endOffsetForEpoch(request.leaderEpoch)
+    const end = clampToLogStart(partition.endOffsetForEpoch(request.leaderEpoch), partition)
     return { errorCode: errorCodes.NONE, leaderEpoch: end.epoch, endOffset: end.endOffset }
   }
 
@@ -279,7 +279,7 @@ export class ConsumerReads {
       // The leader may have this offset already (KIP-392).
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
-    const diverging = findDivergingEpoch(fetchOffset, part.lastFetchedEpoch, partition)
+    const diverging = findConsumerDivergence(fetchOffset, part.lastFetchedEpoch, partition)
     if (diverging && !partition.leading && fetchOffset > partition.highWatermark) {
       // Above its high watermark a follower may have records of its own that it has yet to
       // truncate.

@@ -256,13 +256,13 @@ function isUnverifiable({ log, leading }: Partition, position: FollowerPosition)
   return (
     fetchOffset === log.logStartOffset &&
     position.logStartOffset < fetchOffset &&
-    position.lastFetchedEpoch !== epochAtLogStart(log) &&
+    position.lastFetchedEpoch !== expectedLastFetchedEpoch(log) &&
     leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
   )
 }
 
 /** The epoch before the log start offset is known only after a missing prefix. */
-function epochAtLogStart(log: PartitionLog): LeaderEpoch {
+function expectedLastFetchedEpoch(log: PartitionLog): LeaderEpoch {
   const previous = log.leaderEpochAt(log.logStartOffset - 1)
   return previous === noEpoch ? log.leaderEpochAt(log.logStartOffset) : previous
 }
