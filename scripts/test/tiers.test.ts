@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { extraReportVariable } from '../tiers/extra-report.ts'
 import { runStage } from '../tiers/run-stage.ts'
 import { listStageFiles, purePackages, root, stages } from '../tiers/stages.ts'
 import { emptyTally, summaryText } from '../tiers/tally.ts'
@@ -75,6 +76,30 @@ test('a failed command is counted, and the summary repeats its last lines', asyn
   expect(summaryText(tally)).toMatch(
     /✗ bad exited with 3\n +on purpose\n\n✓ good +[\d.]+ s\n✗ bad +[\d.]+ s\n +total .*\n\n1 passed, 1 failed, 0 skipped$/,
   )
+})
+
+test('the extra report lists hook failures and tests that are close to their timeout', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-report-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const report = join(directory, 'report.json')
+  // Hooks count toward a test's duration but not its timeout, so load cannot fail the slow test.
+  writeFileSync(
+    join(directory, 'sample.test.js'),
+    `test('fast', { timeout: 60_000 }, () => {})
+    describe('slow', () => {
+      beforeEach(() => new Promise(resolve => setTimeout(resolve, 1100)))
+      test('test', { timeout: 2000 }, () => {})
+    })
+    afterAll(() => Promise.reject(new Error('on purpose')))`,
+  )
+  const reporter = `--reporter=${join(root, 'scripts/tiers/extra-report.ts')}`
+  const env = { ...process.env, [extraReportVariable]: report }
+  const args = ['run', '--globals', reporter]
+  spawnSync(join(root, 'node_modules/.bin/vitest'), args, { cwd: directory, env })
+  expect(JSON.parse(readFileSync(report, 'utf8'))).toEqual({
+    errors: [expect.stringContaining('on purpose')],
+    nearTimeout: [expect.stringMatching(/^sample.test.js: slow > test \(\d+ of 2 s\)$/)],
+  })
 })
 
 test('a failure in an earlier tier fails a run that shares its tally', () => {

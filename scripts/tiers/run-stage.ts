@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import { errorsFileVariable } from './errors-outside-tests.ts'
+import { type ExtraReport, extraReportVariable } from './extra-report.ts'
 import { type CommandStage, listStageFiles, root, type Stage, type TestStage } from './stages.ts'
 import type { Tally } from './tally.ts'
 
@@ -75,12 +75,12 @@ interface VitestReport {
 function runTests(stage: TestStage, tally: Tally): void {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const report = join(directory, 'report.json')
-  const errors = join(directory, 'errors.json')
+  const extraReport = join(directory, 'extra-report.json')
   const args = [
     'run',
     '--reporter=default',
     '--reporter=json',
-    '--reporter=./scripts/tiers/errors-outside-tests.ts',
+    '--reporter=./scripts/tiers/extra-report.ts',
     `--outputFile.json=${report}`,
     ...(stage.sharesModules ? ['--no-isolate'] : []),
     ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
@@ -92,15 +92,16 @@ function runTests(stage: TestStage, tally: Tally): void {
     env: {
       ...process.env,
       TRIMARAN_TIER: stage.tier,
-      [errorsFileVariable]: errors,
+      [extraReportVariable]: extraReport,
       ...(stage.usesBuiltPackage && { TRIMARAN_TEST_CLI: join(root, 'generated/main.js') }),
     },
   })
   const failuresBefore = tally.failures.length
   try {
     count(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally)
-    for (const error of JSON.parse(readFileSync(errors, 'utf8')) as string[])
-      tally.failures.push(`${stage.name}:${firstLines(error)}`)
+    const { errors, nearTimeout } = JSON.parse(readFileSync(extraReport, 'utf8')) as ExtraReport
+    tally.nearTimeout.push(...nearTimeout)
+    for (const error of errors) tally.failures.push(`${stage.name}:${firstLines(error)}`)
     if (status !== 0 && tally.failures.length === failuresBefore)
       tally.failures.push(`${stage.name}: no test failed, but vitest exited with ${String(status)}`)
   } catch {

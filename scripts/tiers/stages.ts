@@ -204,6 +204,7 @@ export const stages: readonly Stage[] = [
     name: 'more-cli',
     about: 'commands that start clusters or generate load, including quorum recover',
     files: [slowCli],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
@@ -235,6 +236,7 @@ export const stages: readonly Stage[] = [
     about: 'invalid requests and settings',
     files: ['test-cluster/hostile/*'],
     except: [corruption, largeRequests],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
@@ -248,20 +250,29 @@ export const stages: readonly Stage[] = [
     about: 'the newest clients in JavaScript, C, Go, Python and Java',
     files: [compat('**/*'), 'test-cluster/groups/{clients,history}'],
     except: [kafkajs, apacheTools, images, zookeeper, streams, wire],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
     name: 'console',
     about: 'every console screen in Chromium, and incident diagnosis',
     files: ['test-cluster/{console,incidents}/*'],
+    usesBuiltPackage: true,
   },
-  { tier: 'ci', name: 'chaos', about: 'real processes under every fault', files: [everyFault] },
+  {
+    tier: 'ci',
+    name: 'chaos',
+    about: 'real processes under every fault',
+    files: [everyFault],
+    usesBuiltPackage: true,
+  },
   // The installation tests keep one core busy for minutes, so other tests share their stage.
   {
     tier: 'ci',
     name: 'install',
     about: 'installation methods, earlier releases, the Compose file and the Helm chart',
     files: [install, compose, 'test-cluster/kubernetes/chart'],
+    usesBuiltPackage: true,
   },
   {
     tier: 'ci',
@@ -283,6 +294,7 @@ export const stages: readonly Stage[] = [
     name: 'security',
     about: 'secured clusters of processes and containers',
     files: ['test-cluster/security/*'],
+    usesBuiltPackage: true,
     workers: 1,
   },
 

@@ -6,6 +6,7 @@ export interface Tally {
   readonly failures: string[]
   /** Tests that passed only on retry. Each indicates a problem in the test or the product. */
   readonly flaky: string[]
+  readonly nearTimeout: string[]
   readonly stages: { readonly name: string; readonly ms: number; readonly ok: boolean }[]
 }
 
@@ -14,6 +15,7 @@ export const emptyTally = (): Tally => ({
   skipped: [],
   failures: [],
   flaky: [],
+  nearTimeout: [],
   stages: [],
 })
 
@@ -23,13 +25,15 @@ function durationText(ms: number): string {
   return `${Math.floor(seconds / 60)} min ${String(seconds % 60).padStart(2)} s`
 }
 
-export function summaryText({ passed, skipped, failures, flaky, stages }: Tally): string {
+export function summaryText(tally: Tally): string {
+  const { passed, skipped, failures, flaky, nearTimeout, stages } = tally
   const row = (mark: string, name: string, ms: number): string =>
     `${mark} ${name.padEnd(16)}${durationText(ms).padStart(12)}`
   const totalMs = stages.reduce((sum, { ms }) => sum + ms, 0)
   const list = (title: string, mark: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [title, ...items.map(item => `${mark} ${item}`), '']
   return [
+    ...list('Used more than half of the timeout:', '!', nearTimeout),
     ...list('Passed on retry:', '!', flaky),
     ...list('Skipped:', '-', skipped),
     ...list('Failed:', '✗', failures),

@@ -100,8 +100,7 @@ test(
   },
 )
 
-// These tests mostly wait, so they run at the same time.
-test.concurrent(
+test(
   'a blackout loses nothing that was synced before it was acknowledged, in compacted topics as well',
   { timeout },
   async () => {
@@ -127,10 +126,10 @@ test.concurrent(
 )
 
 // These runs must lose records, which shows that the faults work and that the checker detects loss.
-test.concurrent.each([
+test.each([
   ['blackout', ['--override', 'log.flush.interval.messages=9223372036854775807'], 'cut-power'],
   ['unclean-election', [], 'kill'],
-])('chaos run finds what a %s loses despite acks=all', { timeout }, async (name, args, fault) => {
+])('chaos run finds what %s loses despite acks=all', { timeout }, async (name, args, fault) => {
   const history = join(scratch, `${name}-lossy.jsonl`)
   const port = await allocatePorts()
   const running = chaosRun(port, history, '--scenario', name, '--duration', '1', ...args)

@@ -142,9 +142,7 @@ test('--profile leaves CPU profiles of the nodes of a local cluster', async () =
     expect(code).toBe(0)
     const profile = JSON.parse(readFileSync(join(profiles, 'node-1.cpuprofile'), 'utf8'))
     expect(profile.samples.length).toBeGreaterThan(100)
-    const urls = profile.nodes.map((node: { callFrame: { url: string } }) => node.callFrame.url)
-    const ours = /packages\/(server|broker|log|protocol|common)\/src\/(?!profile)/
-    expect(urls.some((url: string) => ours.test(url))).toBe(true)
+    expect(profile.nodes.map(node => node.callFrame.functionName)).toContain('appendAsLeader')
     const elsewhere = await trimaran([...load, ...local])
     expect(elsewhere.stderr).toContain('contains a cluster that is not at')
   } finally {
