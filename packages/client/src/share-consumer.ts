@@ -81,7 +81,8 @@ export class ShareConsumer {
   readonly #fetching = new Set<number>()
   readonly #waitingPolls = new Set<() => void>()
   #fetched: AcquiredRecord[] = []
-  #error: unknown = null
+  /** Failed fetches by leader id. A leader is not fetched from until a poll throws its error. */
+  readonly #errors = new Map<number, unknown>()
   #partitions: readonly ResolvedPartition[] = []
   /**
    * The assignment from which `#partitions` was resolved, or null if metadata must be refreshed.
@@ -130,11 +131,10 @@ export class ShareConsumer {
       while (this.#fetched.length === 0 && !this.isClosed) {
         await this.#startFetches()
         await this.#waitForChange(deadlineMs)
-        if (this.#error !== null) throw this.#error
+        this.#throwOldestError()
         if (performance.now() >= deadlineMs) break
       }
     } catch (error) {
-      this.#error = null
       if (!this.isClosed) throw error
     }
     const records = this.#fetched
@@ -230,9 +230,10 @@ export class ShareConsumer {
     }
     for (const [leaderId, partitions] of Map.groupBy(this.#partitions, each => each.leaderId)) {
       if (this.#fetching.has(leaderId) || this.#fetched.length > 0) continue
+      if (this.#errors.has(leaderId)) continue
       this.#fetching.add(leaderId)
       void this.#fetch(leaderId, partitions)
-        .catch(error => (this.#error = error))
+        .catch(error => this.#errors.set(leaderId, error))
         .finally(() => {
           this.#fetching.delete(leaderId)
           this.#wake()
@@ -240,9 +241,17 @@ export class ShareConsumer {
     }
   }
 
+  #throwOldestError(): void {
+    const [oldest] = this.#errors
+    if (oldest === undefined) return
+    const [leaderId, error] = oldest
+    this.#errors.delete(leaderId)
+    throw error
+  }
+
   /** Waits until a fetch ends or the assignment changes. */
   async #waitForChange(deadlineMs: number): Promise<void> {
-    if (this.#fetched.length > 0 || this.#error !== null || this.isClosed) return
+    if (this.#fetched.length > 0 || this.#errors.size > 0 || this.isClosed) return
     const isResolved = this.#resolvedAssignment === this.#heartbeats.assignment
     const waitMs = Math.min(isResolved ? defaultWaitMs : backoffMs, deadlineMs - performance.now())
     const { promise, resolve } = Promise.withResolvers<void>()
