@@ -45,6 +45,8 @@ const topicSettings = {
 
 const pollIntervalMs = 250
 const lingerMs = 2000
+/** A node reports quorum loss after it has had no leader for up to this long. */
+const quorumLossReportMs = 3000
 const stepTimeoutMs = 60_000
 
 export interface LabOptions {
@@ -70,6 +72,7 @@ export class Lab implements LabControls {
   readonly #orders: Orders
   readonly #defaultRate: LoadSettings
   #partitions: readonly PartitionStatus[] = []
+  #hasController = true
   #lessonRun: LessonRun | null = null
   #busyWith: string | null = null
   #failure: string | null = null
@@ -250,6 +253,10 @@ export class Lab implements LabControls {
           `node ${node} has left the ISR`,
           () => watchedPartition()?.isr.includes(node) === false,
         ),
+      untilQuorumIsLost: async () => {
+        await this.#until('there is no controller', () => !this.#hasController)
+        await sleep(quorumLossReportMs)
+      },
       linger: () => sleep(lingerMs),
     }
   }
@@ -261,7 +268,9 @@ export class Lab implements LabControls {
   async #pollPartitions(): Promise<void> {
     for (let offset = -1; !this.#isClosed; await sleep(pollIntervalMs)) {
       const [newest] = await this.#cluster.processes.statuses()
-      if (newest === undefined || newest.metadataOffset < offset) continue
+      if (newest === undefined) continue
+      this.#hasController = ['leader', 'follower'].includes(newest.quorum.role)
+      if (newest.metadataOffset < offset) continue
       offset = newest.metadataOffset
       this.#partitions = newest.partitions.filter(each => each.topic === topic)
     }

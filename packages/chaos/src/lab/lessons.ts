@@ -15,6 +15,7 @@ export interface LessonContext {
   setAcks(acks: LoadSettings['acks']): Promise<void>
   untilLeaderIsNot(node: number): Promise<void>
   untilOutOfSync(node: number): Promise<void>
+  untilQuorumIsLost(): Promise<void>
   /** Lets the load run for a moment. */
   linger(): Promise<void>
 }
@@ -130,7 +131,7 @@ const noQuorum: Lesson = {
       button: `Kill node ${leader}`,
       run: async context => {
         await context.act('kill', leader)
-        await context.linger()
+        await context.untilQuorumIsLost()
       },
     },
     {
