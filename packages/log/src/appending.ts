@@ -41,6 +41,8 @@ export function appendAsLeader(
 ): AppendResult {
   const unstamped = readBatchHeader(batch, 0)
   assert(unstamped.sizeBytes === batch.length, 'a leader must append exactly one batch at a time')
+  // No batch confirms the epoch that an empty log loaded from its checkpoint, so it may be corrupt.
+  if (state.sizeBytes === 0 && leaderEpoch < state.epochs.latestEpoch) state.epochs.clear()
   assert(
     leaderEpoch >= state.epochs.latestEpoch,
     `cannot append in leader epoch ${leaderEpoch} after epoch ${state.epochs.latestEpoch}`,

@@ -38,6 +38,20 @@ function markAsEarlierRelease({ disk }: Bench): void {
   disk.writeFileAtomic('data/.kafka_cleanshutdown', marker)
 }
 
+test.each([
+  ['fails its checksum', /(00|05|10)\.log$/, 15, '0\n2\n0 14\n3 15\n'],
+  ['is ahead of the leader of an empty log', /[01][05]\.log$/, 20, '0\n1\n7 19\n'],
+])('the last missing epoch is dropped if it %s', async (_, files, start, checkpoint) => {
+  const bench = await fourSegments()
+  if (start === bench.log.logEndOffset) bench.log.roll()
+  await stopCleanly(bench)
+  remove(bench, files)
+  bench.disk.writeFileAtomic('data/orders-0/leader-epoch-checkpoint', Buffer.from(checkpoint))
+  bench.open()
+  appendSegment(bench, 1, 4)
+  expect([start - 1, 20].map(offset => bench.log.leaderEpochAt(offset))).toEqual([-1, 4])
+})
+
 test('the last missing epoch is unknown if the epoch checkpoint may be stale', async () => {
   const bench = await fourSegments()
   await stopCleanly(bench)

@@ -82,6 +82,6 @@ export function findConsumerDivergence(
   log: EpochView,
 ): EpochEnd | 'unknown' | null {
   const end = findDivergingEpoch(fetchOffset, lastFetchedEpoch, log)
-  if (end === null || end === 'unknown' || end.endOffset >= log.logStartOffset) return end
+  if (end === null || end === 'unknown' || end.endOffset > log.logStartOffset) return end
   return fetchOffset > log.logStartOffset ? clampToLogStart(end, log) : null
 }

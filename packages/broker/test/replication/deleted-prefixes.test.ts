@@ -1,7 +1,6 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { findConsumerDivergence } from '../../src/replication/epoch-ends.ts'
 import { type Cluster, replicaConfig, startedCluster, topicId } from '../support/replica-cluster.ts'
 
 const startsOf = (cluster: Cluster) => cluster.nodes.map(({ id }) => cluster.log(id).logStartOffset)
@@ -204,8 +203,9 @@ test('a consumer is not sent to the end of an epoch inside the missing prefix', 
   const { leader } = cluster.replica(1)
   const request = { topicId, partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }
   expect(cluster.node(leader).manager.reads.offsetForLeaderEpoch(request).endOffset).toBe(2)
-  expect(findConsumerDivergence(2, 0, cluster.replica(leader))).toBeNull()
-  expect(findConsumerDivergence(3, 0, cluster.replica(leader))).toEqual({ epoch: 0, endOffset: 2 })
+  const readAt = offset => cluster.read(leader, offset, { lastFetchedEpoch: 0 })
+  expect(await readAt(2)).toMatchObject({ errorCode: errorCodes.NONE, diverging: null })
+  expect((await readAt(3)).diverging).toEqual({ epoch: 0, endOffset: 2 })
 })
 
 test('an unreachable ISR member delays the leader only until it leaves the ISR', async () => {
