@@ -8,7 +8,7 @@ export const extraReportVariable = 'TRIMARAN_TEST_REPORT'
 export interface ExtraReport {
   /** Hook failures and uncaught errors. They fail a run even if all tests pass. */
   readonly errors: readonly string[]
-  /** Passed tests that would time out on a machine that is half as fast. */
+  /** Passed tests that took more than half of their timeout, including their own hooks. */
   readonly nearTimeout: readonly string[]
 }
 

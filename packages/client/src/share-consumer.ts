@@ -122,7 +122,7 @@ export class ShareConsumer {
 
   /**
    * Sends pending acknowledgements and resolves as soon as records arrive. Returns no records after
-   * `waitMs` or once closed.
+   * `waitMs` or once closed. Each failed fetch rejects one poll, which may be a later one.
    */
   async poll(waitMs: number = defaultWaitMs): Promise<AcquiredRecord[]> {
     const deadlineMs = performance.now() + waitMs
