@@ -1,6 +1,13 @@
 import { tmpdir } from 'node:os'
 import { defineConfig } from 'vitest/config'
 
+/**
+ * The tiers with a time budget let Node load the sources, which saves a quarter of the CPU time.
+ * Watch mode, coverage and the web package's JSX need Vite.
+ */
+const hasTimeBudget = ['test', 'ci'].includes(process.env['TRIMARAN_TIER'] ?? '')
+const nativeSources = hasTimeBudget ? [/\/packages\/(?!web\/)[^/]+\/src\//] : []
+
 export default defineConfig({
   test: {
     root: import.meta.dirname,
@@ -18,6 +25,7 @@ export default defineConfig({
       // startup time.
       NODE_COMPILE_CACHE: `${tmpdir()}/node-compile-cache`,
     },
+    server: { deps: { external: nativeSources } },
     testTimeout: 30_000,
     hookTimeout: 60_000,
     // Most integration tests are slow, and listing them would push the results off the screen.

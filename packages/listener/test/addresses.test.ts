@@ -1,5 +1,6 @@
-import { lookup } from 'node:dns/promises'
+import dns from 'node:dns/promises'
 import { once } from 'node:events'
+import { syncBuiltinESMExports } from 'node:module'
 import { connect } from 'node:net'
 import { expect, test, vi } from 'vitest'
 import { echo, listening } from './support/listening.ts'
@@ -9,8 +10,8 @@ const bothFamilies = [
   { address: '::1', family: 6 },
   { address: '127.0.0.1', family: 4 },
 ]
-vi.mock('node:dns/promises', () => ({ lookup: vi.fn<() => Promise<unknown>>() }))
-const found = vi.mocked(lookup) as unknown as ReturnType<typeof vi.fn>
+const found = vi.spyOn(dns, 'lookup')
+syncBuiltinESMExports()
 
 async function listenOn(host: string): Promise<number> {
   const { port } = await listening(echo, {}, { listeners: [{ name: 'PLAINTEXT', host, port: 0 }] })

@@ -1,17 +1,17 @@
 import { spawn } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import fs, { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { nodeDirectory, readPid, writePid } from '../src/processes/state.ts'
 
 // Make every command line empty, as the kernel reports it while a program is being loaded.
-vi.mock(import('node:fs'), async original => {
-  const fs = await original()
-  const readFileSync = (path: string, encoding: 'utf8') =>
-    path.endsWith('/cmdline') ? '' : fs.readFileSync(path, encoding)
-  return { ...fs, readFileSync: readFileSync as typeof fs.readFileSync }
-})
+const { readFileSync } = fs
+vi.spyOn(fs, 'readFileSync').mockImplementation((path, options) =>
+  String(path).endsWith('/cmdline') ? '' : readFileSync(path, options),
+)
+syncBuiltinESMExports()
 
 test.runIf(existsSync('/proc'))(
   'a process without a command line is a node if it was just spawned, and not if it is foreign or dead',
