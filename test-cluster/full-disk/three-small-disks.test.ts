@@ -12,6 +12,7 @@ import { cannotMount, mountSmallDisk } from '../support/small-disk.ts'
 const place = mkdtempSync(join(tmpdir(), 'trimaran-small-'))
 const cleanUps = [() => rmSync(place, { recursive: true, force: true })]
 const patiently = { timeout: 90_000, interval: 200 }
+const numPartitions = 3
 const value = Buffer.alloc(100_000, 'x')
 
 afterAll(async () => {
@@ -21,10 +22,12 @@ afterAll(async () => {
 /** Sends until stopped, ignoring errors. Records the acknowledged keys and the last error. */
 function flood(producer, topic) {
   const state = { keys: new Set(), errorType: null, isStopped: false, done: null }
-  let sentCount = 0
+  let sendCount = 0
   const send = async () => {
     while (!state.isStopped) {
-      const messages = Array.from({ length: 5 }, () => ({ key: String(sentCount++), value }))
+      // If a send spans partitions, kafkajs can drop records when a full node transfers leadership.
+      const partition = sendCount++ % numPartitions
+      const messages = [1, 2, 3, 4, 5].map(at => ({ key: `${sendCount}.${at}`, value, partition }))
       try {
         await producer.send({ topic, acks: -1, messages })
         for (const { key } of messages) state.keys.add(key)
@@ -82,7 +85,7 @@ test(
     const configEntries = [{ name: 'min.insync.replicas', value: '2' }]
     const topics = ['old', 'new'].map(topic => ({
       topic,
-      numPartitions: 3,
+      numPartitions,
       replicationFactor: 3,
       configEntries,
     }))
