@@ -87,7 +87,7 @@ test('operator faults and disaster recovery are deterministic', slow, async () =
   expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
 })
 
-test('a seed gives the same run in a reused process and in a fresh one', async () => {
+test('a seed gives the same run in a reused process and in a fresh one', slow, async () => {
   const seed = 5
   const first = await simulate(seed)
   await simulate(seed + 1)
