@@ -1,8 +1,10 @@
-export type { CheckpointEntry } from './directory/checkpoints.ts'
+export type { BrokerLogs, HighWatermarkEntry } from './broker-logs.ts'
+export type { LogDirectoryOptions } from './directory/context.ts'
+export type { LogDirs } from './jbod/log-dirs.ts'
 export type { LogConfig } from './config.ts'
 export { type CorruptionListener, LogDirectory } from './directory/log-directory.ts'
 export type { CorruptLog, Loss } from './directory/losses.ts'
-export type { MissingPrefix, MissingPrefixes } from './directory/missing-prefixes.ts'
+export type { MissingPrefix } from './directory/missing-prefixes.ts'
 
 export type { RecordPosition } from './segment/lookups.ts'
 
@@ -19,7 +21,7 @@ export {
   type FetchLimits,
   nothingFetched,
 } from './fetching.ts'
-export { deletedSuffix, isMarkerPath } from './directory/file-names.ts'
+export { deletedSuffix, isMarkerPath, placementFileName } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { ZeroCopyPort } from './segment/region-finder.ts'
 export type { ReadLimits } from './segment/segment.ts'

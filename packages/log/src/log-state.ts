@@ -46,9 +46,10 @@ interface LogContent {
  * truncation.ts lowers.
  */
 export interface LogState extends LogContent {
-  readonly context: LogContext
+  /** `context` and `flusher` are replaced when the log moves to another directory. */
+  context: LogContext
   readonly log: LogOwner
-  readonly flusher: Flusher
+  flusher: Flusher
   readonly written: WrittenEnd
   /** Null until the first append as leader. */
   tail: TailCache | null
@@ -93,7 +94,10 @@ export function newLogState(context: LogContext, log: LogOwner): LogState {
   segments.createPending()
   const epochs = new LeaderEpochs([], false)
   const content = { ...noFiles, segments, epochs, producers: new ProducerStates() }
-  return createLogState(content, { recoveryPoint: 0, isNew: true })
+  const state = createLogState(content, { recoveryPoint: 0, isNew: true })
+  const placed = context.observer?.beforeFirstAppend(log)
+  if (placed) state.written.holdUntil(placed)
+  return state
 }
 
 export function createLogState(content: LogContent, durability: Durability): LogState {

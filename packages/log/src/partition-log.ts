@@ -1,4 +1,11 @@
-import { assert, emptyBytes, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
+import {
+  assert,
+  emptyBytes,
+  type DiskCapacity,
+  type LeaderEpoch,
+  type Offset,
+  type TopicId,
+} from '@trimaran/common'
 import { appendAsLeader, type AppendResult, writeBatches } from './appending.ts'
 import {
   Compaction,
@@ -54,7 +61,7 @@ export class PartitionLog {
   readonly topicName: string
   readonly partition: number
   config: LogConfig
-  readonly #context: LogContext
+  #context: LogContext
   #isClosed = false
   #state: LogState | typeof noFiles = noFiles
 
@@ -83,6 +90,25 @@ export class PartitionLog {
 
   get directory(): string {
     return this.#state.segments?.directory ?? this.#context.names.pathOf(this)
+  }
+
+  /** The entry of `log.dirs` that holds this log. */
+  get logDirectory(): string {
+    return this.#context.directory
+  }
+
+  get room(): DiskCapacity {
+    return this.#context.room
+  }
+
+  /** For moves between log directories. Null until the first append. */
+  get fileState(): LogState | null {
+    return this.#state.segments === null ? null : this.#state
+  }
+
+  /** Only `LogDirectory.adopt` may call this. */
+  setContext(context: LogContext): void {
+    this.#context = context
   }
 
   /**
@@ -456,7 +482,7 @@ export class PartitionLog {
     evenIfClean = false,
   ): CompactionPass | null {
     const state = this.#state
-    if (state.segments === null) return null
+    if (state.segments === null || state.segments.isMoving) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
     const limits = compactionLimits(state, highWatermark, {
       config,

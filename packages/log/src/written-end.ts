@@ -14,6 +14,7 @@ export class WrittenEnd {
   #end: Offset
   readonly #inFlight = new Set<WriteGroup>()
   #last: WriteGroup | null = null
+  #hold: Promise<void> | null = null
 
   constructor(end: Offset) {
     this.#end = end
@@ -33,9 +34,19 @@ export class WrittenEnd {
    */
   onAppend(end: Offset, written: Promise<void> | null): void {
     const last = this.#last
-    if (written === null && last === null) this.#end = end
+    if (this.#hold !== null)
+      this.#await({ written: Promise.all([this.#hold, written]).then(() => undefined), end })
+    else if (written === null && last === null) this.#end = end
     else if (last !== null && (written === null || written === last.written)) last.end = end
     else if (written !== null) this.#await({ written, end })
+  }
+
+  /** Later appends count as written only after `done`, because a restart could not find them. */
+  holdUntil(done: Promise<void>): void {
+    this.#hold = done
+    void done.then(() => {
+      if (this.#hold === done) this.#hold = null
+    })
   }
 
   #await(group: WriteGroup): void {

@@ -132,6 +132,13 @@ interface DirectoryEvents {
   flushed(elapsedMs: number): void
 }
 
+/** Connects a directory to the other directories of its broker. */
+interface DirectoryObserver {
+  failed(): void
+  /** The log's records must not be acknowledged until the result resolves. */
+  beforeFirstAppend(log: LogIdentity): Promise<void> | null
+}
+
 /** State shared by all logs of a data directory: ports, resource budgets and failure status. */
 export class LogContext {
   readonly disk: ServingDisk
@@ -173,6 +180,7 @@ export class LogContext {
   readonly names: DirectoryNames
   /** The segments of each log that has files, for use by salvage. */
   readonly segmentsByLog = new WeakMap<LogOwner, Segments>()
+  observer: DirectoryObserver | null = null
   readonly #timers = new Set<() => void>()
   /** Removals that are waiting for `file.delete.delay.ms`. */
   readonly #removals = new Set<() => void>()
@@ -228,6 +236,7 @@ export class LogContext {
     if (!isOperational) throw error
     this.#failed = error
     this.logEvent('error', 'log directory failed', { path, code: error.code, err: error })
+    this.observer?.failed()
     return error
   }
 

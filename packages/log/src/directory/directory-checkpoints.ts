@@ -2,13 +2,19 @@ import type { ServingDisk, LogEvent, Offset } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type CheckpointEntry, formatOffsets, parseOffsets } from './checkpoints.ts'
-import type { LogIdentity, LogOwner } from './context.ts'
+import type { LogContext, LogIdentity, LogOwner } from './context.ts'
 import {
   firstDirtyOffsetsFileName,
   highWatermarksFileName,
   logStartOffsetsFileName,
   recoveryPointsFileName,
 } from './file-names.ts'
+
+/**
+ * Delay before checkpointing a new log start offset. It is short, because records that a client
+ * deleted must not reappear after a crash. Deletions within the delay share one write.
+ */
+const startCheckpointDelayMs = 1000
 
 /** A checkpoint file with one offset per partition, cached in memory. */
 class OffsetsFile {
@@ -103,6 +109,7 @@ export class DirectoryCheckpoints {
   readonly #highWatermarks: OffsetsFile
   readonly #logStartOffsets: OffsetsFile
   readonly #firstDirtyOffsets: OffsetsFile
+  #isStartCheckpointDue = false
 
   constructor(disk: ServingDisk, directory: string, logEvent: LogEvent) {
     const file = (name: string): OffsetsFile =>
@@ -193,9 +200,19 @@ export class DirectoryCheckpoints {
     this.#recoveryPoints.write()
   }
 
-  writeLogStarts(logs: Iterable<PartitionLog>): void {
-    for (const log of logs) if (log.isOnDisk) this.#recordStartOffset(log)
-    this.#logStartOffsets.write()
+  scheduleLogStarts(context: LogContext, logs: { values(): Iterable<PartitionLog> }): void {
+    if (this.#isStartCheckpointDue) return
+    this.#isStartCheckpointDue = true
+    context.schedule(startCheckpointDelayMs, () => {
+      this.#isStartCheckpointDue = false
+      if (context.failed !== null) return
+      try {
+        for (const log of logs.values()) if (log.isOnDisk) this.#recordStartOffset(log)
+        this.#logStartOffsets.write()
+      } catch (error) {
+        context.fail(error, context.directory)
+      }
+    })
   }
 
   #recordStartOffset({

@@ -1,7 +1,7 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
-import type { LogContext, LogIdentity } from './context.ts'
+import type { LogContext, LogIdentity, NewLog } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
 
@@ -86,6 +86,30 @@ export function removeUnidentified(
     reason,
   )
   if (reason === 'delete') context.removeDirectory(retired)
+}
+
+export function createPartitionDirectory(
+  context: LogContext,
+  path: string,
+  log: LogIdentity,
+): void {
+  context.disk.makeDirectory(path)
+  const topicName = context.names.needsAlias(log) ? log.topicName : null
+  const metadata = context.disk.open(`${path}/${names.metadataFileName}`, { create: true })
+  metadata.append([encodeText(names.formatPartitionMetadata(log.topicId, topicName))])
+  metadata.close()
+}
+
+/** Frees the name immediately. Deleted files are removed after `file.delete.delay.ms`. */
+export function removePartitionDirectory(
+  context: LogContext,
+  path: string,
+  log: NewLog,
+  reason: 'delete' | StrayReason,
+): void {
+  const retired = renameForRemoval(context, path, log, reason)
+  if (reason === 'delete')
+    context.afterDeleteDelay(log.config.fileDeleteDelayMs, () => context.removeDirectory(retired))
 }
 
 /** Renames a partition directory for deletion or quarantine, and returns its new path. */

@@ -1,4 +1,5 @@
 import type { Offset, TopicId } from '@trimaran/common'
+import type { LogIdentity } from './context.ts'
 
 /** These file names are the same as Kafka's. */
 export const epochsFileName = 'leader-epoch-checkpoint'
@@ -28,6 +29,8 @@ export const startMarkerPrefix = '.trimaran_start_'
 export const upgradedFileName = '.trimaran_upgraded'
 /** Lists the copies of partition directories found at startup. See folder-copies.ts. */
 export const copiesFileName = '.trimaran_copies'
+/** Lists the log directory of each replica, if there are several. See jbod/placement-file.ts. */
+export const placementFileName = 'replica-placement'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'
@@ -110,10 +113,21 @@ export function retiredDirectoryName(options: {
   readonly topicName: string
   readonly partition: number
   readonly unique: string
-  readonly suffix: 'delete' | 'stray' | 'alias'
+  readonly suffix: 'delete' | 'stray' | 'alias' | 'future'
 }): string {
   const tail = `-${options.partition}.${options.unique}-${options.suffix}`
   return options.topicName.slice(0, 255 - tail.length) + tail
+}
+
+/** Returns the name of a log's copy while the log is moved to another log directory. */
+export const futureDirectoryName = ({ topicId, topicName, partition }: LogIdentity): string =>
+  retiredDirectoryName({ topicName, partition, unique: topicId, suffix: 'future' })
+
+/** A very long topic name is truncated. */
+export function parseFutureDirectoryName(name: string): LogIdentity | null {
+  const match = /^([\w.-]+)-(\d{1,10})\.([\w-]{22})-future$/.exec(name)
+  if (match === null) return null
+  return { topicName: match[1] as string, partition: Number(match[2]), topicId: match[3] as string }
 }
 
 export function isRetiredForDeletion(name: string): boolean {

@@ -138,6 +138,11 @@ export class Inventory {
     if (this.#logs.delete(toInventoryKey(log))) this.#append([removalLine(log)])
   }
 
+  /** The log has moved, so its later appends do not belong to this directory. */
+  stopRecording(log: LogOwner): void {
+    this.#appendedLogs.delete(log)
+  }
+
   /** Called on every append, so it must stay cheap. */
   onAppend(log: LogOwner): void {
     if (this.#appendedLogs.size === 0) this.#scheduleRecording()

@@ -22,11 +22,11 @@ import {
   openLogState,
 } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { CorruptLogError, listSegmentFiles, unlocatedGaps } from '../recovery/surviving-data.ts'
+import { CorruptLogError } from '../recovery/surviving-data.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
-import { encodeText, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
+import { type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
   LogContext,
   type LogDirectoryOptions,
@@ -38,17 +38,21 @@ import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import {
   identifyLogDirectory,
   createDirectoryDurably,
+  createPartitionDirectory,
   renameForRemoval,
+  removePartitionDirectory,
   removeUnidentified,
 } from './directory-entries.ts'
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
 import { PreviousRun } from './previous-run.ts'
-import { toInventoryKey, type ListedLog } from './inventory-file.ts'
+import { toInventoryKey, type ListedLog, type ListedName } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
 import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './incarnation-marker.ts'
 import {
   type CorruptLog,
+  describeForSalvage,
+  detectLoss,
   firstRecordEndOffset,
   type Loss,
   type NamedLosses,
@@ -61,11 +65,6 @@ import { MissingPrefixes } from './missing-prefixes.ts'
 
 export type CorruptionListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
-/**
- * Delay before checkpointing a new log start offset. It is short, because records that a client
- * deleted must not reappear after a crash. Deletions within the delay share one write.
- */
-const startCheckpointDelayMs = 1000
 /** Logs closed concurrently: enough to keep the device busy, few enough for the file pool. */
 const concurrentClosesMax = 16
 /** Logs salvaged concurrently. Each holds two descriptors and a few megabytes. */
@@ -87,6 +86,9 @@ export class LogDirectory {
   readonly previousBrokerEpoch: BrokerEpoch
   /** Set only when `previousBrokerEpoch` is −1 solely because of specific partitions. */
   readonly namedLosses: NamedLosses | null
+  /** Like `previousBrokerEpoch`, but it disregards the logs in `incompleteAtStartup`. */
+  readonly completeBrokerEpoch: BrokerEpoch
+  readonly incompleteAtStartup: readonly ListedName[]
   readonly missingPrefixes: MissingPrefixes
   readonly #disk: ServingDisk
   readonly #context: LogContext
@@ -95,10 +97,11 @@ export class LogDirectory {
   readonly #logs = new ByPartition<PartitionLog>()
   readonly #corrupt = new Map<string, CorruptLog>()
   readonly #losses = new Map<string, Loss>()
+  /** The folders of logs whose move to another directory is not committed yet, by path. */
+  readonly #released = new Map<string, NewLog>()
   readonly #salvages = new Map<CorruptLog, Salvage>()
   readonly #salvageSlots = new Slots(concurrentSalvagesMax)
   #hasTornTail = false
-  #isStartCheckpointDue = false
   #onCorruption: CorruptionListener = () => {}
 
   private constructor(options: LogDirectoryOptions) {
@@ -124,7 +127,7 @@ export class LogDirectory {
         this.#checkpoints.lowerHighWatermark(log)
         this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
       },
-      startOffsetAdvanced: () => this.#scheduleStartCheckpoint(),
+      startOffsetAdvanced: () => this.#checkpoints.scheduleLogStarts(this.#context, this.#logs),
       flushed: options.flushed ?? (() => {}),
     })
     this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
@@ -140,6 +143,8 @@ export class LogDirectory {
     const brokerEpoch =
       this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
+    this.completeBrokerEpoch = brokerEpoch
+    this.incompleteAtStartup = incomplete
     this.namedLosses = listLostPartitions(brokerEpoch, incomplete)
     // Remove the incarnation marker. Otherwise the next startup would trust an older release's
     // marker and ignore the inventory.
@@ -178,6 +183,10 @@ export class LogDirectory {
   /** Returns the size of the volume that holds this directory, or null if it is unknown. */
   async volume(): Promise<VolumeSize | null> {
     return this.#disk.volume()
+  }
+
+  get context(): LogContext {
+    return this.#context
   }
 
   get room(): DiskCapacity {
@@ -240,7 +249,7 @@ export class LogDirectory {
     return this.#losses.values()
   }
 
-  lossOf({ topicId, topicName, partition }: LogIdentity): Loss | undefined {
+  lossOf({ topicId, topicName, partition }: ListedName): Loss | undefined {
     if (this.#losses.size === 0) return undefined
     const lossWithId = (id: TopicId | null): Loss | undefined =>
       this.#losses.get(toInventoryKey({ topicId: id, topicName, partition }))
@@ -315,20 +324,7 @@ export class LogDirectory {
     const log = this.log(topicId, partition)
     const segments = log && this.#context.segmentsByLog.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
-    const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
-    const found = { gaps: unlocatedGaps(logStartOffset), files: listSegmentFiles(segments) }
-    const survivingData = { logStartOffset, logEndOffset, latestEpoch, ...found }
-    const previousEndOffset = Math.max(logEndOffset, this.lossOf(log)?.previousEndOffset ?? 0)
-    const corrupt = {
-      topicId,
-      topicName,
-      partition,
-      config,
-      directory,
-      error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
-      previousEndOffset,
-      survivingData,
-    }
+    const corrupt = describeForSalvage(log, segments, this.lossOf(log))
     this.#logs.delete(topicId, partition)
     log.abandon()
     this.missingPrefixes.forget(log)
@@ -357,8 +353,39 @@ export class LogDirectory {
     const corrupt = this.#corrupt.get(partitionKey(topicId, partition))
     if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed
+    if (this.#released.size > 0) this.removeReleased(this.#context.names.pathOf(log), 'replaced')
     this.#checkpoints.forget(topicName, partition)
     return this.#add(log, null)
+  }
+
+  /** Hands a log to another directory. Its folder stays valid until `removeReleased`. */
+  release(log: PartitionLog, folder?: string): void {
+    this.#logs.delete(log.topicId, log.partition)
+    this.#inventory.stopRecording(log)
+    this.missingPrefixes.forget(log)
+    if (folder !== undefined) this.#released.set(folder, log)
+  }
+
+  removeReleased(folder: string, reason: 'delete' | StrayReason): void {
+    const log = this.#released.get(folder)
+    if (log === undefined) return
+    this.#released.delete(folder)
+    this.#checkpoints.removeDurably(log.topicName, log.partition)
+    this.#removeFolder(log, folder, reason)
+  }
+
+  /** Takes over a log from another directory. Its files, if it has any, are already here. */
+  adopt(log: PartitionLog, highWatermark: Offset): void {
+    const { topicId, topicName, partition } = log
+    log.setContext(this.#context)
+    this.#logs.set(topicId, partition, log)
+    this.#checkpoints.forget(topicName, partition)
+    if (!log.isOnDisk) return
+    this.missingPrefixes.load(log)
+    this.#inventory.beforeFirstWrite(log, log.directory)
+    this.#inventory.raiseEndOffset(log, log.writtenEndOffset)
+    this.#checkpoints.writeHighWatermarks([{ topicName, partition, offset: highWatermark }])
+    this.#checkpoints.writeOffsets([log])
   }
 
   #add(log: NewLog, open: ((owner: LogOwner) => LogState) | null): PartitionLog {
@@ -375,11 +402,7 @@ export class LogDirectory {
     if (this.#checkpoints.removeDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#inventory.beforeFirstWrite(log, path)
     this.#inventory.raiseEndOffset(log, firstRecordEndOffset)
-    this.#disk.makeDirectory(path)
-    const topicName = this.#context.names.needsAlias(log) ? log.topicName : null
-    const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
-    metadata.append([encodeText(names.formatPartitionMetadata(log.topicId, topicName))])
-    metadata.close()
+    createPartitionDirectory(this.#context, path, log)
   }
 
   /**
@@ -387,13 +410,7 @@ export class LogDirectory {
    * `file.delete.delay.ms`.
    */
   delete(topicId: TopicId, partition: number): void {
-    const log = this.log(topicId, partition)
-    if (log === undefined) return
-    const retired = this.#removeLog(log, 'delete')
-    if (retired === null) return
-    this.#context.afterDeleteDelay(log.config.fileDeleteDelayMs, () =>
-      this.#context.removeDirectory(retired),
-    )
+    this.#remove(topicId, partition, 'delete')
   }
 
   /**
@@ -401,21 +418,18 @@ export class LogDirectory {
    * replicate from the leader.
    */
   quarantine(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
+    this.#remove(topicId, partition, reason)
+  }
+
+  #remove(topicId: TopicId, partition: number, reason: 'delete' | StrayReason): void {
     const open = this.log(topicId, partition)
-    if (open !== undefined) {
-      this.#removeLog(open, reason)
-      return
-    }
+    if (open !== undefined) return this.#removeLog(open, reason)
     const key = partitionKey(topicId, partition)
     const corrupt = this.#corrupt.get(key)
     if (corrupt === undefined) return
     this.#salvages.get(corrupt)?.cancel()
     this.#salvages.delete(corrupt)
-    this.#failOnError(corrupt.directory, () => {
-      this.#inventory.remove(corrupt)
-      renameForRemoval(this.#context, corrupt.directory, corrupt, reason)
-    })
-    this.#context.names.release(corrupt)
+    this.#removeFolder(corrupt, corrupt.directory, reason)
     this.#corrupt.delete(key)
     this.#checkpoints.forget(corrupt.topicName, corrupt.partition)
   }
@@ -438,20 +452,6 @@ export class LogDirectory {
     this.#failOnError(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
   }
 
-  #scheduleStartCheckpoint(): void {
-    if (this.#isStartCheckpointDue) return
-    this.#isStartCheckpointDue = true
-    this.#context.schedule(startCheckpointDelayMs, () => {
-      this.#isStartCheckpointDue = false
-      if (this.failed !== null) return
-      try {
-        this.#checkpoints.writeLogStarts(this.#logs.values())
-      } catch (error) {
-        this.#context.fail(error, this.directory)
-      }
-    })
-  }
-
   /**
    * Flushes all logs, then writes the checkpoints and the clean shutdown marker. A failed directory
    * gets no marker, so the next startup runs recovery.
@@ -463,7 +463,8 @@ export class LogDirectory {
     try {
       while (logs.length > 0)
         await Promise.all(logs.splice(0, concurrentClosesMax).map(log => log.close()))
-      if (this.failed === null) {
+      // A released folder has not been flushed, so it needs recovery.
+      if (this.failed === null && this.#released.size === 0) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])
         // The marker asserts that everything is durable, so all queued writes must finish first.
@@ -476,9 +477,14 @@ export class LogDirectory {
     } catch (error) {
       this.#context.fail(error, this.directory)
     } finally {
-      for (const log of this.#logs.values()) log.abandon()
-      this.#context.stop()
+      this.abandon()
     }
+  }
+
+  /** Closes the logs without writing anything. */
+  abandon(): void {
+    for (const log of this.#logs.values()) log.abandon()
+    this.#context.stop()
   }
 
   #openEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
@@ -520,53 +526,31 @@ export class LogDirectory {
     }
   }
 
-  /**
-   * Records a loss if `log` ends before its previous end offset. `log` is null if its directory is
-   * missing.
-   */
   #recordLoss(
     listed: Omit<ListedLog, 'startOffset'>,
     log: PartitionLog | null,
     previous: PreviousRun | null,
   ): void {
-    const { topicId, topicName, partition, endOffset: previousEndOffset } = listed
-    const endOffset = log?.logEndOffset ?? 0
-    if (endOffset >= previousEndOffset) return
-    const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
-    const known = previous?.lossOf(listed)
-    const mayBeUnwritten =
-      known === undefined
-        ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
-        : known.isOfUnsyncedTail &&
-          (endOffset >= known.fromOffset || previous?.brokerEpoch === noEpoch)
-    const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
-    const logEndOffset = log === null ? null : endOffset
-    const loss = {
-      topicId,
-      topicName,
-      partition,
-      previousEndOffset,
-      logEndOffset,
-      isOfUnsyncedTail,
-    }
-    this.#losses.set(toInventoryKey(loss), loss)
+    const loss = detectLoss(listed, log, previous, this.#checkpoints.offsetsOf(listed))
+    if (loss !== null) this.#losses.set(toInventoryKey(loss), loss)
   }
 
-  /** Returns the new path of the log's directory, or null if the log never had one. */
-  #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): string | null {
+  #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): void {
     this.#logs.delete(log.topicId, log.partition)
     log.abandon()
     this.missingPrefixes.forget(log)
     this.#checkpoints.forget(log.topicName, log.partition)
     const loss = this.lossOf(log)
     if (loss !== undefined) this.acceptLoss(loss)
-    const { directory, isOnDisk } = log
-    this.#failOnError(directory, () => this.#inventory.remove(log))
-    const retired = isOnDisk
-      ? this.#failOnError(directory, () => renameForRemoval(this.#context, directory, log, reason))
-      : null
+    this.#removeFolder(log, log.isOnDisk ? log.directory : null, reason)
+  }
+
+  #removeFolder(log: NewLog, folder: string | null, reason: 'delete' | StrayReason): void {
+    this.#failOnError(folder ?? this.directory, () => {
+      this.#inventory.remove(log)
+      if (folder !== null) removePartitionDirectory(this.#context, folder, log, reason)
+    })
     this.#context.names.release(log)
-    return retired
   }
 
   #path(name: string): string {

@@ -1,9 +1,12 @@
-import type { BrokerEpoch, ClusterError, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import { ClusterError, noEpoch } from '@trimaran/common'
+import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import type { SurvivingData } from '../recovery/surviving-data.ts'
+import { listSegmentFiles, type SurvivingData, unlocatedGaps } from '../recovery/surviving-data.ts'
 import type { LogIdentity, NewLog } from './context.ts'
 import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
+import type { PreviousRun } from './previous-run.ts'
+import type { Segments } from '../segment/segments.ts'
 
 /** A log that ends before an offset it had previously reached. The remaining records are intact. */
 export interface Loss extends ListedName {
@@ -15,6 +18,27 @@ export interface Loss extends ListedName {
    * first write was in flight.
    */
   readonly isOfUnsyncedTail: boolean
+}
+
+/** Returns null unless `log` ends before its previous end offset. It is null if it is missing. */
+export function detectLoss(
+  listed: Omit<ListedLog, 'startOffset'>,
+  log: PartitionLog | null,
+  previous: PreviousRun | null,
+  { recoveryPoint }: { readonly recoveryPoint: Offset },
+): Loss | null {
+  const { topicId, topicName, partition, endOffset: previousEndOffset } = listed
+  const endOffset = log?.logEndOffset ?? 0
+  if (endOffset >= previousEndOffset) return null
+  const known = previous?.lossOf(listed)
+  const mayBeUnwritten =
+    known === undefined
+      ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
+      : known.isOfUnsyncedTail &&
+        (endOffset >= known.fromOffset || previous?.brokerEpoch === noEpoch)
+  const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
+  const logEndOffset = log === null ? null : endOffset
+  return { topicId, topicName, partition, previousEndOffset, logEndOffset, isOfUnsyncedTail }
 }
 
 const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
@@ -32,6 +56,25 @@ export interface CorruptLog extends NewLog {
   readonly previousEndOffset: Offset
   /** The part of the log that is still readable. */
   readonly survivingData: SurvivingData
+}
+
+/** Describes an open log in which a read has found corruption. */
+export function describeForSalvage(log: PartitionLog, segments: Segments, loss?: Loss): CorruptLog {
+  const { topicId, partition } = log
+  const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
+  const found = { gaps: unlocatedGaps(logStartOffset), files: listSegmentFiles(segments) }
+  const survivingData = { logStartOffset, logEndOffset, latestEpoch, ...found }
+  const previousEndOffset = Math.max(logEndOffset, loss?.previousEndOffset ?? 0)
+  return {
+    topicId,
+    topicName,
+    partition,
+    config,
+    directory,
+    error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
+    previousEndOffset,
+    survivingData,
+  }
 }
 
 /** The broker epoch of a process whose writes are all present, except in these partitions. */

@@ -58,6 +58,8 @@ export class QuarantinedTail {
   /** Resolves when the copy has finished, successfully or not. */
   readonly done: Promise<void>
   readonly #state: LogState
+  /** The directory of `path`, even if the log has moved since. */
+  readonly #context: LogState['context']
   readonly #options: TruncationOptions
   readonly #plan: TruncationPlan | null
   readonly #version: number
@@ -75,6 +77,7 @@ export class QuarantinedTail {
   ) {
     const { segments, context, log } = state
     this.#state = state
+    this.#context = context
     this.#options = options
     this.#plan = plan
     this.#version = segments.version
@@ -126,7 +129,7 @@ export class QuarantinedTail {
     const wasCopying = this.#status === 'copying'
     if (this.#status === 'finished') return
     this.#status = 'finished'
-    if (!wasCopying) this.#state.context.removeDirectory(this.path)
+    if (!wasCopying) this.#context.removeDirectory(this.path)
   }
 
   /**
@@ -139,7 +142,7 @@ export class QuarantinedTail {
       'records must be quarantined before they are truncated',
     )
     this.#status = 'finished'
-    this.#state.context.strays.add(this.path, this.note)
+    this.#context.strays.add(this.path, this.note)
     return { directory: this.path, fromOffset: this.#renamedFrom }
   }
 
@@ -181,7 +184,7 @@ export class QuarantinedTail {
 
   async #writeFolder(): Promise<void> {
     if (!this.#shouldContinue) return
-    const { disk } = this.#state.context
+    const { disk } = this.#context
     const draftPath = `${this.path}/${draftMetadataFileName}`
     const draft = disk.open(draftPath, { create: true })
     try {
@@ -197,7 +200,7 @@ export class QuarantinedTail {
 
   async #copy({ segment, segmentTruncation, endOffset }: TruncationPlan): Promise<void> {
     if (this.#copyBytes === 0) return
-    const { disk } = this.#state.context
+    const { disk } = this.#context
     const copy = disk.open(segmentFilePath(this.path, endOffset, 'log'), { create: true })
     try {
       for (let at = 0; at < this.#copyBytes; at += chunkBytes) {

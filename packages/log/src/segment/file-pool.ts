@@ -89,6 +89,8 @@ export class PooledFile {
   /** Number of asynchronous syncs and reads in flight. */
   callsInFlight = 0
   truncationCount = 0
+  /** Observes the appends at the end of a move to another log directory. */
+  onAppend: ((parts: readonly Uint8Array[], sizeBytes: number) => void) | null = null
   /** The end of the bytes that were passed to `sendfile`. */
   #sentEnd = 0
 
@@ -164,6 +166,7 @@ export class PooledFile {
       this.#written = handle.written
     }
     this.#sizeBytes += sizeBytes
+    this.onAppend?.(parts, sizeBytes)
   }
 
   read(position: number, lengthBytes: number): Uint8Array {

@@ -12,7 +12,7 @@ const firstCapacity = 8
  */
 export class IndexEntries {
   readonly entryBytes: number
-  readonly path: string
+  path: string
   #bytes: Uint8Array
   #count = 0
   /** Number of leading entries that match the file. */
@@ -106,6 +106,14 @@ export class IndexEntries {
       else high = middle
     }
     return low
+  }
+
+  /** The next `write` creates the whole file in `directory`. */
+  relocate(directory: string): void {
+    this.path = directory + this.path.slice(this.path.lastIndexOf('/'))
+    this.#writtenCount = 0
+    this.#hasStaleFileEntries = true
+    this.#createsFileIfEmpty = !this.path.endsWith('.txnindex')
   }
 
   /** Brings the file up to date, without a sync. */

@@ -81,7 +81,8 @@ export interface SegmentTruncation {
  */
 export class Segment {
   readonly baseOffset: Offset
-  readonly file: PooledFile
+  /** Replaced when the log moves to another log directory. */
+  file: PooledFile
   readonly #owner: SegmentOwner
   /** Bytes of the file that the indexes cover. */
   #indexedBytes = 0

@@ -47,9 +47,11 @@ export interface QuarantineTarget {
  * active one.
  */
 export class Segments implements SegmentOwner {
-  readonly directory: string
-  readonly context: LogContext
+  directory: string
+  context: LogContext
   readonly log: LogOwner
+  /** True while the log is being copied to another log directory. */
+  isMoving = false
   #startMarker: StartMarker | null = null
   #list: Segment[] = []
   #isOnDisk = true
@@ -569,6 +571,16 @@ export class Segments implements SegmentOwner {
       err,
       hint: 'once another replica is in sync, it becomes the leader and this replica is rebuilt from it. If there is none, `trimaran elect --type unclean` drops the corrupt records',
     })
+  }
+
+  /** Closes the files. The caller replaces them with their copies in the other log directory. */
+  relocate(context: LogContext): void {
+    this.close()
+    this.context.segmentsByLog.delete(this.log)
+    this.context = context
+    this.directory = context.names.reserve(this.log)
+    context.segmentsByLog.set(this.log, this)
+    this.#startMarker = this.startMarker.copiedTo(context.disk, this.directory)
   }
 
   close(): void {

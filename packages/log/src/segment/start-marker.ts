@@ -42,6 +42,13 @@ export class StartMarker {
     this.#offset = null
   }
 
+  /** Returns the marker of a copy of the log's directory. */
+  copiedTo(disk: ServingDisk, directory: string): StartMarker {
+    const copy = new StartMarker(disk, directory)
+    copy.#offset = this.#offset
+    return copy
+  }
+
   moveTo(offset: Offset): void {
     if (offset === this.#offset) return
     const path = this.#markerPath(offset)

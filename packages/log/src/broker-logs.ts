@@ -1,0 +1,28 @@
+import type { Offset, TopicId } from '@trimaran/common'
+import type { CheckpointEntry } from './directory/checkpoints.ts'
+import type { LogDirectory } from './directory/log-directory.ts'
+import type { MissingPrefixes } from './directory/missing-prefixes.ts'
+
+export interface HighWatermarkEntry extends CheckpointEntry {
+  readonly topicId: TopicId
+}
+
+type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'distrustPageCache' | 'close'
+type Access = 'log' | 'logs' | 'create' | 'delete' | 'checkpointRecoveryPoints' | 'reclaimSpace'
+type Corruption = 'corruptLog' | 'corruptLogs' | 'onCorruption' | 'salvage'
+type Strays = 'quarantine' | 'strayFolders'
+type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'namedLosses'
+type Completeness = 'previousBrokerEpoch' | 'isKnownEmpty' | 'trackFirstWrites'
+
+/** All logs of a broker: one `LogDirectory`, or `LogDirs` if it has several directories. */
+export interface BrokerLogs extends Pick<
+  LogDirectory,
+  Lifecycle | Access | Corruption | Strays | Losses | Completeness
+> {
+  readonly missingPrefixes: Pick<
+    MissingPrefixes,
+    'of' | 'all' | 'setDeletedBelow' | 'findDeleted' | 'dropDeleted'
+  >
+  highWatermark(topicName: string, partition: number, topicId: TopicId): Offset
+  checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void
+}

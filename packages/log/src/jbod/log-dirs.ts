@@ -1,0 +1,338 @@
+import { ClusterError, must, noEpoch, partitionKey } from '@trimaran/common'
+import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import type { BrokerLogs, HighWatermarkEntry } from '../broker-logs.ts'
+import type { LogDirectoryOptions, LogIdentity, NewLog } from '../directory/context.ts'
+import { placementFileName } from '../directory/file-names.ts'
+import type { CorruptionListener, LogDirectory } from '../directory/log-directory.ts'
+import { listLostPartitions } from '../directory/losses.ts'
+import type { CorruptLog, Loss, NamedLosses, ResumeOptions } from '../directory/losses.ts'
+import type { PartitionLog } from '../partition-log.ts'
+import type { Stray } from '../quarantine/stray-folders.ts'
+import type { StrayReason } from '../quarantine/stray-metadata.ts'
+import { LogDir, type LogDirOptions } from './log-dir.ts'
+import { hasSpaceForMove, LogMoves } from './log-moves.ts'
+import { parsePlacementFile } from './placement-file.ts'
+import { type Placement, Placements } from './placements.ts'
+import { reconcile } from './reconcile.ts'
+
+/** Bounds the remembered destinations of replicas that have not arrived, at about 150 B each. */
+const preferredDirsMax = 100_000
+
+export interface LogDirsOptions {
+  readonly primary: LogDirOptions & { readonly logs: LogDirectoryOptions }
+  /** A directory that holds replicas and is not listed here counts as replaced. */
+  readonly secondaries: readonly LogDirOptions[]
+  readonly isCordoned: (path: string) => boolean
+}
+
+type ReplicaId = Pick<LogIdentity, 'topicId' | 'partition'>
+
+/**
+ * The logs of a broker with several log directories (docs/internals/log-directories.md). It routes
+ * each call to the replica's directory. A replica in an offline directory has no log, and must not
+ * be created again.
+ */
+export class LogDirs implements BrokerLogs {
+  readonly dirs: readonly LogDir[]
+  readonly moves: LogMoves
+  readonly wasCleanShutdown: boolean
+  readonly previousBrokerEpoch: BrokerEpoch
+  readonly namedLosses: NamedLosses | null
+  readonly #options: LogDirsOptions
+  readonly #primary: LogDirectory
+  readonly #placements: Placements
+  readonly #preferredDirs = new Map<string, LogDir>()
+  readonly #failureListeners: ((dir: LogDir) => void)[] = []
+
+  /** @throws ClusterError if the primary directory cannot be opened, or as `reconcile` does */
+  constructor(options: LogDirsOptions) {
+    this.#options = options
+    const { primary, secondaries } = options
+    const { disk } = primary.logs
+    const path = `${primary.path}/${placementFileName}`
+    const stored = disk.exists(path)
+      ? parsePlacementFile(disk.readFile(path), primary.id, path)
+      : null
+    this.dirs = [primary, ...secondaries].map((each, index) => {
+      const hasFailed = stored?.directories.find(({ id }) => id === each.id)?.hasFailed === true
+      return new LogDir(each, index, hasFailed)
+    })
+    const first = must(this.dirs[0], 'there is no primary directory')
+    if (first.logs === null) throw first.failure
+    this.#primary = first.logs
+    this.wasCleanShutdown = this.#primary.wasCleanShutdown
+    this.#placements = new Placements(this.#primary.context, this.dirs, stored?.replicas ?? [])
+    reconcile(this.dirs, this.#placements, this.#primary.completeBrokerEpoch)
+    // Without the file, a directory that is missing could have held any replica.
+    const isFileLost =
+      stored === null && this.dirs.some(dir => dir !== first && dir.replicaCount > 0)
+    const brokerEpoch = isFileLost ? noEpoch : this.#primary.completeBrokerEpoch
+    const incomplete = this.#findIncomplete()
+    this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
+    this.namedLosses = listLostPartitions(brokerEpoch, incomplete)
+    this.moves = new LogMoves(primary.logs, this.dirs, this.#placements)
+    for (const dir of this.dirs) this.#observe(dir)
+  }
+
+  #findIncomplete(): Parameters<typeof listLostPartitions>[1] {
+    const served = this.dirs.flatMap(
+      dir =>
+        dir.logs?.incompleteAtStartup.filter(
+          ({ topicId, partition }) => topicId !== null && this.dirOf(topicId, partition) === dir,
+        ) ?? [],
+    )
+    const inDoubt = this.#placements.all().filter(({ isInDoubt }) => isInDoubt)
+    return [
+      ...served,
+      ...this.losses().filter(({ topicId }) => topicId === null),
+      // The controller needs a name only for a partition without a topic id.
+      ...inDoubt.map(({ topicId, partition }) => ({ topicId, partition, topicName: '' })),
+    ]
+  }
+
+  #observe(dir: LogDir): void {
+    if (dir.logs === null) return
+    dir.logs.context.observer = {
+      failed: () => {
+        if (dir.index > 0) {
+          this.#placements.markChanged()
+          void this.#placements.save()
+        }
+        for (const listener of this.#failureListeners) listener(dir)
+      },
+      beforeFirstAppend: ({ topicId, partition }) => {
+        const placement = must(this.#placements.get(topicId, partition), 'a log has no placement')
+        this.#placements.commit(placement)
+        return this.#placements.save()
+      },
+    }
+  }
+
+  get #online(): LogDirectory[] {
+    return this.dirs.flatMap(dir => dir.logs ?? [])
+  }
+
+  // Directories and placement
+
+  /** `listener` is called in the middle of the failed operation, so it must not modify logs. */
+  onFailure(listener: (dir: LogDir) => void): void {
+    this.#failureListeners.push(listener)
+  }
+
+  dirOf(topicId: TopicId, partition: number): LogDir | null {
+    return this.#placements.get(topicId, partition)?.dir ?? null
+  }
+
+  isOffline(topicId: TopicId, partition: number): boolean {
+    return this.dirOf(topicId, partition)?.logs === null
+  }
+
+  placements(): readonly Readonly<Placement>[] {
+    return this.#placements.all()
+  }
+
+  /** The partition has a leader, so an election no longer depends on what this replica has lost. */
+  onLeaderKnown({ topicId, partition }: ReplicaId): void {
+    const placement = this.#placements.get(topicId, partition)
+    if (placement === undefined) return
+    placement.isInDoubt = false
+    if (placement.isDiskLost) this.#placements.commit(placement)
+  }
+
+  /** The replica is no longer assigned to this broker, and its log was deleted or quarantined. */
+  forget(topicId: TopicId, partition: number): void {
+    const placement = this.#placements.get(topicId, partition)
+    if (placement !== undefined) this.#placements.remove(placement)
+  }
+
+  /** If the replica is not on this broker, it is created in `target` when it arrives. */
+  requestMove(
+    { topicId, partition }: ReplicaId,
+    target: LogDir,
+  ): 'accepted' | 'notHosted' | 'offline' | 'noSpace' {
+    const placement = this.#placements.get(topicId, partition)
+    if (target.logs === null || placement?.dir?.logs === null) return 'offline'
+    if (!placement?.dir) {
+      if (this.#preferredDirs.size >= preferredDirsMax) this.#preferredDirs.clear()
+      this.#preferredDirs.set(partitionKey(topicId, partition), target)
+      return 'notHosted'
+    }
+    const isNew = target !== placement.dir && target.id !== placement.targetId
+    if (isNew && !hasSpaceForMove(target.logs, this.log(topicId, partition)?.sizeBytes ?? 0))
+      return 'noSpace'
+    this.moves.request(placement, target)
+    return 'accepted'
+  }
+
+  /** Resolves when the requested moves would survive a crash. */
+  async saveRequests(): Promise<void> {
+    await this.#placements.save()
+  }
+
+  /**
+   * Prefers the directory with the fewest replicas, as Kafka does. A cordoned or full one is the
+   * last resort, because the controller has already assigned the replica to this broker.
+   */
+  #choose({ topicId, partition }: ReplicaId): LogDir {
+    const key = partitionKey(topicId, partition)
+    const preferred = this.#preferredDirs.get(key)
+    this.#preferredDirs.delete(key)
+    const penalty = (dir: LogDir): number => {
+      if (!dir.isAvailable) return dir.index === 0 ? 4 : 5
+      if (dir.logs?.room.state !== 'hasRoom') return 3
+      if (this.#options.isCordoned(dir.path)) return 2
+      return dir === preferred ? 0 : 1
+    }
+    return this.dirs.reduce((best, dir) =>
+      (penalty(dir) - penalty(best) || dir.replicaCount - best.replicaCount) < 0 ? dir : best,
+    )
+  }
+
+  // BrokerLogs
+
+  readonly missingPrefixes: BrokerLogs['missingPrefixes'] = {
+    of: log => this.#logsOf(log)?.missingPrefixes.of(log) ?? null,
+    all: () => this.#online.flatMap(logs => logs.missingPrefixes.all()),
+    setDeletedBelow: (log, offset) =>
+      this.#logsOf(log)?.missingPrefixes.setDeletedBelow(log, offset),
+    findDeleted: async log => this.#logsOf(log)?.missingPrefixes.findDeleted(log) ?? null,
+    dropDeleted: (log, offset) => this.#logsOf(log)?.missingPrefixes.dropDeleted(log, offset),
+  }
+
+  #logsOf({ topicId, partition }: ReplicaId): LogDirectory | null {
+    return this.dirOf(topicId, partition)?.logs ?? null
+  }
+
+  #changeAll(change: (logs: LogDirectory) => void): void {
+    for (const dir of this.dirs) dir.change(change)
+  }
+
+  /** Periodic writes skip a hung directory, where they would pile up in memory. */
+  #changeAvailable(change: (logs: LogDirectory) => void): void {
+    for (const dir of this.dirs) if (!dir.isHung()) dir.change(change)
+  }
+
+  create(log: NewLog): PartitionLog {
+    const { topicId, partition } = log
+    const placement =
+      this.#placements.get(topicId, partition) ??
+      this.#placements.add(topicId, partition, this.#choose(log))
+    const dir = placement.dir ?? this.#choose(log)
+    this.#placements.serveFrom(placement, dir)
+    if (dir.logs === null) throw dir.failure
+    return dir.logs.create(log)
+  }
+
+  log(topicId: TopicId, partition: number): PartitionLog | undefined {
+    return this.dirOf(topicId, partition)?.logs?.log(topicId, partition)
+  }
+
+  corruptLog(topicId: TopicId, partition: number): CorruptLog | undefined {
+    return this.dirOf(topicId, partition)?.logs?.corruptLog(topicId, partition)
+  }
+
+  logs(): PartitionLog[] {
+    return this.#online.flatMap(logs => [...logs.logs()].filter(log => this.#logsOf(log) === logs))
+  }
+
+  corruptLogs(): CorruptLog[] {
+    return this.#online.flatMap(logs =>
+      [...logs.corruptLogs()].filter(log => this.#logsOf(log) === logs),
+    )
+  }
+
+  losses(): Loss[] {
+    return this.#online.flatMap(logs => [...logs.losses()])
+  }
+
+  /** The loss of a folder that was moved by hand is recorded in its former directory. */
+  lossOf(log: LogIdentity): Loss | undefined {
+    return this.dirs.find(dir => dir.logs?.lossOf(log))?.logs?.lossOf(log)
+  }
+
+  acceptLoss(loss: Loss): void {
+    this.#changeAll(logs => logs.lossOf(loss) === loss && logs.acceptLoss(loss))
+  }
+
+  resumeAfterLoss(log: PartitionLog, options: ResumeOptions): void {
+    for (const logs of this.#online) logs.resumeAfterLoss(log, options)
+  }
+
+  /** A new primary directory knows nothing about the replicas of the one that it replaces. */
+  isKnownEmpty(log: PartitionLog): boolean {
+    return (
+      this.#placements.get(log.topicId, log.partition)?.isInDoubt === false &&
+      this.lossOf(log) === undefined &&
+      this.#primary.isKnownEmpty(log) &&
+      this.#logsOf(log)?.isKnownEmpty(log) === true
+    )
+  }
+
+  async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
+    return this.dirOf(topicId, partition)?.logs?.salvage(topicId, partition, leaderEpoch) ?? false
+  }
+
+  delete(topicId: TopicId, partition: number): void {
+    this.dirOf(topicId, partition)?.change(logs => logs.delete(topicId, partition))
+  }
+
+  /** Includes copies that were not served because the replica's own directory is offline. */
+  quarantine(topicId: TopicId, partition: number, reason?: StrayReason): void {
+    const served = this.#logsOf({ topicId, partition })
+    this.#changeAll(logs =>
+      logs.quarantine(topicId, partition, logs === served ? reason : 'replaced'),
+    )
+  }
+
+  strayFolders(): Stray[] {
+    return this.#online.flatMap(logs => [...logs.strayFolders()])
+  }
+
+  onCorruption(listener: CorruptionListener): void {
+    for (const logs of this.#online)
+      logs.onCorruption((topicId, partition, error) => {
+        if (logs.failed === null) listener(topicId, partition, error)
+      })
+  }
+
+  highWatermark(topicName: string, partition: number, topicId: TopicId): Offset {
+    return this.dirOf(topicId, partition)?.logs?.highWatermark(topicName, partition) ?? 0
+  }
+
+  checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void {
+    const byDirectory = Map.groupBy(entries, entry => this.#logsOf(entry))
+    this.#changeAll(logs => logs.checkpointHighWatermarks(byDirectory.get(logs) ?? []))
+  }
+
+  checkpointRecoveryPoints(): void {
+    this.#changeAvailable(logs => logs.checkpointRecoveryPoints())
+  }
+
+  reclaimSpace(): void {
+    this.#changeAvailable(logs => logs.room.isLow && logs.reclaimSpace())
+  }
+
+  trackFirstWrites(): void {
+    this.#changeAll(logs => logs.trackFirstWrites())
+  }
+
+  beginIncarnation(brokerEpoch: BrokerEpoch): void {
+    this.#placements.enableWrites()
+    this.#changeAll(logs => logs.beginIncarnation(brokerEpoch))
+  }
+
+  /** The primary directory has failed, and the node stops. */
+  distrustPageCache(): void {
+    this.#primary.distrustPageCache()
+    const error = new ClusterError('DISK_FAILED', 'a write to the primary log directory failed')
+    this.#primary.context.fail(error, this.#primary.directory)
+  }
+
+  async close(options: { readonly brokerEpoch: BrokerEpoch }): Promise<void> {
+    this.moves.stop()
+    void this.#placements.save()
+    await Promise.all(
+      this.dirs.map(async dir => (dir.logs ? dir.logs.close(options) : dir.abandon())),
+    )
+  }
+}

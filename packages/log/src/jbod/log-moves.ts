@@ -1,0 +1,256 @@
+import {
+  type Clock,
+  ClusterError,
+  type LogEvent,
+  type Offset,
+  pause,
+  Slots,
+} from '@trimaran/common'
+import type { LogDirectory } from '../directory/log-directory.ts'
+import { failDirectoryOnError, type LogState } from '../log-state.ts'
+import type { PartitionLog } from '../partition-log.ts'
+import { FutureLog } from './future-log.ts'
+import type { LogDir } from './log-dir.ts'
+import type { Placement, Placements } from './placements.ts'
+import { relocate } from './relocate.ts'
+
+/** How often a waiting move checks the rate limit, or whether it can start. */
+const checkIntervalMs = 250
+/** Time spent copying counts towards the rate limit, up to this much per chunk. */
+const throttleCreditMaxMs = 100
+
+/** The broker's side of a move. */
+export interface MoveHooks {
+  bytesPerSecond(): number
+  /** Returns null if the replica is not serving, or needs a repair first. */
+  highWatermarkOf(log: PartitionLog): Offset | null
+  /** The log now writes to the target directory. */
+  onRelocated(log: PartitionLog): void
+}
+
+export interface MoveProgress {
+  readonly log: PartitionLog
+  readonly target: LogDir
+  readonly copiedBytes: number
+}
+
+interface Move {
+  readonly placement: Placement
+  readonly log: PartitionLog
+  readonly source: LogDir
+  readonly target: LogDir
+  readonly from: LogDirectory
+  readonly to: LogDirectory
+  readonly hooks: MoveHooks
+  future: FutureLog | null
+}
+
+/**
+ * Moves replicas between a node's directories, one at a time for each source and target. The steps
+ * and the outcome of a crash in each are in docs/internals/log-directories.md.
+ */
+export class LogMoves {
+  readonly #ports: { readonly clock: Clock; readonly logEvent: LogEvent }
+  readonly #dirs: readonly LogDir[]
+  readonly #placements: Placements
+  readonly #requested: Set<Placement>
+  readonly #running = new Map<Placement, Move>()
+  readonly #throttleSlot = new Slots(1)
+  #throttledUntilMs = -Infinity
+  #hooks: MoveHooks | null = null
+  #cancelTimer: (() => void) | null = null
+
+  constructor(
+    ports: { readonly clock: Clock; readonly logEvent: LogEvent },
+    dirs: readonly LogDir[],
+    placements: Placements,
+  ) {
+    this.#ports = ports
+    this.#dirs = dirs
+    this.#placements = placements
+    this.#requested = new Set(placements.all().filter(({ targetId }) => targetId !== null))
+  }
+
+  /** Moves that a restart interrupted start again from the beginning. */
+  start(hooks: MoveHooks): void {
+    this.#hooks = hooks
+    this.#scheduleStart(0)
+  }
+
+  stop(): void {
+    this.#hooks = null
+    this.#cancelTimer?.()
+  }
+
+  /** Replaces an earlier request. The replica's current directory as `target` cancels the move. */
+  request(placement: Placement, target: LogDir): void {
+    const isThere = target === placement.dir && target.id === placement.directoryId
+    placement.targetId = isThere ? null : target.id
+    this.#placements.markChanged()
+    this.#requested.add(placement)
+    this.#scheduleStart(0)
+  }
+
+  /** Includes the moves that have not started. */
+  progress(): MoveProgress[] {
+    return [...this.#requested].flatMap(placement => {
+      const log = placement.dir?.logs?.log(placement.topicId, placement.partition)
+      const target = this.#targetOf(placement)
+      if (log === undefined || target === undefined || target === placement.dir) return []
+      const move = this.#running.get(placement)
+      return { log, target, copiedBytes: (move?.target === target && move.future?.sizeBytes) || 0 }
+    })
+  }
+
+  #targetOf({ targetId }: Placement): LogDir | undefined {
+    return this.#dirs.find(({ id }) => id === targetId)
+  }
+
+  #scheduleStart(delayMs: number): void {
+    const { clock } = this.#ports
+    const hooks = this.#hooks
+    this.#cancelTimer?.()
+    if (hooks === null || this.#requested.size === 0) return
+    this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
+      for (const placement of this.#requested) this.#startIfReady(placement, hooks)
+      this.#scheduleStart(checkIntervalMs)
+    })
+  }
+
+  #startIfReady(placement: Placement, hooks: MoveHooks): void {
+    if (this.#running.has(placement)) return
+    const [source, target] = [placement.dir, this.#targetOf(placement)]
+    if (!source?.logs || !target?.logs || source === target) {
+      this.#requested.delete(placement)
+      return this.#withdraw(placement)
+    }
+    for (const other of this.#running.values())
+      if (other.source === source && other.target === target) return
+    const log = source.logs.log(placement.topicId, placement.partition)
+    if (log === undefined || placement.isDiskLost || hooks.highWatermarkOf(log) === null) return
+    if (source.isHung() || target.isHung()) return
+    const [from, to] = [source.logs, target.logs]
+    const move = { placement, log, source, target, from, to, hooks, future: null }
+    if (log.fileState === null) return this.#moveEmpty(move)
+    this.#running.set(placement, move)
+    void this.#run(move, log.fileState).finally(() => {
+      this.#running.delete(placement)
+      this.#scheduleStart(0)
+    })
+  }
+
+  #withdraw(placement: Placement): void {
+    if (placement.targetId !== null) this.#placements.markChanged()
+    placement.targetId = null
+  }
+
+  /** The log has no files, and its first append waits until the placement is durable. */
+  #moveEmpty({ placement, log, target, from, to, hooks }: Move): void {
+    from.release(log)
+    to.adopt(log, 0)
+    this.#placements.serveFrom(placement, target)
+    this.#placements.commit(placement)
+    hooks.onRelocated(log)
+  }
+
+  async #run(move: Move, state: LogState): Promise<void> {
+    const { placement, log, source, target, from, to } = move
+    const { logEvent } = this.#ports
+    const fields = {
+      topic: log.topicName,
+      partition: log.partition,
+      from: source.path,
+      to: target.path,
+    }
+    logEvent('info', 'replica move started', { ...fields, sizeBytes: log.sizeBytes })
+    try {
+      const sourcePath = log.directory
+      await this.#copyAndCommit(move, state)
+      if (this.#hooks === null) return
+      logEvent('info', 'replica move completed', fields)
+      source.change(() => from.removeReleased(sourcePath, 'delete'))
+      await from.context.dataDirectorySync.request().catch(rethrowUnlessOperational)
+      if (source.failure === null) placement.copyId = null
+      this.#placements.markChanged()
+    } catch (err) {
+      rethrowUnlessOperational(err)
+      if (this.#hooks === null) return
+      // After the switch-over, only a restart can go back to the source.
+      if (log.logDirectory === to.directory) target.fail(err)
+      // If the source has failed, the copy may be all that is left.
+      else if (source.failure === null) move.future?.discard()
+      if (err.code === 'STOPPING') return logEvent('info', 'replica move interrupted', fields)
+      logEvent('error', 'replica move failed', { ...fields, err })
+      if (placement.targetId === target.id) this.#withdraw(placement)
+    } finally {
+      state.segments.isMoving = false
+    }
+  }
+
+  async #copyAndCommit(move: Move, state: LogState): Promise<void> {
+    const { placement, log, target, from, to, hooks } = move
+    // Compaction would keep replacing the segments that were already copied.
+    state.segments.isMoving = true
+    state.compactionPass++
+    failDirectoryOnError(state, () => {
+      state.compactionSteps?.return()
+      state.segments.first.file.ensureCreated()
+    })
+    placement.copyId = target.id
+    this.#placements.markChanged()
+    await this.#placements.save()
+    this.#check(move)
+    const future = (move.future = new FutureLog(state, to.context, {
+      check: () => this.#check(move),
+      throttle: sizeBytes => this.#throttleSlot.run(() => this.#throttle(move, sizeBytes)),
+    }))
+    const committed = Promise.withResolvers<void>()
+    await future.catchUp(() => {
+      const [sourcePath, highWatermark] = [log.directory, hooks.highWatermarkOf(log) ?? 0]
+      relocate(state, to.context, future.path)
+      state.written.holdUntil(committed.promise)
+      state.written.onAppend(log.logEndOffset, null)
+      from.release(log, sourcePath)
+      this.#placements.serveFrom(placement, target)
+      to.adopt(log, highWatermark)
+      hooks.onRelocated(log)
+    })
+    await future.syncs
+    await to.context.dataDirectorySync.request()
+    if (target.failure !== null) throw target.failure
+    if (this.#hooks === null) return
+    this.#placements.commit(placement)
+    await this.#placements.save()
+    committed.resolve()
+  }
+
+  #check({ placement, log, source, target, to, hooks }: Move): void {
+    const failure = source.failure ?? target.failure
+    if (failure !== null) throw failure
+    const isWanted = this.#hooks !== null && placement.targetId === target.id && !log.isClosed
+    if (!isWanted || hooks.highWatermarkOf(log) === null)
+      throw new ClusterError('STOPPING', 'the move was interrupted')
+    if (!hasSpaceForMove(to, 0))
+      throw new ClusterError('DISK_FULL', `${target.path} has too little free space`)
+  }
+
+  async #throttle(move: Move, sizeBytes: number): Promise<void> {
+    const { clock } = this.#ports
+    let untilMs = Math.max(this.#throttledUntilMs, clock.monotonicMs() - throttleCreditMaxMs)
+    for (let owedBytes = sizeBytes; owedBytes > 0; this.#check(move)) {
+      const bytesPerMs = move.hooks.bytesPerSecond() / 1000
+      untilMs += Math.min(checkIntervalMs, owedBytes / bytesPerMs)
+      owedBytes -= bytesPerMs * checkIntervalMs
+      this.#throttledUntilMs = untilMs
+      if (untilMs > clock.monotonicMs()) await pause(clock, untilMs - clock.monotonicMs())
+    }
+  }
+}
+
+/** A move must not be what makes a directory reject produce requests. */
+export const hasSpaceForMove = ({ room }: LogDirectory, sizeBytes: number): boolean =>
+  room.state === 'hasRoom' && room.spareBytes('compaction') > sizeBytes
+
+function rethrowUnlessOperational(error: unknown): asserts error is ClusterError {
+  if (!(error instanceof ClusterError)) throw error
+}

@@ -1,0 +1,125 @@
+import { ByPartition, type TopicId, type Uuid } from '@trimaran/common'
+import type { LogContext } from '../directory/context.ts'
+import { placementFileName } from '../directory/file-names.ts'
+import type { LogDir } from './log-dir.ts'
+import { formatPlacementFile, type StoredPlacement } from './placement-file.ts'
+
+/** Changes that nothing waits for are collected for this long, and share one write. */
+const saveDelayMs = 500
+
+export interface Placement extends StoredPlacement {
+  directoryId: Uuid
+  targetId: Uuid | null
+  copyId: Uuid | null
+  /**
+   * Where the replica is served. It differs from `directoryId` until a move is committed, or while
+   * `isDiskLost`. It is null if the disk was replaced and the replica has not been recreated.
+   */
+  dir: LogDir | null
+  /** The disk was replaced, and the partition has not had a leader since. */
+  isDiskLost: boolean
+  /** The replica may lack records that the previous process had written. */
+  isInDoubt: boolean
+}
+
+/**
+ * Records the directory of each replica in the primary directory. A replica acknowledges no record
+ * until its placement is durable, so the node always knows what a missing directory held.
+ */
+export class Placements {
+  readonly #primary: LogContext
+  readonly #dirs: readonly LogDir[]
+  readonly #placements = new ByPartition<Placement>()
+  /** The stored file is the evidence of any loss, so it is kept until the controller knows. */
+  #isWritable = false
+  #isDirty = true
+  #pendingSave: Promise<void> | null = null
+
+  constructor(primary: LogContext, dirs: readonly LogDir[], stored: readonly StoredPlacement[]) {
+    this.#primary = primary
+    this.#dirs = dirs
+    for (const each of stored)
+      this.#add(each, dirs.find(({ id }) => id === each.directoryId) ?? null)
+  }
+
+  get(topicId: TopicId, partition: number): Placement | undefined {
+    return this.#placements.get(topicId, partition)
+  }
+
+  all(): Placement[] {
+    return [...this.#placements.values()]
+  }
+
+  add(topicId: TopicId, partition: number, dir: LogDir): Placement {
+    this.markChanged()
+    return this.#add({ topicId, partition, directoryId: dir.id, targetId: null, copyId: null }, dir)
+  }
+
+  #add(stored: StoredPlacement, dir: LogDir | null): Placement {
+    const placement = { ...stored, dir: null, isDiskLost: dir === null, isInDoubt: dir === null }
+    this.#placements.set(stored.topicId, stored.partition, placement)
+    this.serveFrom(placement, dir)
+    return placement
+  }
+
+  remove(placement: Placement): void {
+    this.#placements.delete(placement.topicId, placement.partition)
+    this.serveFrom(placement, null)
+    this.markChanged()
+  }
+
+  /** Changes nothing on disk: see `commit`. */
+  serveFrom(placement: Placement, dir: LogDir | null): void {
+    if (placement.dir !== null) placement.dir.replicaCount--
+    if (dir !== null) dir.replicaCount++
+    placement.dir = dir
+  }
+
+  /** Makes the serving directory the one that a restart uses, as of the next save. */
+  commit(placement: Placement): void {
+    const { dir, directoryId } = placement
+    if (dir === null || dir.id === directoryId) return
+    if (placement.copyId === dir.id) placement.copyId = directoryId
+    if (placement.targetId === dir.id) placement.targetId = null
+    placement.directoryId = dir.id
+    placement.isDiskLost = false
+    this.markChanged()
+  }
+
+  markChanged(): void {
+    if (!this.#isDirty) this.#primary.schedule(saveDelayMs, () => void this.save())
+    this.#isDirty = true
+  }
+
+  /** Call this once the broker's registration has reported the losses. */
+  enableWrites(): void {
+    this.#isWritable = true
+    void this.save()
+  }
+
+  /**
+   * Resolves when all changes are durable, or returns null if they already are. A failed write
+   * stops the node, and the promise then never resolves.
+   */
+  save(): Promise<void> | null {
+    const primary = this.#primary
+    if (!this.#isDirty || !this.#isWritable) return this.#pendingSave
+    this.#isDirty = false
+    const path = `${primary.directory}/${placementFileName}`
+    const directories = this.#dirs.map(dir => ({
+      id: dir.id,
+      path: dir.path,
+      hasFailed: dir.failure !== null,
+    }))
+    try {
+      primary.disk.replaceFile(path, formatPlacementFile({ directories, replicas: this.all() }))
+    } catch (error) {
+      primary.fail(error, path)
+    }
+    const saved = primary.disk.settled(path).then(async () => {
+      if (primary.failed !== null) await new Promise(() => {})
+      if (this.#pendingSave === saved) this.#pendingSave = null
+    })
+    return (this.#pendingSave = saved)
+  }
+}

@@ -1,0 +1,119 @@
+/** Compares the placements with the partition folders that startup has found. */
+import { type BrokerEpoch, ClusterError, must, partitionKey } from '@trimaran/common'
+import type { LogIdentity } from '../directory/context.ts'
+import { renameForRemoval } from '../directory/directory-entries.ts'
+import { parseFutureDirectoryName } from '../directory/file-names.ts'
+import type { LogDirectory } from '../directory/log-directory.ts'
+import type { LogDir } from './log-dir.ts'
+import type { Placement, Placements } from './placements.ts'
+
+interface Copy {
+  readonly dir: LogDir
+  readonly log: LogIdentity & { readonly directory: string }
+}
+
+/**
+ * Leaves each replica with at most one serving copy, and marks those that may have lost records.
+ * `brokerEpoch` is that of the previous process, according to the primary directory.
+ * @throws ClusterError WRONG_DIRECTORY if it is unknown which of two copies is current
+ */
+export function reconcile(
+  dirs: readonly LogDir[],
+  placements: Placements,
+  brokerEpoch: BrokerEpoch,
+): void {
+  const found = dirs.flatMap(dir =>
+    [...(dir.logs?.logs() ?? []), ...(dir.logs?.corruptLogs() ?? [])].map(log => ({ dir, log })),
+  )
+  const byReplica = Map.groupBy(found, ({ log }) => partitionKey(log.topicId, log.partition))
+  for (const copies of byReplica.values()) resolveCopies(copies, placements)
+  for (const dir of dirs)
+    dir.change(logs => {
+      resolveLosses(dir, logs, placements)
+      removeFutureFolders(logs, placements)
+    })
+  for (const placement of placements.all()) {
+    const logs = placement.dir?.logs
+    // The directory was offline for a while, has failed, or was restored from a backup.
+    if (logs && logs.completeBrokerEpoch !== brokerEpoch) placement.isInDoubt = true
+    const copyDir = dirs.find(({ id }) => id === placement.copyId)
+    if (logs && copyDir?.logs !== null) placement.copyId = null
+  }
+}
+
+function resolveCopies(copies: readonly Copy[], placements: Placements): void {
+  const first = must(copies[0], 'a replica was found without a copy')
+  const { topicId, partition } = first.log
+  const placement = placements.get(topicId, partition)
+  // The offline copy may be newer, so other copies are neither served nor removed.
+  if (placement?.dir?.logs === null) return
+  if (placement !== undefined && copies.some(({ dir }) => dir === placement.dir)) {
+    for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
+    return
+  }
+  if (copies.length > 1)
+    throw new ClusterError(
+      'WRONG_DIRECTORY',
+      `${copies.map(({ log }) => log.directory).join(' and ')} hold the same partition; ` +
+        'keep the newest folder and move the others out of log.dirs',
+    )
+  if (placement === undefined) return void placements.add(topicId, partition, first.dir)
+  first.dir.logs?.context.logEvent('warn', 'partition folder found in another log directory', {
+    path: first.log.directory,
+    expectedIn: placement.dir?.path ?? `the replaced directory ${placement.directoryId}`,
+  })
+  placement.isInDoubt = true
+  placements.serveFrom(placement, first.dir)
+  if (!placement.isDiskLost) placements.commit(placement)
+}
+
+/** True if the replica's serving copy is open and has lost at most what a power loss explains. */
+function isIntact({ dir, topicId, partition, isInDoubt }: Placement): boolean {
+  const log = dir?.logs?.log(topicId, partition)
+  if (log === undefined || isInDoubt || dir?.logs?.missingPrefixes.of(log)?.isNew) return false
+  return dir?.logs?.lossOf(log)?.isOfUnsyncedTail !== false
+}
+
+function removeDuplicate({ dir, log }: Copy, placement: Placement): void {
+  const { topicId, partition } = log
+  dir.change(logs => {
+    if (placement.copyId === dir.id && isIntact(placement)) logs.delete(topicId, partition)
+    else logs.quarantine(topicId, partition, 'replaced')
+  })
+}
+
+/** A directory has not lost a replica that is complete in another one. */
+function resolveLosses(dir: LogDir, logs: LogDirectory, placements: Placements): void {
+  for (const loss of Array.from(logs.losses())) {
+    const { partition, topicName } = loss
+    // Checkpoints have no topic id.
+    const topicId = loss.topicId ?? findByName(placements, topicName, partition)?.topicId
+    if (topicId === undefined) continue
+    const placement = placements.get(topicId, partition) ?? placements.add(topicId, partition, dir)
+    if (placement.dir === dir) continue
+    const endOffset = placement.dir?.logs?.log(topicId, partition)?.logEndOffset ?? 0
+    if (!placement.isInDoubt || endOffset >= loss.previousEndOffset) logs.acceptLoss(loss)
+  }
+}
+
+const findByName = (all: Placements, topicName: string, number: number): Placement | undefined =>
+  all
+    .all()
+    .find(
+      ({ dir, topicId, partition }) =>
+        partition === number && dir?.logs?.log(topicId, partition)?.topicName === topicName,
+    )
+
+/** An incomplete copy is quarantined if it may be all that is left of the replica. */
+function removeFutureFolders({ context }: LogDirectory, placements: Placements): void {
+  for (const name of context.disk.list(context.directory)) {
+    const log = parseFutureDirectoryName(name)
+    if (log === null) continue
+    const placement = placements.get(log.topicId, log.partition)
+    if (placement?.dir?.logs === null) continue
+    const path = `${context.directory}/${name}`
+    if (placement !== undefined && isIntact(placement))
+      context.removeDirectory(renameForRemoval(context, path, log, 'delete'))
+    else renameForRemoval(context, path, log, 'replaced')
+  }
+}
