@@ -27,6 +27,10 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',
     'broker/src/{beans,item-metrics,*-series}.ts',
   ],
+  jbod: [
+    'server/src/{secondary-storage,node/secondary-disk,node/open-log-dirs}.ts',
+    'broker/src/{log-dir-reporter,replication/jbod}.ts',
+  ],
   health: ['server/src/health/health-metrics.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/sentences.ts'],

@@ -90,6 +90,8 @@ export class LargeCluster {
       logDirs: [directoryId],
       previousBrokerEpoch: wasClean && former ? former.epoch : -1,
       losses: null,
+      logDirState: null,
+      replicasOnReplacedDisks: [],
     })
     this.#brokers.set(brokerId, { directoryId, epoch: brokerEpoch, state: 'running' })
     if (former === undefined) this.#hosted.set(brokerId, [])
@@ -170,6 +172,7 @@ export class LargeCluster {
       metadataOffset,
       disk: null,
       diskStall: null,
+      logDirState: null,
       wantFence: false,
       wantShutDown: state === 'stopping',
     }

@@ -13,7 +13,7 @@ import {
   type Threads,
 } from '@trimaran/common'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
-import type { LogDirectory } from '@trimaran/log'
+import type { LogDirectory, LogDirs } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
 import type { CheckStores } from './api/store-changes.ts'
 import type { ReadEvents } from './api/32000-describe-events.ts'
@@ -39,9 +39,11 @@ import { ImageWaiters } from './image-waiters.ts'
 import type { Inspection } from './inspection.ts'
 import { type LeaderLease, permanentLease } from './leader-lease.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
+import { LogDirReporter } from './log-dir-reporter.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { Propagation } from './propagation.ts'
+import { directoriesOf, jbodOf } from './replication/log-dirs.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { ShareLeader } from './share/share-leader.ts'
@@ -66,7 +68,7 @@ export interface BrokerOptions {
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
   }
-  readonly logs: LogDirectory
+  readonly logs: LogDirectory | LogDirs
   readonly controller: ControllerChannel
   readonly peers: BrokerChannel
   readonly lease?: LeaderLease
@@ -75,6 +77,7 @@ export interface BrokerOptions {
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']
   readonly hungDisk?: LifecycleOptions['hungDisk']
+  readonly areReadsStalled?: (logDirectory: string) => boolean
   readonly wantsFencing?: LifecycleOptions['wantsFencing']
   /** Maximum replicas to update per event loop iteration when applying metadata. */
   readonly replicasPerTurn?: number
@@ -101,6 +104,7 @@ export class Broker implements MetadataPublisher {
   readonly shares: ShareLeader
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
+  readonly #logDirReporter: LogDirReporter | null
   readonly #replicas: ReplicaManager
   readonly #groups: Groups
   readonly #stalls: StallDetector
@@ -116,7 +120,8 @@ export class Broker implements MetadataPublisher {
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
     this.#options = options
     this.metrics = options.metrics ?? new BrokerMetrics()
-    this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options), randomUuid(random))
+    const reporter = (this.#logDirReporter = this.#createLogDirReporter())
+    this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options, reporter), randomUuid(random))
     this.#replicas = createReplicaManager(options, this.metrics, this.#lifecycle)
     this.#imageWaiters = new ImageWaiters(clock, image)
     const shared = {
@@ -175,6 +180,22 @@ export class Broker implements MetadataPublisher {
     })
   }
 
+  #createLogDirReporter(): LogDirReporter | null {
+    const { nodeId: brokerId, config, ports, logs, onFatal } = this.#options
+    const logDirs = jbodOf(logs)
+    if (logDirs === null) return null
+    return new LogDirReporter({
+      brokerId,
+      logDirs,
+      staticCordon: config.staticCordon,
+      timeoutMs: config.logDirFailureTimeoutMs,
+      clock: ports.clock,
+      image: () => (this.isRegisteredAndUnfenced ? this.#image : null),
+      onChange: () => this.#lifecycle.onLogDirsChange(),
+      onFatal,
+    })
+  }
+
   get image(): Image {
     return this.#image
   }
@@ -220,6 +241,7 @@ export class Broker implements MetadataPublisher {
   start(): void {
     this.#lifecycle.start()
     this.#stalls.start()
+    this.#logDirReporter?.start()
   }
 
   controllerMoved(): void {
@@ -298,6 +320,7 @@ export class Broker implements MetadataPublisher {
   async #stop(): Promise<void> {
     this.#lifecycle.stop()
     this.#stalls.stop()
+    this.#logDirReporter?.stop()
     this.#imageWaiters.stop()
     this.transactions.stop()
     this.#groups.stop()
@@ -334,25 +357,22 @@ function createReplicaManager(
     brokerEpoch: () => lifecycle.brokerEpoch,
     hungDisk: {
       isHung: () => options.hungDisk?.stall?.isHung === true,
-      areReadsStalled: () => options.hungDisk?.areReadsStalled === true,
+      areReadsStalled: logDirectory => options.areReadsStalled?.(logDirectory) === true,
       isMetadataStale: () => lifecycle.isMetadataStale,
     },
     ...(replicasPerTurn && { replicasPerTurn }),
   })
 }
 
-function lifecycleOptions({
-  nodeId,
-  clusterId,
-  config,
-  ports,
-  logs,
-  controller,
-  onFatal,
-  diskReport,
-  hungDisk,
-  wantsFencing,
-}: BrokerOptions): LifecycleOptions {
+function lifecycleOptions(
+  options: BrokerOptions,
+  reporter: LogDirReporter | null,
+): LifecycleOptions {
+  const { nodeId, clusterId, config, ports, logs, controller, onFatal } = options
+  const { diskReport, hungDisk, wantsFencing } = options
+  const directories = directoriesOf(logs).map(({ path }) => ({ path, isOnline: true }))
+  const { staticCordon } = config
+  const singleDirectory = { version: 1, directories, offlineReplicas: [], staticCordon }
   const {
     endpoints,
     nodeHost,
@@ -375,7 +395,9 @@ function lifecycleOptions({
       rack,
       logDirs: [directoryId],
       losses: logs.namedLosses,
+      replicasOnReplacedDisks: reporter?.replicasOnReplacedDisks ?? [],
     },
+    logDirState: () => reporter?.state ?? singleDirectory,
     previousBrokerEpoch: logs.previousBrokerEpoch,
     diskReport,
     hungDisk,

@@ -65,6 +65,8 @@ export interface ReplicaFetchRequest {
    * assumed to have free space.
    */
   readonly diskState: DiskState
+  /** The follower's log directories that are fuller than `diskState`, if it has several. */
+  readonly fullLogDirs: readonly { readonly index: number; readonly state: DiskState }[]
 }
 export interface ReplicaFetchPartition {
   readonly topicId: TopicId
@@ -81,6 +83,8 @@ export interface ReplicaFetchPartition {
   readonly logStartOffset: Offset
   /** True if the log start is due to missing segment files rather than retention. */
   readonly lacksPrefix: boolean
+  /** The position of the replica's directory in the follower's `log.dirs`. */
+  readonly logDirIndex: number
   readonly maxBytes: number
 }
 export interface ReplicaFetchResponse {

@@ -36,8 +36,8 @@ export interface BrokerConfig extends BrokerIdentity {
    */
   readonly properties: ReadonlyMap<string, string>
   readonly rack: string | null
-  /** The directory that DescribeLogDirs shows. */
-  readonly logDir: string
+  readonly staticCordon: string
+  readonly logDirFailureTimeoutMs: number
   readonly autoCreateTopicsEnable: boolean
   /**
    * The partition count and replication factor of automatically created topics. −1 selects the
@@ -82,7 +82,6 @@ export function brokerConfig(
   budgets: Pick<ReplicaConfig, 'unwrittenBytesMax'> = {},
 ): BrokerConfig {
   const settings = new Settings(explicitProperties)
-  const logDirs = settings.text('log.dirs') ?? settings.text('log.dir') ?? ''
   return {
     endpoints,
     nodeHost,
@@ -90,7 +89,8 @@ export function brokerConfig(
     directoryId,
     properties: explicitProperties,
     rack: settings.text('broker.rack') || null,
-    logDir: (logDirs.split(',')[0] ?? '').trim(),
+    staticCordon: settings.text('cordoned.log.dirs') ?? '',
+    logDirFailureTimeoutMs: settings.number('log.dir.failure.timeout.ms'),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),
     autoCreated: {
       partitionCount: explicitProperties.has('num.partitions')

@@ -10,7 +10,13 @@ import {
   tickMs,
   type Uuid,
 } from '@trimaran/common'
-import type { ControllerRequests, DiskReport, DiskStall, Image } from '@trimaran/metadata'
+import type {
+  ControllerRequests,
+  DiskReport,
+  DiskStall,
+  Image,
+  LogDirState,
+} from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
@@ -34,7 +40,7 @@ export type LifecycleState =
 
 export type Registration = Omit<
   ControllerRequests['registerBroker']['request'],
-  'incarnationId' | 'previousBrokerEpoch'
+  'incarnationId' | 'previousBrokerEpoch' | 'logDirState'
 >
 
 export interface LifecycleOptions {
@@ -52,9 +58,8 @@ export interface LifecycleOptions {
   readonly sessionTimeoutMs: number
   readonly logEvent: LogEvent
   readonly diskReport?: (() => DiskReport | null) | undefined
-  readonly hungDisk?:
-    | { readonly stall: DiskStall | null; readonly areReadsStalled: boolean }
-    | undefined
+  readonly logDirState?: () => LogDirState
+  readonly hungDisk?: { readonly stall: DiskStall | null } | undefined
   /** True while the node cannot serve clients, so that its partitions should fail over. */
   readonly wantsFencing?: (() => boolean) | undefined
   /**
@@ -105,6 +110,7 @@ export class BrokerLifecycle {
   #failures = 0
   #requiredMetadataOffset = 0
   #hasReportedStall = false
+  #confirmedLogDirVersion = 0
   /** The next heartbeat may wait until this time, unless there is something to report. */
   #idleUntilMs = 0
   #cancelTimer: (() => void) | null = null
@@ -163,6 +169,11 @@ export class BrokerLifecycle {
    * immediately.
    */
   controllerMoved(): void {
+    this.#confirmedLogDirVersion = 0
+    if (this.#brokerEpoch !== noEpoch) this.#sendNext()
+  }
+
+  onLogDirsChange(): void {
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
 
@@ -295,9 +306,10 @@ export class BrokerLifecycle {
 
   async #register(): Promise<boolean> {
     const { controller, registration, previousBrokerEpoch, sessionTimeoutMs } = this.#options
+    const logDirState = this.#options.logDirState?.() ?? null
     const response = await controller.request(
       'registerBroker',
-      { ...registration, incarnationId: this.#incarnationId, previousBrokerEpoch },
+      { ...registration, incarnationId: this.#incarnationId, previousBrokerEpoch, logDirState },
       sessionTimeoutMs,
     )
     if (this.#isStopped()) return true
@@ -307,6 +319,7 @@ export class BrokerLifecycle {
     }
     this.#options.onRegistered(response.brokerEpoch)
     this.#brokerEpoch = response.brokerEpoch
+    this.#confirmedLogDirVersion = 0
     this.#options.logEvent('info', 'broker registered', { brokerEpoch: response.brokerEpoch })
     // Send the first heartbeat immediately, because it unfences the broker.
     this.#isNextDue = true
@@ -317,6 +330,7 @@ export class BrokerLifecycle {
     const { controller, registration, sessionTimeoutMs } = this.#options
     const brokerEpoch = this.#brokerEpoch
     const diskStall = this.#options.hungDisk?.stall ?? null
+    const logDirState = this.#options.logDirState?.() ?? null
     const response = await controller.request(
       'heartbeat',
       {
@@ -327,6 +341,7 @@ export class BrokerLifecycle {
         wantShutDown: this.#state === 'pendingControlledShutdown',
         disk: this.#options.diskReport?.() ?? null,
         diskStall,
+        logDirState: logDirState?.version === this.#confirmedLogDirVersion ? null : logDirState,
       },
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )
@@ -336,6 +351,7 @@ export class BrokerLifecycle {
       return false
     }
     this.#fenced = response.isFenced
+    this.#confirmedLogDirVersion = response.logDirStateVersion
     this.controllerFencesFast = response.mayBeRare
     this.#hasReportedStall = diskStall !== null
     this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0

@@ -1,5 +1,5 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import type { Image, PartitionImage } from '@trimaran/metadata'
+import { type Image, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { operationsNotRequested } from './access/caller.ts'
 import { internalTopics, isAlive, brokerEndpoint } from './topics.ts'
@@ -26,14 +26,27 @@ export class PartitionViews {
   readonly #listenerName: string
   readonly #states = new Map<BrokerId, 'reachable' | 'listenerMissing' | 'down'>()
   readonly #offline = new Map<readonly BrokerId[], readonly BrokerId[]>()
+  readonly #hasOfflineLogDirs: boolean
 
   constructor(image: Image, listenerName: string) {
     this.#image = image
+    this.#hasOfflineLogDirs = [...image.brokers.values()].some(
+      ({ logDirState }) => logDirState !== undefined && logDirState.offlineReplicas.length > 0,
+    )
     this.#listenerName = listenerName
   }
 
-  of({ partition, leader, leaderEpoch, replicas, isr }: PartitionImage): PartitionView {
+  of(
+    topicId: TopicId,
+    { partition, leader, leaderEpoch, replicas, isr }: PartitionImage,
+  ): PartitionView {
     const state = this.#getEndpointState(leader)
+    const down = this.#offlineReplicas(replicas)
+    const offlineReplicas = this.#hasOfflineLogDirs
+      ? replicas.filter(
+          id => down.includes(id) || isInOfflineLogDir(this.#image, id, topicId, partition),
+        )
+      : down
     return {
       errorCode: errorByLeaderState[state],
       partitionIndex: partition,
@@ -41,7 +54,7 @@ export class PartitionViews {
       leaderEpoch,
       replicaNodes: replicas,
       isrNodes: isr,
-      offlineReplicas: this.#offlineReplicas(replicas),
+      offlineReplicas,
     }
   }
 

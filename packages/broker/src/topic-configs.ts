@@ -101,6 +101,7 @@ export function ioRates(image: Image, { properties }: BrokerConfig, brokerId: Br
       rate('replication.quota.window.num'),
       rate('replication.quota.window.size.seconds'),
     ),
+    logDirMoves: rate('replica.alter.log.dirs.io.max.bytes.per.second'),
     cleaner: cleaner > 0 ? cleaner : Infinity,
   }
 }

@@ -22,7 +22,9 @@ export type DiscoveryRole = (typeof roles)[number]
 const roleKey = 'zookeeper.role'
 
 /** The file has the format of Kafka's meta.properties, version 1. */
-const identityFile = 'meta.properties'
+export const identityFile = 'meta.properties'
+/** Marks a secondary log directory, and names the primary directory that lists its replicas. */
+const primaryKey = 'primary.directory.id'
 
 /**
  * Reads the node and cluster ids from meta.properties, or writes them on first startup. Throws
@@ -45,8 +47,86 @@ export function claimDirectory(
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
   const isComplete = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
-  if (!isComplete) writeIdentity(directory, identity, role)
+  if (!isComplete) writeIdentity(directory, identity, role === null ? [] : [`${roleKey}=${role}`])
   return identity
+}
+
+type Owner = Parameters<typeof claimDirectory>[1]
+
+/**
+ * Reads the identity of a log directory after the first. Returns null if it is unformatted, or the
+ * error if it is unreadable.
+ * @throws ClusterError WRONG_DIRECTORY if it is not a secondary directory of this node
+ */
+export function readSecondaryIdentity(
+  directory: string,
+  owner: Owner | null,
+): (DirectoryIdentity & { readonly primaryId: Uuid }) | ClusterError | null {
+  const path = join(directory, identityFile)
+  try {
+    rejectKafkaDataDirectory(directory)
+    const [stored, identity] = [readIdentity(path), storedIdentity(directory)]
+    if (stored === null) return null
+    if (identity === null) return new ClusterError('CORRUPT', `${path} is incomplete`)
+    if (owner !== null) checkOwner(path, stored, owner)
+    const primaryId = stored.get(primaryKey)
+    if (primaryId !== undefined) return { ...identity, primaryId }
+    throw new ClusterError(
+      'WRONG_DIRECTORY',
+      `${directory} is the first log directory of node ${identity.nodeId}; check the mount ` +
+        "points, and list it first in that node's log.dirs",
+    )
+  } catch (error) {
+    if (error instanceof ClusterError && error.code !== 'WRONG_DIRECTORY') return error
+    throw error
+  }
+}
+
+/** Formats a log directory after the first, if necessary, and returns its id. */
+export function claimSecondaryDirectory(
+  directory: string,
+  primary: DirectoryIdentity,
+  random: Random,
+): Uuid {
+  const stored = readSecondaryIdentity(directory, primary)
+  if (stored instanceof ClusterError) throw stored
+  const directoryId = stored?.directoryId ?? randomUuid(random)
+  if (stored?.primaryId !== primary.directoryId)
+    writeIdentity(directory, { ...primary, directoryId }, [`${primaryKey}=${primary.directoryId}`])
+  return directoryId
+}
+
+/**
+ * Checks that the first log directory is the one that the others belong to, before it is
+ * formatted. Returns their cluster id, if any.
+ * @throws ClusterError WRONG_DIRECTORY
+ */
+export function checkPrimaryDirectory(config: {
+  readonly logDirs: readonly string[]
+  readonly replacedLogDirIds: readonly Uuid[]
+}): string | null {
+  const [first = '', ...others] = config.logDirs
+  const primary = storedIdentity(first)
+  let clusterId = null
+  for (const directory of others) {
+    const stored = readSecondaryIdentity(directory, primary)
+    if (stored === null || stored instanceof ClusterError) continue
+    const { primaryId, nodeId } = stored
+    if (primaryId !== primary?.directoryId && !config.replacedLogDirIds.includes(primaryId))
+      throw new ClusterError(
+        'WRONG_DIRECTORY',
+        `${directory} belongs to node ${nodeId}, whose first log directory is not at ${first}; ` +
+          `mount it there or, if its data is gone, set replaced.log.dir.ids=${primaryId}`,
+      )
+    clusterId = stored.clusterId
+  }
+  if (readIdentity(join(first, identityFile))?.has(primaryKey) === true)
+    throw new ClusterError(
+      'WRONG_DIRECTORY',
+      `${first} is not this node's first log directory; check the mount points, and list the ` +
+        'original first directory or its empty replacement first in log.dirs',
+    )
+  return clusterId
 }
 
 /** Every directory that Kafka has formatted for KRaft contains at least one of these. */
@@ -130,7 +210,7 @@ function checkOwner(
 function writeIdentity(
   directory: string,
   { clusterId, nodeId, directoryId }: DirectoryIdentity,
-  role: DiscoveryRole | null,
+  extraLines: readonly string[],
 ): void {
   fs.mkdirSync(directory, { recursive: true })
   const lines = [
@@ -139,7 +219,7 @@ function writeIdentity(
     `cluster.id=${clusterId}`,
     `node.id=${nodeId}`,
     `directory.id=${directoryId}`,
-    ...(role === null ? [] : [`${roleKey}=${role}`]),
+    ...extraLines,
     '',
   ]
   new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join('\n')))

@@ -14,11 +14,11 @@ export const saslKey =
  * change the meaning of another key. Otherwise implement it, or reject it in ignored-security.ts.
  */
 const unsupportedFeatures: Readonly<Record<string, string>> = {
-  'alter.log.dirs.replication.quota.': 'a node has one log directory',
+  'alter.log.dirs.replication.quota.':
+    'moves between log directories are throttled without a window',
   'compression.lz4.level': 'LZ4 uses its default level',
   'controlled.shutdown.enable': 'shutdown is always controlled',
   'controller.quorum.auto.join.enable': 'a controller is an observer until it is added as a voter',
-  'cordoned.log.dirs': 'only the dynamic config cordons a broker',
   'early.start.listeners': 'no listener starts early',
   'follower.fetch.last.tiered.offset.enable': 'followers replicate the whole log',
   'group.streams.': 'there are no streams groups',
@@ -28,7 +28,6 @@ const unsupportedFeatures: Readonly<Record<string, string>> = {
   'log.preallocate': 'segments grow as they are written',
   'offsets.topic.compression.codec': 'committed offsets are not compressed',
   'remote.': 'nothing is copied to remote storage; the replicas are the only copies',
-  'replica.alter.log.dirs.io.max.bytes.per.second': 'a node has one log directory',
   'sasl.kerberos.': 'no client can authenticate with GSSAPI',
   'share.coordinator.state.topic.compression.codec': 'share group state is not compressed',
   'transaction.two.phase.commit.enable': 'producers cannot use two-phase commit',
@@ -55,7 +54,6 @@ const tuningKeys: readonly string[] = [
   'log.cleaner.io.buffer.load.factor',
   'log.cleaner.io.buffer.size',
   'log.cleaner.threads',
-  'log.dir.failure.timeout.ms',
   'log.flush.start.offset.checkpoint.interval.ms',
   'metadata.log.max.snapshot.interval.ms',
   'metadata.log.segment.bytes',

@@ -24,6 +24,7 @@ import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budg
 import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
+import { resolveCordon, resolveLogDirs } from './log-dirs.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
@@ -58,7 +59,11 @@ export interface ServerConfig extends NodeAddresses {
    * derived from may change.
    */
   readonly isClusterIdGiven: boolean
+  /** The first log directory, which also holds the node's identity and journal. */
   readonly dataDirectory: string
+  /** The absolute paths of all log directories, starting with `dataDirectory`. */
+  readonly logDirs: readonly string[]
+  readonly replacedLogDirIds: readonly string[]
   readonly metadataDirectory: string
   /** This node's SASL listeners, by name. */
   readonly sasl: ReadonlyMap<string, SaslListenerConfig>
@@ -139,6 +144,8 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
   const properties = withSingleNodeDefaults(given, isSoleVoter)
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
+  const directories = resolveDirectories(given)
+  notices.push(...resolveCordon(properties, directories.logDirs))
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
@@ -147,6 +154,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
   const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
   const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
+  const { createTopics, createTopicsSeparator } = fromEnvironment
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
@@ -171,7 +179,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
     httpListener,
     sasl,
     jvmTrustStore: readJvmTrustStore(parseSystemProperties(fromEnvironment.variables)),
-    ...resolveDirectories(given),
+    ...directories,
     limits: readListenerLimits(settings, memory),
     memory,
     ...parseTestSettings(settings),
@@ -179,10 +187,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfi
     tunesV8: settings.boolean('v8.tuning'),
     logFormat: parseLogFormat(settings),
     properties,
-    initialTopics: parseInitialTopics(
-      fromEnvironment.createTopics,
-      fromEnvironment.createTopicsSeparator,
-    ),
+    initialTopics: parseInitialTopics(createTopics, createTopicsSeparator),
     initialSecurity: parseInitialSecurity(given, fromEnvironment.formatArguments, merged.addScram),
     notices: [
       ...notices,
@@ -313,26 +318,21 @@ const withoutSingleNodeDefaults = (
     ),
   )
 
-export function resolveDirectories(
-  given: ReadonlyMap<string, string>,
-): Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory'> {
-  const dataDirectory = resolveDataDirectory(given)
+export function resolveDirectories(given: ReadonlyMap<string, string>): Directories {
+  const entries = splitList(given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory)
+  const [dataDirectory] = entries
+  if (dataDirectory === undefined)
+    throw badConfig('log.dirs is empty; set it to the data directory')
   const metadataDirectory = given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`
-  return { dataDirectory, metadataDirectory }
+  const logDirs = resolveLogDirs(entries, metadataDirectory)
+  const replacedLogDirIds = splitList(given.get('replaced.log.dir.ids') ?? '')
+  return { dataDirectory, metadataDirectory, logDirs, replacedLogDirIds }
 }
 
-function resolveDataDirectory(given: ReadonlyMap<string, string>): string {
-  const text = given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory
-  const directories = splitList(text)
-  const [first] = directories
-  if (first === undefined) throw badConfig('log.dirs is empty; set it to the data directory')
-  if (directories.length > 1) {
-    throw badConfig(
-      `log.dirs lists ${directories.length} directories, but only one is supported; keep ${first}, or combine the disks into one volume`,
-    )
-  }
-  return first
-}
+type Directories = Pick<
+  ServerConfig,
+  'dataDirectory' | 'metadataDirectory' | 'logDirs' | 'replacedLogDirIds'
+>
 
 /**
  * Without a configured id, derives one from the voters, so that all nodes with the same voters

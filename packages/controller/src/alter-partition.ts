@@ -3,6 +3,7 @@ import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
   isBrokerActive,
+  isInOfflineLogDir,
   type MetadataRecord,
   partitionOf,
   type PartitionImage,
@@ -61,6 +62,8 @@ function validateIsrChange(
   // A broker that is shutting down still fetches, so leaders would add it back to the ISR as fast
   // as the controller removes it.
   if (isr.some(id => cluster.isLeaving(id) && !partition.isr.includes(id)))
+    return 'INELIGIBLE_REPLICA'
+  if (isr.some(id => isInOfflineLogDir(cluster.image, id, item.topicId, item.partition)))
     return 'INELIGIBLE_REPLICA'
   return item.newIsr.every(member => isEligible(cluster, member)) ? 'NONE' : 'INELIGIBLE_REPLICA'
 }

@@ -2,6 +2,7 @@ import { type BrokerId, partitionKey, type TopicId, type Uuid } from '@trimaran/
 import {
   type BrokerImage,
   type ControllerRequests,
+  includesPartition,
   isBrokerActive,
   type MetadataRecord,
   type CallOutcome,
@@ -82,6 +83,7 @@ export function registerBroker(
     nodePort: request.nodePort,
     rack: request.rack,
     logDirs: request.logDirs,
+    ...(request.logDirState && { logDirState: request.logDirState }),
   }
   return { records: [record], response: { ...success, brokerEpoch } }
 }
@@ -100,9 +102,14 @@ export const hasSameLogDirs = (previous: BrokerImage, logDirs: readonly Uuid[]):
 export function retireIncarnation(
   cluster: Cluster,
   previous: BrokerImage,
-  { previousBrokerEpoch, logDirs, losses }: Registration['request'],
+  request: Registration['request'],
 ): MetadataRecord[] {
-  const hasNewDisk = !hasSameLogDirs(previous, logDirs)
+  const { previousBrokerEpoch, logDirs, losses, logDirState, replicasOnReplacedDisks } = request
+  // After a rollback to a release with one log directory, the replicas of the others are empty.
+  const isRolledBack = !logDirState && (previous.logDirState?.directories.length ?? 1) > 1
+  const hasNewDisk = !hasSameLogDirs(previous, logDirs) || isRolledBack
+  const isOnReplacedDisk = (topicId: TopicId, partition: number): boolean =>
+    includesPartition(replicasOnReplacedDisks, topicId, partition)
   // A broker persists its epoch only on a clean shutdown, so a mismatch means an unclean one.
   const isUncleanShutdown = previousBrokerEpoch !== previous.epoch
   const lossKind = hasNewDisk ? 'lostReplica' : 'uncleanShutdown'
@@ -111,7 +118,7 @@ export function retireIncarnation(
   const records = removeFromLeaderAndIsr(
     cluster,
     previous.id,
-    hasNewDisk || isUncleanShutdown ? { lossKind, hasNewDisk, ...scope } : {},
+    hasNewDisk || isUncleanShutdown ? { lossKind, hasNewDisk, isOnReplacedDisk, ...scope } : {},
   )
   return [...records, ...suspendDeletions(cluster, previous.id), ...fenceRecords(previous)]
 }
@@ -218,7 +225,10 @@ export function heartbeat(
   const broker = cluster.image.brokers.get(request.brokerId)
   if (isFailure(epoch) || broker === undefined) {
     const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false, mayBeRare: false }
-    return { records: [], response: { ...epoch, ...unknown, requiredMetadataOffset: null } }
+    return {
+      records: [],
+      response: { ...epoch, ...unknown, requiredMetadataOffset: null, logDirStateVersion: 0 },
+    }
   }
   const isCaughtUp = request.metadataOffset > broker.epoch
   sessions.reportDiskStall(broker.id, request.diskStall)
@@ -240,6 +250,7 @@ export function heartbeat(
       // The wire name of the flag that lets the broker send heartbeats less often.
       mayBeRare: allowsLongHeartbeatInterval,
       requiredMetadataOffset: requiredOffset(step),
+      logDirStateVersion: broker.logDirState?.version ?? 0,
     },
   })
   /** Fencing may take several steps. The broker keeps sending heartbeats until it is fenced. */

@@ -193,7 +193,10 @@ function checkBrokerKey(
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
     return problem === null ? success : reject(`${name}: ${problem}`)
   }
-  const badCordon = name === cordonKey ? cordonProblem(value) : null
+  const badCordon =
+    name === cordonKey
+      ? cordonProblem(value, image.brokers.get(Number(resource.resourceName)))
+      : null
   if (badCordon !== null) return reject(`${name}: ${badCordon}`)
   const parsed = parseConfigValue(def, value)
   return parsed.ok ? success : reject(parsed.error)

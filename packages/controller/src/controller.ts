@@ -52,6 +52,7 @@ import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
 import { updateFeatures } from './features.ts'
 import { assertReadable, isNewCluster, upgradeFormatVersion } from './format-version.ts'
 import { bootstrapSecurity } from './initial-security.ts'
+import { updateLogDirState } from './log-dirs.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReplicaReports } from './replica-reports.ts'
 import { type ControllerMetrics, computeControllerMetrics, metricsWhenInactive } from './metrics.ts'
@@ -409,6 +410,8 @@ export class Controller {
     if (before?.epoch === brokerEpoch) {
       const isFirst = !term.sessions.hasContacted(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
+      const records = updateLogDirState(this.#cluster(term), before, request.logDirState)
+      if (records.length > 0) this.#write(term, maintenance, { records })
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)

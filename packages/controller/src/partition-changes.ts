@@ -1,4 +1,5 @@
 import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
+import { isInOfflineLogDir } from '@trimaran/metadata'
 import type { MetadataRecord, PartitionChangeRecord, PartitionImage } from '@trimaran/metadata'
 import {
   type Cluster,
@@ -33,6 +34,8 @@ import { completedAssignment, type ReplicaAssignment } from './replica-assignmen
 export interface PartitionTarget {
   /** Whether a broker may lead and stay in the ISR. Most callers pass `isAliveIn`. */
   readonly isActive: (brokerId: BrokerId) => boolean
+  /** A replica in an offline log directory counts as down, even if its broker is active. */
+  readonly isOffline?: (brokerId: BrokerId, topicId: TopicId, partition: number) => boolean
   readonly minInsyncReplicas: number
   /** Allows an unclean election if no complete replica is available. */
   readonly unclean: boolean
@@ -189,12 +192,18 @@ function demoteLaggingReplica(
   return behind === undefined ? target : { ...target, uncleanShutdown: behind }
 }
 
+/** Returns whether a broker's replica of this partition may lead and stay in the ISR. */
+export const isReplicaActive =
+  (topicId: TopicId, { partition }: PartitionImage, { isActive, isOffline }: PartitionTarget) =>
+  (id: BrokerId): boolean =>
+    isActive(id) && isOffline?.(id, topicId, partition) !== true
+
 export const electionRules = (
   topicId: TopicId,
   partition: PartitionImage,
   target: PartitionTarget,
 ): ElectionRules => ({
-  isActive: target.isActive,
+  isActive: isReplicaActive(topicId, partition, target),
   unclean: target.unclean,
   preferred: target.preferred ?? false,
   reportedLog: id => target.reportedLog(topicId, partition, id),
@@ -211,7 +220,7 @@ export function changePartition(
 ): PartitionChangeRecord | null {
   const target = demoteLaggingReplica(topicId, before, requestedTarget)
   const elrBefore = before.elr ?? []
-  const requested = liveIsr(target.isr ?? before.isr, target.isActive)
+  const requested = liveIsr(target.isr ?? before.isr, isReplicaActive(topicId, before, target))
   let isr = removeLossyReplica(requested, before, target)
   let assignment: ReplicaAssignment = target.assignment ?? before
   assignment = completedAssignment(assignment, isr) ?? assignment
@@ -288,6 +297,7 @@ export function defaultTarget(
   const config = resolveTopicConfig(cluster, topicName)
   return {
     isActive,
+    isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
     minInsyncReplicas: config.minInsyncReplicas,
     unclean: config.uncleanLeaderElectionEnable,
     reportedLog: (topicId, partition, brokerId) =>
@@ -308,10 +318,12 @@ export function removeFromLeaderAndIsr(
     /** Restricts `lossKind` to some partitions. The default is all. */
     readonly isAffected?: (topicId: TopicId, partition: number) => boolean
     readonly hasNewDisk?: boolean
+    /** These replicas are lost with their disk, whatever the other options say. */
+    readonly isOnReplacedDisk?: (topicId: TopicId, partition: number) => boolean
     readonly max?: number
   } = {},
 ): MetadataRecord[] {
-  const { isAffected, hasNewDisk = false, max = Infinity } = options
+  const { isAffected, isOnReplacedDisk, max = Infinity } = options
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id !== brokerId && isAlive(id)
   const records: MetadataRecord[] = []
@@ -321,8 +333,11 @@ export function removeFromLeaderAndIsr(
       cluster.index.partitionsWithRole(brokerId, role),
     )) {
       if (records.length >= max) return records
-      const lossKind =
+      const isReplaced = isOnReplacedDisk?.(topicId, partition.partition) === true
+      const hasNewDisk = isReplaced || options.hasNewDisk === true
+      const brokerLossKind =
         isAffected?.(topicId, partition.partition) === false ? undefined : options.lossKind
+      const lossKind = isReplaced ? 'lostReplica' : brokerLossKind
       const isInvolved =
         partition.isr.includes(brokerId) ||
         (lossKind !== undefined && isInAnyElr(partition, brokerId))

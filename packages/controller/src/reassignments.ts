@@ -10,7 +10,6 @@ import {
   type Cluster,
   type Decision,
   failure,
-  isAliveIn,
   isFailure,
   type NamedPartition,
   recordsPerOperationMax,
@@ -18,7 +17,12 @@ import {
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { changePartition, type PartitionTarget, defaultTarget } from './partition-changes.ts'
+import {
+  changePartition,
+  isReplicaActive,
+  type PartitionTarget,
+  defaultTarget,
+} from './partition-changes.ts'
 import { isReassigning, originalReplicas, intermediateAssignment } from './replica-assignment.ts'
 import { checkReplicas } from './topic-assignments.ts'
 
@@ -78,7 +82,7 @@ function cancelReassignment(
   if (isr.length > 0) {
     return { record: changePartition(topicId, partition, target), outcome: success }
   }
-  const isActive = isAliveIn(cluster)
+  const isActive = isReplicaActive(topicId, partition, target)
   const eligible = replicas.filter(id => partition.elr?.includes(id) === true)
   const successor = eligible.find(isActive) ?? eligible[0]
   if (successor !== undefined) {

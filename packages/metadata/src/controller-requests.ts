@@ -24,6 +24,7 @@ import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
 import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
+import { logDirState, topicPartitions } from './log-dir-state.ts'
 import { securityCalls } from './security-requests.ts'
 
 export type { CallOutcome } from './call-outcome.ts'
@@ -168,6 +169,7 @@ export const controllerCalls = {
       nodeHost: text(5),
       nodePort: int(6),
       rack: nullable(text(7)),
+      /** The id of the primary directory, which identifies the node's data. */
       logDirs: texts<Uuid>(8),
       /**
        * The epoch of the broker's previous incarnation if it cannot have lost any writes; otherwise
@@ -190,6 +192,10 @@ export const controllerCalls = {
           }),
         }),
       ),
+      /** Null from a release that supports only one log directory. */
+      logDirState: nullable(message(21, logDirState)),
+      /** The replicas of secondary directories that the operator has declared replaced. */
+      replicasOnReplacedDisks: list(22, topicPartitions),
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },
   },
@@ -205,6 +211,8 @@ export const controllerCalls = {
       /** For the journal. Null while the disk is healthy. */
       disk: nullable(message(20, diskReport)),
       diskStall: nullable(message(30, diskStall)),
+      /** Null once the controller has confirmed this version. */
+      logDirState: nullable(message(31, logDirState)),
     },
     response: {
       ...outcome,
@@ -221,6 +229,8 @@ export const controllerCalls = {
        * offset, it may have missed a failover of its partitions.
        */
       requiredMetadataOffset: nullable(int<Offset>(30)),
+      /** The version of the broker's `logDirState` in the metadata, or 0 if there is none. */
+      logDirStateVersion: int(31),
     },
   },
   alterPartition: {

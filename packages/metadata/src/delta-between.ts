@@ -70,6 +70,7 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
       to.brokers,
       (a, b) =>
         a.epoch === b.epoch &&
+        a.logDirState?.version === b.logDirState?.version &&
         a.fenced === b.fenced &&
         a.inControlledShutdown === b.inControlledShutdown,
     ),

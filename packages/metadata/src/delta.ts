@@ -234,6 +234,7 @@ export class Delta {
       ...before,
       fenced: record.fenced ?? before.fenced,
       inControlledShutdown: record.inControlledShutdown ?? before.inControlledShutdown,
+      ...(record.logDirState && { logDirState: record.logDirState }),
     })
   }
 

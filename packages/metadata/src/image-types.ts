@@ -7,6 +7,7 @@ import type {
   TopicId,
   Uuid,
 } from '@trimaran/common'
+import type { LogDirState } from './log-dir-state.ts'
 import type { Endpoint } from './records.ts'
 import type {
   Acl,
@@ -39,6 +40,8 @@ export interface BrokerImage {
   readonly nodePort: number
   readonly rack: string | null
   readonly logDirs: readonly Uuid[]
+  /** Absent if the broker or the controller runs a release without multiple log directories. */
+  readonly logDirState?: LogDirState
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }

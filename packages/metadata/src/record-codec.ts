@@ -80,14 +80,16 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     schemas.registerBroker,
     record => ({
       ...record,
+      logDirState: record.logDirState ? [record.logDirState] : [],
       endpoints: record.endpoints.map(endpoint => ({
         ...endpoint,
         securityProtocol: securityProtocols.indexOf(endpoint.securityProtocol),
       })),
     }),
-    value => ({
+    ({ logDirState, ...value }) => ({
       kind: 'registerBroker',
       ...value,
+      ...optional('logDirState', logDirState[0] ?? null),
       endpoints: value.endpoints.map(endpoint => ({
         ...endpoint,
         securityProtocol: enumValueAt(
@@ -107,12 +109,14 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     schemas.brokerChange,
     record => ({
       ...record,
+      logDirState: record.logDirState ? [record.logDirState] : [],
       fenced: flagToWire(record.fenced),
       inControlledShutdown: flagToWire(record.inControlledShutdown),
     }),
-    value => ({
+    ({ logDirState, ...value }) => ({
       kind: 'brokerChange',
       ...value,
+      ...optional('logDirState', logDirState[0] ?? null),
       fenced: flagFromWire(value.fenced),
       inControlledShutdown: flagFromWire(value.inControlledShutdown),
     }),

@@ -25,6 +25,23 @@ const record = <const S extends Struct>(key: number, name: string, fields: S) =>
 
 const brokerIds = array(int32)
 
+/**
+ * Holds at most one element. Earlier releases skip it, which needs no new format: a broker repeats
+ * its report to a controller that lacks it.
+ */
+const logDirState = tagged(
+  0,
+  '0+',
+  array(
+    struct({
+      version: int32,
+      directories: array(struct({ path: string, isOnline: boolean })),
+      offlineReplicas: array(struct({ topicId: uuid, partitions: array(int32) })),
+      staticCordon: string,
+    }),
+  ),
+)
+
 export const registerBroker = record(0, 'RegisterBroker', {
   brokerId: int32,
   brokerEpoch: int64,
@@ -42,6 +59,7 @@ export const registerBroker = record(0, 'RegisterBroker', {
   nodePort: uint16,
   rack: nullable(string),
   logDirs: array(uuid),
+  logDirState,
 })
 
 export const unregisterBroker = record(1, 'UnregisterBroker', {
@@ -55,6 +73,7 @@ export const brokerChange = record(17, 'BrokerChange', {
   brokerEpoch: int64,
   fenced: int8,
   inControlledShutdown: int8,
+  logDirState,
 })
 
 export const topic = record(2, 'Topic', { topicId: uuid, name: string })

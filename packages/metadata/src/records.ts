@@ -6,6 +6,7 @@ import type {
   TopicId,
   Uuid,
 } from '@trimaran/common'
+import type { LogDirState } from './log-dir-state.ts'
 import type { SecurityRecord } from './security-records.ts'
 import type { Stamp } from './stamp.ts'
 
@@ -55,6 +56,7 @@ export interface RegisterBrokerRecord {
   readonly nodePort: number
   readonly rack: string | null
   readonly logDirs: readonly Uuid[]
+  readonly logDirState?: LogDirState
 }
 
 /** A field that is null does not change. A registered broker starts fenced. */
@@ -64,6 +66,7 @@ export interface BrokerChangeRecord {
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean | null
   readonly inControlledShutdown: boolean | null
+  readonly logDirState?: LogDirState
 }
 
 export interface PartitionRecord {

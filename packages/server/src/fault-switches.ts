@@ -40,6 +40,7 @@ export class FaultSwitches {
       durable: storage.durable,
       logDirectory: storage.logDirectory,
       disk: this.#disk,
+      secondaryLogDirs: storage.secondaryLogDirs,
       ...(storage.ballast && { ballast: storage.ballast }),
       store,
       journal: storage.journal,

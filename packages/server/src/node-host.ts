@@ -25,7 +25,7 @@ import { resolvingCheck, resolvingFollower } from '@trimaran/listener/resolving-
 import { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { startRateUpdates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
-import { ClusterNode } from './node.ts'
+import { ClusterNode, type ClusterNodeOptions } from './node.ts'
 import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFiles } from '@trimaran/runtime/open-file-limit'
@@ -44,6 +44,7 @@ export interface NodeStorage {
   readonly disk: Disk
   readonly ballast?: Ballast
   readonly logDirectory: string
+  readonly secondaryLogDirs?: ClusterNodeOptions['secondaryLogDirs']
   /** Absent for an in-memory node. */
   readonly metadataDirectory?: string
   readonly durable: DurableState
@@ -296,6 +297,7 @@ export class NodeHost {
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
+      secondaryLogDirs: this.#storage.secondaryLogDirs,
       durable,
       store,
       links: faults?.links(this.#links) ?? this.#links,

@@ -1,7 +1,9 @@
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimaran/common'
 import { claimDirectory, type DirectoryIdentity } from '@trimaran/config/data-directory'
+import { placementFileName } from '@trimaran/log'
+import { openSecondaryLogDirs } from './secondary-storage.ts'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
@@ -21,6 +23,9 @@ export interface StorageOnDisk extends NodeStorage {
 export interface DiskStorageOptions {
   readonly dataDirectory: string
   readonly metadataDirectory: string
+  /** The absolute paths of all log directories, starting with `dataDirectory`. */
+  readonly logDirs?: readonly string[]
+  readonly replacedLogDirIds?: readonly string[]
   readonly clusterId: string | null
   readonly nodeId: NodeId
   readonly random: Random
@@ -40,9 +45,10 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
   const dataDirectory = resolve(options.dataDirectory)
   const metadataDirectory = resolve(options.metadataDirectory)
   mkdirSync(dataDirectory, { recursive: true })
-  const unlock = metadataDirectory.startsWith(join(dataDirectory, '/'))
-    ? () => Promise.resolve()
-    : await lockDirectory(dataDirectory)
+  const locks: (() => Promise<void>)[] = []
+  const lock = async (path: string): Promise<void> => void locks.push(await lockDirectory(path))
+  const unlock = (): Promise<unknown> => Promise.all(locks.map(release => release()))
+  if (!metadataDirectory.startsWith(join(dataDirectory, '/'))) await lock(dataDirectory)
   try {
     const store = await LevelQuorumStore.open({
       directory: metadataDirectory,
@@ -51,6 +57,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
     })
     try {
       const identity = claimDirectory(dataDirectory, options, options.random)
+      const secondaryLogDirs = await openSecondaries(options, identity, lock)
       // Open the journal last: a directory that is in use or belongs to another node must not be
       // modified.
       const { logEvent = () => {} } = options
@@ -61,7 +68,6 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
         logEvent,
       })
       const journal = new Journal(files)
-      const smallWrites = options.hasMemoryForThread ? new SmallWrites(logEvent) : undefined
       return {
         identity,
         journal,
@@ -69,7 +75,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
           journal.recordCrash(crashEvent(options.nodeId, error))
           files.flushOnFatalError()
         },
-        disk: new NodeDisk(dataDirectory, smallWrites),
+        disk: createDisk(dataDirectory, options),
+        secondaryLogDirs,
         logDirectory: dataDirectory,
         metadataDirectory,
         durable: store.durable,
@@ -93,6 +100,26 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
     await unlock()
     throw error
   }
+}
+
+const createDisk = (
+  path: string,
+  { hasMemoryForThread, logEvent = () => {} }: DiskStorageOptions,
+) => new NodeDisk(path, hasMemoryForThread ? new SmallWrites(logEvent) : undefined)
+
+async function openSecondaries(
+  options: DiskStorageOptions,
+  primary: DirectoryIdentity,
+  lock: (path: string) => Promise<void>,
+): Promise<NodeStorage['secondaryLogDirs']> {
+  const { logDirs = [], replacedLogDirIds: replacedIds = [], random, logEvent = () => {} } = options
+  const [primaryPath, paths] = [resolve(options.dataDirectory), logDirs.slice(1)]
+  if (paths.length === 0 && !existsSync(join(primaryPath, placementFileName))) return undefined
+  const ports = { random, logEvent, lock, createDisk: (path: string) => createDisk(path, options) }
+  return (
+    (await openSecondaryLogDirs({ primaryPath, paths, primary, replacedIds, ...ports })) ??
+    undefined
+  )
 }
 
 /**

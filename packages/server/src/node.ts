@@ -20,14 +20,13 @@ import {
 import type { ConnectionContext, ControllerChannel, Inspection, ReadEvents } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
-import type { LogDirectory } from '@trimaran/log'
+import type { BrokerLogs } from '@trimaran/log'
 import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
-import { type DiskStack, stackDisk } from './node/disk-stack.ts'
-import type { GuardedDisk } from '@trimaran/storage/guarded-disk'
+import { NodeDisks } from './node/node-disks.ts'
 import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
@@ -99,14 +98,13 @@ export class ClusterNode {
     readonly readEvents: ReadEvents
     readonly inspection: Inspection
   }
-  readonly #disk: GuardedDisk
-  readonly #storage: DiskStack
+  readonly #disks: NodeDisks
   readonly #loader: MetadataLoader
   readonly #snapshotLoad: SnapshotLoad
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
   readonly #endpoint: ControllerEndpoint
-  readonly #logs: LogDirectory | null
+  readonly #logs: BrokerLogs | null
   readonly #metadataLog: QuorumMetadataLog
   readonly #imageWaiters: ImageWaiters
   readonly #activation: Activation
@@ -142,12 +140,11 @@ export class ClusterNode {
     }
     const settings = new Settings(config.properties)
     const diskPorts = { ...this.#ports, metrics: this.metrics, failed: this.#diskFailed }
-    this.#storage = stackDisk(options, settings, diskPorts)
-    const { guarded, writeBehind, space, diskReport, hungDisk } = this.#storage
-    this.#disk = guarded
+    const disks = (this.#disks = new NodeDisks(options, settings, diskPorts))
+    const { guarded, hungDisk } = disks.primary
     this.#addresses = new AddressBook(config, options.links)
     this.#startGate = new StartGate(clock)
-    this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
+    this.#checkpoint = new QuorumCheckpointWriter(guarded, config, clock)
     this.#quorumWatch = new QuorumWatch(config, this.#ports, () => this.raft.status)
     this.raft = this.#createRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
@@ -165,25 +162,26 @@ export class ClusterNode {
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
     const broker = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
-    const parts = { disk: guarded, room: space, image: () => this.image, metrics, memory }
-    this.#logs = broker === null ? null : openLogs(options, broker, { ...this.#ports, ...parts })
-    if (broker === null) this.#disk.makeDirectory(config.logDirectory)
-    writeBehind?.startWriteBehind()
+    const parts = { disks, failed: this.#diskFailed, image: () => this.image, metrics, memory }
+    const logs = (this.#logs = broker && openLogs(options, broker, { ...this.#ports, ...parts }))
+    if (broker === null) guarded.makeDirectory(config.logDirectory)
+    disks.startWriteBehind()
     this.broker =
-      broker === null || this.#logs === null
+      broker === null || logs === null
         ? null
         : new Broker({
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: broker,
             ports: this.#ports,
-            logs: this.#logs,
+            logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),
             lease: this.#peerMonitor.lease,
             onFatal: error => this.#failStop.fail(error),
             metrics,
-            diskReport,
+            diskReport: () => disks.report(),
+            areReadsStalled: path => disks.areReadsStalled(path),
             hungDisk,
             wantsFencing: () => this.#snapshotLoad.isProlonged,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
@@ -216,11 +214,11 @@ export class ClusterNode {
   }
 
   get diskState(): DiskState {
-    return this.#storage.space.state
+    return this.#disks.primary.space.state
   }
 
   get isDiskHung(): boolean {
-    return this.#storage.hungDisk.stall?.isHung === true
+    return this.#disks.primary.hungDisk.stall?.isHung === true
   }
 
   get hadStoppedCleanly(): boolean {
@@ -235,7 +233,7 @@ export class ClusterNode {
   start(): void {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
-    this.#storage.space.start()
+    this.#disks.start()
     this.#overrides = new OverrideWatch(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.addConfiguredPeers()
@@ -305,7 +303,7 @@ export class ClusterNode {
 
   /** Resolves when all disk writes have completed. A halted node may still have some in flight. */
   diskSettled(): Promise<void> {
-    return this.#disk.settled()
+    return this.#disks.settled()
   }
 
   /** Stops immediately, as kill -9 does: nothing runs, is sent or is written afterwards. */
@@ -322,7 +320,7 @@ export class ClusterNode {
     const localState = () => ({
       clock,
       startedMs,
-      space: this.#storage.space,
+      space: this.#disks.primary.space,
       connectionCount: clients?.connectionCount ?? 0,
       consolePort: this.#options.consolePort?.() ?? -1,
     })
@@ -337,15 +335,14 @@ export class ClusterNode {
   statusSources(): StatusSources {
     const { config } = this.#options
     const { raft, image, broker } = this
-    const { writeBehind, hungDisk } = this.#storage
+    const { writeBehind, hungDisk } = this.#disks.primary
     return {
       config,
       raft,
       image,
       broker,
       warnings: [
-        ...hungDisk.warnings,
-        ...this.#storage.space.warnings,
+        ...this.#disks.warnings,
         ...this.#quorumWatch.warnings,
         ...lockdownWarnings(image, config.properties),
         ...(this.#overrides?.warnings() ?? []),
@@ -363,8 +360,7 @@ export class ClusterNode {
 
   #haltComponents(): void {
     this.raft.stop()
-    this.#disk.halt()
-    this.#storage.space.halt()
+    this.#disks.halt()
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
@@ -377,7 +373,7 @@ export class ClusterNode {
     if (this.#failStop.isHalted) return
     this.#events.emitLifecycle('node.stopping')
     if (handOver) await this.#awaitTransfer(this.broker?.controlledShutdown())
-    this.#storage.space.stop()
+    this.#disks.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
@@ -420,8 +416,8 @@ export class ClusterNode {
 
   #createRaft(settings: Settings): RaftDriver {
     const { config, durable, links } = this.#options
-    const { store } = this.#storage
-    const recorded = verifiedCheckpoint(durable, this.#disk, config)
+    const { store, guarded } = this.#disks.primary
+    const recorded = verifiedCheckpoint(durable, guarded, config)
     return new RaftDriver({
       config: buildRaftConfig(config, settings, recorded, this.#ports),
       durable,

@@ -5,7 +5,11 @@ import { errorCodes } from '@trimaran/common/error-codes'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { parseConsoleConfig } from '@trimaran/config/console-config'
-import { claimDirectory, storedClusterId } from '@trimaran/config/data-directory'
+import {
+  checkPrimaryDirectory,
+  claimDirectory,
+  storedClusterId,
+} from '@trimaran/config/data-directory'
 import { withSavedCredentials } from '@trimaran/config/initial-security'
 import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
@@ -353,6 +357,7 @@ async function claimIdentity(
   space: StartupSpace,
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
+  const secondaryClusterId = checkPrimaryDirectory(initialConfig)
   const discovered =
     stored === null || initialConfig.discovery === null
       ? null
@@ -360,7 +365,10 @@ async function claimIdentity(
           await import('./zookeeper-discovery/discovery.ts')
         ).discoverCluster(initialConfig, initialConfig.discovery, stored, ports)
   const config = withSavedCredentials(discovered?.config ?? initialConfig)
-  const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
+  const wanted = clusterIdToClaim(
+    config,
+    storedClusterId(config.dataDirectory) ?? secondaryClusterId,
+  )
   const { clusterId } = await space.retryWhileFull(() =>
     claimDirectory(
       config.dataDirectory,

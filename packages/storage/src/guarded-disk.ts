@@ -6,29 +6,43 @@ import type {
   VolumeSize,
   UseDescriptor,
 } from '@trimaran/common'
+import type { PendingCalls } from './pending-calls.ts'
 
 /**
  * Enforces fail-stop on a node's disk. When the node halts, its open files are closed and later
- * calls fail. When a write fails, the stored state is unknown and a broker has only one log
- * directory, so the node must stop and let other replicas lead (docs/internals/decisions.md, 14). A
- * failed read does not stop the node, because the file may simply not exist.
+ * calls fail. When a write fails, the stored state is unknown, so the node or log directory must
+ * stop and let other replicas lead (docs/internals/decisions.md, 14). A failed read stops nothing,
+ * because the file may simply not exist.
  */
 export class GuardedDisk implements ServingDisk {
   readonly #disk: ServingDisk
   readonly #onFailure: (error: ClusterError) => void
   readonly #onAppend: (sizeBytes: number) => void
   readonly #open = new Set<ServingFile>()
+  readonly #calls: PendingCalls | null
+  #failure: ClusterError | null = null
   #halted = false
 
+  /** `calls` is given if the node outlives a failure of this disk. */
   constructor(
     disk: ServingDisk,
     onFailure: (error: ClusterError) => void,
     onAppend: (sizeBytes: number) => void = () => {},
+    calls: PendingCalls | null = null,
   ) {
+    this.#calls = calls
     this.#onAppend = onAppend
     this.#disk = disk
     this.#onFailure = onFailure
   }
+
+  /** Fails the calls in flight and all later ones. */
+  fail(error: ClusterError): void {
+    this.#failure = error
+    this.#calls?.rejectAll(error)
+  }
+
+  readonly #track = <T>(call: Promise<T>): Promise<T> => this.#calls?.track(call) ?? call
 
   halt(): void {
     this.#halted = true
@@ -50,6 +64,7 @@ export class GuardedDisk implements ServingDisk {
       write: action => this.#write(action),
       failed: error => this.#failed(error),
       appended: this.#onAppend,
+      track: this.#track,
       closed: () => this.#open.delete(file),
     })
   }
@@ -75,7 +90,7 @@ export class GuardedDisk implements ServingDisk {
   }
 
   async removeDirectory(directory: string): Promise<void> {
-    await this.#checkedDisk.removeDirectory(directory)
+    await this.#track(this.#checkedDisk.removeDirectory(directory))
   }
 
   readFile(path: string): Uint8Array {
@@ -83,7 +98,7 @@ export class GuardedDisk implements ServingDisk {
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
-    const bytes = await this.#checkedDisk.readFileAsync(path)
+    const bytes = await this.#track(this.#checkedDisk.readFileAsync(path))
     this.#throwIfHalted()
     return bytes
   }
@@ -98,7 +113,7 @@ export class GuardedDisk implements ServingDisk {
 
   async syncDirectoryAsync(directory: string): Promise<void> {
     try {
-      await this.#checkedDisk.syncDirectoryAsync(directory)
+      await this.#track(this.#checkedDisk.syncDirectoryAsync(directory))
     } catch (error) {
       this.#failed(error)
       throw error
@@ -110,7 +125,8 @@ export class GuardedDisk implements ServingDisk {
   }
 
   async settled(directory?: string): Promise<void> {
-    await this.#disk.settled(directory)
+    // As in the disk below, a failure also ends the wait.
+    await this.#track(this.#disk.settled(directory)).catch(() => undefined)
   }
 
   pageCacheId(path: string): string | null {
@@ -126,7 +142,7 @@ export class GuardedDisk implements ServingDisk {
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    return this.#checkedDisk.modifiedAtMsAsync(path)
+    return this.#track(this.#checkedDisk.modifiedAtMsAsync(path))
   }
 
   get #checkedDisk(): ServingDisk {
@@ -151,6 +167,7 @@ export class GuardedDisk implements ServingDisk {
 
   #throwIfHalted(): void {
     if (this.#halted) throw new ClusterError('STOPPING', 'the node was killed')
+    if (this.#failure !== null) throw this.#failure
   }
 }
 
@@ -174,7 +191,8 @@ class GuardedFile implements ServingFile {
   }
 
   get written(): Promise<void> | null {
-    return this.#file.written
+    const { written } = this.#file
+    return written && this.#guards.track(written)
   }
 
   append(parts: readonly Uint8Array[]): void {
@@ -197,7 +215,7 @@ class GuardedFile implements ServingFile {
 
   async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#guards.check()
-    const bytes = await this.#file.readAsync(position, lengthBytes)
+    const bytes = await this.#guards.track(this.#file.readAsync(position, lengthBytes))
     this.#guards.check()
     return bytes
   }
@@ -213,7 +231,8 @@ class GuardedFile implements ServingFile {
     use: UseDescriptor<T>,
   ): Promise<T | null> {
     this.#guards.check()
-    const result = await this.#file.withDescriptor?.(position, lengthBytes, use)
+    const call = this.#file.withDescriptor?.(position, lengthBytes, use)
+    const result = await (call && this.#guards.track(call))
     this.#guards.check()
     return result ?? null
   }
@@ -225,7 +244,7 @@ class GuardedFile implements ServingFile {
   async sync(): Promise<void> {
     this.#guards.check()
     try {
-      await this.#file.sync()
+      await this.#guards.track(this.#file.sync())
     } catch (error) {
       this.#guards.failed(error)
       throw error
@@ -249,5 +268,6 @@ interface FileGuards {
   readonly write: (action: () => void) => void
   readonly failed: (error: unknown) => void
   readonly appended: (sizeBytes: number) => void
+  readonly track: <T>(call: Promise<T>) => Promise<T>
   readonly closed: () => void
 }

@@ -1,5 +1,5 @@
 import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
-import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskStall } from '@trimaran/metadata'
 
 /**
@@ -24,7 +24,7 @@ interface Options {
   readonly clock: Clock
   readonly nodeId: NodeId
   readonly emit: EmitEvent
-  readonly metrics: MetricsRegistry
+  readonly metrics: MetricsScope
   readonly timeoutMs: number
   /** Writes that wait for free space are not hung. */
   readonly isOutOfSpace: () => boolean

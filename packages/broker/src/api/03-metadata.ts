@@ -198,7 +198,7 @@ function describeTopic(
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
     partitions: topic.partitions.map(partition =>
-      downgradeForVersion(views.of(partition), apiVersion),
+      downgradeForVersion(views.of(topic.id, partition), apiVersion),
     ),
     topicAuthorizedOperations: operations,
   }

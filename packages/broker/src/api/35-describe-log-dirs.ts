@@ -1,13 +1,13 @@
 /**
- * DescribeLogDirs v1–5: lists the replicas in this broker's log directory (KIP-113). Null topics
+ * DescribeLogDirs v1–5: lists the replicas in this broker's log directories (KIP-113). Null topics
  * means all topics.
  *
- * v3 adds a top-level error, v4 the volume size (KIP-827), and v5 whether the broker is cordoned
+ * v3 adds a top-level error, v4 the volume size (KIP-827), and v5 whether a directory is cordoned
  * (KIP-1066).
  */
-import { isCordoned } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { respondWith } from '../access/rules.ts'
+import type { LogDirDescription } from '../replication/types.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 
@@ -22,40 +22,37 @@ export const describeLogDirs = handler({
     return errorCode && respondWith({ errorCode, results: [] })
   },
   handle: async (request, context) => {
-    const directory = await context.replicas.describeLogDirs()
     const isRequested = partitionFilter(request)
-    const replicas = directory.replicas.filter(each => isRequested(each.topicName, each.partition))
-    const topics = Array.from(
-      Map.groupBy(replicas, each => each.topicName),
-      ([name, topicItems]) => ({
-        name,
-        partitions: topicItems.map(({ partition, sizeBytes, offsetLag }) => ({
-          partitionIndex: partition,
-          partitionSize: sizeBytes,
-          offsetLag,
-          isFutureKey: false,
-        })),
-      }),
-    )
-    return {
-      errorCode: errorCodes.NONE,
-      results: [
-        {
-          errorCode: directory.errorCode,
-          logDir: context.config.logDir,
-          topics,
-          totalBytes: directory.volume?.totalBytes ?? -1,
-          usableBytes: directory.volume?.usableBytes ?? -1,
-          isCordoned: isCordoned(context.image(), context.nodeId),
-        },
-      ],
-    }
+    const directories = await context.replicas.logDirs.describe()
+    const results = directories.map(({ errorCode, path, replicas, volume, isCordoned }) => ({
+      errorCode,
+      logDir: path,
+      topics: toTopics(replicas.filter(each => isRequested(each.topicName, each.partition))),
+      totalBytes: volume?.totalBytes ?? -1,
+      usableBytes: volume?.usableBytes ?? -1,
+      isCordoned,
+    }))
+    return { errorCode: errorCodes.NONE, results }
   },
   errorResponse: (_request, errorCode) => ({
     errorCode,
     results: [{ errorCode, logDir: '', topics: [] }],
   }),
 })
+
+const toTopics = (replicas: LogDirDescription['replicas']) =>
+  Array.from(
+    Map.groupBy(replicas, each => each.topicName),
+    ([name, topicItems]) => ({
+      name,
+      partitions: topicItems.map(({ partition, sizeBytes, offsetLag, isFuture }) => ({
+        partitionIndex: partition,
+        partitionSize: sizeBytes,
+        offsetLag,
+        isFutureKey: isFuture,
+      })),
+    }),
+  )
 
 function partitionFilter({ topics }: Request): (topic: string, partition: number) => boolean {
   if (topics === null) return () => true

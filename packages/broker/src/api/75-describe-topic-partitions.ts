@@ -108,7 +108,7 @@ function describe(
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
     partitions: partitions.map(partition => ({
-      ...views.of(partition),
+      ...views.of(topic.id, partition),
       eligibleLeaderReplicas: partition.elr ?? [],
       lastKnownElr: partition.lastKnownElr ?? [],
     })),

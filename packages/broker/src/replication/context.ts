@@ -8,7 +8,7 @@ import type {
   TimerQueue,
   EmitEvent,
 } from '@trimaran/common'
-import type { MissingPrefixes } from '@trimaran/log'
+import type { BrokerLogs, LogDirs } from '@trimaran/log'
 import type { ControllerChannel } from '../channels.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
@@ -29,7 +29,9 @@ export interface ReplicationContext {
   readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly disks: FullDisks
-  readonly missingPrefixes: MissingPrefixes
+  readonly missingPrefixes: BrokerLogs['missingPrefixes']
+  /** Null if the broker has only one log directory. */
+  readonly jbod: LogDirs | null
   readonly storageErrors: StorageErrors
   readonly hungDisk: HungDiskEffects | undefined
   readonly dueFetches: DueFetches

@@ -21,7 +21,7 @@ export class Flusher {
   request(partition: Partition): void {
     if (partition.isFlushing || partition.failure) return
     const { log } = partition
-    const { unwritten } = log
+    const { unwritten, logDirectory } = log
     partition.isFlushing = true
     const isWriteEnough = unwritten !== null && !partition.fsyncsBeforeAck
     // A flush alone does not wait for the first file of a log that was just reset.
@@ -35,10 +35,17 @@ export class Flusher {
         this.#onDurable(partition, unwritten !== null)
       },
       (error: unknown) => {
+        if (log.logDirectory !== logDirectory) return
         partition.isFlushing = false
         this.#fail(partition, error)
       },
     )
+  }
+
+  /** The log has moved, and a pending write to its former directory no longer matters. */
+  restart(partition: Partition): void {
+    partition.isFlushing = false
+    if (partition.needsFlushBeforeAck) this.request(partition)
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { BrokerId, DiskCapacity, DiskState } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import type { ReplicaFetchRequest } from '../channels.ts'
 import { internalTopics } from '../topics.ts'
 import { isInIsrOrElr } from './isr.ts'
 import type { Partition } from './partition.ts'
@@ -13,47 +14,100 @@ interface DiskFullError {
   readonly errorMessage: string
 }
 
+type FollowerDisks = Pick<ReplicaFetchRequest, 'diskState' | 'fullLogDirs'>
+
+/** `logs` is null while the directory is offline. */
+type LocalDirectories = readonly { readonly logs: { readonly room: DiskCapacity } | null }[]
+
+const noLogDirs: FollowerDisks['fullLogDirs'] = []
+
 /**
- * Tracks which brokers have a full disk. Followers report their disk state in every fetch.
+ * Tracks which replicas are on a full disk. Followers report their disks in every fetch.
  *
  * A leader rejects records that an ISR member has no space for. Everything it accepts can therefore
  * be committed and read, even if all disks fill at the same time. A full replica leaves the ISR
  * only if enough others remain to continue without it.
  */
 export class FullDisks {
-  readonly local: DiskCapacity
+  readonly #local: LocalDirectories
   readonly #brokerId: BrokerId
   readonly #storageErrors: StorageErrors
-  readonly #followers = new Map<BrokerId, DiskState>()
+  readonly #followers = new Map<BrokerId, FollowerDisks>()
 
-  constructor(brokerId: BrokerId, local: DiskCapacity, storageErrors: StorageErrors) {
+  constructor(brokerId: BrokerId, local: LocalDirectories, storageErrors: StorageErrors) {
     this.#storageErrors = storageErrors
     this.#brokerId = brokerId
-    this.local = local
+    this.#local = local
   }
 
   get isAnyFull(): boolean {
-    return this.local.state !== 'hasRoom' || this.#followers.size > 0
+    return this.isAnyLocalFull || this.#followers.size > 0
   }
 
-  setFollowerState(follower: BrokerId, state: DiskState): void {
-    if (state === 'hasRoom') this.#followers.delete(follower)
-    else this.#followers.set(follower, state)
+  get isAnyLocalFull(): boolean {
+    for (const { logs } of this.#local) if (logs && logs.room.state !== 'hasRoom') return true
+    return false
+  }
+
+  get isAnyLocalLow(): boolean {
+    return this.#local.some(({ logs }) => logs?.room.isLow)
+  }
+
+  /** The state of the emptiest directory, which is all a leader of an earlier release reads. */
+  get localState(): DiskState {
+    let state: DiskState = 'exhausted'
+    for (const { logs } of this.#local) {
+      if (logs?.room.state === 'hasRoom') return 'hasRoom'
+      if (logs?.room.state === 'full') state = 'full'
+    }
+    return state
+  }
+
+  get fullLogDirs(): FollowerDisks['fullLogDirs'] {
+    if (!this.isAnyLocalFull) return noLogDirs
+    const { localState } = this
+    return this.#local.flatMap(({ logs }, index) =>
+      logs === null || logs.room.state === localState ? [] : { index, state: logs.room.state },
+    )
+  }
+
+  onLocalChange(listener: () => void): void {
+    for (const { logs } of this.#local) logs?.room.onStateChange?.(listener)
+  }
+
+  onFetch({ replicaId, diskState, fullLogDirs = noLogDirs }: ReplicaFetchRequest): void {
+    if (diskState === 'hasRoom' && fullLogDirs.length === 0) this.#followers.delete(replicaId)
+    else this.#followers.set(replicaId, { diskState, fullLogDirs })
+  }
+
+  #stateOf(brokerId: BrokerId, { log, positions }: Partition): DiskState {
+    if (brokerId === this.#brokerId) return log.room.state
+    const disks = this.#followers.get(brokerId)
+    if (disks === undefined) return 'hasRoom'
+    const position = positions.findLast(({ session }) => session.replicaId === brokerId)
+    const logDir = disks.fullLogDirs.find(({ index }) => index === position?.logDirIndex)
+    return logDir?.state ?? disks.diskState
   }
 
   /** `usesReserve` is true for coordinator writes, which may use the reserved space. */
-  isFull(brokerId: BrokerId, usesReserve: boolean): boolean {
-    const state = brokerId === this.#brokerId ? this.local.state : this.#followers.get(brokerId)
+  isFull(
+    brokerId: BrokerId,
+    partition: Partition,
+    usesReserve = internalTopics.has(partition.topicName),
+  ): boolean {
+    const state = this.#stateOf(brokerId, partition)
     return state === 'exhausted' || (state === 'full' && !usesReserve)
   }
 
   /** Returns null if the leader may append the batch. */
   checkAppend(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
-    const isTooLarge = batch.length > this.local.spareBytes('replication')
+    const isTooLarge = batch.length > partition.log.room.spareBytes('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
     const full = [this.#brokerId, ...partition.isr].find(
-      id => this.isFull(id, usesReserve) || (id === this.#brokerId && isTooLarge && !usesReserve),
+      id =>
+        this.isFull(id, partition, usesReserve) ||
+        (id === this.#brokerId && isTooLarge && !usesReserve),
     )
     if (full === undefined) return null
     return {
@@ -64,17 +118,17 @@ export class FullDisks {
         : this.#storageErrors.codeForFullDisk(),
       errorMessage:
         full === this.#brokerId
-          ? this.local.refusal
+          ? partition.log.room.refusal
           : `The disk of node ${full}, a replica, is full.`,
     }
   }
 
   /** True if this broker may append what its leader has sent. */
   mayReplicate(partition: Partition, records: Uint8Array): boolean {
-    const { state } = this.local
+    const { state } = partition.log.room
     if (state === 'exhausted') return false
     if (internalTopics.has(partition.topicName)) return true
-    const fits = records.length <= this.local.spareBytes('replication')
+    const fits = records.length <= partition.log.room.spareBytes('replication')
     if (state === 'hasRoom' && fits) return true
     const { image, effectiveMinIsr } = partition
     const isNeeded = isInIsrOrElr(image, this.#brokerId) || image.isr.length < effectiveMinIsr

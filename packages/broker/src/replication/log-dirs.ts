@@ -1,19 +1,112 @@
-import { partitionKey } from '@trimaran/common'
+import { type ClusterError, partitionKey, within } from '@trimaran/common'
+import { LogDirectory, type LogDirs } from '@trimaran/log'
+import { isLogDirCordoned } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from './context.ts'
 import type { Partition } from './partition.ts'
 import type { IncompleteReplica, LogDirDescription } from './types.ts'
 
-/** Lists the replicas for DescribeLogDirs. Missing records are reported as offset lag. */
-export function logDirReplicas(
-  hosted: Iterable<Partition>,
-  incomplete: readonly IncompleteReplica[],
-): LogDirDescription['replicas'] {
-  const byKey = new Map<string, LogDirDescription['replicas'][number]>()
-  const add = (replica: Partition | IncompleteReplica, offsetLag: number): void => {
-    const { topicId, topicName, partition, sizeBytes } = replica
-    const described = { topicId, topicName, partition, sizeBytes, offsetLag }
-    byKey.set(partitionKey(topicId, partition), described)
+/** A hung volume must not delay the description of the others. */
+const volumeTimeoutMs = 2_000
+
+type Replica = LogDirDescription['replicas'][number]
+
+interface Directory {
+  readonly path: string
+  readonly logs: LogDirectory | null
+  readonly failure: ClusterError | null
+}
+
+/** Returns null if the broker has only one log directory. */
+export const jbodOf = (logs: LogDirectory | LogDirs): LogDirs | null =>
+  logs instanceof LogDirectory ? null : logs
+
+export const directoriesOf = (logs: LogDirectory | LogDirs): readonly Directory[] =>
+  logs instanceof LogDirectory ? [{ path: logs.directory, logs, failure: logs.failed }] : logs.dirs
+
+/** Implements DescribeLogDirs and AlterReplicaLogDirs. */
+export class LogDirRequests {
+  readonly #context: ReplicationContext
+  readonly #logs: LogDirectory | LogDirs
+  readonly #incompleteReplicas: () => IncompleteReplica[]
+
+  constructor(
+    context: ReplicationContext,
+    logs: LogDirectory | LogDirs,
+    incompleteReplicas: () => IncompleteReplica[],
+  ) {
+    this.#context = context
+    this.#logs = logs
+    this.#incompleteReplicas = incompleteReplicas
   }
-  for (const replica of hosted) add(replica, replica.lag)
-  for (const replica of incomplete) add(replica, replica.missingCount)
-  return [...byKey.values()]
+
+  async describe(): Promise<LogDirDescription[]> {
+    const { clock, jbod, storageErrors, table, brokerId } = this.#context
+    const volumes = await Promise.all(
+      directoriesOf(this.#logs).map(async ({ logs }) =>
+        logs === null ? null : within(clock, volumeTimeoutMs, logs.volume()),
+      ),
+    )
+    const byDirectory = Map.groupBy(
+      this.#currentReplicas(),
+      ({ topicId, partition }) => jbod?.dirOf(topicId, partition)?.index ?? 0,
+    )
+    return directoriesOf(this.#logs).map(({ path, logs, failure }, index) => ({
+      path,
+      errorCode: failure ? storageErrors.codeForFailedDirectory(failure) : errorCodes.NONE,
+      replicas: logs ? [...(byDirectory.get(index) ?? []), ...this.#futureReplicas(index)] : [],
+      volume: volumes[index] ?? null,
+      isCordoned: isLogDirCordoned(table.image, brokerId, path),
+    }))
+  }
+
+  /** Missing records are reported as offset lag. */
+  #currentReplicas(): Iterable<Replica> {
+    const byKey = new Map<string, Replica>()
+    const add = (replica: Partition | IncompleteReplica, offsetLag: number): void => {
+      const { topicId, topicName, partition, sizeBytes } = replica
+      const described = { topicId, topicName, partition, sizeBytes, offsetLag, isFuture: false }
+      byKey.set(partitionKey(topicId, partition), described)
+    }
+    for (const replica of this.#context.table) add(replica, replica.lag)
+    for (const replica of this.#incompleteReplicas()) add(replica, replica.missingCount)
+    return byKey.values()
+  }
+
+  /** A move copies bytes, so its offset lag is an estimate. */
+  #futureReplicas(index: number): Replica[] {
+    const moves = this.#context.jbod?.moves.progress() ?? []
+    return moves.flatMap(({ log, target, copiedBytes: sizeBytes }) => {
+      if (target.index !== index) return []
+      const { topicId, topicName, partition, logStartOffset, logEndOffset } = log
+      const remainingShare = 1 - sizeBytes / Math.max(1, log.sizeBytes)
+      const offsetLag = Math.ceil((logEndOffset - logStartOffset) * remainingShare)
+      return { topicId, topicName, partition, sizeBytes, offsetLag, isFuture: true }
+    })
+  }
+
+  /** Returns an error code. */
+  requestMove(topicName: string, partition: number, path: string): number {
+    const { jbod, table, brokerId } = this.#context
+    const index = directoriesOf(this.#logs).findIndex(each => each.path === path)
+    if (index < 0) return errorCodes.LOG_DIR_NOT_FOUND
+    const topic = table.image.topicsByName.get(topicName)
+    if (topic?.partitions[partition] === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+    // Unlike in Kafka, a move out of a cordoned directory can be cancelled.
+    const isThere = table.get(topic.id, partition)?.log.logDirectory === path
+    if (!isThere && isLogDirCordoned(table.image, brokerId, path))
+      return errorCodes.INVALID_REPLICA_ASSIGNMENT
+    const target = jbod?.dirs[index]
+    if (!jbod || !target) return isThere ? errorCodes.NONE : errorCodes.REPLICA_NOT_AVAILABLE
+    const outcome = jbod.requestMove({ topicId: topic.id, partition }, target)
+    if (outcome === 'accepted') return errorCodes.NONE
+    if (outcome === 'notHosted') return errorCodes.REPLICA_NOT_AVAILABLE
+    const fields = { topic: topicName, partition, to: path, reason: outcome }
+    this.#context.logEvent('warn', 'replica move rejected', fields)
+    return this.#context.storageErrors.codeForFullDisk()
+  }
+
+  async saveRequests(): Promise<void> {
+    await this.#context.jbod?.saveRequests()
+  }
 }

@@ -10,7 +10,7 @@ import type { CurrentLeader } from './types.ts'
  */
 export class PartitionTable {
   readonly #partitions = new ByPartition<Partition>()
-  /** Partitions assigned to this broker that are not served because their log is corrupt. */
+  /** Partitions assigned to this broker whose log is corrupt or in an offline directory. */
   readonly corrupt = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
   readonly checkpointDue = new Set<Partition>()

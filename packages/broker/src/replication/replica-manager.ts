@@ -3,7 +3,6 @@ import {
   noLeader,
   type Offset,
   partitionKey,
-  TimerQueue,
   type TopicId,
 } from '@trimaran/common'
 import { type PartitionLog, ReadError } from '@trimaran/log'
@@ -16,9 +15,6 @@ import {
   partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { permanentLease } from '../leader-lease.ts'
-import { BrokerMetrics } from '../metrics.ts'
-import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
 import { CorruptReplicas } from './repair/corrupt-replicas.ts'
@@ -29,21 +25,20 @@ import { MissingRecords } from './repair/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { DueFetches } from './due-fetches.ts'
-import { FullDisks } from './full-disks.ts'
+import { createContext } from './create-context.ts'
+import { connectLogDirs } from './jbod.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
 import { ReplicaFetches } from './leader/replica-fetch.ts'
-import { logDirReplicas } from './log-dirs.ts'
-import { PartitionEvents } from './partition-events.ts'
+import { LogDirRequests } from './log-dirs.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
 import { aboutReplica, replicaOffline } from './replica-events.ts'
 import { removalAction } from './removal.ts'
-import { StorageErrors } from './storage-errors.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { StepRunner } from './step-runner.ts'
 import type {
@@ -51,7 +46,6 @@ import type {
   HostedPartition,
   IncompleteReplica,
   LeadershipListener,
-  LogDirDescription,
   ReplicaManagerOptions,
   ReplicationStatus,
 } from './types.ts'
@@ -85,6 +79,7 @@ export class ReplicaManager {
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
+  readonly logDirs: LogDirRequests
   readonly #options: ReplicaManagerOptions
   readonly #context: ReplicationContext
   readonly #table = new PartitionTable()
@@ -104,33 +99,14 @@ export class ReplicaManager {
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options
-    const { brokerId, clock, random, config, logEvent, logs } = options
-    const metrics = options.metrics ?? new BrokerMetrics().replication
-    const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
-    const reporting = { emit: options.emit, table: this.#table, metrics }
-    const storageErrors = new StorageErrors({ ...base, ...reporting })
-    const context: ReplicationContext = {
-      ...base,
-      random,
-      missingPrefixes: logs.missingPrefixes,
-      ...reporting,
-      storageErrors,
-      hungDisk: options.hungDisk,
-      disks: new FullDisks(brokerId, logs.room, storageErrors),
+    const { clock, logs } = options
+    const context = createContext(options, {
+      table: this.#table,
       dueFetches: new DueFetches(leader => this.#leaderSide.sessions.respondIfReady(leader)),
-      throttles: {
-        leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
-        follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
-      },
-      config,
-      events: new PartitionEvents(clock, logEvent),
-      controller: options.controller,
-      lease: options.lease ?? permanentLease,
-      brokerEpoch: options.brokerEpoch,
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
       isUnreadable: partition => this.#corruption.unreadable.has(partition),
       rebuildDiverged: (partition, error) => this.#rebuildDiverged(partition, error),
-    }
+    })
     this.#context = context
     const flusher = new Flusher({
       onDurable: (partition, wasUnwritten) => {
@@ -165,6 +141,23 @@ export class ReplicaManager {
       this.#corruption.has(topicId, partition),
     )
     logs.onCorruption((topicId, number, error) => this.#onReadFailure(topicId, number, error))
+    this.logDirs = new LogDirRequests(context, logs, () => this.incompleteReplicas())
+    if (context.jbod === null) return
+    connectLogDirs(context, context.jbod, {
+      flusher,
+      needsRepair: ({ topicId, partition }) => this.#corruption.has(topicId, partition),
+      refetch: partition => this.#followerSide.refetch(partition),
+      stopServing: ({ topicId, partition }) => this.#stopIfDirectoryOffline(topicId, partition),
+    })
+  }
+
+  /** The replica keeps its place in the ELR, because its records may return with the directory. */
+  #stopIfDirectoryOffline(topicId: TopicId, number: number): boolean {
+    if (this.#context.jbod?.isOffline(topicId, number) !== true) return false
+    this.#table.corrupt.add(partitionKey(topicId, number))
+    this.#corruption.forget(topicId, number)
+    this.#unhost(topicId, number)
+    return true
   }
 
   #onReadFailure(topicId: TopicId, number: number, error: ClusterError): void {
@@ -242,7 +235,8 @@ export class ReplicaManager {
     this.#missing.forgetUnassigned((topicId, partition) =>
       hosted.has(partitionKey(topicId, partition)),
     )
-    for (const { topicId, partition } of [...logs.logs(), ...logs.corruptLogs()]) {
+    const stored = this.#context.jbod?.placements() ?? [...logs.logs(), ...logs.corruptLogs()]
+    for (const { topicId, partition } of stored) {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
@@ -361,8 +355,9 @@ export class ReplicaManager {
     this.#leaderSide.sessions.wake(partition.positions)
   }
 
-  /** Finds or creates the replica. Returns null if its log is corrupt. */
+  /** Finds or creates the replica. Returns null if its log is corrupt or offline. */
   #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
+    if (this.#stopIfDirectoryOffline(topicId, image.partition)) return null
     const known = this.#table.get(topicId, image.partition)
     if (known) return known
     if (this.#mustStayOffline(topicId, topicName, image)) return null
@@ -378,7 +373,7 @@ export class ReplicaManager {
       log,
       image,
       config,
-      highWatermark: logs.highWatermark(topicName, number) ?? 0,
+      highWatermark: logs.highWatermark(topicName, number, topicId) ?? 0,
     })
     this.#table.add(partition)
     this.#leaderSide.sessions.onHosted(partition)
@@ -411,7 +406,7 @@ export class ReplicaManager {
       return true
     }
     this.#quarantineAndRebuild(topicId, topicName, image.partition, corruptLog.error)
-    return false
+    return this.#stopIfDirectoryOffline(topicId, image.partition)
   }
 
   #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
@@ -469,6 +464,7 @@ export class ReplicaManager {
     if (action !== 'delete') logs.quarantine(topicId, number, action)
     else if (logs.log(topicId, number)) logs.delete(topicId, number)
     else logs.quarantine(topicId, number)
+    this.#context.jbod?.forget(topicId, number)
   }
 
   #resign(partition: Partition, errorCode: number): void {
@@ -541,16 +537,6 @@ export class ReplicaManager {
     if (partition) await compactNow(this.#context, partition, upTo)
   }
 
-  async describeLogDirs(): Promise<LogDirDescription> {
-    const volume = await this.#options.logs.volume()
-    const replicas = logDirReplicas(this.#table, this.incompleteReplicas())
-    const { failed } = this.#options.logs
-    const errorCode = failed
-      ? this.#context.storageErrors.codeForFailedDirectory(failed)
-      : errorCodes.NONE
-    return { errorCode, replicas, volume }
-  }
-
   /** Returns a function that removes the listener. */
   onLeadership(listener: LeadershipListener): () => void {
     this.#listeners.add(listener)
@@ -577,6 +563,7 @@ export class ReplicaManager {
     this.#isStopped = true
     this.#cancelRegistrationCheck?.()
     this.#work.stop()
+    this.#context.jbod?.moves.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
     this.#lost.stop()

@@ -1,4 +1,4 @@
-import { expires, isLoss, type LogDirectory, type Stray } from '@trimaran/log'
+import { expires, isLoss, type BrokerLogs, type Stray } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 
 /** A `…-stray` directory of quarantined records in a broker's data directory. */
@@ -9,7 +9,7 @@ export interface StrayStatus extends Stray {
   readonly expires: boolean
 }
 
-export function strayStatuses(logs: LogDirectory, image: Image): StrayStatus[] {
+export function strayStatuses(logs: BrokerLogs, image: Image): StrayStatus[] {
   // An unidentified log cannot be replicated again if the partition has no other replica.
   const isOnlyCopy = ({ reason, restoredAtMs, topic, partition }: Stray): boolean =>
     reason === 'unidentified' &&

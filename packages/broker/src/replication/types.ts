@@ -10,7 +10,14 @@ import type {
   VolumeSize,
   EmitEvent,
 } from '@trimaran/common'
-import type { Fetched, EpochStart, LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
+import type {
+  Fetched,
+  EpochStart,
+  LogConfig,
+  LogDirectory,
+  LogDirs,
+  ProducerEntry,
+} from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
@@ -22,7 +29,7 @@ export interface ReplicaManagerOptions {
   readonly brokerId: BrokerId
   readonly clock: Clock
   readonly random: Random
-  readonly logs: LogDirectory
+  readonly logs: LogDirectory | LogDirs
   readonly controller: ControllerChannel
   readonly peers: ReplicaFetchChannel
   readonly lease?: LeaderLease | undefined
@@ -42,7 +49,7 @@ export interface ReplicaManagerOptions {
 
 export interface HungDiskEffects {
   readonly isHung: () => boolean
-  readonly areReadsStalled: () => boolean
+  readonly areReadsStalled: (logDirectory: string) => boolean
   /** True while the broker cannot apply metadata, which may have moved its leaderships. */
   readonly isMetadataStale: () => boolean
 }
@@ -117,6 +124,8 @@ export interface IoRates {
   readonly spanSeconds: number
   /** log.cleaner.io.max.bytes.per.second */
   readonly cleaner: number
+  /** replica.alter.log.dirs.io.max.bytes.per.second */
+  readonly logDirMoves: number
 }
 
 export interface PartitionName {
@@ -347,6 +356,8 @@ export interface IncompleteReplica extends PartitionName {
 }
 
 export interface LogDirDescription {
+  readonly path: string
+  readonly isCordoned: boolean
   /** NONE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number
   readonly replicas: readonly {
@@ -359,6 +370,8 @@ export interface LogDirDescription {
      * lost records, the number of lost offsets, and at least 1 if it is corrupt.
      */
     readonly offsetLag: Offset
+    /** True for the incomplete copy of a replica that is being moved here. */
+    readonly isFuture: boolean
   }[]
   /** The volume that holds the directory, or null if its size is unknown. */
   readonly volume: VolumeSize | null

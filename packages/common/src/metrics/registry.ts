@@ -43,6 +43,16 @@ export class MetricsRegistry {
     this.#register(this.#family(name, 'gauge'), labelText(labels), labels, read)
   }
 
+  /** Returns a view that adds labels to each series registered through it. */
+  withLabels(added: MetricLabels): MetricsScope {
+    return {
+      counter: (name, labels) => this.counter(name, { ...labels, ...added }),
+      histogram: (name, bounds, labels) => this.histogram(name, bounds, { ...labels, ...added }),
+      gauge: (name, read, labels) => this.gauge(name, read, { ...labels, ...added }),
+      withLabels: labels => this.withLabels({ ...labels, ...added }),
+    }
+  }
+
   /** Registers a counter whose value is kept elsewhere. */
   counted(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
     this.#register(this.#family(name, 'counter'), labelText(labels), labels, read)
@@ -115,3 +125,5 @@ export class MetricsRegistry {
     family.series.set(key, { labels, metric, meter: null, recent: null })
   }
 }
+
+export type MetricsScope = Pick<MetricsRegistry, 'counter' | 'histogram' | 'gauge' | 'withLabels'>

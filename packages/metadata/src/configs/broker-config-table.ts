@@ -46,7 +46,7 @@ controller.quorum.voters | list |  | R |  | The voters, as id@host:port.
 controller.quota.window.num | int | 11 | R | >=1 | Number of samples kept for the controller mutation quota.
 controller.quota.window.size.seconds | int | 1 | R | >=1 | Duration of each sample for the controller mutation quota.
 controller.socket.timeout.ms | int | 30000 | R |  | Socket timeout for connections to the controller.
-cordoned.log.dirs | list |  | B |  | Set dynamically to * to stop new partitions from being placed on the broker.
+cordoned.log.dirs | list |  | B |  | Log directories that get no new replicas, or * for all of them.
 create.topic.policy.class.name | class | null | R |  | Java class that validates new topics; not supported.
 default.replication.factor | int | 1 | R |  | Replication factor of topics that are created without one.
 delete.records.purgatory.purge.interval.requests | int | 1 | R |  | Number of completed DeleteRecords requests between purgatory purges.
@@ -76,7 +76,7 @@ log.cleaner.threads | int | 1 | C | >=0 | Accepted for compatibility; one log is
 log.cleanup.policy | list | delete | C | [delete,compact] | Default cleanup policy for old segments: delete, compact, or both.
 log.dir | list | /tmp/kafka-logs | R |  | Data directory, if log.dirs is not set.
 log.dir.failure.timeout.ms | long | 30000 | R | >=1 | How long a broker tries to report a failed log directory to the controller before it shuts down.
-log.dirs | list | null | R |  | Data directory. Takes precedence over log.dir.
+log.dirs | list | null | R |  | Log directories, usually one per disk. Takes precedence over log.dir.
 log.flush.interval.messages | long | 9223372036854775807 | C | >=1 | Number of records written to a log between fsyncs.
 log.flush.interval.ms | long | null | C |  | Maximum time before a record is fsynced.
 log.flush.offset.checkpoint.interval.ms | int | 60000 | R | >=0 | Interval between checkpoints of the recovery point.

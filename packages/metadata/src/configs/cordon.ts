@@ -1,18 +1,39 @@
 import type { BrokerId } from '@trimaran/common'
 import { configKey } from '../image.ts'
-import type { Image } from '../image-types.ts'
+import type { BrokerImage, Image } from '../image-types.ts'
 
 /**
- * A cordoned broker keeps its replicas but is assigned no new ones (KIP-1066). A broker has one log
- * directory, whose path the controller does not know, so the only supported value is `*`.
+ * A cordoned log directory keeps its replicas but gets no new ones (KIP-1066). The value is a list
+ * of absolute paths, or `*` for all directories.
  */
 export const cordonKey = 'cordoned.log.dirs'
 
-export const isCordoned = (image: Image, brokerId: BrokerId): boolean =>
-  image.configs
-    .get(configKey('broker', `${brokerId}`))
-    ?.get(cordonKey)
-    ?.trim() === '*'
+const parseCordon = (value: string): string[] =>
+  value.split(',').flatMap(entry => entry.trim().replace(/(?<=.)\/$/, '') || [])
 
-export const cordonProblem = (value: string): string | null =>
-  ['', '*'].includes(value.trim()) ? null : 'a broker has one log directory; cordon it with *'
+function cordonOf(image: Image, brokerId: BrokerId): string[] {
+  const dynamic = image.configs.get(configKey('broker', `${brokerId}`))?.get(cordonKey)
+  return parseCordon(dynamic ?? image.brokers.get(brokerId)?.logDirState?.staticCordon ?? '')
+}
+
+export const isLogDirCordoned = (image: Image, brokerId: BrokerId, path: string): boolean =>
+  cordonOf(image, brokerId).some(entry => entry === '*' || entry === path)
+
+/** True if the broker has no directory left for new replicas. */
+export function isCordoned(image: Image, brokerId: BrokerId): boolean {
+  const cordon = cordonOf(image, brokerId)
+  const { directories } = image.brokers.get(brokerId)?.logDirState ?? {}
+  if (cordon.includes('*')) return true
+  return directories?.every(({ path, isOnline }) => !isOnline || cordon.includes(path)) === true
+}
+
+export function cordonProblem(value: string, broker: BrokerImage | undefined): string | null {
+  const cordon = parseCordon(value)
+  if (cordon.includes('*')) return cordon.length === 1 ? null : '* cannot be combined with paths'
+  const paths = broker?.logDirState?.directories.map(({ path }) => path)
+  const unknown = cordon.find(entry => paths?.includes(entry) !== true)
+  if (unknown === undefined) return null
+  return paths === undefined
+    ? 'the broker has not reported its log directories; cordon it with *'
+    : `${unknown} is not one of the broker's log directories: ${paths.join(', ')}`
+}

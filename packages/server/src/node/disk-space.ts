@@ -8,7 +8,7 @@ import type {
   EmitEvent,
   VolumeSize,
 } from '@trimaran/common'
-import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import { diskRemedy } from '@trimaran/journal/log-lines'
 import type { DiskReport } from '@trimaran/metadata'
 import { DiskEvents } from '../journal/disk-events.ts'
@@ -36,7 +36,7 @@ const compactionMarginMinBytes = 2 * mebibyte
 export interface DiskSpaceOptions {
   readonly volume: () => Promise<VolumeSize | null>
   readonly clock: Clock
-  readonly metrics: MetricsRegistry
+  readonly metrics: MetricsScope
   readonly emit: EmitEvent
   readonly nodeId: number
   /** `disk.reserve.bytes`; −1 derives it from the volume size. */
@@ -179,6 +179,7 @@ export class DiskSpace implements DiskCapacity {
   }
 
   start(): void {
+    if (this.#isHalted) return
     const { clock } = this.#options
     void this.check()
     const isAmple = this.#size !== null && this.#usableBytes > 2 * this.#reserveBytes + ampleBytes

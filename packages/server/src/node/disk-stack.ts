@@ -1,5 +1,5 @@
 import type { Clock, ClusterError, LogEvent, NodeId, EmitEvent } from '@trimaran/common'
-import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import type { QuorumStore } from '@trimaran/raft'
 import { DiskWatch } from '@trimaran/storage/write-behind/disk-watch'
@@ -9,19 +9,20 @@ import { DiskSpace } from './disk-space.ts'
 import { createServingDisk } from './legacy-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
 import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
-import type { ClusterNodeOptions } from './node-options.ts'
+import type { PendingCalls } from '@trimaran/storage/pending-calls'
+import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 import { RetryingDisk } from './retrying-disk.ts'
 
 /** A short `replica.lag.time.max.ms` must not turn ordinary writeback into a failed probe. */
 const hungTimeoutMinMs = 5_000
 const missingFileReportIntervalMs = 60_000
 
-interface Ports {
+export interface DiskPorts {
   readonly failed: (error: unknown) => void
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly emit: EmitEvent
-  readonly metrics: MetricsRegistry
+  readonly metrics: MetricsScope
 }
 
 export interface DiskStack {
@@ -35,18 +36,23 @@ export interface DiskStack {
   readonly diskReport: () => DiskReport | null
 }
 
+/** Divides a node's budget evenly, so that a stalled directory cannot take another one's share. */
+export const perLogDir = ({ secondaryLogDirs = [] }: ClusterNodeOptions, budget: number): number =>
+  Math.ceil(budget / (1 + secondaryLogDirs.filter(each => 'disk' in each).length))
+
 /** Wraps a node's disk and quorum store in the layers that queue and monitor their I/O. */
 export function stackDisk(
   nodeOptions: ClusterNodeOptions,
   settings: Settings,
-  ports: Ports,
+  ports: DiskPorts,
+  secondary?: OnlineLogDir & { readonly calls: PendingCalls },
 ): DiskStack {
   const options = { ...ports, nodeId: nodeOptions.config.nodeId }
   let watch: DiskWatch | null = null
   const space: DiskSpace = new DiskSpace({
     ...options,
     reserveBytes: settings.number('disk.reserve.bytes'),
-    ballast: nodeOptions.ballast,
+    ballast: (secondary ?? nodeOptions).ballast,
     volume: () => serving.volume(),
   })
   const hungDisk = new HungDiskDetector({
@@ -55,12 +61,12 @@ export function stackDisk(
     isOutOfSpace: () => space.state === 'exhausted',
   })
   const serving = createServingDisk(
-    nodeOptions.disk,
+    (secondary ?? nodeOptions).disk,
     disk =>
       new WriteBehindDisk({
         disk: new RetryingDisk(disk, space),
-        root: nodeOptions.config.logDirectory,
-        openFileCountMax: nodeOptions.openFileCountMax,
+        root: secondary?.path ?? nodeOptions.config.logDirectory,
+        openFileCountMax: perLogDir(nodeOptions, nodeOptions.openFileCountMax ?? Infinity),
         failed: ports.failed,
         watch: (watch = new DiskWatch(options)),
         hungDisk,
@@ -73,7 +79,7 @@ export function stackDisk(
     if (writeBehind === null) space.written(sizeBytes)
     space.queued(sizeBytes)
   }
-  const guarded = new GuardedDisk(serving, ports.failed, appended)
+  const guarded = new GuardedDisk(serving, ports.failed, appended, secondary?.calls)
   const store: QuorumStore = {
     write: (write, done) => {
       const operation = hungDisk.begin('metadata write', 'the metadata log')
@@ -87,7 +93,7 @@ export function stackDisk(
   return { guarded, writeBehind, space, hungDisk, store, diskReport }
 }
 
-function missingFileReporter({ clock, metrics, nodeId, emit }: Ports & { nodeId: NodeId }) {
+function missingFileReporter({ clock, metrics, nodeId, emit }: DiskPorts & { nodeId: NodeId }) {
   const counter = metrics.counter(
     bean(
       'trimaran.log',

@@ -1,6 +1,7 @@
 import type { CheckStores, OpenConnection } from '@trimaran/broker'
 import type {
   Clock,
+  ClusterError,
   Disk,
   HostPort,
   LogEvent,
@@ -53,6 +54,21 @@ export interface NodeConfig {
   readonly initialSecurity?: InitialSecurity
 }
 
+/** A log directory after the first. */
+export interface OnlineLogDir {
+  readonly id: Uuid
+  readonly path: string
+  readonly disk: Disk
+  readonly ballast?: Ballast
+  /** A file that exists as long as the volume is mounted. The node checks it every second. */
+  readonly probePath?: string
+}
+
+/** A directory with a `failure` is offline, and so are its replicas. */
+export type SecondaryLogDir =
+  | OnlineLogDir
+  | { readonly id: Uuid; readonly path: string; readonly failure: ClusterError }
+
 /** The configuration and ports of a node. */
 export interface ClusterNodeOptions {
   readonly config: NodeConfig
@@ -66,6 +82,11 @@ export interface ClusterNodeOptions {
   readonly disk: Disk | FormerDisk
   /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */
   readonly ballast?: Ballast
+  /**
+   * The broker's other log directories. Once it has had any, each must be listed until it is empty
+   * or replaced, because the replicas of an unlisted directory count as lost.
+   */
+  readonly secondaryLogDirs?: readonly SecondaryLogDir[] | undefined
   /** What the quorum store held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore

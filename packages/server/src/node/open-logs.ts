@@ -1,16 +1,17 @@
 import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trimaran/broker'
 import type { Threads } from '@trimaran/common'
-import { LogDirectory } from '@trimaran/log'
+import { LogDirectory, type LogDirectoryOptions, type LogDirs } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { compactionKeyBytes } from '@trimaran/config/compaction-keys'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
-import type { DiskSpace } from './disk-space.ts'
-import type { GuardedDisk } from '@trimaran/storage/guarded-disk'
+import { perLogDir } from './disk-stack.ts'
+import type { NodeDisks } from './node-disks.ts'
+import { openLogDirs } from './open-log-dirs.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'> {
-  readonly disk: GuardedDisk
-  readonly room: DiskSpace
+  readonly disks: NodeDisks
+  readonly failed: (error: unknown) => void
   readonly threads: Threads
   readonly image: () => Image
   readonly metrics: BrokerMetrics
@@ -20,14 +21,14 @@ interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEve
 export function openLogs(
   options: ClusterNodeOptions,
   brokerConfig: BrokerConfig,
-  { disk, room, threads, image, metrics, memory, clock, random, logEvent }: LogParts,
-): LogDirectory {
+  { disks, failed, threads, image, metrics, memory, clock, random, logEvent }: LogParts,
+): LogDirectory | LogDirs {
   const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
   const { nodeId, properties } = config
   // Topic configs arrive with the metadata. Until then, every log uses the broker defaults.
   const { log } = topicReplicaConfig(emptyImage, brokerConfig, nodeId, '')
-  return LogDirectory.open({
-    disk,
+  const primary: LogDirectoryOptions = {
+    disk: disks.primary.guarded,
     directory: config.logDirectory,
     clock,
     random,
@@ -36,12 +37,16 @@ export function openLogs(
     logEvent,
     configFor: () => log,
     compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),
-    room,
+    room: disks.primary.space,
     flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
     ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
-    indexBytesMax: indexBytesMax ?? memory.indexBytes,
-    tailBytesMax: memory.tailBytes,
+    indexBytesMax: perLogDir(options, indexBytesMax ?? memory.indexBytes),
+    tailBytesMax: perLogDir(options, memory.tailBytes),
     ...(birthsPerTurn !== undefined && { newLogsPerIteration: birthsPerTurn }),
-    ...(openFileCountMax !== undefined && { openFileCountMax }),
-  })
+    ...(openFileCountMax !== undefined && {
+      openFileCountMax: perLogDir(options, openFileCountMax),
+    }),
+  }
+  if (options.secondaryLogDirs === undefined) return LogDirectory.open(primary)
+  return openLogDirs(options, primary, { disks, image, failed })
 }

@@ -1,5 +1,5 @@
 import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
-import { bean, type Histogram, type MetricsRegistry } from '@trimaran/common/metrics'
+import { bean, type Histogram, type MetricsScope } from '@trimaran/common/metrics'
 
 /** A healthy device takes a few milliseconds per operation, or 100 ms under heavy writeback. */
 const slowMs = 1_000
@@ -36,7 +36,7 @@ export class DiskWatch {
     readonly clock: Clock
     readonly nodeId: NodeId
     readonly emit: EmitEvent
-    readonly metrics: MetricsRegistry
+    readonly metrics: MetricsScope
   }) {
     this.#clock = options.clock
     this.#emit = options.emit

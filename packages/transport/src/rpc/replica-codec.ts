@@ -27,6 +27,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   maxBytes: int(7),
   partitionEpoch: int(8),
   lacksPrefix: bool(9),
+  logDirIndex: int(10),
 }
 
 const fetchResult: FieldsOf<ReplicaFetchResult> = {
@@ -53,6 +54,7 @@ const request: FieldsOf<ReplicaFetchRequest> = {
   partitions: list(8, fetchPartition),
   forgotten: list(9, { topicId: text(1), partition: int(2) }),
   diskState: word(10, diskStates),
+  fullLogDirs: list(11, { index: int(1), state: word(2, diskStates) }),
 }
 
 const response: FieldsOf<ReplicaFetchResponse> = {

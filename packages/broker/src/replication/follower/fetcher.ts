@@ -229,7 +229,7 @@ export class ReplicaFetcher {
     const { brokerId, brokerEpoch, config, disks } = this.#context
     // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
-    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.local.state !== 'hasRoom')
+    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.isAnyLocalFull)
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
@@ -254,7 +254,8 @@ export class ReplicaFetcher {
       maxBytes: config.replicaFetchResponseMaxBytes,
       partitions,
       forgotten: [...this.#forgotten.values()],
-      diskState: disks.local.state,
+      diskState: disks.localState,
+      fullLogDirs: disks.fullLogDirs,
     }
     this.#forgotten.clear()
     this.#inFlight++
@@ -309,6 +310,7 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
+        logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
         // A replica with a full disk would drop the records, but still needs the leader's log start
         // offset.
         maxBytes: follower.isDiskFull ? 1 : maxBytes,

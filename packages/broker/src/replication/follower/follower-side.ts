@@ -38,7 +38,7 @@ export class FollowerSide {
     this.#peers = peers
     this.#truncations = new LogTruncator(context, partition => this.refetch(partition))
     const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
-    context.disks.local.onStateChange?.(() => notifyLeaders.request())
+    context.disks.onLocalChange(() => notifyLeaders.request())
   }
 
   /**

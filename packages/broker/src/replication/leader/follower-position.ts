@@ -84,6 +84,7 @@ export class FollowerPosition {
   lastFetchedEpoch: LeaderEpoch
   logStartOffset: Offset
   lacksPrefix: boolean
+  logDirIndex: number
   maxBytes: number
   /** The last high watermark sent to the follower, or −1 if it must be sent again. */
   sentHighWatermark: Offset = -1
@@ -112,6 +113,7 @@ export class FollowerPosition {
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
     this.lacksPrefix = requested.lacksPrefix
+    this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
   }
 
@@ -127,6 +129,7 @@ export class FollowerPosition {
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
     this.lacksPrefix = requested.lacksPrefix
+    this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
     this.awaitsNextFetch = false
     this.isProgressRecorded = false

@@ -1,6 +1,5 @@
-import { must } from '@trimaran/common'
-import type { PartitionImage } from '@trimaran/metadata'
-import { internalTopics } from '../../topics.ts'
+import { type BrokerId, must } from '@trimaran/common'
+import { type BrokerImage, includesPartition, type PartitionImage } from '@trimaran/metadata'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
 import { DeletedPrefixes } from '../repair/deleted-prefixes.ts'
@@ -13,6 +12,42 @@ import { LeadershipTransfers } from './leadership-transfers.ts'
 import { IsrChanges } from './isr-changes.ts'
 import { LeaderAcks } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
+
+/** A class instead of closures, because there is one instance per led partition. */
+class PartitionLeaderContext implements LeaderContext {
+  readonly #context: ReplicationContext
+  readonly #partition: Partition
+
+  constructor(context: ReplicationContext, partition: Partition) {
+    this.#context = context
+    this.#partition = partition
+  }
+
+  get selfId(): BrokerId {
+    return this.#context.brokerId
+  }
+
+  get lagTimeMaxMs(): number {
+    return this.#context.config.replicaLagTimeMaxMs
+  }
+
+  /** A replica in an offline log directory cannot join the ISR, as if its broker were gone. */
+  broker(brokerId: BrokerId): BrokerImage | undefined {
+    const { image } = this.#context.table
+    const { topicId, partition } = this.#partition
+    const broker = image.brokers.get(brokerId)
+    const offline = broker?.logDirState?.offlineReplicas
+    return includesPartition(offline, topicId, partition) ? undefined : broker
+  }
+
+  isDiskFull(brokerId: BrokerId): boolean {
+    return this.#context.disks.isFull(brokerId, this.#partition)
+  }
+
+  areReadsStalled(): boolean {
+    return this.#context.hungDisk?.areReadsStalled(this.#partition.log.logDirectory) === true
+  }
+}
 
 /**
  * Runs the partitions that this broker leads. Each method passes one event to the partition's
@@ -32,9 +67,6 @@ export class LeaderSide {
    */
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
-  readonly #leaderContext: LeaderContext
-  /** For internal topics, which may keep writing into the reserved space of a full disk. */
-  readonly #internalContext: LeaderContext
   readonly #transfers: LeadershipTransfers
   readonly #consumers: FetchPurgatory
   readonly #flusher: Flusher
@@ -43,17 +75,6 @@ export class LeaderSide {
     this.#context = context
     this.#consumers = consumers
     this.#flusher = flusher
-    this.#leaderContext = {
-      selfId: context.brokerId,
-      lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
-      broker: brokerId => context.table.image.brokers.get(brokerId),
-      isDiskFull: brokerId => context.disks.isFull(brokerId, false),
-      areReadsStalled: context.hungDisk?.areReadsStalled,
-    }
-    this.#internalContext = {
-      ...this.#leaderContext,
-      isDiskFull: brokerId => context.disks.isFull(brokerId, true),
-    }
     this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
       this.sessions.wakeSoon(positions),
     )
@@ -107,9 +128,7 @@ export class LeaderSide {
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
     this.prefixes.onElected(partition)
     partition.leading = new LeaderState({
-      context: internalTopics.has(partition.topicName)
-        ? this.#internalContext
-        : this.#leaderContext,
+      context: new PartitionLeaderContext(context, partition),
       image,
       logEndOffset: log.logEndOffset,
       durableEndOffset: partition.durableEndOffset,

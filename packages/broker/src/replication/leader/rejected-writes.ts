@@ -1,6 +1,5 @@
 import type { BrokerId, EventId, LocalFacts } from '@trimaran/common'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
-import { internalTopics } from '../../topics.ts'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
@@ -115,7 +114,7 @@ export class RejectedWrites {
     }
     const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
     if (!isNeeded) return 'enoughInSync'
-    return disks.isFull(fullNode, internalTopics.has(partition.topicName)) ? null : 'diskFreed'
+    return disks.isFull(fullNode, partition) ? null : 'diskFreed'
   }
 
   #eventSubject({ topicName: name }: RejectionPeriod, partitions: readonly Partition[]) {

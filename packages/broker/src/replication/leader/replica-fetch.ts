@@ -42,7 +42,7 @@ export class ReplicaFetches {
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const session = this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
-    this.#context.disks.setFollowerState(request.replicaId, request.diskState)
+    this.#context.disks.onFetch(request)
     for (const requested of request.partitions) {
       const partition = this.#context.table.get(requested.topicId, requested.partition)
       const position = this.#sessions.updatePosition(session, requested, partition)

@@ -86,8 +86,8 @@ export class Cleaner {
 
   /** The space that a pass needs is unknown in advance: it may keep every record or almost none. */
   #mayHaveSpace(partition: Partition): boolean {
-    const { disks, clock } = this.#context
-    const spareBytes = disks.local.spareBytes('compaction')
+    const { clock } = this.#context
+    const spareBytes = partition.log.room.spareBytes('compaction')
     this.#spareAtStartBytes = spareBytes
     const lastFailure = this.#outOfSpace.get(partition)
     if (lastFailure === undefined || spareBytes <= 0) return spareBytes > 0
@@ -108,7 +108,7 @@ export class Cleaner {
   }
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
-    if (this.#context.disks.local.spareBytes('compaction') <= 0) {
+    if (partition.log.room.spareBytes('compaction') <= 0) {
       this.#abandonForSpace(pass, partition)
       return this.#after(0, next)
     }

@@ -1,5 +1,5 @@
 import { ClusterError, nextRunMs, type Timer } from '@trimaran/common'
-import { type CheckpointEntry, type LogDirectory, ReadError } from '@trimaran/log'
+import { type HighWatermarkEntry, type BrokerLogs, ReadError } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
@@ -9,7 +9,7 @@ import { Cleaner } from './cleaner.ts'
 
 interface HousekeepingOptions {
   readonly context: ReplicationContext
-  readonly logs: LogDirectory
+  readonly logs: BrokerLogs
   readonly leaderSide: LeaderSide
   readonly flusher: Flusher
 }
@@ -83,12 +83,12 @@ export class Housekeeping {
     const { context, leaderSide, logs } = this.#options
     const { disks, table } = context
     if (disks.isAnyFull) this.#runInSlices(table, partition => leaderSide.tick([partition]))
-    if (!disks.local.isLow) return
+    if (!disks.isAnyLocalLow) return
     logs.reclaimSpace()
     if (this.#isFreeingSpace) return
     this.#isFreeingSpace = true
     this.#runInSlices(
-      table,
+      [...table].filter(({ log }) => log.room.isLow),
       partition => this.#applyRetention(partition),
       () => (this.#isFreeingSpace = false),
     )
@@ -110,13 +110,14 @@ export class Housekeeping {
    */
   checkpoint(): void {
     const { logs, context } = this.#options
-    const entries: CheckpointEntry[] = []
+    const entries: HighWatermarkEntry[] = []
     const { checkpointDue } = context.table
     for (const due of checkpointDue) {
       // Creating a log's directory removes its checkpoint entry, which would force a rewrite of the
       // whole file.
       if (!due.log.isOnDisk) continue
       entries.push({
+        topicId: due.topicId,
         topicName: due.topicName,
         partition: due.partition,
         offset: due.highWatermark,
@@ -147,7 +148,7 @@ export class Housekeeping {
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
     // Roll the active segment, because only a closed segment can be removed after DeleteRecords.
-    if (context.disks.local.isLow && partition.logStartOffset === partition.logEndOffset)
+    if (partition.log.room.isLow && partition.logStartOffset === partition.logEndOffset)
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading

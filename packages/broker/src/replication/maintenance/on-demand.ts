@@ -43,7 +43,7 @@ export async function compactNow(
     )
     if (pass === null) return
     while (await pass.stepAsync()) {
-      if (context.disks.local.spareBytes('compaction') <= 0) return pass.abandon()
+      if (partition.log.room.spareBytes('compaction') <= 0) return pass.abandon()
       await pause(clock, 0)
     }
   }

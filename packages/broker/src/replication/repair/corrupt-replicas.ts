@@ -115,19 +115,20 @@ export class CorruptReplicas {
 
   #deferralReason(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
     if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
-    const { local } = this.#context.disks
+    const { room, logDirectory } = partition.log
     // Like compaction, this copy must not be what makes the node reject producers.
-    const spareBytes = local.spareBytes('compaction') - this.#bytesLeftToCopy()
-    return local.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
+    const spareBytes = room.spareBytes('compaction') - this.#bytesLeftToCopy(logDirectory)
+    return room.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
 
-  #bytesLeftToCopy(): number {
+  #bytesLeftToCopy(logDirectory: string): number {
     const { table, brokerId } = this.#context
     let bytes = 0
     for (const [key, { topicId, partition, sizeBytes }] of this.#rebuilds) {
       const replica = table.get(topicId, partition)
       if (replica === undefined || replica.isr.includes(brokerId)) this.#rebuilds.delete(key)
-      else bytes += Math.max(0, sizeBytes - replica.sizeBytes)
+      else if (replica.log.logDirectory === logDirectory)
+        bytes += Math.max(0, sizeBytes - replica.sizeBytes)
     }
     return bytes
   }

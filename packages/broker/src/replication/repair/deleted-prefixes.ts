@@ -1,5 +1,5 @@
 import type { BrokerId, Offset } from '@trimaran/common'
-import type { MissingPrefix, MissingPrefixes } from '@trimaran/log'
+import type { MissingPrefix } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import { internalTopics } from '../../topics.ts'
 import type { ReplicationContext } from '../context.ts'
@@ -47,7 +47,10 @@ export function reportMissingPrefix(context: ReplicationContext, partition: Part
 }
 
 /** Names no topic, because the reader may not be authorized to describe it. */
-export function missingPrefixWarnings(brokerId: BrokerId, prefixes: MissingPrefixes): string[] {
+export function missingPrefixWarnings(
+  brokerId: BrokerId,
+  prefixes: ReplicationContext['missingPrefixes'],
+): string[] {
   const { length } = [...prefixes.all()]
   if (length === 0) return []
   return [
@@ -123,14 +126,13 @@ export class DeletedPrefixes {
   #chooseSuccessor(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs < this.#backoffUntilMs) return undefined
-    const usesReserve = internalTopics.has(partition.topicName)
     return leading.progress
       .filter(
         ({ brokerId, logStartOffset }) =>
           logStartOffset < partition.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
           nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
-          !this.#context.disks.isFull(brokerId, usesReserve),
+          !this.#context.disks.isFull(brokerId, partition),
       )
       .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
   }

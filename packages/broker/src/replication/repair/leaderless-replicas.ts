@@ -5,7 +5,7 @@ import {
   partitionKey,
   type TopicId,
 } from '@trimaran/common'
-import type { LogDirectory } from '@trimaran/log'
+import type { BrokerLogs } from '@trimaran/log'
 import type { ControllerRequests, ElectionBlocker, PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
@@ -33,7 +33,7 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
  */
 export class LeaderlessReplicas {
   readonly #context: ReplicationContext
-  readonly #logs: LogDirectory
+  readonly #logs: BrokerLogs
   readonly #isCorrupt: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
   readonly #endOfIteration: EndOfIterationTask
@@ -45,7 +45,7 @@ export class LeaderlessReplicas {
   /** `isCorrupt` returns whether a read has found corruption since the log was opened. */
   constructor(
     context: ReplicationContext,
-    logs: LogDirectory,
+    logs: BrokerLogs,
     isCorrupt: (topicId: TopicId, partition: number) => boolean,
   ) {
     this.#context = context
@@ -149,11 +149,11 @@ export class LeaderlessReplicas {
     }
   }
 
-  /** Returns null if the partition is gone. */
+  /** Returns null if the partition is gone, or its log directory is offline. */
   #buildReport({ topicId, partition: number }: PartitionName): Report | null {
     const { table } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[number]
-    if (image === undefined) return null
+    if (image === undefined || this.#context.jbod?.isOffline(topicId, number)) return null
     const name = { topicId, partition: number, leaderEpoch: image.leaderEpoch }
     const partition = table.get(topicId, number)
     if (partition === undefined) {

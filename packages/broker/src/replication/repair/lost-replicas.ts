@@ -56,6 +56,8 @@ export class LostReplicas {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
     if (image === undefined || image.leader === noLeader) return null
+    // The controller handles an offline directory, whose replicas are down but not lost.
+    if (this.#context.jbod?.isOffline(topicId, partition) === true) return null
     if (isStillNeeded?.(image) === false) return null
     if (image.leader === brokerId) return isServing && !this.hasSuccessor(image) ? null : image
     return isInIsrOrElr(image, brokerId) ? image : null

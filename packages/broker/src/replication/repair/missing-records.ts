@@ -1,5 +1,5 @@
 import { ClusterError, noLeader, type TopicId, type NewEvent } from '@trimaran/common'
-import type { CorruptLog, LogDirectory, Loss } from '@trimaran/log'
+import type { CorruptLog, BrokerLogs, Loss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
@@ -15,9 +15,9 @@ import { reportMissingPrefix } from './deleted-prefixes.ts'
  */
 export class MissingRecords {
   readonly #context: ReplicationContext
-  readonly #logs: LogDirectory
+  readonly #logs: BrokerLogs
 
-  constructor(context: ReplicationContext, logs: LogDirectory) {
+  constructor(context: ReplicationContext, logs: BrokerLogs) {
     this.#context = context
     this.#logs = logs
   }
@@ -49,6 +49,7 @@ export class MissingRecords {
 
   /** Once another broker leads, this is just an ordinary lagging replica. */
   onFollow(partition: Partition): void {
+    if (partition.leader !== noLeader) this.#context.jbod?.onLeaderKnown(partition)
     const loss = this.#logs.lossOf(partition.log)
     if (loss !== undefined && partition.leader !== noLeader) this.#logs.acceptLoss(loss)
   }
@@ -59,6 +60,7 @@ export class MissingRecords {
    * the lost offsets.
    */
   beforeLead(partition: Partition, image: PartitionImage): boolean {
+    this.#context.jbod?.onLeaderKnown(partition)
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return false
     this.#context.emit({

@@ -1,0 +1,103 @@
+import { type BrokerId, type Clock, ClusterError, type TopicId } from '@trimaran/common'
+import type { LogDirs } from '@trimaran/log'
+import { type Image, type LogDirState, partitionOf, type TopicPartitions } from '@trimaran/metadata'
+
+/** A failure is reported immediately. Hangs, and replicas that leave the broker, are polled. */
+const checkIntervalMs = 1_000
+
+interface Options {
+  readonly brokerId: BrokerId
+  readonly logDirs: LogDirs
+  readonly staticCordon: string
+  /** `log.dir.failure.timeout.ms` */
+  readonly timeoutMs: number
+  readonly clock: Clock
+  /** Null until the metadata has this process's registration. */
+  readonly image: () => Image | null
+  readonly onChange: () => void
+  readonly onFatal: (error: ClusterError) => void
+}
+
+const byTopic = (replicas: readonly { topicId: TopicId; partition: number }[]): TopicPartitions =>
+  Array.from(
+    Map.groupBy(replicas, ({ topicId }) => topicId),
+    ([topicId, each]) => ({ topicId, partitions: each.map(({ partition }) => partition) }),
+  )
+
+/** Maintains the state that a broker with several log directories reports to the controller. */
+export class LogDirReporter {
+  state: LogDirState
+  readonly #options: Options
+  #leadsFailedSinceMs: number | null = null
+  #cancelTimer: (() => void) | null = null
+
+  constructor(options: Options) {
+    this.#options = options
+    this.state = this.#computeState(1)
+  }
+
+  get replicasOnReplacedDisks(): TopicPartitions {
+    return byTopic(this.#options.logDirs.placements().filter(({ isDiskLost }) => isDiskLost))
+  }
+
+  start(): void {
+    this.#scheduleCheck(0)
+    this.#options.logDirs.onFailure(() => this.#cancelTimer && this.#scheduleCheck(0))
+  }
+
+  stop(): void {
+    this.#cancelTimer?.()
+    this.#cancelTimer = null
+  }
+
+  #scheduleCheck(delayMs: number): void {
+    const { clock } = this.#options
+    this.#cancelTimer?.()
+    this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
+      this.#scheduleCheck(checkIntervalMs)
+      this.#update()
+      this.#stopUnlessFailedOver()
+    })
+  }
+
+  /** A hung primary directory affects the whole node, and is reported as a disk stall. */
+  #computeState(version: number): LogDirState {
+    const { logDirs, staticCordon } = this.#options
+    const offline = new Set(logDirs.dirs.filter(dir => dir.index > 0 && !dir.isAvailable))
+    const placements = offline.size === 0 ? [] : logDirs.placements()
+    return {
+      version,
+      directories: logDirs.dirs.map(dir => ({ path: dir.path, isOnline: !offline.has(dir) })),
+      offlineReplicas: byTopic(placements.filter(({ dir }) => dir !== null && offline.has(dir))),
+      staticCordon,
+    }
+  }
+
+  #update(): void {
+    const current = this.#computeState(this.state.version)
+    if (JSON.stringify(current) === JSON.stringify(this.state)) return
+    this.state = { ...current, version: current.version + 1 }
+    this.#options.onChange()
+  }
+
+  /**
+   * If the controller does not act on the report, only stopping the node moves the leaderships
+   * (KAFKA-15649). A node that leads no failed replica keeps serving its other directories.
+   */
+  #stopUnlessFailedOver(): void {
+    const { logDirs, brokerId, clock, timeoutMs, onFatal } = this.#options
+    const image = this.state.offlineReplicas.length === 0 ? null : this.#options.image()
+    const led =
+      image &&
+      logDirs.placements().find(({ dir, topicId, partition }) => {
+        return dir?.logs === null && partitionOf(image, topicId, partition)?.leader === brokerId
+      })
+    this.#leadsFailedSinceMs = led ? (this.#leadsFailedSinceMs ?? clock.monotonicMs()) : null
+    if (clock.monotonicMs() - (this.#leadsFailedSinceMs ?? Infinity) < timeoutMs) return
+    const message =
+      `the log directory ${led?.dir?.path} is offline, and no controller has moved its ` +
+      'leaderships within log.dir.failure.timeout.ms; check that the quorum has a leader and ' +
+      'that all controllers run this release'
+    onFatal(new ClusterError('DISK_FAILED', message))
+  }
+}

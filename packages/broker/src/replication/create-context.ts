@@ -1,0 +1,43 @@
+import { TimerQueue } from '@trimaran/common'
+import { permanentLease } from '../leader-lease.ts'
+import { BrokerMetrics } from '../metrics.ts'
+import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
+import type { ReplicationContext } from './context.ts'
+import { FullDisks } from './full-disks.ts'
+import { directoriesOf, jbodOf } from './log-dirs.ts'
+import { PartitionEvents } from './partition-events.ts'
+import { StorageErrors } from './storage-errors.ts'
+import type { ReplicaManagerOptions } from './types.ts'
+
+type ManagerParts = 'table' | 'dueFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
+
+export function createContext(
+  options: ReplicaManagerOptions,
+  parts: Pick<ReplicationContext, ManagerParts>,
+): ReplicationContext {
+  const { brokerId, clock, random, config, logEvent, logs } = options
+  const metrics = options.metrics ?? new BrokerMetrics().replication
+  const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
+  const reporting = { emit: options.emit, table: parts.table, metrics }
+  const storageErrors = new StorageErrors({ ...base, ...reporting })
+  return {
+    ...base,
+    random,
+    missingPrefixes: logs.missingPrefixes,
+    ...reporting,
+    storageErrors,
+    hungDisk: options.hungDisk,
+    disks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
+    jbod: jbodOf(logs),
+    throttles: {
+      leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
+      follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
+    },
+    config,
+    events: new PartitionEvents(clock, logEvent),
+    controller: options.controller,
+    lease: options.lease ?? permanentLease,
+    brokerEpoch: options.brokerEpoch,
+    ...parts,
+  }
+}

@@ -1,0 +1,41 @@
+import type { LogDirs, PartitionLog } from '@trimaran/log'
+import type { ReplicationContext } from './context.ts'
+import type { Flusher } from './flusher.ts'
+import type { Partition } from './partition.ts'
+
+interface Replicas {
+  readonly flusher: Flusher
+  readonly needsRepair: (partition: Partition) => boolean
+  readonly refetch: (partition: Partition) => void
+  readonly stopServing: (partition: Partition) => void
+}
+
+/** Connects the replicas of a broker with several log directories to failures and moves. */
+export function connectLogDirs(
+  { clock, timers, table, config }: ReplicationContext,
+  logDirs: LogDirs,
+  { flusher, needsRepair, refetch, stopServing }: Replicas,
+): void {
+  logDirs.onFailure(dir =>
+    timers.at(clock.monotonicMs(), () => {
+      for (const each of table) if (each.log.logDirectory === dir.path) stopServing(each)
+      dir.abandon()
+    }),
+  )
+  const hosted = (log: PartitionLog): Partition | undefined => table.get(log.topicId, log.partition)
+  logDirs.moves.start({
+    bytesPerSecond: () => config.rates?.(table.image).logDirMoves ?? Infinity,
+    highWatermarkOf: log => {
+      const partition = hosted(log)
+      if (partition?.failure !== null || needsRepair(partition) || logDirs.lossOf(log)) return null
+      return partition.highWatermark
+    },
+    onRelocated: log => {
+      const partition = hosted(log)
+      if (partition === undefined) return
+      flusher.restart(partition)
+      // The leader needs the new directory to know whether this replica's disk is full.
+      refetch(partition)
+    },
+  })
+}

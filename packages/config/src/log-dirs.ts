@@ -1,0 +1,60 @@
+import { realpathSync } from 'node:fs'
+import { basename, dirname, join, resolve, sep } from 'node:path'
+import { splitList } from './listeners.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+
+/** Each directory needs threads, and a useful share of the node's memory and file descriptors. */
+const logDirCountMax = 32
+
+/** Resolves the symbolic links in the part of the path that can be read. */
+function canonicalPath(path: string): string {
+  try {
+    return realpathSync(path)
+  } catch {
+    // Opening the directory reports the error.
+    return dirname(path) === path ? path : join(canonicalPath(dirname(path)), basename(path))
+  }
+}
+
+/**
+ * Returns the absolute paths of `log.dirs`. As in Kafka, a repeated entry counts once.
+ * @throws ClusterError BAD_CONFIG if two directories overlap
+ */
+export function resolveLogDirs(entries: readonly string[], metadataDirectory: string): string[] {
+  const paths = [...new Set(entries.map(entry => resolve(entry)))]
+  if (paths.length === 1) return paths
+  if (paths.length > logDirCountMax)
+    throw badConfig(`log.dirs lists ${paths.length} directories; list at most ${logDirCountMax}`)
+  const prefixes = paths.map(path => join(canonicalPath(path), sep))
+  const metadata = join(canonicalPath(resolve(metadataDirectory)), sep)
+  for (const [at, prefix] of prefixes.entries()) {
+    const inner = prefixes.findIndex((other, index) => index !== at && other.startsWith(prefix))
+    if (inner >= 0) {
+      const relation = prefixes[inner] === prefix ? 'the same directory as' : 'inside'
+      throw badConfig(
+        `log.dirs: ${paths[inner]} is ${relation} ${paths[at]}; list separate directories`,
+      )
+    }
+    if (at > 0 && metadata.startsWith(prefix))
+      throw badConfig(
+        `metadata.log.dir is in ${paths[at]}, so the node cannot survive the failure of that ` +
+          'directory; list it first in log.dirs',
+      )
+  }
+  return paths
+}
+
+/** Rewrites a static `cordoned.log.dirs` with the absolute paths that the cluster knows. */
+export function resolveCordon(
+  properties: Map<string, string>,
+  logDirs: readonly string[],
+): ConfigNotice[] {
+  const entries = splitList(properties.get('cordoned.log.dirs') ?? '')
+  if (entries.length === 0 || entries.includes('*')) return []
+  const paths = entries.map(entry => resolve(entry))
+  properties.set('cordoned.log.dirs', paths.join(','))
+  const phrase = 'cordoned.log.dirs names a directory that is not in log.dirs'
+  return paths.flatMap(path =>
+    logDirs.includes(path) ? [] : ({ level: 'warn', phrase, fields: { path } } as const),
+  )
+}

@@ -1,0 +1,69 @@
+import { ClusterError, type EmitEvent } from '@trimaran/common'
+import type { Settings } from '@trimaran/metadata'
+import { PendingCalls } from '@trimaran/storage/pending-calls'
+import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
+import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
+
+const probeIntervalMs = 1_000
+
+/** The disk of a log directory other than the first. Its failure does not stop the node. */
+export class SecondaryDisk {
+  readonly stack: DiskStack
+  /** Set once the logs are open. Until then, a failure is thrown to the code that opens them. */
+  onFailure: (error: ClusterError) => void = () => {}
+  readonly #directory: OnlineLogDir
+  readonly #ports: DiskPorts
+  #hasFailed = false
+
+  constructor(
+    options: ClusterNodeOptions,
+    directory: OnlineLogDir,
+    settings: Settings,
+    ports: DiskPorts,
+  ) {
+    this.#directory = directory
+    this.#ports = ports
+    const logDirectory = directory.path
+    const emit: EmitEvent = event =>
+      this.#hasFailed ? '' : ports.emit({ ...event, details: { ...event.details, logDirectory } })
+    const failed = (error: unknown): void =>
+      error instanceof ClusterError ? this.fail(error) : ports.failed(error)
+    const metrics = ports.metrics.withLabels({ logDirectory })
+    const secondary = { ...directory, calls: new PendingCalls() }
+    this.stack = stackDisk(options, settings, { ...ports, emit, failed, metrics }, secondary)
+  }
+
+  get hasFailed(): boolean {
+    return this.#hasFailed
+  }
+
+  start(): void {
+    if (this.#hasFailed) return
+    this.stack.space.start()
+    this.#scheduleProbe()
+  }
+
+  fail(error: ClusterError): void {
+    if (this.#hasFailed) return
+    this.#hasFailed = true
+    this.stack.guarded.fail(error)
+    this.stack.space.halt()
+    this.onFailure(error)
+  }
+
+  /** Open files keep working after their volume is unmounted, and an idle disk reports nothing. */
+  #scheduleProbe(): void {
+    const { clock } = this.#ports
+    const { probePath } = this.#directory
+    if (probePath === undefined) return
+    clock.wakeAt(clock.monotonicMs() + probeIntervalMs, () => {
+      this.stack.guarded.modifiedAtMsAsync(probePath).then(
+        () => this.#scheduleProbe(),
+        (error: unknown) => {
+          if (!(error instanceof ClusterError)) this.#ports.failed(error)
+          else if (error.code !== 'STOPPING') this.fail(error)
+        },
+      )
+    })
+  }
+}
