@@ -104,9 +104,10 @@ const scenarios: readonly Scenario[] = [
     growthMb: 24 * 8,
     needsRecords: true,
     async start(leader) {
-      // A paused socket reads until its own buffer is full.
+      // The kernel's socket buffers can hold almost all of the first response.
+      const request = fetchRequest(leader, 50 << 20)
       for (let count = 0; count < 8; count++)
-        (await open(leader.address)).pause().write(fetchRequest(leader, 50 << 20))
+        (await open(leader.address)).pause().write(Buffer.concat([request, request]))
     },
   },
   {
