@@ -29,7 +29,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   ],
   jbod: [
     'server/src/{secondary-storage,node/secondary-disk,node/open-log-dirs}.ts',
-    'broker/src/{log-dir-reporter,replication/jbod}.ts',
+    'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
   ],
   health: ['server/src/health/health-metrics.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],

@@ -112,7 +112,7 @@ export async function runConfiguredNode(
   config: ServerConfig,
   options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
 ): Promise<void> {
-  widenThreadPool()
+  widenThreadPool(config.logDirs.length)
   useChunkArchive()
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const stored = storedDiscovery(config)
@@ -157,8 +157,8 @@ export async function runConfiguredNode(
   await stopRequested
   await shutdown()
   logger.logEvent('info', 'node stopped')
-  // A write to a pipe that nobody reads blocks a thread, and `process.exit` would wait for it.
-  if (!(await logger.drained())) exitImmediately(0)
+  // A pipe that nobody reads or a hung directory blocks a thread, which `process.exit` waits for.
+  if (!(await logger.drained()) || config.logDirs.length > 1) exitImmediately(0)
   // Remaining handles, such as idle timers or a monitoring connection, must not keep the process
   // alive.
   setImmediate(() => process.exit(0))
@@ -181,13 +181,17 @@ function storedDiscovery(config: ServerConfig): StoredDiscoveryState | null {
 
 /** Pool threads mostly wait for the disk, and cost little memory. */
 const threadPoolSize = 16
+/** The most calls that one of several disks has in flight (write-behind/descriptors.ts). */
+const threadsPerLogDir = 32
 
 /**
  * Node reads the size when the pool is first used. With the default of four threads, small writes
  * would queue behind other clients' large writes and behind every fsync.
  */
-function widenThreadPool(): void {
-  process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)
+function widenThreadPool(logDirCount: number): void {
+  const size = Number((process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)))
+  if (logDirCount > 1)
+    process.env['UV_THREADPOOL_SIZE'] = String(size + threadsPerLogDir * (logDirCount - 1))
 }
 
 export function readConfigFile(path: string): string {

@@ -11,17 +11,19 @@ import type { RangeVerifier, ResponseSender, SystemCalls } from '@trimaran/zero-
 export class ZeroCopyFetch implements ZeroCopyPort {
   readonly verifyIntervalMs: number
   readonly #logEvent: LogEvent
-  readonly #hasMemoryForThread: boolean
+  readonly #threadCountMax: number
   /** Null until the first large fetch. */
   #isAvailable: boolean | Promise<boolean> | null
   #sender: ResponseSender | null = null
-  #verifier: RangeVerifier | null = null
+  /** One thread per log directory, because a read from a hung disk blocks its thread. */
+  readonly #verifiers = new Map<string, RangeVerifier>()
+  #createVerifier: (() => RangeVerifier) | null = null
   #calls: SystemCalls | null = null
 
   constructor(settings: Settings, logEvent: LogEvent) {
     this.verifyIntervalMs = settings.number('zero.copy.verify.interval.ms')
     this.#logEvent = logEvent
-    this.#hasMemoryForThread = memoryBudgets(settings).threadCount > 0
+    this.#threadCountMax = memoryBudgets(settings).threadCount
     const isSupported =
       process.platform === 'linux' &&
       ['x64', 'arm64'].includes(process.arch) &&
@@ -41,8 +43,13 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     return this.#calls?.readCached(range) ?? null
   }
 
-  async verify(range: DescriptorRange): Promise<boolean> {
-    return this.#verifier?.verify(range) ?? false
+  async verify(range: DescriptorRange, logDirectory: string): Promise<boolean> {
+    if (!this.#verifiers.has(logDirectory) && this.#verifiers.size >= this.#threadCountMax)
+      return false
+    const verifier = this.#verifiers.get(logDirectory) ?? this.#createVerifier?.()
+    if (verifier === undefined) return false
+    this.#verifiers.set(logDirectory, verifier)
+    return verifier.verify(range)
   }
 
   readonly sendRegions: SendRegions = (...args) =>
@@ -62,7 +69,8 @@ export class ZeroCopyFetch implements ZeroCopyPort {
 
   disable(): void {
     this.#isAvailable = false
-    this.#verifier?.close()
+    this.#createVerifier = null
+    for (const verifier of this.#verifiers.values()) verifier.close()
   }
 
   async #load(): Promise<boolean> {
@@ -72,7 +80,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
       if (!this.isEnabled) return false
       this.#calls = loaded.loadSystemCalls()
       this.#sender = new loaded.ResponseSender({ calls: this.#calls, logEvent })
-      if (this.#hasMemoryForThread) this.#verifier = new loaded.RangeVerifier(logEvent)
+      this.#createVerifier = () => new loaded.RangeVerifier(logEvent)
       this.#isAvailable = true
     } catch (err) {
       const hint = 'install optional dependencies, or set zero.copy.enable=false'

@@ -18,6 +18,7 @@ import type { FullDisks } from './full-disks.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
+import type { StalledDirs } from './stalled-dirs.ts'
 import type { StorageErrors } from './storage-errors.ts'
 import type { HungDiskEffects, ReplicaConfig } from './types.ts'
 
@@ -32,6 +33,7 @@ export interface ReplicationContext {
   readonly missingPrefixes: BrokerLogs['missingPrefixes']
   /** Null if the broker has only one log directory. */
   readonly jbod: LogDirs | null
+  readonly stalledDirs: StalledDirs | null
   readonly storageErrors: StorageErrors
   readonly hungDisk: HungDiskEffects | undefined
   readonly dueFetches: DueFetches

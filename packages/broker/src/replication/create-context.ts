@@ -6,6 +6,7 @@ import type { ReplicationContext } from './context.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEvents } from './partition-events.ts'
+import { StalledDirs } from './stalled-dirs.ts'
 import { StorageErrors } from './storage-errors.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
@@ -20,6 +21,7 @@ export function createContext(
   const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
   const reporting = { emit: options.emit, table: parts.table, metrics }
   const storageErrors = new StorageErrors({ ...base, ...reporting })
+  const jbod = jbodOf(logs)
   return {
     ...base,
     random,
@@ -28,7 +30,8 @@ export function createContext(
     storageErrors,
     hungDisk: options.hungDisk,
     disks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
-    jbod: jbodOf(logs),
+    jbod,
+    stalledDirs: jbod && new StalledDirs(clock, jbod),
     throttles: {
       leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
       follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),

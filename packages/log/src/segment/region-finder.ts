@@ -20,7 +20,7 @@ export interface ZeroCopyPort {
    * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
    * cannot be verified. The normal read path then finds and reports the cause.
    */
-  verify(range: DescriptorRange): Promise<boolean>
+  verify(range: DescriptorRange, logDirectory: string): Promise<boolean>
 }
 
 /** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */

@@ -98,7 +98,9 @@ export class SegmentVerifier {
       const from = this.#firstUnverified(start)
       if (from >= to) return true
       if (file.isClosed) return false
-      const isValid = await file.withDescriptor(from, to - from, range => this.#port.verify(range))
+      const isValid = await file.withDescriptor(from, to - from, range =>
+        this.#port.verify(range, this.#context.directory),
+      )
       if (isValid === true) this.markVerified(from, to)
       return isValid === true
     })

@@ -67,6 +67,7 @@ export function stackDisk(
         disk: new RetryingDisk(disk, space),
         root: secondary?.path ?? nodeOptions.config.logDirectory,
         openFileCountMax: perLogDir(nodeOptions, nodeOptions.openFileCountMax ?? Infinity),
+        sharesPool: (nodeOptions.secondaryLogDirs?.length ?? 0) > 0,
         failed: ports.failed,
         watch: (watch = new DiskWatch(options)),
         hungDisk,

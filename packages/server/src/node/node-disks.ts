@@ -45,9 +45,10 @@ export class NodeDisks {
     for (const secondary of this.secondaries.values()) secondary.start()
   }
 
-  /** Prepares for shutdown, which cannot wait for free space. */
+  /** Prepares for shutdown, which cannot wait for free space or a hung disk. */
   stop(): void {
     for (const { space } of this.#working) space.stop()
+    for (const secondary of this.secondaries.values()) secondary.failIfStalled()
   }
 
   halt(): void {

@@ -5,6 +5,8 @@ import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 
 const probeIntervalMs = 1_000
+/** Half of the shutdown deadline, which leaves time to close the other directories cleanly. */
+const shutdownStallMaxMs = 15_000
 
 /** The disk of a log directory other than the first. Its failure does not stop the node. */
 export class SecondaryDisk {
@@ -41,6 +43,15 @@ export class SecondaryDisk {
     if (this.#hasFailed) return
     this.stack.space.start()
     this.#scheduleProbe()
+  }
+
+  /** During shutdown, a hung disk counts as failed. The next start recovers its logs. */
+  failIfStalled(): void {
+    const { clock } = this.#ports
+    const { isHung = false, waitMs = 0 } = this.stack.hungDisk.stall ?? {}
+    if (isHung || waitMs >= shutdownStallMaxMs)
+      this.fail(new ClusterError('DISK_FAILED', `${this.#directory.path} is hung`))
+    else clock.wakeAt(clock.monotonicMs() + probeIntervalMs, () => this.failIfStalled())
   }
 
   fail(error: ClusterError): void {

@@ -41,7 +41,7 @@ export class Nodes {
   }
 
   start(nodeId, voters, more = {}) {
-    const { directoryId, disk, store } = this.machine(nodeId)
+    const { directoryId, disk, store, secondaryLogDirs } = this.machine(nodeId)
     const node = new ClusterNode({
       config: {
         nodeId,
@@ -66,6 +66,7 @@ export class Nodes {
       clock: this.clock,
       random: this.random.fork(this.random.between(0, 1e6)),
       disk,
+      secondaryLogDirs,
       snapshotLoadSlices: this.snapshotLoadSlices,
       durable: store.load(),
       store: {

@@ -1,10 +1,16 @@
 import { type AsyncFile, Slots } from '@trimaran/common'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
-/** Four times the size of the thread pool, so that no thread waits for the event loop. */
-const concurrentCallsMax = 64
-/** Removing a directory occupies threads for a long time, and nothing waits for it. */
-const concurrentRemovals = 4
+/**
+ * Four times the size of the thread pool, so that no thread waits for the event loop. Removing a
+ * directory occupies threads for a long time, and nothing waits for it.
+ */
+const soleDiskCalls = { changes: 64, syncs: 64, reads: 64, names: 64, removals: 4 }
+/**
+ * With several disks, the pool has 32 threads for each. These limits and one copy add up to that,
+ * so a hung disk cannot block the threads of another.
+ */
+const sharedPoolCalls = { changes: 16, syncs: 5, reads: 6, names: 3, removals: 1 }
 
 /**
  * Limits a disk's open file descriptors. The number of calls in flight is bounded, and idle files
@@ -21,8 +27,8 @@ export class Descriptors {
    * Renames and deletions need no descriptor, and on a full disk they may free the space that other
    * changes are waiting for.
    */
-  readonly names = new Slots(concurrentCallsMax)
-  readonly removals = new Slots(concurrentRemovals)
+  readonly names: Slots
+  readonly removals: Slots
   /** One file is copied at a time, because each copy needs free space. */
   readonly copies = new Slots(1)
   readonly #openCountMax: number
@@ -31,11 +37,14 @@ export class Descriptors {
   readonly #idle = new Set<WriteBehindFile>()
   #openCount = 0
 
-  constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean) {
-    const concurrentCalls = Math.max(1, Math.min(Math.floor(countMax / 8), concurrentCallsMax))
+  constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean, sharesPool = false) {
+    const limits = sharesPool ? sharedPoolCalls : soleDiskCalls
+    const concurrentCalls = Math.max(1, Math.min(Math.floor(countMax / 8), limits.changes))
     this.changes = new Slots(concurrentCalls)
-    this.syncs = new Slots(concurrentCalls)
-    this.reads = new Slots(concurrentCalls)
+    this.syncs = new Slots(Math.min(concurrentCalls, limits.syncs))
+    this.reads = new Slots(Math.min(concurrentCalls, limits.reads))
+    this.names = new Slots(limits.names)
+    this.removals = new Slots(limits.removals)
     // Each change may hold an uncounted descriptor, for a directory or for a file that is being
     // opened.
     this.#openCountMax = Math.max(1, countMax - concurrentCalls)

@@ -58,9 +58,13 @@ export class WriteBehindDisk implements ServingDisk {
     readonly copier?: PrefixCopier
     /** The maximum number of open descriptors, including those of calls in flight. */
     readonly openFileCountMax?: number | undefined
+    /** The node has other disks, which need threads while this one hangs. */
+    readonly sharesPool?: boolean
   }) {
-    this.#descriptors = new Descriptors(options.openFileCountMax ?? Infinity, file =>
-      this.#hasName(file),
+    this.#descriptors = new Descriptors(
+      options.openFileCountMax ?? Infinity,
+      file => this.#hasName(file),
+      options.sharesPool,
     )
     this.#watch = options.watch ?? null
     this.#hungDisk = options.hungDisk

@@ -134,6 +134,7 @@ export class ConsumerReads {
       const { fetchOffset } = part
       const endOffset = visibleEndOffset(partition, request)
       if (fetchOffset < log.logStartOffset || fetchOffset >= endOffset) continue
+      if (this.#context.stalledDirs?.hasStalledRead(log) === true) continue
       if (!log.isInMemory(fetchOffset, request.isolation)) diskReads.push({ part, log, endOffset })
     }
     return diskReads
@@ -327,9 +328,9 @@ export class ConsumerReads {
 
   /** A consumer that sends no leader epoch would wait here for records that never arrive. */
   #isOutdatedByHungDisk(partition: Partition): boolean {
-    const { hungDisk } = this.#context
+    const { hungDisk, stalledDirs } = this.#context
     if (hungDisk === undefined) return false
-    if (!partition.leading) return hungDisk.isHung()
+    if (!partition.leading) return hungDisk.isHung() || stalledDirs?.isHung(partition.log) === true
     // Only the sole in-sync replica can be sure that no failover has replaced it.
     return hungDisk.isMetadataStale() && partition.isr.length > 1
   }

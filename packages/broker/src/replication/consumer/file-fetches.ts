@@ -39,12 +39,14 @@ export type LoadedReads = ReadonlyMap<FetchPartition, FileFetch>
 /** Reads from disk for consumer fetches, up to the size limits of their responses. */
 export class FileFetches {
   readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
+  readonly #context: ReplicationContext
   readonly #coldSlots = new Slots(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
   constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => DiskRead[]) {
     const { clock, timers, metrics } = context
+    this.#context = context
     this.#findDiskReads = inFiles
     this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
@@ -79,6 +81,7 @@ export class FileFetches {
   ): Promise<T> {
     const pending = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
+    const { stalledDirs } = this.#context
     while (fitted.hasCapacity && !requester.closed) {
       // Logs can change during a read, so recheck what is missing before returning an empty
       // response.
@@ -89,7 +92,7 @@ export class FileFetches {
         return fetch !== undefined && fetch.isValidFor(log) && fetch.sizeBytes > 0
       })
       if (hasRecords || unloaded.length === 0) break
-      if ((await loadParts(unloaded, pending, loaded)) === 'enough') break
+      if ((await loadParts(unloaded, pending, loaded, stalledDirs)) === 'enough') break
     }
     return respond(fitted, loaded)
   }
@@ -103,6 +106,7 @@ async function loadParts(
   waiting: DiskRead[],
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
+  stalledDirs: ReplicationContext['stalledDirs'],
 ): Promise<'enough' | 'done'> {
   const allowsRegion = request.allowsRegions === true
   let sizeBytes = 0
@@ -119,14 +123,21 @@ async function loadParts(
       0,
       minOneBatch ? 1 : Math.min(countWithin(waiting, remainingBytes), readsPerResponseMax),
     )
+    const waits: Promise<unknown>[] = []
     const fetches = concurrentReads.map(({ part, log, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
       const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation, allowsRegion }
       const fetch = new FileFetch(log, part.fetchOffset, limits)
       loaded.set(part, fetch)
+      waits.push(stalledDirs?.awaitRead(log, fetch.loaded) ?? fetch.loaded)
       return fetch
     })
-    await Promise.all(fetches.map(fetch => fetch.loaded))
+    await Promise.all(waits)
+    if (fetches.some(fetch => !fetch.isLoaded)) {
+      // Respond with the records of the other directories.
+      for (const [part, fetch] of loaded) if (!fetch.isLoaded) loaded.delete(part)
+      return 'done'
+    }
     const before = sizeBytes
     for (const fetch of fetches) sizeBytes += fetch.sizeBytes
     hasFailure ||= fetches.some(fetch => fetch.hasFailed)

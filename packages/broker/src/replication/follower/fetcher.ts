@@ -69,6 +69,8 @@ interface FollowedPartition {
   backOff: Timer | null
   /** Bytes of the last response that may not be written yet. */
   unwrittenBytes: number
+  /** Set if those bytes count against this log directory instead of the whole fetcher. */
+  slowDirectory: string | null
   /** The last fetch reported that this throttled replica has caught up. */
   hasCaughtUp: boolean
 }
@@ -111,6 +113,10 @@ export class ReplicaFetcher {
   readonly #beingWritten = new Set<FollowedPartition>()
   #writeTimer: Timer | null = null
   #unwrittenBytes = 0
+  /** The bytes of slow writes by log directory, if the broker has several. */
+  readonly #slowBytes = new Map<string, number>()
+  /** Partitions that are fetched again once their directory has written some of those bytes. */
+  readonly #postponed = new Set<FollowedPartition>()
   #sessionId = 0
   /** The session epoch of the next request. */
   #sessionEpoch = 0
@@ -144,6 +150,7 @@ export class ReplicaFetcher {
       failures: 0,
       backOff: null,
       unwrittenBytes: 0,
+      slowDirectory: null,
       hasCaughtUp: false,
     }
     this.#followed.set(partition.topicId, partition.partition, followed)
@@ -173,8 +180,38 @@ export class ReplicaFetcher {
   }
 
   #markWritten(followed: FollowedPartition): void {
-    this.#unwrittenBytes -= followed.unwrittenBytes
+    if (followed.slowDirectory === null) this.#unwrittenBytes -= followed.unwrittenBytes
+    else this.#addSlowBytes(followed.slowDirectory, -followed.unwrittenBytes)
     followed.unwrittenBytes = 0
+    followed.slowDirectory = null
+  }
+
+  /** A slow directory must not pause the fetches of the others. */
+  #markSlow(followed: FollowedPartition): void {
+    if (this.#context.jbod === null || followed.slowDirectory !== null) return
+    followed.slowDirectory = followed.partition.log.logDirectory
+    this.#unwrittenBytes -= followed.unwrittenBytes
+    this.#addSlowBytes(followed.slowDirectory, followed.unwrittenBytes)
+  }
+
+  #addSlowBytes(directory: string, sizeBytes: number): void {
+    const total = (this.#slowBytes.get(directory) ?? 0) + sizeBytes
+    if (total === 0) this.#slowBytes.delete(directory)
+    else this.#slowBytes.set(directory, total)
+    if (sizeBytes >= 0) return
+    for (const followed of this.#postponed) this.#changed.add(followed)
+    this.#postponed.clear()
+  }
+
+  /** Postpones the partition if its directory has used up its share of the unwritten bytes. */
+  #waitsForDirectory(followed: FollowedPartition): boolean {
+    const { jbod, config } = this.#context
+    if (jbod === null) return false
+    const shareBytes = (config.unwrittenBytesMax ?? unwrittenBytesMax) / jbod.dirs.length
+    if ((this.#slowBytes.get(followed.partition.log.logDirectory) ?? 0) <= shareBytes) return false
+    this.#changed.delete(followed)
+    this.#postponed.add(followed)
+    return true
   }
 
   /**
@@ -186,6 +223,7 @@ export class ReplicaFetcher {
     if (this.#beingWritten.size > 0) {
       this.#writeTimer ??= timers.at(clock.monotonicMs() + writeWaitMaxMs, () => {
         this.#writeTimer = null
+        for (const followed of this.#beingWritten) this.#markSlow(followed)
         this.#beingWritten.clear()
         this.#sendWhenWritten()
       })
@@ -298,6 +336,7 @@ export class ReplicaFetcher {
         this.#retryAfter(hungDiskRetryMs, followed)
         continue
       }
+      if (this.#waitsForDirectory(followed)) continue
       const maxBytes = this.#throttledMaxBytes(followed)
       if (maxBytes === null) continue
       const requested = follower.nextFetch(partition.log)
@@ -384,6 +423,7 @@ export class ReplicaFetcher {
     }
     if (partition.config.throttledReplicas !== undefined)
       this.#context.throttles.follower.recordUsage(followed, result.records.length)
+    if (result.records.length > 0 && this.#waitsForDirectory(followed)) return
     const applied = this.#options.apply(partition, follower, requested, result)
     switch (applied) {
       case 'again':
@@ -395,10 +435,11 @@ export class ReplicaFetcher {
         return
       case 'flushing':
         followed.failures = 0
-        this.#beingWritten.add(followed)
         this.#markWritten(followed)
         followed.unwrittenBytes = result.records.length
         this.#unwrittenBytes += result.records.length
+        if (this.#slowBytes.has(partition.log.logDirectory)) this.#markSlow(followed)
+        else this.#beingWritten.add(followed)
         return
       case 'backOff':
         this.#backOffFrom(followed, result.errorCode)
@@ -476,6 +517,7 @@ export class ReplicaFetcher {
     if (followed.backOff) this.#context.timers.cancel(followed.backOff)
     this.#followed.delete(partition.topicId, partition.partition)
     this.#changed.delete(followed)
+    this.#postponed.delete(followed)
     this.#beingWritten.delete(followed)
     this.#markWritten(followed)
     return followed

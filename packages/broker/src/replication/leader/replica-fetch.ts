@@ -181,6 +181,11 @@ export class ReplicaFetches {
     if (known !== null && !known.isLoaded) return 'nothingNew'
     if (known !== null && known.isValidFor(log)) return known
     position.dropFileRead()
+    const { stalledDirs } = this.#context
+    if (stalledDirs?.hasStalledRead(log) === true) {
+      stalledDirs.onResume(log, position, () => this.#sessions.wake([position]))
+      return 'nothingNew'
+    }
     if (session.readingFiles.size >= readingFilesMax) return 'awaitsRead'
     const fileRead = new FileFetch(log, position.fetchOffset, {
       maxBytes: Math.min(maxBytes, responseBytesMax),
@@ -190,6 +195,12 @@ export class ReplicaFetches {
     })
     position.fileRead = fileRead
     session.readingFiles.add(position)
+    void stalledDirs?.awaitRead(log, fileRead.loaded).then(isLoaded => {
+      if (isLoaded || position.fileRead !== fileRead) return
+      // Give the slot to a partition in another directory.
+      session.readingFiles.delete(position)
+      this.#sessions.wake([position])
+    })
     void fileRead.loaded.then(() => {
       if (position.fileRead === fileRead) this.#sessions.wake([position])
     })

@@ -75,6 +75,7 @@ export class Cleaner {
    * pass is needed.
    */
   #startPass(partition: Partition): CompactionPass | Promise<void> | null {
+    if (this.#context.stalledDirs?.isHung(partition.log) === true) return null
     if (!this.#mayHaveSpace(partition)) return null
     const nowWallMs = this.#context.clock.wallMs()
     const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs)
@@ -142,7 +143,9 @@ export class Cleaner {
 
   async #runOrFailAsync<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
     try {
-      return partition.failure ? null : await work()
+      if (partition.failure) return null
+      const running = work()
+      return await (this.#context.stalledDirs?.untilHung(partition.log, running) ?? running)
     } catch (error) {
       return this.#handleError(partition, error)
     }

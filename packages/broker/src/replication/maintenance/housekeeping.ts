@@ -141,17 +141,18 @@ export class Housekeeping {
     }
   }
 
-  #applyRetention(partition: Partition): Promise<void> | undefined {
+  #applyRetention(partition: Partition): Promise<unknown> | undefined {
     // The log never had a record.
     if (!partition.log.isOnDisk) return undefined
     const { context, leaderSide } = this.#options
+    if (context.stalledDirs?.isHung(partition.log) === true) return undefined
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
     // Roll the active segment, because only a closed segment can be removed after DeleteRecords.
     if (partition.log.room.isLow && partition.logStartOffset === partition.logEndOffset)
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
-    if (reading !== null) return reading
+    if (reading !== null) return context.stalledDirs?.untilHung(partition.log, reading) ?? reading
     const { lastStableOffset, logStartOffset, sizeBytes } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
     if (removed > 0 && partition.leading)
@@ -190,7 +191,7 @@ export class Housekeeping {
    */
   #runInSlices(
     targets: Iterable<Partition>,
-    job: (partition: Partition) => Promise<void> | void,
+    job: (partition: Partition) => Promise<unknown> | void,
     done?: () => void,
   ): void {
     const partitions = [...targets]

@@ -1,0 +1,162 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { timeoutMs } from '../support/bad-disks.ts'
+import { TwoDisks } from './two-disks.ts'
+
+test('a failed directory affects only its own replicas, and a new disk is refilled (S2)', async () => {
+  const nodes = await TwoDisks.start()
+  const kept = nodes.partition('kept')
+  nodes.failSecond(1)
+  expect(await nodes.send('orders', 'x')).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  await nodes.until(() => nodes.leader === 2, 500)
+  await nodes.run(2_000)
+  expect(nodes.partition('kept')).toEqual(kept)
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  const { topics } = await nodes.request(2, apis.metadata, 9, { topics: [{ name: 'orders' }] })
+  expect(topics[0].partitions[0]).toMatchObject({ isrNodes: [2, 3], offlineReplicas: [1] })
+  const { results } = await nodes.request(1, apis.describeLogDirs, 4, { topics: null })
+  expect(results.map(each => each.errorCode)).toEqual([0, errorCodes.KAFKA_STORAGE_ERROR])
+  await nodes.stop(1)
+  nodes.replaceSecond(1)
+  await nodes.boot(1)
+  await nodes.until(() => nodes.partition().isr.length === 3)
+  expect(nodes.replica(1).logEndOffset).toBe(nodes.replica(2).logEndOffset)
+})
+
+test('the replicas of an unmounted directory stay offline until it returns (KAFKA-16234)', async () => {
+  const nodes = await TwoDisks.start(1, { 'unclean.leader.election.enable': 'true' })
+  nodes.crash(1)
+  await nodes.boot(1, { isMounted: false })
+  await nodes.run(2_000)
+  expect(nodes.leader).toBe(-1)
+  expect(await nodes.send('orders', 'x', { id: 1 })).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  await nodes.create('later', [1])
+  expect(await nodes.send('later', 'x')).toBe(0)
+  await nodes.stop(1)
+  await nodes.boot(1)
+  expect(await nodes.values()).toBe('abc')
+  expect(nodes.folders(1)).toEqual(['second/orders-0'])
+})
+
+test('an empty replacement of the last in-sync replica does not lead (S1)', async () => {
+  const nodes = await TwoDisks.start()
+  for (const id of [2, 3]) nodes.failSecond(id)
+  expect(await nodes.send('orders', 'd')).toBe(0)
+  await nodes.stop(1)
+  nodes.replaceSecond(1)
+  await nodes.boot(1)
+  for (const id of [2, 3, 1]) {
+    await nodes.stop(id)
+    await nodes.boot(id)
+  }
+  await nodes.run(3_000)
+  expect(nodes.leader).toBe(-1)
+  await nodes.ask(1, 'electLeaders', { kind: 'unclean', partitions: null })
+  expect(await nodes.values()).toBe('abc')
+})
+
+test('a topic recreated while a directory is away does not serve old records (KAFKA-14616)', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.stop(1)
+  await nodes.boot(1, { isMounted: false })
+  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.create('orders', [1])
+  expect(await nodes.send('orders', 'new')).toBe(0)
+  await nodes.stop(1)
+  await nodes.boot(1)
+  expect(await nodes.values()).toBe('new')
+  expect(nodes.folders(1)).toEqual(['logs/orders-0', expect.stringMatching(/^second.*-stray$/)])
+})
+
+test('without a controller, only the leader of a failed replica stops (KAFKA-15649)', async () => {
+  const nodes = await TwoDisks.start(3, {}, { 'log.dir.failure.timeout.ms': '3000' })
+  nodes.onTheWay = () => null
+  for (const disk of [nodes.second(1), nodes.second(2)])
+    disk.offLoop(() => disk.removeFile('second/probe'))
+  await nodes.run(7_000)
+  expect(nodes.lines('log directory is offline')).toHaveLength(2)
+  expect(nodes.fatal.map(String)).toEqual([expect.stringContaining('log.dir.failure.timeout.ms')])
+})
+
+test('a stall of storage that all nodes share ends without a restart', async () => {
+  const nodes = await TwoDisks.start()
+  const kept = nodes.partition('kept')
+  for (const id of nodes.ids) nodes.held.set(id, [])
+  await nodes.until(() => nodes.leader === -1, timeoutMs + 4_000)
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  for (const id of nodes.ids) nodes.resumeSecond(id)
+  await nodes.until(() => nodes.partition().isr.length === 3, 5_000)
+  expect(await nodes.values()).toBe('abc')
+  expect(nodes.partition('kept')).toEqual(kept)
+})
+
+test("a follower's hung directory does not use up the fetch memory of the other", async () => {
+  const nodes = await TwoDisks.start(3, {}, { 'memory.limit.bytes': String(160 * 1024 * 1024) })
+  await nodes.configure(2, 'cordoned.log.dirs', 'logs')
+  const topics = ['t1', 't2', 't3', 't4']
+  for (const topic of topics) await nodes.create(topic, [1, 2])
+  nodes.held.set(2, [])
+  const sends = []
+  for (const topic of topics) {
+    sends.push(nodes.startSend(topic, 'x'.repeat(900_000)))
+    await nodes.run(50)
+  }
+  const startMs = nodes.clock.monotonicMs()
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  expect(nodes.clock.monotonicMs() - startMs).toBeLessThan(200)
+  expect(nodes.replica(2, 't4').logEndOffset).toBe(0)
+  nodes.resumeSecond(2)
+  expect(await nodes.settle(Promise.all(sends))).toEqual([0, 0, 0, 0])
+  expect(nodes.partition('t4').isr).toEqual([1, 2])
+})
+
+test('a hung directory blocks neither a fetch that spans both nor a shutdown', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.stop(1)
+  await nodes.boot(1)
+  nodes.held.set(1, [])
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  const topics = ['orders', 'kept'].map(topic => ({ topic, partitions }))
+  const limits = { replicaId: -1, maxWaitMs: 100, minBytes: 1, maxBytes: 10_000 }
+  const { responses } = await nodes.request(1, apis.fetch, 4, { ...limits, topics })
+  expect(responses.map(each => each.partitions[0].records.length > 0)).toEqual([false, true])
+  await nodes.stop(1)
+  expect(nodes.disk(1).exists('logs/.kafka_cleanshutdown')).toBe(true)
+})
+
+test.each([1, 2])('a full directory of node %d leaves only its own ISRs (S2)', async id => {
+  const nodes = await TwoDisks.start()
+  const kept = nodes.partition('kept')
+  Object.assign(nodes.second(id), { capacityBytes: 100e6, foreignBytes: 92e6 })
+  await nodes.until(() => !nodes.partition().isr.includes(id), 5_000)
+  await nodes.run(2_000)
+  for (const topic of ['kept', 'orders']) expect(await nodes.send(topic, 'd')).toBe(0)
+  expect(nodes.partition('kept')).toEqual(kept)
+  expect(await nodes.move(id, 'second', 'kept')).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  expect(await nodes.move(id, 'logs')).toBe(0)
+  await nodes.until(() => nodes.partition().isr.includes(id), 5_000)
+})
+
+test('a partition folder that was moved by hand is served from its new directory', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.stop(1)
+  nodes.copyFolder(1, 'orders-0')
+  nodes.second(1).rename('second/orders-0', 'elsewhere')
+  await nodes.boot(1)
+  expect(await nodes.values()).toBe('abc')
+  expect(nodes.folders(1)).toEqual(['logs/orders-0'])
+  expect(nodes.logged.filter(({ level }) => level === 'error')).toEqual([])
+})
+
+test('a duplicate folder is quarantined, or stops startup if the placement is unknown', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.stop(1)
+  nodes.copyFolder(1, 'orders-0')
+  await nodes.boot(1)
+  expect(await nodes.values()).toBe('abc')
+  expect(nodes.folders(1)).toEqual([expect.stringMatching(/^logs.*-stray$/), 'second/orders-0'])
+  await nodes.stop(1)
+  nodes.copyFolder(1, 'orders-0')
+  nodes.disk(1).removeFile('logs/replica-placement')
+  await expect(nodes.boot(1)).rejects.toThrow('logs/orders-0 and second/orders-0')
+})

@@ -1,0 +1,98 @@
+import * as fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { Prng, randomUuid } from '@trimaran/common'
+import { checkPrimaryDirectory } from '@trimaran/config/data-directory'
+import { loadConfig } from '@trimaran/config/server-config'
+import { formatPlacementFile, parsePlacementFile } from '@trimaran/log/placement-file'
+import { beforeEach, expect, test } from 'vitest'
+import { openDiskStorage } from '../../src/node-storage.ts'
+
+const random = new Prng(1)
+let root, a, b, c, ids
+
+async function open(paths, settings = {}) {
+  const config = loadConfig({ overrides: { 'log.dirs': paths.join(), ...settings } })
+  const clusterId = checkPrimaryDirectory(config)
+  const storage = await openDiskStorage({ ...config, clusterId, random, onFailure: () => {} })
+  await storage.close()
+  return [{ id: storage.identity.directoryId, path: paths[0] }, ...(storage.secondaryLogDirs ?? [])]
+}
+
+const failures = directories => directories.flatMap(({ failure }) => failure?.message ?? [])
+
+// Directory `b` holds a replica, and `c` holds none.
+beforeEach(async () => {
+  root = fs.realpathSync(fs.mkdtempSync(`${tmpdir()}/log-dirs-`))
+  ;[a, b, c] = ['a', 'b', 'disk c'].map(name => `${root}/${name}`)
+  const directories = (await open([a, b, c])).map(({ id, path }) => ({ id, path }))
+  ids = directories.map(({ id }) => id)
+  const replicas = [{ topicId: ids[0], partition: 0, directoryId: ids[1] }]
+  fs.writeFileSync(`${a}/replica-placement`, formatPlacementFile({ directories, replicas }))
+  return () => fs.rmSync(root, { recursive: true })
+})
+
+test('spaces, repeats, a trailing comma, links and a new order find the same directories', async () => {
+  fs.symlinkSync(b, `${root}/link`)
+  const opened = await open([a, ` ${c}/ `, `${root}/link`, c, ''])
+  expect(opened.map(({ id }) => id)).toEqual([ids[0], ids[2], ids[1]])
+  expect(failures(opened)).toEqual([])
+})
+
+test('overlapping, misplaced, copied and foreign directories are rejected by path', async () => {
+  fs.symlinkSync(b, `${root}/link`)
+  await expect(open([a, b, `${root}/link`])).rejects.toThrow(`link is the same directory as ${b}`)
+  await expect(open([a, `${root}/link/x`, b])).rejects.toThrow(`link/x is inside ${b}`)
+  await expect(open([b, a])).rejects.toThrow(`${a} is the first log directory`)
+  await expect(open([b])).rejects.toThrow(`${b} is not this node's first`)
+  await expect(open([a, b], { 'metadata.log.dir': `${b}/m` })).rejects.toThrow(`is in ${b}`)
+  fs.cpSync(b, `${root}/copy`, { recursive: true })
+  await expect(open([a, b, `${root}/copy`])).rejects.toThrow('copy have the same directory.id')
+  await open([`${root}/x`, `${root}/y`], { 'node.id': '7' })
+  await expect(open([a, `${root}/y`])).rejects.toThrow(/y\/meta.properties: .* to node 7/)
+  fs.writeFileSync(`${root}/file`, '')
+  await expect(open([a, b, `${root}/file`])).rejects.toThrow(`${root}/file`)
+  await expect(open(Array.from({ length: 33 }, (_, at) => `${a}${at}`))).rejects.toThrow('most 32')
+})
+
+test('an empty mount point is not formatted until it is declared replaced', async () => {
+  fs.renameSync(b, `${root}/unmounted`)
+  fs.mkdirSync(b)
+  expect(failures(await open([a, b, c]))).toEqual([expect.stringContaining(`${b} has no meta`)])
+  expect(fs.readdirSync(b)).toEqual([])
+  const replaced = await open([a, b, c], { 'replaced.log.dir.ids': ids[1] })
+  expect(failures(replaced)).toEqual([])
+  expect(replaced.map(({ id }) => ids.includes(id))).toEqual([true, false, true])
+})
+
+test('a directory that leaves log.dirs stays offline only if it holds replicas', async () => {
+  expect(failures(await open([a]))).toEqual([expect.stringContaining(`was at ${b} holds`)])
+})
+
+test('an unmounted first directory stops startup until it is declared replaced', async () => {
+  fs.renameSync(a, `${root}/unmounted`)
+  await expect(open([a, b])).rejects.toThrow(`replaced.log.dir.ids=${ids[0]}`)
+  expect(fs.existsSync(a)).toBe(false)
+  await open([a, b], { 'replaced.log.dir.ids': ids[0] })
+  expect((await open([a, b]))[1].id).toBe(ids[1])
+})
+
+test('the placement file round-trips, and any flipped bit or truncation is detected', () => {
+  const optionalId = () => (random.between(0, 1) === 0 ? null : randomUuid(random))
+  for (let round = 0; round < 200; round++) {
+    const path = String.fromCodePoint(...random.bytes(8))
+    const replicas = Array.from({ length: random.between(0, 5) }, (_, partition) => ({
+      topicId: randomUuid(random),
+      partition,
+      directoryId: ids[0],
+      targetId: optionalId(),
+      copyId: optionalId(),
+    }))
+    const file = { directories: [{ id: ids[0], path, hasFailed: false }], replicas }
+    const bytes = formatPlacementFile(file)
+    expect(parsePlacementFile(bytes, ids[0], 'file')).toEqual(file)
+    expect(parsePlacementFile(bytes, ids[1], 'file')).toBeNull()
+    const at = random.between(0, bytes.length - 1)
+    for (const bad of [bytes.subarray(0, at), bytes.with(at, bytes[at] ^ (1 << (round % 8)))])
+      expect(() => parsePlacementFile(bad, ids[0], 'file')).toThrow('file is corrupt')
+  }
+})
