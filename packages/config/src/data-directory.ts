@@ -25,6 +25,11 @@ const roleKey = 'zookeeper.role'
 export const identityFile = 'meta.properties'
 /** Marks a secondary log directory, and names the primary directory that lists its replicas. */
 const primaryKey = 'primary.directory.id'
+/**
+ * Lists a primary directory's secondaries. The file then has version 2, so that earlier releases
+ * reject it instead of recreating the replicas of those directories empty.
+ */
+const secondariesKey = 'secondary.directory.ids'
 
 /**
  * Reads the node and cluster ids from meta.properties, or writes them on first startup. Throws
@@ -47,7 +52,8 @@ export function claimDirectory(
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
   const isComplete = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
-  if (!isComplete) writeIdentity(directory, identity, role === null ? [] : [`${roleKey}=${role}`])
+  if (!isComplete)
+    writeIdentity(directory, identity, primaryLines(role, storedSecondaryIds(directory)))
   return identity
 }
 
@@ -81,6 +87,23 @@ export function readSecondaryIdentity(
     throw error
   }
 }
+
+export const storedSecondaryIds = (directory: string): Uuid[] =>
+  readIdentity(join(directory, identityFile))?.get(secondariesKey)?.split(',') ?? []
+
+export function storeSecondaryIds(
+  directory: string,
+  primary: DirectoryIdentity,
+  ids: readonly Uuid[],
+): void {
+  if (storedSecondaryIds(directory).join() !== ids.join())
+    writeIdentity(directory, primary, primaryLines(storedRole(directory), ids))
+}
+
+const primaryLines = (role: DiscoveryRole | null, secondaryIds: readonly Uuid[]): string[] => [
+  ...(role === null ? [] : [`${roleKey}=${role}`]),
+  ...(secondaryIds.length === 0 ? [] : [`${secondariesKey}=${secondaryIds.join()}`]),
+]
 
 /** Formats a log directory after the first, if necessary, and returns its id. */
 export function claimSecondaryDirectory(
@@ -188,7 +211,7 @@ function checkOwner(
       `${path}: ${problem}; give this node its own log.dirs`,
     )
   }
-  if (stored.get('version') !== '1') {
+  if (stored.get('version') !== (stored.has(secondariesKey) ? '2' : '1')) {
     reject(
       `expected version 1, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
     )
@@ -215,7 +238,7 @@ function writeIdentity(
   fs.mkdirSync(directory, { recursive: true })
   const lines = [
     '#',
-    'version=1',
+    `version=${extraLines.some(line => line.startsWith(secondariesKey)) ? 2 : 1}`,
     `cluster.id=${clusterId}`,
     `node.id=${nodeId}`,
     `directory.id=${directoryId}`,

@@ -52,5 +52,5 @@ export {
   isDynamicTlsKey,
   listenerOfStoreKey,
 } from './configs/dynamic-security.ts'
-export { includesPartition, isInOfflineLogDir } from './log-dir-state.ts'
+export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'

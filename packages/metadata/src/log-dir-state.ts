@@ -34,6 +34,10 @@ export function includesPartition(
   return index.get(topicId)?.has(partition) === true
 }
 
+/** False while a registered broker, or the controller that registered it, runs an old release. */
+export const supportsMultipleLogDirs = ({ brokers }: Image): boolean =>
+  [...brokers.values()].every(broker => broker.logDirState !== undefined)
+
 /** True if the replica's log directory is offline, whatever the state of its broker. */
 export const isInOfflineLogDir = (
   image: Image,

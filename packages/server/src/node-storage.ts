@@ -1,8 +1,11 @@
-import { existsSync, mkdirSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimaran/common'
-import { claimDirectory, type DirectoryIdentity } from '@trimaran/config/data-directory'
-import { placementFileName } from '@trimaran/log'
+import {
+  claimDirectory,
+  type DirectoryIdentity,
+  storedSecondaryIds,
+} from '@trimaran/config/data-directory'
 import { openSecondaryLogDirs } from './secondary-storage.ts'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
@@ -114,7 +117,7 @@ async function openSecondaries(
 ): Promise<NodeStorage['secondaryLogDirs']> {
   const { logDirs = [], replacedLogDirIds: replacedIds = [], random, logEvent = () => {} } = options
   const [primaryPath, paths] = [resolve(options.dataDirectory), logDirs.slice(1)]
-  if (paths.length === 0 && !existsSync(join(primaryPath, placementFileName))) return undefined
+  if (paths.length === 0 && storedSecondaryIds(primaryPath).length === 0) return undefined
   const ports = { random, logEvent, lock, createDisk: (path: string) => createDisk(path, options) }
   return (
     (await openSecondaryLogDirs({ primaryPath, paths, primary, replacedIds, ...ports })) ??

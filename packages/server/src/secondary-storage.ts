@@ -1,5 +1,5 @@
 /** Identifies, locks and opens the log directories after the first. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type LogEvent, type Random, type Uuid } from '@trimaran/common'
 import {
@@ -7,9 +7,15 @@ import {
   identityFile,
   type DirectoryIdentity,
   readSecondaryIdentity,
+  storedSecondaryIds,
+  storeSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { placementFileName } from '@trimaran/log'
-import { parsePlacementFile, type PlacementFile } from '@trimaran/log/placement-file'
+import {
+  formatPlacementFile,
+  parsePlacementFile,
+  type PlacementFile,
+} from '@trimaran/log/placement-file'
 import { BallastFile } from '@trimaran/storage/ballast-file'
 import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
@@ -36,14 +42,21 @@ interface Options {
  * @throws ClusterError if a directory belongs to another node, or a new one is unusable
  */
 export async function openSecondaryLogDirs(options: Options): Promise<SecondaryLogDir[] | null> {
-  const { paths, primary, replacedIds } = options
-  const { directories = [], replicas = [] } = readPlacements(options) ?? {}
+  const { primaryPath, paths, primary, replacedIds } = options
+  const found = identifyAll(options)
+  const { directories = [], replicas = [] } = loadPlacements(options, found) ?? {}
   const usedIds = new Set(replicas.map(({ directoryId }) => directoryId))
   usedIds.delete(primary.directoryId)
-  if (paths.length === 0 && usedIds.size === 0) return null
-  const found = identifyAll(options)
+  if (paths.length === 0 && usedIds.size === 0) {
+    storeSecondaryIds(primaryPath, primary, [])
+    rmSync(join(primaryPath, placementFileName), { force: true })
+    return null
+  }
   const missing = new Set(
-    directories.slice(1).filter(({ id }) => !found.includes(id) && !replacedIds.includes(id)),
+    directories
+      .slice(1)
+      .filter(({ id }) => !found.includes(id) && !replacedIds.includes(id))
+      .map(({ id, path }) => ({ id, path: path.replace(`#${id}`, '') })),
   )
   const opened: SecondaryLogDir[] = []
   for (const [at, path] of paths.entries()) {
@@ -65,12 +78,33 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
     const failure = new ClusterError('DISK_FAILED', problem)
     opened.push({ id, path: isPathTaken ? `${path}#${id}` : path, failure })
   }
+  storeSecondaryIds(primaryPath, primary, [...new Set([...opened.map(({ id }) => id), ...usedIds])])
   return opened
 }
 
-function readPlacements({ primaryPath, primary }: Options): PlacementFile | null {
-  const path = join(primaryPath, placementFileName)
-  return existsSync(path) ? parsePlacementFile(readFileSync(path), primary.directoryId, path) : null
+/** Creates the file before the first secondary directory, so that its absence shows a loss. */
+function loadPlacements(
+  { primaryPath, primary, createDisk }: Options,
+  found: readonly unknown[],
+): PlacementFile | null {
+  const [path, id] = [join(primaryPath, placementFileName), primary.directoryId]
+  const stored = existsSync(path) ? parsePlacementFile(readFileSync(path), id, path) : null
+  if (stored !== null) return stored
+  const knownIds = storedSecondaryIds(primaryPath)
+  const missingId = knownIds.find(each => !found.includes(each))
+  if (missingId !== undefined)
+    throw new ClusterError(
+      'WRONG_DIRECTORY',
+      `${path} is missing, and cannot be rebuilt without the log directory ${missingId}; mount ` +
+        `that directory or, if it is gone, replace ${primaryPath} too`,
+    )
+  const directories = [{ id, path: primaryPath, hasFailed: false }]
+  if (knownIds.length === 0)
+    createDisk(primaryPath).writeFileAtomic(
+      path,
+      formatPlacementFile({ directories, replicas: [] }),
+    )
+  return null
 }
 
 /** Returns the id at each path: null if it is unformatted, or the error if it is unreadable. */

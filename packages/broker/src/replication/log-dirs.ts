@@ -1,6 +1,6 @@
 import { type ClusterError, partitionKey, within } from '@trimaran/common'
 import { LogDirectory, type LogDirs } from '@trimaran/log'
-import { isLogDirCordoned } from '@trimaran/metadata'
+import { isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from './context.ts'
 import type { Partition } from './partition.ts'
@@ -96,6 +96,8 @@ export class LogDirRequests {
     const isThere = table.get(topic.id, partition)?.log.logDirectory === path
     if (!isThere && isLogDirCordoned(table.image, brokerId, path))
       return errorCodes.INVALID_REPLICA_ASSIGNMENT
+    if (index > 0 && !isThere && !supportsMultipleLogDirs(table.image))
+      return errorCodes.UNSUPPORTED_VERSION
     const target = jbod?.dirs[index]
     if (!jbod || !target) return isThere ? errorCodes.NONE : errorCodes.REPLICA_NOT_AVAILABLE
     const outcome = jbod.requestMove({ topicId: topic.id, partition }, target)

@@ -43,7 +43,8 @@ export class FutureLog {
   readonly #segments = new Map<Segment, SegmentCopy>()
   /** The names of the indexes and snapshots that were copied since the last truncation. */
   readonly #derived = new Set<string>()
-  readonly #unsynced = new Set<string>()
+  /** The files to sync, with their sizes. Opening a file without its size would block. */
+  readonly #unsynced = new Map<string, number>()
   #version: number
   #unsyncedBytes = 0
   #lastWrite: Promise<void> | null = null
@@ -55,6 +56,8 @@ export class FutureLog {
     this.#control = control
     this.#version = state.segments.version
     this.path = `${target.directory}/${names.futureDirectoryName(state.log)}`
+    // An earlier copy was kept because its source had failed.
+    if (target.disk.exists(this.path)) renameForRemoval(target, this.path, state.log, 'replaced')
     target.disk.makeDirectory(this.path)
   }
 
@@ -126,7 +129,8 @@ export class FutureLog {
     const metadata = encodeText(names.formatPartitionMetadata(log.topicId, alias))
     this.#append(names.metadataFileName, 0, [metadata])
     this.#append(names.epochsFileName, 0, [formatEpochs(epochs.starts)])
-    for (const name of this.#unsynced) this.#withFile(name, {}, file => file.queueSync())
+    for (const [name, sizeBytes] of this.#unsynced)
+      this.#withFile(name, { sizeBytes }, file => file.queueSync())
     this.#unsynced.clear()
     this.#target.disk.queueDirectorySync(this.path)
   }
@@ -233,16 +237,16 @@ export class FutureLog {
   }
 
   #append(name: string, sizeBytes: number, parts: readonly Uint8Array[]): void {
-    this.#withFile(name, sizeBytes === 0 ? { create: true } : { sizeBytes }, file => {
+    this.#withFile(name, { create: true, sizeBytes }, file => {
       if (parts.length > 0) file.append(parts)
       this.#lastWrite = file.written
+      this.#unsynced.set(name, file.sizeBytes)
     })
     for (const part of parts) this.#unsyncedBytes += part.length
-    this.#unsynced.add(name)
   }
 
   async #syncAll(): Promise<void> {
-    const waiting = [...this.#unsynced]
+    const waiting = [...this.#unsynced.keys()]
     this.#unsyncedBytes = 0
     await this.#lastSync
     while (waiting.length > 0)
@@ -250,8 +254,10 @@ export class FutureLog {
   }
 
   async #sync(name: string): Promise<void> {
-    if (!this.#unsynced.delete(name)) return
-    const file = this.#target.disk.open(`${this.path}/${name}`)
+    const sizeBytes = this.#unsynced.get(name)
+    if (sizeBytes === undefined) return
+    this.#unsynced.delete(name)
+    const file = this.#target.disk.open(`${this.path}/${name}`, { sizeBytes })
     await file.sync().finally(() => file.close())
   }
 

@@ -18,6 +18,8 @@ export class LogDir {
   /** The position in `log.dirs`. The primary directory has index 0. */
   readonly index: number
   readonly isHung: () => boolean
+  /** The directory was offline when the previous process ended. */
+  readonly hasFailedBefore: boolean
   replicaCount = 0
   readonly #opened: LogDirectory | ClusterError
 
@@ -27,6 +29,7 @@ export class LogDir {
     this.path = path
     this.index = index
     this.isHung = isHung
+    this.hasFailedBefore = hasFailedBefore
     try {
       if (logs instanceof ClusterError) throw logs
       if (hasFailedBefore) tryRemoveIncarnationMarker(logs.disk, path)

@@ -258,13 +258,11 @@ export class LogDirs implements BrokerLogs {
     for (const logs of this.#online) logs.resumeAfterLoss(log, options)
   }
 
-  /** A new primary directory knows nothing about the replicas of the one that it replaces. */
+  /** The log may have moved since a lost first write, or its directory may have been replaced. */
   isKnownEmpty(log: PartitionLog): boolean {
     return (
       this.#placements.get(log.topicId, log.partition)?.isInDoubt === false &&
-      this.lossOf(log) === undefined &&
-      this.#primary.isKnownEmpty(log) &&
-      this.#logsOf(log)?.isKnownEmpty(log) === true
+      this.#online.every(logs => logs.isKnownEmpty(log))
     )
   }
 

@@ -178,13 +178,19 @@ export class LogMoves {
       // After the switch-over, only a restart can go back to the source.
       if (log.logDirectory === to.directory) target.fail(err)
       // If the source has failed, the copy may be all that is left.
-      else if (source.failure === null) move.future?.discard()
+      else if (source.failure === null) this.#discardCopy(move)
       if (err.code === 'STOPPING') return logEvent('info', 'replica move interrupted', fields)
       logEvent('error', 'replica move failed', { ...fields, err })
       if (placement.targetId === target.id) this.#withdraw(placement)
     } finally {
       state.segments.isMoving = false
     }
+  }
+
+  #discardCopy({ future, placement }: Move): void {
+    future?.discard()
+    placement.copyId = null
+    this.#placements.markChanged()
   }
 
   async #copyAndCommit(move: Move, state: LogState): Promise<void> {
@@ -221,6 +227,14 @@ export class LogMoves {
     if (this.#hooks === null) return
     this.#placements.commit(placement)
     await this.#placements.save()
+    const { failure } = target as LogDir
+    if (failure !== null && !log.isClosed) {
+      // Nothing was acknowledged on the target, so the source is still complete.
+      Object.assign(placement, { directoryId: move.source.id, copyId: target.id })
+      this.#placements.markChanged()
+      await this.#placements.save()
+      throw failure
+    }
     committed.resolve()
   }
 

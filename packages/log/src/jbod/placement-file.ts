@@ -1,4 +1,4 @@
-import { ClusterError, type TopicId, type Uuid } from '@trimaran/common'
+import { ClusterError, must, type TopicId, type Uuid } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import { decodeText, encodeText } from '../directory/checkpoints.ts'
 
@@ -27,18 +27,34 @@ export interface PlacementFile {
   readonly replicas: readonly StoredPlacement[]
 }
 
-type Row = [TopicId, partition: number, directoryId: Uuid, (Uuid | null)?, (Uuid | null)?]
+/** A partition, then the indexes in `ids` of its directory, target and copy (−1 for none). */
+type Row = [number, number, number?, number?]
+
+interface Body {
+  readonly directories: readonly StoredDirectory[]
+  /** Includes replaced directories. The file is rewritten for each move, so it must stay small. */
+  readonly ids: readonly Uuid[]
+  readonly topics: readonly (readonly [TopicId, readonly Row[]])[]
+}
 
 const header = (body: Uint8Array): string => `version=0 crc32c=${crc32c(body)}`
 
 /** The format is a header line followed by JSON. */
 export function formatPlacementFile({ directories, replicas }: PlacementFile): Uint8Array {
-  const rows = replicas.map(({ topicId, partition, directoryId, targetId, copyId }): Row =>
-    (targetId ?? copyId) === null
-      ? [topicId, partition, directoryId]
-      : [topicId, partition, directoryId, targetId, copyId],
+  const ids: Uuid[] = []
+  const indexOf = (id: Uuid | null): number => {
+    if (id !== null && !ids.includes(id)) ids.push(id)
+    return id === null ? -1 : ids.indexOf(id)
+  }
+  const toRow = ({ partition, directoryId, targetId, copyId }: StoredPlacement): Row =>
+    (targetId ?? copyId)
+      ? [partition, indexOf(directoryId), indexOf(targetId), indexOf(copyId)]
+      : [partition, indexOf(directoryId)]
+  const topics = Array.from(
+    Map.groupBy(replicas, ({ topicId }) => topicId),
+    ([topicId, placements]) => [topicId, placements.map(toRow)] as const,
   )
-  const body = `${JSON.stringify({ directories, rows })}\n`
+  const body = `${JSON.stringify({ directories, ids, topics } satisfies Body)}\n`
   return encodeText(`${header(encodeText(body))}\n${body}`)
 }
 
@@ -59,19 +75,16 @@ export function parsePlacementFile(
       `${path} is corrupt or from a newer release; to rebuild it, verify that every directory ` +
         'in log.dirs is mounted, delete the file and restart the node',
     )
-  const { directories, rows } = JSON.parse(decodeText(body)) as {
-    directories: StoredDirectory[]
-    rows: Row[]
-  }
+  const { directories, ids, topics } = JSON.parse(decodeText(body)) as Body
   if (directories[0]?.id !== primaryId) return null
-  const replicas = rows.map(
-    ([topicId, partition, directoryId, targetId = null, copyId = null]) => ({
+  const replicas = topics.flatMap(([topicId, rows]) =>
+    rows.map(([partition, directory, target = -1, copy = -1]) => ({
       topicId,
       partition,
-      directoryId,
-      targetId,
-      copyId,
-    }),
+      directoryId: must(ids[directory], 'a placement has no directory'),
+      targetId: ids[target] ?? null,
+      copyId: ids[copy] ?? null,
+    })),
   )
   return { directories, replicas }
 }

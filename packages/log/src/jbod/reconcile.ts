@@ -1,5 +1,5 @@
 /** Compares the placements with the partition folders that startup has found. */
-import { type BrokerEpoch, ClusterError, must, partitionKey } from '@trimaran/common'
+import { type BrokerEpoch, ClusterError, must, partitionKey, type TopicId } from '@trimaran/common'
 import type { LogIdentity } from '../directory/context.ts'
 import { renameForRemoval } from '../directory/directory-entries.ts'
 import { parseFutureDirectoryName } from '../directory/file-names.ts'
@@ -22,20 +22,28 @@ export function reconcile(
   placements: Placements,
   brokerEpoch: BrokerEpoch,
 ): void {
+  // The directory was offline for a while, has failed, or was restored from a backup.
+  const isStale = ({ logs, hasFailedBefore }: LogDir): boolean =>
+    logs !== null && (hasFailedBefore || logs.completeBrokerEpoch !== brokerEpoch)
+  const markInDoubt = (): void => {
+    for (const each of placements.all()) if (each.dir && isStale(each.dir)) each.isInDoubt = true
+  }
+  markInDoubt()
   const found = dirs.flatMap(dir =>
     [...(dir.logs?.logs() ?? []), ...(dir.logs?.corruptLogs() ?? [])].map(log => ({ dir, log })),
   )
   const byReplica = Map.groupBy(found, ({ log }) => partitionKey(log.topicId, log.partition))
   for (const copies of byReplica.values()) resolveCopies(copies, placements)
+  // Again, for the replicas that had no placement.
+  markInDoubt()
+  const topicIds = new Map(found.map(({ log }) => [log.topicName, log.topicId]))
   for (const dir of dirs)
     dir.change(logs => {
-      resolveLosses(dir, logs, placements)
+      resolveLosses(dir, logs, placements, topicIds)
       removeFutureFolders(logs, placements)
     })
   for (const placement of placements.all()) {
     const logs = placement.dir?.logs
-    // The directory was offline for a while, has failed, or was restored from a backup.
-    if (logs && logs.completeBrokerEpoch !== brokerEpoch) placement.isInDoubt = true
     const copyDir = dirs.find(({ id }) => id === placement.copyId)
     if (logs && copyDir?.logs !== null) placement.copyId = null
   }
@@ -58,6 +66,9 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
         'keep the newest folder and move the others out of log.dirs',
     )
   if (placement === undefined) return void placements.add(topicId, partition, first.dir)
+  // What a move left behind may be long outdated, but an election would take it for complete.
+  if (placement.isDiskLost && placement.copyId === first.dir.id)
+    return removeDuplicate(first, placement)
   first.dir.logs?.context.logEvent('warn', 'partition folder found in another log directory', {
     path: first.log.directory,
     expectedIn: placement.dir?.path ?? `the replaced directory ${placement.directoryId}`,
@@ -83,11 +94,16 @@ function removeDuplicate({ dir, log }: Copy, placement: Placement): void {
 }
 
 /** A directory has not lost a replica that is complete in another one. */
-function resolveLosses(dir: LogDir, logs: LogDirectory, placements: Placements): void {
+function resolveLosses(
+  dir: LogDir,
+  logs: LogDirectory,
+  placements: Placements,
+  topicIds: ReadonlyMap<string, TopicId>,
+): void {
   for (const loss of Array.from(logs.losses())) {
     const { partition, topicName } = loss
     // Checkpoints have no topic id.
-    const topicId = loss.topicId ?? findByName(placements, topicName, partition)?.topicId
+    const topicId = loss.topicId ?? topicIds.get(topicName)
     if (topicId === undefined) continue
     const placement = placements.get(topicId, partition) ?? placements.add(topicId, partition, dir)
     if (placement.dir === dir) continue
@@ -95,14 +111,6 @@ function resolveLosses(dir: LogDir, logs: LogDirectory, placements: Placements):
     if (!placement.isInDoubt || endOffset >= loss.previousEndOffset) logs.acceptLoss(loss)
   }
 }
-
-const findByName = (all: Placements, topicName: string, number: number): Placement | undefined =>
-  all
-    .all()
-    .find(
-      ({ dir, topicId, partition }) =>
-        partition === number && dir?.logs?.log(topicId, partition)?.topicName === topicName,
-    )
 
 /** An incomplete copy is quarantined if it may be all that is left of the replica. */
 function removeFutureFolders({ context }: LogDirectory, placements: Placements): void {

@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
 import type { LogDirectoryOptions } from '@trimaran/log'
 import { LogDirs } from '@trimaran/log/log-dirs'
-import { type Image, isLogDirCordoned } from '@trimaran/metadata'
+import { type Image, isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import type { DiskStack } from './disk-stack.ts'
 import type { NodeDisks } from './node-disks.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
@@ -30,7 +30,10 @@ export function openLogDirs(
       if ('failure' in each) return { id, path, logs: each.failure, isHung: () => false }
       return { id, ...onDisk(path, must(disks.secondaries.get(path), 'the disk is missing').stack) }
     }),
-    isCordoned: path => isLogDirCordoned(image(), config.nodeId, path),
+    isCordoned: path =>
+      supportsMultipleLogDirs(image())
+        ? isLogDirCordoned(image(), config.nodeId, path)
+        : path !== config.logDirectory,
   })
   const onFailure = ({ index, path, id, failure: err }: LogDirs['dirs'][number]): void => {
     if (err === null) return

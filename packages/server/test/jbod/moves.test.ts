@@ -1,3 +1,4 @@
+import { ClusterError } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { throttleKey, TwoDisks } from './two-disks.ts'
@@ -26,7 +27,7 @@ test('a move keeps the leader epoch, the log start and the state of expired prod
   await nodes.configure(1, throttleKey, null)
   await nodes.untilIn(1, 'logs')
   expect(nodes.partition()).toEqual(before)
-  nodes.crash(1, 'power')
+  nodes.crash(1, 'lose-all')
   await nodes.boot(1)
   expect(nodes.replica(1)).toMatchObject({ logStartOffset: 5, logEndOffset: 6 })
   expect(nodes.replica(1).producer(7)).toBeDefined()
@@ -42,7 +43,7 @@ test('the throttle sets the duration of a move', async () => {
   expect((nodes.clock.monotonicMs() - startMs) / 1000).toBeCloseTo(4, 0)
 })
 
-test.each(['process', 'power'])(
+test.each(['process', 'lose-all'])(
   'a %s crash at any step of a move loses nothing and raises no alarm (S3)',
   async mode => {
     const nodes = await TwoDisks.start(1, { 'flush.messages': '1', 'segment.ms': '1000000000' })
@@ -99,13 +100,35 @@ test('the source stays current if the target fails before the commit (KAFKA-1629
   expect(await nodes.values('kept')).toBe('abc')
 })
 
-test('a partial copy is kept if its source is lost', async () => {
+test.each(['replaced', 'repaired'])(
+  'a partial copy is kept if its failed source is %s',
+  async fate => {
+    const nodes = await TwoDisks.start(1)
+    await startStalledMove(nodes)
+    nodes.failSecond(1)
+    await nodes.send('orders', 'x')
+    await nodes.stop(1)
+    if (fate === 'replaced') nodes.replaceSecond(1)
+    await nodes.boot(1)
+    expect(nodes.folders(1)).toContainEqual(expect.stringMatching(/^logs.*-stray$/))
+  },
+)
+
+test('the source is kept if the target fails while the commit is written', async () => {
   const nodes = await TwoDisks.start(1)
-  await startStalledMove(nodes)
-  nodes.crash(1)
+  nodes.disk(1).fault = (_, path) => {
+    if (path.endsWith('placement') && nodes.second(1).exists('second/kept-0')) {
+      const { context } = nodes.replica(1, 'kept')?.log.fileState ?? {}
+      context?.fail(new ClusterError('DISK_FAILED', 'I/O error'), 'second')
+    }
+    return null
+  }
+  await nodes.move(1, 'second', 'kept')
+  await nodes.until(() => nodes.partition('kept').leader === -1)
+  await nodes.stop(1)
   nodes.replaceSecond(1)
   await nodes.boot(1)
-  expect(nodes.folders(1)).toEqual([expect.stringMatching(/^logs.*-stray$/)])
+  expect(await nodes.values('kept')).toBe('abc')
 })
 
 test('compaction resumes after a cancellation, an election and a move back (KAFKA-16709, 19458, 8362)', async () => {
@@ -145,7 +168,7 @@ test("invalid moves and cordons get Kafka's errors", async () => {
   expect(await nodes.move(1, 'logs', 'unknown')).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   const cordon = value => nodes.configure(1, 'cordoned.log.dirs', value)
   expect((await cordon('third')).errorCode).toBe(errorCodes.INVALID_REQUEST)
-  expect((await cordon('logs/, second,')).errorCode).toBe(0)
+  expect((await cordon('logs/, second')).errorCode).toBe(0)
   expect(await nodes.move(1, 'logs')).toBe(errorCodes.INVALID_REPLICA_ASSIGNMENT)
   await expect(nodes.createTopic(1, 'placed')).rejects.toThrow('cordoned')
   await nodes.create('assigned', [1])

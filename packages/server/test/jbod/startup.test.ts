@@ -31,9 +31,9 @@ beforeEach(async () => {
   return () => fs.rmSync(root, { recursive: true })
 })
 
-test('spaces, repeats, a trailing comma, links and a new order find the same directories', async () => {
+test('spaces, repeats, links and a new order find the same directories', async () => {
   fs.symlinkSync(b, `${root}/link`)
-  const opened = await open([a, ` ${c}/ `, `${root}/link`, c, ''])
+  const opened = await open([a, ` ${c}/ `, `${root}/link`, c])
   expect(opened.map(({ id }) => id)).toEqual([ids[0], ids[2], ids[1]])
   expect(failures(opened)).toEqual([])
 })
@@ -42,6 +42,7 @@ test('overlapping, misplaced, copied and foreign directories are rejected by pat
   fs.symlinkSync(b, `${root}/link`)
   await expect(open([a, b, `${root}/link`])).rejects.toThrow(`link is the same directory as ${b}`)
   await expect(open([a, `${root}/link/x`, b])).rejects.toThrow(`link/x is inside ${b}`)
+  await expect(open([a, b, ''])).rejects.toThrow(`${b}, for configuration log.dirs`)
   await expect(open([b, a])).rejects.toThrow(`${a} is the first log directory`)
   await expect(open([b])).rejects.toThrow(`${b} is not this node's first`)
   await expect(open([a, b], { 'metadata.log.dir': `${b}/m` })).rejects.toThrow(`is in ${b}`)
@@ -74,6 +75,21 @@ test('an unmounted first directory stops startup until it is declared replaced',
   expect(fs.existsSync(a)).toBe(false)
   await open([a, b], { 'replaced.log.dir.ids': ids[0] })
   expect((await open([a, b]))[1].id).toBe(ids[1])
+})
+
+test('a deleted placement file is rebuilt only with all directories', async () => {
+  fs.rmSync(`${a}/replica-placement`)
+  await expect(open([a])).rejects.toThrow(`without the log directory ${ids[1]}`)
+  expect(failures(await open([a, b, c]))).toEqual([])
+})
+
+test('earlier releases can open the first directory only after the others are removed', async () => {
+  const identity = () => fs.readFileSync(`${a}/meta.properties`, 'utf8')
+  expect(identity()).toContain('version=2')
+  const drained = { directories: [{ id: ids[0], path: a }], replicas: [] }
+  fs.writeFileSync(`${a}/replica-placement`, formatPlacementFile(drained))
+  await open([a])
+  expect(identity()).toContain('version=1')
 })
 
 test('the placement file round-trips, and any flipped bit or truncation is detected', () => {
