@@ -39,6 +39,12 @@ groups:
           severity: critical
         annotations:
           summary: A disk has stopped completing I/O.
+      - alert: TrimaranLogDirectoryOffline
+        expr: max by (job, namespace) (trimaran_health_condition{rule="logDirOffline"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: A log directory has failed, is missing or is hung.
       - alert: TrimaranReplicaCorrupt
         expr: max by (job, namespace) (trimaran_health_condition{rule="corrupt"}) == 1
         for: 1m

@@ -28,7 +28,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'broker/src/{beans,item-metrics,*-series}.ts',
   ],
   jbod: [
-    'server/src/{secondary-storage,node/secondary-disk,node/open-log-dirs}.ts',
+    'server/src/{secondary-storage,node/secondary-disk,node/open-log-dirs,node/log-dir-monitor}.ts',
     'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
   ],
   health: ['server/src/health/health-metrics.ts'],

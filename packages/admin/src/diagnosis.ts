@@ -218,6 +218,7 @@ function nodeSnapshots(
       diskWaitMs: nodeFacts?.disk.waitMs ?? 0,
       warnings: securityError === undefined ? (nodeFacts?.warnings ?? []) : [securityError.message],
       replicaProblems: nodeFacts?.replicaProblems ?? [],
+      logDirs: nodeFacts?.logDirs ?? [],
       unreachable: nodeFacts?.unreachable ?? [],
     }
   })
@@ -324,11 +325,13 @@ function topicSnapshots(
             leaderId: leader,
             replicaNodes: replicas,
             isrNodes: isr,
+            offlineReplicas,
           }) => ({
             partition,
             leader,
             replicas,
             isr,
+            offlineReplicas,
             blockers: blockers.get(`${partition} ${name}`) ?? [],
             isBelowMinimum: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
           }),

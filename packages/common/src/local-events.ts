@@ -2,6 +2,11 @@
 import type { LeaderEpoch, NodeId, Offset, ProducerId } from './ids.ts'
 import type { QuorumFacts } from './replicated-events.ts'
 
+/** Absent on a node with one log directory. */
+interface LogDirFacts {
+  readonly logDirectory?: string
+}
+
 export interface DiskFacts {
   /** The three sizes are null if the file system does not report them. */
   readonly totalBytes: number | null
@@ -110,22 +115,47 @@ export interface LocalFacts extends QuorumFacts {
    * Free space fell to four or two times the disk reserve. `fullInMs` is extrapolated from the time
    * since the previous halving.
    */
-  'disk.low': DiskFacts & { readonly fullInMs: number | null }
+  'disk.low': LogDirFacts & DiskFacts & { readonly fullInMs: number | null }
   /**
    * The disk is full. The state `full` rejects produce requests, and `exhausted` also rejects
    * commits.
    */
-  'disk.full': DiskFacts & { readonly state: 'full' | 'exhausted' }
+  'disk.full': LogDirFacts & DiskFacts & { readonly state: 'full' | 'exhausted' }
   /** Space is available again. Ends `disk.full` or `disk.low`. */
-  'disk.freed': DiskFacts & { readonly was: 'low' | 'full' }
+  'disk.freed': LogDirFacts & DiskFacts & { readonly was: 'low' | 'full' }
   /** A write operation has been pending for a second. `doing` names the operation. */
-  'disk.slow': { readonly doing: string; readonly waitMs: number }
+  'disk.slow': LogDirFacts & { readonly doing: string; readonly waitMs: number }
   /** No write operation has been slow for 10 s. Ends `disk.slow`. */
-  'disk.recovered': { readonly slowMs: number }
-  /** An I/O operation has been pending for `replica.lag.time.max.ms`. */
-  'disk.hung': { readonly doing: string; readonly waitMs: number }
+  'disk.recovered': LogDirFacts & { readonly slowMs: number }
+  /**
+   * An I/O operation has been pending for `replica.lag.time.max.ms`. `isSecondary` marks a log
+   * directory after the first, which affects only its own replicas.
+   */
+  'disk.hung': LogDirFacts & {
+    readonly doing: string
+    readonly waitMs: number
+    readonly isSecondary?: true
+  }
   /** The pending I/O completed. Ends `disk.hung`. */
-  'disk.resumed': { readonly hungMs: number }
+  'disk.resumed': LogDirFacts & { readonly hungMs: number }
+  /** A log directory failed, or was unusable at startup. It is offline until the node restarts. */
+  'disk.failed': {
+    readonly logDirectory: string
+    readonly directoryId: string
+    readonly code: string
+  }
+  /** Replicas moved to another log directory of the same node. */
+  'replica.moved': {
+    readonly sourceDirectory: string
+    readonly logDirectory: string
+    readonly bytes: number
+  }
+  /** A move to another log directory failed, and is not retried. */
+  'replica.moveFailed': {
+    readonly sourceDirectory: string
+    readonly logDirectory: string
+    readonly code: string
+  }
   /** A read, request or deletion hit a storage error. Emitted once a minute per topic and cause. */
   'storage.error': {
     readonly reason: 'read' | 'corrupt' | 'offline' | 'missingFile'

@@ -79,6 +79,8 @@ export type PartitionReason =
   | 'unregistered'
   | 'unfenced'
   | 'caughtUp'
+  | 'logDirOffline'
+  | 'logDirOnline'
   /** Brokers reported the state of their replicas. */
   | 'copiesReported'
   /** A new controller elected leaders for partitions that its predecessor left offline. */
@@ -190,7 +192,13 @@ export interface ReplicatedFacts {
     readonly totalBytes: number | null
     /** How long a write to a slow disk has been pending. */
     readonly waitMs: number | null
+    /** Absent for a broker with one log directory. */
+    readonly logDirectory?: string
   }
+  /** A broker reported a failed, missing or hung log directory. Its replicas count as down. */
+  'disk.offline': { readonly logDirectory: string }
+  /** A log directory is usable again. Ends `disk.offline`. */
+  'disk.online': { readonly logDirectory: string }
 
   /** The replicas of one node cannot stay in sync. The lags are maximums, or null if unknown. */
   'replica.failing': {

@@ -411,7 +411,7 @@ export class Controller {
       const isFirst = !term.sessions.hasContacted(brokerId, brokerEpoch)
       this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
       const records = updateLogDirState(this.#cluster(term), before, request.logDirState)
-      if (records.length > 0) this.#write(term, maintenance, { records })
+      if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
       if (isFirst && !term.hasTakenOver) this.#takeOver(term)

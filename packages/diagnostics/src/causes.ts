@@ -6,6 +6,7 @@
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import type { Condition, ConditionKind } from './conditions.ts'
+import { diskOf } from './disk-names.ts'
 
 export interface CausalLink {
   readonly cause: EventId
@@ -28,7 +29,7 @@ const faultsWithEffect = new Map([
   ['disk.slow', /^slow-disk$/],
   ['disk.full', /^fill-disk$/],
 ])
-const endKinds = /\.(freed|recovered|resumed|released|found)$/
+const endKinds = /\.(freed|recovered|resumed|released|found|online)$/
 
 /**
  * A cache, because one fencing can list a thousand topics and is compared with an event for each.
@@ -135,6 +136,12 @@ export class Causes {
       case 'disk.slow':
       case 'disk.hung':
         return this.#nodeConditionEvent('diskSlow', node, event)
+      case 'disk.offline': {
+        const first = this.#nodeConditionEvent('diskOffline', node, event)
+        return first?.kind === 'disk.failed'
+          ? first
+          : this.#nodeConditionEvent('diskHung', node, event)
+      }
       case 'disk.reported':
         return this.#nodeConditionEvent(
           event.facts.state === 'slow' ? 'diskSlow' : 'diskLow',
@@ -227,7 +234,12 @@ export class Causes {
     node: NodeId,
     event: HistoryEvent,
   ): HistoryEvent | undefined {
-    return this.#activeConditionEvent(kind, event, each => each.node === node)
+    const { path } = diskOf(event)
+    return this.#activeConditionEvent(
+      kind,
+      event,
+      each => each.node === node && (path === null || diskOf(each.event).path === path),
+    )
   }
 
   /** Returns the last event of a kind about the same partitions. */
@@ -248,6 +260,7 @@ function hasExplicitCause(event: HistoryEvent): boolean {
     case 'disk.low':
     case 'disk.full':
     case 'disk.slow':
+    case 'disk.offline':
     case 'disk.hung':
     case 'replica.salvaged':
     case 'disk.reported':

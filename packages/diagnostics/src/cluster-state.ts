@@ -63,6 +63,29 @@ export function findLinkRejection({ snapshot, downNodes }: ClusterState, node: N
   return null
 }
 
+function findRejectingWrites(snapshot: HealthSnapshot): TopicPartitions[] {
+  const full = new Set(snapshot.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
+  const inFullLogDirs = new Set(
+    snapshot.nodes.flatMap(({ id, replicaProblems }) =>
+      replicaProblems
+        .filter(({ kind }) => kind === 'logDirFull')
+        .map(({ topic, partition }) => `${id} ${partition} ${topic}`),
+    ),
+  )
+  return partitionsWhere(
+    snapshot,
+    (each, { name, minInSync }) =>
+      isUnderMinIsr(each, minInSync) ||
+      (each.leader >= 0 &&
+        !isInternal(name) &&
+        each.isr.some(
+          id =>
+            full.has(id) ||
+            (inFullLogDirs.size > 0 && inFullLogDirs.has(`${id} ${each.partition} ${name}`)),
+        )),
+  )
+}
+
 export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapshot): ClusterState {
   const { voters = [], hasLeader = true, missing = [] } = snapshot.quorum ?? {}
   const nodesWithOutage = new Set(activeConditions(history, 'away').map(({ node }) => node))
@@ -79,7 +102,6 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
         each.isFenced || (each.answers === null ? isDown(each) : lacksQuorum && !each.answers),
     )
     .map(({ id }) => id)
-  const full = new Set(snapshot.nodes.filter(each => each.hasFullDisk).map(({ id }) => id))
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
   // The new replicas of a reassignment are expected to be out of sync.
@@ -108,12 +130,7 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
     lacksQuorum,
     downNodes,
     offline: partitionsWhere(snapshot, each => isOffline(each, downNodes)),
-    rejectingWrites: partitionsWhere(
-      snapshot,
-      (each, { name, minInSync }) =>
-        isUnderMinIsr(each, minInSync) ||
-        (each.leader >= 0 && !isInternal(name) && each.isr.some(id => full.has(id))),
-    ),
+    rejectingWrites: findRejectingWrites(snapshot),
     underReplicated,
     outOfSyncNodes: sortedUnique(outOfSyncNodes),
   }

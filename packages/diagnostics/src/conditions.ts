@@ -1,6 +1,7 @@
 /** Pairs the events that start an unhealthy condition with the events that end it. */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
+import { diskOf, includesDisk } from './disk-names.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 
 export type ConditionKind =
@@ -9,6 +10,7 @@ export type ConditionKind =
   | 'diskFull'
   | 'diskSlow'
   | 'diskHung'
+  | 'diskOffline'
   | 'noQuorum'
   | 'offline'
   | 'outOfSync'
@@ -38,6 +40,7 @@ const endedByRestart: ReadonlySet<ConditionKind> = new Set([
   'diskFull',
   'diskSlow',
   'diskHung',
+  'diskOffline',
   'noQuorum',
   'refused',
   'stalled',
@@ -50,6 +53,9 @@ const slowReportValidMs = 30_000
 const reportedKinds = { low: 'diskLow', full: 'diskFull', slow: 'diskSlow' } as const
 
 type Topics = readonly TopicPartitions[] | undefined
+
+const conditionKey = (kind: ConditionKind, subject: NodeId | string, event: HistoryEvent): string =>
+  `${kind} ${subject} ${diskOf(event).path ?? ''}`
 
 export class Conditions {
   /** In event order. */
@@ -113,6 +119,25 @@ export class Conditions {
         return this.#start('diskSlow', node, event)
       case 'disk.hung':
         return this.#start('diskHung', node, event)
+      case 'disk.failed':
+        // A failed directory never reports the end of its other conditions.
+        this.#endWhere(
+          event,
+          each =>
+            each.kind.startsWith('disk') &&
+            each.kind !== 'diskOffline' &&
+            includesDisk([diskOf(event)], diskOf(each.event)),
+        )
+        return this.#start('diskOffline', node, event)
+      case 'disk.offline':
+        return this.#start('diskOffline', node, event)
+      case 'disk.online':
+        return this.#end('diskOffline', node, event)
+      case 'broker.registered':
+        return this.#endWhere(
+          event,
+          each => each.node === node && each.event.kind === 'disk.offline',
+        )
       case 'disk.resumed':
         return this.#end('diskHung', node, event)
       case 'disk.reported': {
@@ -195,7 +220,7 @@ export class Conditions {
   ): void {
     const node = typeof subject === 'number' ? subject : event.node
     const condition: Condition = { kind, node, event, latest: event, endMs: null, endedBy: null }
-    const key = `${kind} ${subject}`
+    const key = conditionKey(kind, subject, event)
     const byTopic = this.#open.get(key) ?? new Map<string, Map<number, Condition>>()
     this.#open.set(key, byTopic)
     let count = 0
@@ -215,7 +240,7 @@ export class Conditions {
   }
 
   #end(kind: ConditionKind, subject: NodeId | string, event: HistoryEvent, topics?: Topics): void {
-    const key = `${kind} ${subject}`
+    const key = conditionKey(kind, subject, event)
     const all = (): TopicPartitions[] =>
       Array.from(this.#open.get(key)?.keys() ?? [], name => ({ name }))
     for (const topic of topics ?? all()) this.#endForTopic(key, event, topic)

@@ -5,6 +5,7 @@ import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { Causes } from './causes.ts'
 import { Conditions } from './conditions.ts'
+import { diskOf } from './disk-names.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
 
 export type { HistoryEvent } from './node-outages.ts'
@@ -118,8 +119,11 @@ function redundantEvents(events: readonly ClusterEvent[]): Map<EventId, EventId>
       if (kind === 'config.changed') replacements.set(id, cause)
     }
     if (event.kind !== 'disk.reported') continue
+    const { path } = diskOf(event)
     const earlier = (diskEventsByNode.get(affectedNodeOf(event)) ?? []).filter(
-      ({ time }) => time <= event.time + 1000,
+      each =>
+        each.time <= event.time + 1000 &&
+        (path === null || each.kind === 'node.started' || diskOf(each).path === path),
     )
     const reported = earlier.findLast(each => each.kind === `disk.${event.facts.state}`)
     if (reported === undefined) continue

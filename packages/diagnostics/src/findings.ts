@@ -3,6 +3,7 @@ import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
 import type { HealthRule, Finding, Rule } from './findings/finding.ts'
 import { offline } from './findings/offline.ts'
+import { logDirOffline } from './findings/offline-log-dirs.ts'
 import { hangingTransactions, retention, stalledGroups } from './findings/records.ts'
 import { corrupt, quarantined } from './findings/replicas.ts'
 import {
@@ -24,6 +25,7 @@ const rules: Readonly<Record<Rule, HealthRule>> = {
   diskHung,
   offline,
   writesRefused: writesRejected,
+  logDirOffline,
   corrupt,
   quarantined,
   unanswered: unresponsiveNodes,

@@ -47,7 +47,10 @@ export interface NodeSnapshot {
   /** False if the node reports that it has no contact with a quorum leader. */
   readonly hasController: boolean
   readonly isFenced: boolean
+  /** True if all of its log directories are full. */
   readonly hasFullDisk: boolean
+  /** Empty or absent if the node has one log directory, or has not described them. */
+  readonly logDirs?: readonly LogDirSnapshot[]
   /** The age of the oldest write that its disk has not finished. */
   readonly diskWaitMs: number
   /** The node's own messages, as in `/status`, or the TLS or SASL error that prevented a query. */
@@ -57,12 +60,24 @@ export interface NodeSnapshot {
   readonly unreachable?: readonly { readonly nodeId: NodeId | null; readonly reason: string }[]
 }
 
+interface LogDirSnapshot {
+  readonly path: string
+  readonly id: string
+  /** `online`, `full`, `exhausted`, `hung` or `offline` */
+  readonly state: string
+  readonly waitMs: number
+}
+
+export const isLogDirFull = ({ state }: LogDirSnapshot): boolean =>
+  state === 'full' || state === 'exhausted'
+
 export interface ReplicaProblem {
   readonly topic: string
   readonly partition: number
   /**
    * `corrupt`: the log is corrupt, unreadable or incomplete. `quarantined`: a stray folder has
    * committed records that the partition lacks. `restored`: an operator has restored such a folder.
+   * `logDirFull`: the replica is in a full directory of a node that has several.
    * The rules ignore kinds that a later release adds.
    */
   readonly kind: string
@@ -83,6 +98,8 @@ export interface PartitionSnapshot {
   readonly leader: NodeId
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
+  /** The replicas in an offline log directory. It may include those of fenced nodes. */
+  readonly offlineReplicas?: readonly NodeId[]
   /** The leader's own report, for callers that are not authorized to read `minInSync`. */
   readonly isBelowMinimum?: boolean
   /** Why the controller elects no leader, as last reported to each replica (`ElectionBlocker`). */

@@ -122,6 +122,7 @@ function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
     diskFull: [nodeLane, 'disk full'],
     diskSlow: [nodeLane, 'disk slow'],
     diskHung: [nodeLane, 'disk hung'],
+    diskOffline: [nodeLane, 'log directory offline'],
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],

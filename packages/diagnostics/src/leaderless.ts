@@ -21,7 +21,9 @@ export interface LeaderlessPartition {
   readonly lastKnownElr?: readonly BrokerId[]
   /** Optional, because the Kafka protocol does not report it. */
   readonly recovering?: boolean
-  /** The brokers that the controller considers alive. */
+  /** The replicas in an offline log directory of a running broker. */
+  readonly offlineReplicas?: readonly BrokerId[]
+  /** The brokers that the controller considers alive, except those of `offlineReplicas`. */
   readonly up: readonly BrokerId[]
   /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
@@ -77,14 +79,18 @@ export function explainLeaderless(
   partition: LeaderlessPartition,
   bootstrapServers: string | null,
 ): LeaderlessReport {
-  const { topic, partition: number } = partition
+  const { topic, partition: number, offlineReplicas = [] } = partition
+  const offlineText =
+    offlineReplicas.length === 0
+      ? ''
+      : ` Its log directory on ${nodes(offlineReplicas)} is offline; see "trimaran why".`
   const { state, why, loss } = diagnose(partition)
   const means = loss === null ? null : describeElectionEffect(partition, loss)
   return {
     topic,
     partition: number,
     state,
-    why: `${topic}-${number} has no leader${why}`,
+    why: `${topic}-${number} has no leader${why}${offlineText}`,
     choice:
       means === null ? null : { means, command: electCommand(topic, number, bootstrapServers) },
   }
@@ -125,8 +131,12 @@ export function explainStatus(options: {
 }): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
   if (partition.leader >= 0) return null
-  const up = brokers.filter(({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown)
-  return explainLeaderless({ ...partition, ...known, up: up.map(({ id }) => id) }, bootstrapServers)
+  const alive = brokers
+    .filter(each => !each.fenced && !each.inControlledShutdown)
+    .map(({ id }) => id)
+  const offlineReplicas = alive.filter(id => partition.offlineReplicas?.includes(id))
+  const up = alive.filter(id => !offlineReplicas.includes(id))
+  return explainLeaderless({ ...partition, ...known, up, offlineReplicas }, bootstrapServers)
 }
 
 /** Above this many partitions, only the first are explained, and commands are given per topic. */

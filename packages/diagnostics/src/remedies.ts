@@ -1,6 +1,7 @@
 /** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
 import { printableWord } from '@trimaran/common/printable'
+import { diskName, diskOf, type NodeDisk, type OfflineLogDir } from './disk-names.ts'
 import type { HistoryEvent } from './event-history.ts'
 import { findLinkRejection, activeConditions, type ClusterState } from './cluster-state.ts'
 
@@ -132,15 +133,40 @@ export class Remedies {
     return [...preparation, { text, command: this.#nodeCommand('restart', node) }]
   }
 
-  forFullDisk(node: NodeId): Remedy[] {
-    const text = `Free up disk space on node ${node}: expand the volume, or delete records from the largest topics.`
+  forOfflineLogDir(dir: OfflineLogDir): Remedy[] {
+    const { node, id, isHung } = dir
+    if (isHung) {
+      const text = `Check the volume of ${diskName(dir)}. Its replicas return when I/O resumes, without a restart.`
+      return [{ text, command: null }]
+    }
+    const setting =
+      id === null
+        ? 'the id from its log in replaced.log.dir.ids'
+        : `replaced.log.dir.ids=${printableWord(id)}`
+    return [
+      {
+        text: `Repair or mount ${diskName(dir)}, then restart the node. Its log has the error.`,
+        command: this.#cluster.snapshot && this.#nodeCommand('restart', node),
+      },
+      {
+        text: `If the data is lost, replace the disk and restart node ${node} with ${setting} to rebuild its replicas. Records that no other replica has are not recovered.`,
+        command: null,
+      },
+    ]
+  }
+
+  forFullDisk(disk: NodeDisk): Remedy[] {
+    const text =
+      disk.path === null
+        ? `Free up disk space on node ${disk.node}: expand the volume, or delete records from the largest topics.`
+        : `Free up space in ${diskName(disk)}: move replicas to another directory, expand the volume, or delete records from the largest topics.`
     return [{ text, command: this.clientCommand('topics list', null, '--size') }]
   }
 
-  forSlowDisk(node: NodeId): Remedy[] {
+  forSlowDisk(disk: NodeDisk): Remedy[] {
     return [
       {
-        text: `Find out what is keeping the disk of node ${node} busy, or replace the disk.`,
+        text: `Find out what is keeping ${diskName(disk)} busy, or replace the disk.`,
         command: null,
       },
     ]
@@ -150,8 +176,8 @@ export class Remedies {
   forCause(event: HistoryEvent): Remedy[] {
     const node = event.about.nodes?.[0] ?? event.node
     const state = event.kind === 'disk.reported' ? `disk.${event.facts.state}` : event.kind
-    if (state === 'disk.full' || state === 'disk.low') return this.forFullDisk(node)
-    if (state === 'disk.slow') return this.forSlowDisk(node)
+    if (state === 'disk.full' || state === 'disk.low') return this.forFullDisk(diskOf(event))
+    if (state === 'disk.slow') return this.forSlowDisk(diskOf(event))
     if (event.kind !== 'config.changed') return []
     const { resource, changes } = event.facts
     // Events truncate long values and omit secrets, so those cannot be reverted.

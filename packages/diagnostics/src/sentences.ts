@@ -38,7 +38,10 @@ export function describeEvent(event: HistoryEvent): EventDescription {
 }
 
 const isSummed = ({ kind }: HistoryEvent): boolean =>
-  kind === 'writes.refused' || kind === 'segments.deleted' || kind === 'share.archived'
+  kind === 'writes.refused' ||
+  kind.startsWith('replica.move') ||
+  kind === 'segments.deleted' ||
+  kind === 'share.archived'
 
 /**
  * Newer releases add kinds and reasons, and a file may have been edited. Such an event is described

@@ -6,6 +6,8 @@ import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
 import { offsetOf } from '@trimaran/journal/file-format'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
 import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
+import { offlineLogDirsText } from './findings/offline-log-dirs.ts'
+import { diskOf, includesDisk } from './disk-names.ts'
 import { listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { buildStep, mergeEvents, type Step } from './incidents.ts'
@@ -125,6 +127,21 @@ const wasQuorumLossReported = (history: EventHistory, timeMs: number): boolean =
 const impliedRules: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
 const outageRules: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
+/** Returns true if `other` adds nothing to the first finding and its causal chain. */
+function isImplied(
+  other: Finding,
+  first: Finding,
+  chain: readonly Step[],
+  { downNodes }: ClusterState,
+): boolean {
+  // An offline directory does not explain a node that is down.
+  if (first.rule === 'logDirOffline' && other.rule === 'fragile') return downNodes.length === 0
+  return (
+    impliedRules.has(other.rule) ||
+    other.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id))
+  )
+}
+
 function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict {
   const { history, nowMs } = cluster
   const findings = collectFindings(cluster, new Remedies(cluster, context))
@@ -154,7 +171,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     severity: finding.severity,
     label: finding.label,
     sentence: finding.sentence,
-    why: explainFinding(finding, symptoms, cluster),
+    why: explainWithLogDirs(finding, symptoms, cluster),
     safe: isKnown ? dataSafetyText(cluster, finding, chain) : null,
     risk:
       [
@@ -173,8 +190,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
       .filter(({ text }) => !seen.has(text) && seen.add(text))
       .slice(0, remediesMax),
     others: others
-      .filter(({ rule }) => isKnown && !impliedRules.has(rule))
-      .filter(each => !each.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id)))
+      .filter(each => isKnown && !isImplied(each, finding, chain, cluster))
       .map(({ rule, severity, sentence, why }) => ({
         rule,
         severity,
@@ -268,6 +284,22 @@ const causedByNodeOutage: ReadonlySet<Rule> = new Set([
   'fragile',
 ])
 
+/** A directory can stay offline for longer than the journal keeps its events. */
+function explainWithLogDirs(
+  finding: Finding,
+  symptoms: readonly HistoryEvent[],
+  cluster: ClusterState,
+): string | null {
+  const { logDirs = [] } = finding
+  if (logDirs.length === 0) return explainFinding(finding, symptoms, cluster)
+  const others = symptoms.filter(
+    ({ id }) => !cluster.history.chainOf(id).some(event => includesDisk(logDirs, diskOf(event))),
+  )
+  return [offlineLogDirsText(logDirs), explainFinding(finding, others, cluster) ?? []]
+    .flat()
+    .join(' ')
+}
+
 /** A rejected link is why a node stays out of the cluster, so it replaces the reason it left. */
 function explainFinding(
   finding: Finding,
@@ -345,13 +377,14 @@ function rootCauseText(
 /** Returns true if stating the root cause would only repeat the finding. */
 const repeatsFinding = ({ rule }: Finding, root: HistoryEvent, symptom: HistoryEvent): boolean =>
   root.kind.startsWith('disk.')
-    ? rule === 'diskFull' || rule === 'diskHung' || rule === 'slowDisk'
+    ? ['diskFull', 'diskHung', 'slowDisk', 'logDirOffline'].includes(rule)
     : root === symptom &&
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
 /** The rules for which an operator may suspect data loss. */
 const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
   'writesRefused',
+  'logDirOffline',
   'diskFull',
   'slowDisk',
   'fragile',

@@ -38,7 +38,7 @@ export const displayName = (name: string, lengthMax = nameLengthMax): string =>
 /** Not for user-supplied names, which are case-sensitive. */
 export const capital = capitalize
 
-const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Retention|Transaction) /
+const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Log|Retention|Transaction) /
 
 /** Turns a sentence into a clause that can be embedded in another. */
 export const toClause = (sentence: string): string =>

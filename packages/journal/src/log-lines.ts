@@ -58,6 +58,8 @@ const logTemplates: {
     'broker fenced',
     { why: reason === 'linkBroken' ? 'peerGone' : reason },
   ],
+  'disk.offline': ['warn', 'broker reported an offline log directory'],
+  'disk.online': ['info', 'broker reported an online log directory'],
   'replica.failing': ['warn', 'replicas cannot stay in sync'],
   'leaders.rebalanced': ['info', 'leaders are rebalanced'],
   'partition.leader': ['info', 'partitions have a new leader'],
@@ -150,7 +152,7 @@ const listedMax = 10
 function subjectFields({ kind, about }: LoggableEvent): Fields {
   const { nodes: [nodeId] = [], topics = [], group: groupId, transactionalId } = about
   const peer = kind.startsWith('peer.') ? nodeId : null
-  const isOfBroker = /^(broker\.|node\.lost|replica\.failing)/.test(kind)
+  const isOfBroker = /^(broker\.|node\.lost|replica\.failing|disk\.o(ff|n)line)/.test(kind)
   return {
     peer,
     brokerId: isOfBroker ? nodeId : null,

@@ -24,6 +24,8 @@ const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
   'log.truncated': mergeAll,
   'replica.damaged': mergeAll,
   'replica.readable': mergeAll,
+  'replica.moved': mergeAll,
+  'replica.moveFailed': mergeAll,
   'replica.reset': mergeAll,
   'replica.salvaged': mergeAll,
   'segments.deleted': { separateCount: 1, windowMs: 60 * minuteMs },
@@ -34,8 +36,14 @@ const summedFacts = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as c
 
 export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): MergeRule {
   const rule = rules[kind]
-  const { reason, state } = facts as { readonly reason?: unknown; readonly state?: unknown }
-  const subject = [about.nodes, about.topics?.[0]?.name, about.group, about.transactionalId]
+  const { reason, state, logDirectory, sourceDirectory } = facts as Record<string, unknown>
+  const subject: unknown[] = [
+    about.nodes,
+    about.topics?.[0]?.name,
+    about.group,
+    about.transactionalId,
+  ]
+  if (logDirectory !== undefined) subject.push(logDirectory, sourceDirectory)
   const key = JSON.stringify([kind, subject, reason, state, rule === undefined ? null : cause])
   return { key, ...(rule ?? defaultRule) }
 }

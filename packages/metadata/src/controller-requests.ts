@@ -57,6 +57,8 @@ const diskReport = {
   totalBytes: nullable(int(3)),
   /** How long a pending write to a slow disk has waited. */
   waitMs: nullable(int(4)),
+  /** Null for a broker with one log directory. */
+  logDirectory: nullable(text(5)),
 }
 export type DiskReport = MessageOf<typeof diskReport>
 

@@ -8,6 +8,7 @@ import {
   noThreads,
   type EmitEvent,
   type Threads,
+  type TopicId,
 } from '@trimaran/common'
 import {
   Broker,
@@ -217,6 +218,10 @@ export class ClusterNode {
     return this.#disks.primary.space.state
   }
 
+  isOnFullDisk(topicId: TopicId, partition: number): boolean {
+    return this.#disks.isOnFullDisk(topicId, partition)
+  }
+
   get isDiskHung(): boolean {
     return this.#disks.primary.hungDisk.stall?.isHung === true
   }
@@ -320,7 +325,7 @@ export class ClusterNode {
     const localState = () => ({
       clock,
       startedMs,
-      space: this.#disks.primary.space,
+      space: this.#disks.monitor ?? this.#disks.primary.space,
       connectionCount: clients?.connectionCount ?? 0,
       consolePort: this.#options.consolePort?.() ?? -1,
     })
@@ -335,7 +340,7 @@ export class ClusterNode {
   statusSources(): StatusSources {
     const { config } = this.#options
     const { raft, image, broker } = this
-    const { writeBehind, hungDisk } = this.#disks.primary
+    const { primary, monitor } = this.#disks
     return {
       config,
       raft,
@@ -352,9 +357,10 @@ export class ClusterNode {
       ],
       unreachable: this.unreachable,
       waits: this.waits,
-      diskWaitMs: Math.max(writeBehind?.waitMs ?? 0, hungDisk.stall?.waitMs ?? 0),
+      diskWaitMs: primary.waitMs(),
       nowMs: this.#options.clock.wallMs(),
-      diskState: this.diskState,
+      diskState: monitor?.state ?? this.diskState,
+      logDirs: monitor,
     }
   }
 

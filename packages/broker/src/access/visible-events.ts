@@ -96,9 +96,12 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
       return canDescribeConfigs() ? event : redactFact('required')
     case 'quota.changed':
       return canDescribeConfigs() ? event : null
-    // DescribeLogDirs requires DESCRIBE on the cluster to see sizes.
+    // DescribeLogDirs requires DESCRIBE on the cluster to see sizes and paths.
     case 'segments.deleted':
       return caller.isAllowed('describe', 'cluster') ? event : redactFact('bytes')
+    case 'replica.moved':
+    case 'replica.moveFailed':
+      return caller.isAllowed('describe', 'cluster') ? event : null
     // DescribeProducers needs READ.
     case 'transaction.hanging':
     case 'transaction.released':

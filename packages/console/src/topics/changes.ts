@@ -34,6 +34,8 @@ const partitionReasons: Readonly<Record<EventFacts['isr.shrunk']['reason'], stri
   unregistered: '@ was removed',
   unfenced: 'a replica came back',
   caughtUp: 'it caught up',
+  logDirOffline: 'a log directory of @ went offline',
+  logDirOnline: 'a log directory came back online',
   copiesReported: 'the nodes reported the state of their replicas',
   newController: 'a new controller took over',
   rebalance: 'the preferred leader was in sync again',

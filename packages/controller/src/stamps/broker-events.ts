@@ -112,7 +112,9 @@ export function shouldReportDisk(
   if (last === undefined) return true
   const hasIntervalPassed = Math.abs(time - last.time) >= slowDiskEventIntervalMs
   if (report.state === 'slow') return hasIntervalPassed
-  const { state, usableBytes } = last.facts
+  const { state, usableBytes, logDirectory } = last.facts
+  if (report.logDirectory && report.logDirectory !== logDirectory)
+    return report.state === 'full' || hasIntervalPassed
   if (report.state === 'full' && state !== 'full') return true
   const [before, now] = [usableBytes ?? Infinity, report.usableBytes ?? Infinity]
   // If free space has grown substantially, emit an event to reset the baseline.

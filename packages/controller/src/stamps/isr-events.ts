@@ -74,6 +74,8 @@ const isRecent = (
 
 function causeOfCatchingUp(collector: EventCollector, node: BrokerId): EventId {
   const { recent } = collector
+  const online = recent.lastInEffect('disk.online', node, ['replica.failing', 'broker.unfenced'])
+  if (online !== undefined) return online.id
   const unfenced = recent.lastInEffect('broker.unfenced', node, ['replica.failing'])
   if (unfenced !== undefined && unfenced.facts.awayMs !== null) return unfenced.id
   const emitted = recent.lastInEffect('replica.caughtUp', node, [

@@ -22,6 +22,8 @@ const nodeEventKinds: ReadonlySet<string> = new Set<Kind>([
   'replica.failing',
   'replica.caughtUp',
   'disk.reported',
+  'disk.offline',
+  'disk.online',
   'controller.active',
 ])
 const topicEventKinds: ReadonlySet<string> = new Set<Kind>([

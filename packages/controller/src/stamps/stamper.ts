@@ -19,6 +19,7 @@ import {
   emitUnfenced,
 } from './broker-events.ts'
 import { emitIsrChanges } from './isr-events.ts'
+import { causeOfLogDirChange, emitLogDirChanges } from './log-dir-events.ts'
 import { emitQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
 import { aboutNode, type NodeLostEvent, EventCollector, emitNodeLost } from './event-collector.ts'
@@ -29,6 +30,7 @@ export type FenceTrigger = 'peerGone' | 'peerUnresponsive' | 'sessionTimeout'
 export type WriteTrigger =
   | Command
   | { readonly kind: FenceTrigger; readonly brokerId: BrokerId }
+  | { readonly kind: 'logDirState'; readonly request: ControllerRequests['heartbeat']['request'] }
   | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
   | { readonly kind: 'takeOver' | 'rebalance' | 'maintenance' }
 
@@ -148,8 +150,14 @@ export class Stamper {
     this.#open.delete(key)
     const { collector, base } = this.#startStamp(this.#log.nextOffset, trigger)
     if (disk !== null) {
-      const { state, usableBytes, totalBytes, waitMs } = disk.report
-      const facts = { state, usableBytes, totalBytes, waitMs }
+      const { state, usableBytes, totalBytes, waitMs, logDirectory } = disk.report
+      const facts = {
+        state,
+        usableBytes,
+        totalBytes,
+        waitMs,
+        ...(logDirectory && { logDirectory }),
+      }
       collector.emit({ kind: 'disk.reported', about: aboutNode(disk.brokerId), facts })
     }
     return { ...base, events: collector.events, ...(open !== undefined && { first: open.first }) }
@@ -206,7 +214,16 @@ export class Stamper {
         const { request } = trigger
         if (this.#lastRegistration === request) return {}
         this.#lastRegistration = request
-        return emitRegistered(collector, image.brokers.get(request.brokerId), request)
+        const { brokerId, logDirState: state } = request
+        const cause = emitRegistered(collector, image.brokers.get(brokerId), request)
+        if (state) emitLogDirChanges(collector, image, brokerId, state, 'registration')
+        return cause
+      }
+      case 'logDirState': {
+        const { brokerId, logDirState: state } = trigger.request
+        if (!state) return {}
+        emitLogDirChanges(collector, image, brokerId, state, 'heartbeat')
+        return records.map(record => causeOfLogDirChange(collector, brokerId, state, record))
       }
       case 'unregisterBroker': {
         const about = aboutNode(trigger.request.brokerId)

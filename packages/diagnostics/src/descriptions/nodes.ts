@@ -1,6 +1,8 @@
 /** Describes events about nodes, their disks and the quorum. */
 import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
+import { diskName, diskOf } from '../disk-names.ts'
 import {
+  capital,
   counted,
   duration,
   formatNumber,
@@ -20,7 +22,7 @@ import {
 } from './description.ts'
 
 const node = (event: HistoryEvent): string => `Node ${affectedNodeOf(event)}`
-const disk = (event: HistoryEvent): string => `The disk of node ${affectedNodeOf(event)}`
+const disk = (event: HistoryEvent): string => capital(diskName(diskOf(event)))
 const freeSpaceText = (bytes: number | null): string | null =>
   bytes === null ? null : `${sizeText(bytes)} free`
 
@@ -131,7 +133,7 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
 }
 
 const diskLow = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
-  sentence: `${node(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
+  sentence: `${(diskOf(event).path === null ? node : disk)(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
@@ -139,7 +141,7 @@ const diskFull = (event: HistoryEvent, usableBytes: number | null): DescriptionD
   sentence: `${disk(event)} is full`,
   detail: freeSpaceText(usableBytes),
   severity: 'bad',
-  rule: 'A node rejects produce requests when only its reserve (disk.reserve.bytes) is left.',
+  rule: `A ${diskOf(event).path === null ? 'node' : 'log directory'} rejects produce requests when only its reserve (disk.reserve.bytes) is left.`,
   next: 'It accepts writes again as soon as space is freed, without a restart.',
 })
 
@@ -154,7 +156,10 @@ const diskHung = (event: HistoryEvent, waitMs: number | null): DescriptionDraft 
   sentence: `${disk(event)} is hung`,
   detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
   severity: 'bad',
-  next: 'In-sync replicas on other nodes take over. Stop the node and check its volume.',
+  next:
+    event.kind === 'disk.hung' && event.facts.isSecondary
+      ? 'Its replicas are offline until I/O resumes. The node keeps serving its other directories.'
+      : 'In-sync replicas on other nodes take over. Stop the node and check its volume.',
 })
 
 const storageErrors = {
@@ -264,6 +269,22 @@ export const nodeDescribers: Describers<
     sentence: `${disk(event)} is no longer hung`,
     detail: `after ${duration(event.facts.hungMs)}`,
     severity: 'good',
+  }),
+  'disk.failed': event => ({
+    sentence: `${disk(event)} failed or is missing`,
+    detail: displayName(event.facts.code),
+    severity: 'bad',
+    next: `It stays offline until the node restarts with the directory repaired, or with replaced.log.dir.ids=${displayName(event.facts.directoryId)}.`,
+  }),
+  'disk.offline': event => ({
+    sentence: `${disk(event)} is offline`,
+    severity: 'bad',
+    rule: 'A replica in an offline directory cannot be a leader or an in-sync replica.',
+  }),
+  'disk.online': event => ({
+    sentence: `${disk(event)} is online again`,
+    severity: 'good',
+    next: 'Its replicas join their ISRs as they catch up.',
   }),
   'storage.error': ({ node, facts }) => ({
     sentence: `Node ${node} ${storageErrors[facts.reason]}`,

@@ -1,8 +1,10 @@
 /** Describes events about leaders, replicas and their logs. */
+import { displayPath } from '../disk-names.ts'
 import { affectedNodeOf } from '../node-outages.ts'
 import {
   capital,
   counted,
+  displayName,
   duration,
   formatNumber,
   nodes,
@@ -77,6 +79,10 @@ function describeIsrShrink({ about, facts }: EventOfKind<'isr.shrunk'>): Descrip
       ? 'A replica that is removed by a reassignment leaves the ISR.'
       : 'A replica leaves the ISR when its node is fenced or it falls behind, so that writes do not wait for it.',
     next: isPlanned ? null : 'It rejoins automatically once it has caught up.',
+    ...(facts.reason === 'logDirOffline' && {
+      rule: 'A replica leaves the ISR when its log directory goes offline.',
+      next: 'It rejoins once the directory is online or replaced, and it has caught up.',
+    }),
   }
 }
 
@@ -136,6 +142,9 @@ function describeTruncation({
   }
 }
 
+const moveText = ({ about, facts }: EventOfKind<'replica.moved' | 'replica.moveFailed'>): string =>
+  `${partitions(about.topics)} from ${displayPath(facts.sourceDirectory)} to ${displayPath(facts.logDirectory)}`
+
 export const partitionDescribers: Describers<
   KindsOf<'partition' | 'isr' | 'replica' | 'log' | 'records' | 'segments' | 'leaders' | 'election'>
 > = {
@@ -193,6 +202,16 @@ export const partitionDescribers: Describers<
       facts.reason === 'missingStart'
         ? 'The in-sync replica with the oldest records becomes the leader.'
         : 'If another replica is in sync, this one is rebuilt from it.',
+  }),
+  'replica.moved': event => ({
+    sentence: `Node ${event.node} moved ${moveText(event)}`,
+    detail: sizeText(event.facts.bytes),
+  }),
+  'replica.moveFailed': event => ({
+    sentence: `Node ${event.node} failed to move ${moveText(event)}`,
+    detail: displayName(event.facts.code),
+    severity: 'warn',
+    next: "The move is not retried. The node's log has the error.",
   }),
   'replica.readable': ({ node, about }) => ({
     sentence: `The replica of ${partitions(about.topics)} on node ${node} is readable again`,

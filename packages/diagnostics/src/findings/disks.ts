@@ -1,15 +1,17 @@
 /** The rules for disks that are full, filling, slow or hung. */
-import type { NodeId } from '@trimaran/common'
 import type { Condition, ConditionKind } from '../conditions.ts'
-import type { HistoryEvent } from '../event-history.ts'
+import { diskName, diskOf, diskStateText, includesDisk, type NodeDisk } from '../disk-names.ts'
+import { isLogDirFull } from '../health-snapshot.ts'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
-import { sortedUnique, nodes, roughDuration } from '../words.ts'
+import { roughDuration } from '../words.ts'
 import {
   type HealthRule,
-  nodeConditionEvents,
+  diskConditionEvents,
+  withEffects,
   underReplicatedText,
   failureRiskText,
 } from './finding.ts'
+import { offlineLogDirs } from './offline-log-dirs.ts'
 
 /** A healthy device may take a second or two under heavy writeback. */
 const diskWaitMsMax = 3000
@@ -17,82 +19,85 @@ const fullWarningMs = 6 * 3_600_000
 
 const reportValidMs = 600_000
 
-/** Returns the running nodes whose events show this disk condition. */
-function nodesWith(cluster: ClusterState, kind: ConditionKind): NodeId[] {
+const uniqueDisks = (disks: readonly NodeDisk[]): NodeDisk[] =>
+  disks
+    .filter((disk, at) => !includesDisk(disks.slice(0, at), disk))
+    .sort((a, b) => a.node - b.node)
+
+/** Returns the disks of running nodes whose events show this condition. */
+function disksWith(cluster: ClusterState, kind: ConditionKind): NodeDisk[] {
   // The controller is notified when a disk problem starts, but not when it ends.
   const isCurrent = ({ latest }: Condition): boolean =>
     latest.kind !== 'disk.reported' || cluster.nowMs - latest.time < reportValidMs
-  const ids = activeConditions(cluster.history, kind)
+  const disks = activeConditions(cluster.history, kind)
     .filter(isCurrent)
-    .map(({ node }) => node)
-  return sortedUnique(ids).filter(id => !cluster.downNodes.includes(id))
+    .map(({ event }) => diskOf(event))
+  return uniqueDisks(disks).filter(({ node }) => !cluster.downNodes.includes(node))
 }
 
+const currentDisks = ({ snapshot }: ClusterState) =>
+  snapshot?.nodes.flatMap<NodeDisk & { isFull: boolean; waitMs: number }>(
+    ({ id: node, logDirs = [], hasFullDisk, diskWaitMs }) =>
+      logDirs.length === 0
+        ? { node, path: null, isFull: hasFullDisk, waitMs: diskWaitMs }
+        : logDirs.map(dir => ({ ...dir, node, isFull: isLogDirFull(dir) })),
+  )
+
 /** Prefers the nodes' current state, and falls back to events if there is no snapshot. */
-export const fullDiskNodes = (cluster: ClusterState): NodeId[] =>
-  cluster.snapshot?.nodes.filter(each => each.hasFullDisk).map(({ id }) => id) ??
-  nodesWith(cluster, 'diskFull')
+export const fullDisks = (cluster: ClusterState): NodeDisk[] =>
+  currentDisks(cluster)?.filter(each => each.isFull) ?? disksWith(cluster, 'diskFull')
 
-export const slowDiskNodes = (cluster: ClusterState): NodeId[] =>
-  sortedUnique([
-    ...nodesWith(cluster, 'diskSlow'),
-    ...(cluster.snapshot?.nodes ?? [])
-      .filter(each => each.diskWaitMs > diskWaitMsMax)
-      .map(({ id }) => id),
-  ])
-
-const disksSubject = (ids: readonly NodeId[]): string =>
-  ids.length === 1 ? `The disk of ${nodes(ids)} is` : `The disks of ${nodes(ids)} are`
-export const diskFullText = (ids: readonly NodeId[]): string => `${disksSubject(ids)} full.`
-
-/**
- * Returns a disk condition's events after the ISR shrinks they caused, so that the chain shows the
- * impact.
- */
-function withEffects(
-  cluster: ClusterState,
-  kind: ConditionKind,
-  ids: readonly NodeId[],
-): HistoryEvent[] {
-  const diskEvents = nodeConditionEvents(cluster, kind, ids)
-  const isEffect = ({ id }: HistoryEvent): boolean =>
-    cluster.history.chainOf(id).some(cause => diskEvents.some(each => each.id === cause.id))
-  return [...nodeConditionEvents(cluster, 'outOfSync', ids).filter(isEffect), ...diskEvents]
+export function slowDisks(cluster: ClusterState): NodeDisk[] {
+  const offline = offlineLogDirs(cluster)
+  return uniqueDisks([
+    ...disksWith(cluster, 'diskSlow'),
+    ...(currentDisks(cluster) ?? []).filter(each => each.waitMs > diskWaitMsMax),
+  ]).filter(disk => !includesDisk(offline, disk))
 }
 
 export const diskFull: HealthRule = (cluster, remedies) => {
-  const ids = fullDiskNodes(cluster)
-  if (ids.length === 0) return null
+  const disks = fullDisks(cluster)
+  if (disks.length === 0) return null
   return {
     rule: 'diskFull',
     severity: 'bad',
     label: 'Disk full',
-    sentence: diskFullText(ids),
-    symptoms: withEffects(cluster, 'diskFull', ids),
+    sentence: diskStateText(disks, 'full'),
+    symptoms: withEffects(cluster, 'diskFull', disks),
     note: failureRiskText(cluster) === null ? underReplicatedText(cluster) : null,
-    remedies: ids.flatMap(node => remedies.forFullDisk(node)),
+    remedies: disks.flatMap(disk => remedies.forFullDisk(disk)),
   }
 }
 
-/** A hung disk can get its node fenced, so the node counts for as long as it responds. */
-const hungDiskNodes = ({ history, snapshot }: ClusterState): NodeId[] =>
-  sortedUnique(activeConditions(history, 'diskHung').map(({ node }) => node)).filter(
-    node =>
+/**
+ * A hung disk can get its node fenced, so the node counts for as long as it responds. A hung
+ * secondary directory is reported as offline instead.
+ */
+const hungDisks = ({ history, snapshot }: ClusterState): NodeDisk[] =>
+  uniqueDisks([
+    ...activeConditions(history, 'diskHung')
+      .filter(({ event }) => !('isSecondary' in event.facts))
+      .map(({ event }) => diskOf(event)),
+    ...(snapshot?.nodes ?? []).flatMap(({ id, logDirs: [primary] = [] }) =>
+      primary?.state === 'hung' ? { node: id, path: primary.path } : [],
+    ),
+  ]).filter(
+    ({ node }) =>
       snapshot === null ||
       snapshot.nodes.some(({ id, answers }) => id === node && answers === true),
   )
 
 export const diskHung: HealthRule = (cluster, remedies) => {
-  const ids = hungDiskNodes(cluster)
-  if (ids.length === 0) return null
+  const disks = hungDisks(cluster)
+  if (disks.length === 0) return null
   return {
     rule: 'diskHung',
     severity: 'bad',
     label: 'Disk hung',
-    sentence: `${disksSubject(ids)} hung.`,
-    symptoms: nodeConditionEvents(cluster, 'diskHung', ids),
+    sentence: diskStateText(disks, 'hung'),
+    symptoms: diskConditionEvents(cluster, 'diskHung', disks),
     note: 'In-sync replicas on other nodes take over. A partition without one stalls.',
-    remedies: ids.map(node => ({
+    remedies: disks.map(({ node }) => ({
       // A clean shutdown would wait for the disk.
       text: `Kill node ${node} and check its volume.`,
       command: remedies.localCommand('cluster', 'kill', node),
@@ -101,28 +106,30 @@ export const diskHung: HealthRule = (cluster, remedies) => {
 }
 
 export const slowDisk: HealthRule = (cluster, remedies) => {
-  const hung = hungDiskNodes(cluster)
-  const ids = slowDiskNodes(cluster).filter(id => !hung.includes(id))
-  if (ids.length === 0) return null
+  const hung = hungDisks(cluster)
+  const disks = slowDisks(cluster).filter(disk => !includesDisk(hung, disk))
+  if (disks.length === 0) return null
   return {
     rule: 'slowDisk',
     severity: 'warn',
     label: 'Slow disk',
-    sentence: `${disksSubject(ids)} slow.`,
-    symptoms: withEffects(cluster, 'diskSlow', ids),
+    sentence: diskStateText(disks, 'slow'),
+    symptoms: withEffects(cluster, 'diskSlow', disks),
     note: 'It delays writes with acks=all on every partition where it hosts an in-sync replica.',
-    remedies: ids.flatMap(node => remedies.forSlowDisk(node)),
+    remedies: disks.flatMap(disk => remedies.forSlowDisk(disk)),
   }
 }
 
 export const soonFull: HealthRule = (cluster, remedies) => {
-  const ids = nodesWith(cluster, 'diskLow').filter(id => !fullDiskNodes(cluster).includes(id))
+  const disks = disksWith(cluster, 'diskLow').filter(
+    disk => !includesDisk(fullDisks(cluster), disk),
+  )
   const [first] = activeConditions(cluster.history, 'diskLow')
-    .filter(({ node }) => ids.includes(node))
-    .map(({ node, latest }) => {
+    .filter(({ event }) => includesDisk(disks, diskOf(event)))
+    .map(({ latest }) => {
       const inMs = latest.kind === 'disk.low' ? latest.facts.fullInMs : null
       return {
-        node,
+        disk: diskOf(latest),
         latest,
         remainingMs: inMs === null ? Infinity : latest.time + inMs - cluster.nowMs,
       }
@@ -135,9 +142,9 @@ export const soonFull: HealthRule = (cluster, remedies) => {
     rule: 'soonFull',
     severity: 'warn',
     label: 'Low disk space',
-    sentence: `At this rate, the disk of node ${first.node} will be full in about ${roughDuration(first.remainingMs)}.`,
+    sentence: `At this rate, ${diskName(first.disk)} will be full in about ${roughDuration(first.remainingMs)}.`,
     symptoms: [first.latest],
-    note: 'The node will then reject produce requests.',
-    remedies: remedies.forFullDisk(first.node),
+    note: `${first.disk.path === null ? 'The node' : 'Its replicas'} will then reject produce requests.`,
+    remedies: remedies.forFullDisk(first.disk),
   }
 }

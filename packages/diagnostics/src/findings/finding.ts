@@ -6,6 +6,7 @@
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { Condition, ConditionKind } from '../conditions.ts'
+import { diskOf, includesDisk, type NodeDisk, type OfflineLogDir } from '../disk-names.ts'
 import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { HistoryEvent } from '../event-history.ts'
@@ -19,6 +20,7 @@ export type Rule =
   | 'diskHung'
   | 'offline'
   | 'writesRefused'
+  | 'logDirOffline'
   | 'corrupt'
   | 'quarantined'
   | 'unanswered'
@@ -44,6 +46,8 @@ export interface Finding {
   readonly symptoms: readonly HistoryEvent[]
   /** The fallback explanation, used if no event gives a cause. */
   readonly why?: string | null
+  /** Offline log directories that cause the problem. They are stated before any other cause. */
+  readonly logDirs?: readonly OfflineLogDir[]
   /** Further impact on clients, or what is at risk. */
   readonly note?: string | null
   readonly remedies: readonly Remedy[]
@@ -60,6 +64,29 @@ export const nodeConditionEvents = (
   ids: readonly NodeId[],
 ): HistoryEvent[] =>
   eventsOf(activeConditions(history, kind).filter(({ node }) => ids.includes(node)))
+
+export const diskConditionEvents = (
+  { history }: ClusterState,
+  kind: ConditionKind,
+  disks: readonly NodeDisk[],
+): HistoryEvent[] =>
+  eventsOf(activeConditions(history, kind)).filter(event => includesDisk(disks, diskOf(event)))
+
+/**
+ * Returns a disk condition's events after the ISR shrinks they caused, so that the chain shows the
+ * impact.
+ */
+export function withEffects(
+  cluster: ClusterState,
+  kind: ConditionKind,
+  disks: readonly NodeDisk[],
+): HistoryEvent[] {
+  const diskEvents = diskConditionEvents(cluster, kind, disks)
+  const isEffect = ({ id }: HistoryEvent): boolean =>
+    cluster.history.chainOf(id).some(cause => diskEvents.some(each => each.id === cause.id))
+  const ids = disks.map(({ node }) => node)
+  return [...nodeConditionEvents(cluster, 'outOfSync', ids).filter(isEffect), ...diskEvents]
+}
 
 export const partitionConditionEvents = (
   { history }: ClusterState,

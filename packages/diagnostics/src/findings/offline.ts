@@ -12,6 +12,7 @@ import {
   nodeConditionEvents,
   partitionConditionEvents,
 } from './finding.ts'
+import { attributeToLogDirs, offlineLogDirsOf } from './offline-log-dirs.ts'
 import { corruptionIn } from './replicas.ts'
 
 const offlinePartitions = ({ snapshot, downNodes }: ClusterState): PartitionSnapshot[] =>
@@ -56,6 +57,7 @@ export const offline: HealthRule = (cluster, remedies) => {
   if (topics.length === 0) return null
   const events = partitionConditionEvents(cluster, 'offline', topics)
   const awaited = awaitedNodes(cluster, events)
+  const logDirs = offlineLogDirsOf(cluster, topics)
   const blocker = blockerText(cluster)
   const corruption = corruptionIn(cluster, topics)
   // A node that has returned may have started the outage, but is not why it continues.
@@ -77,21 +79,26 @@ export const offline: HealthRule = (cluster, remedies) => {
     label: 'Partitions offline',
     sentence: `${partitionsWithVerb(topics, 'has', 'have')} no leader.${awaited.length === 0 ? '' : ` ${waitingText} for ${nodes(awaited)}.`}`,
     topics,
-    symptoms: [
+    logDirs,
+    symptoms: attributeToLogDirs(cluster, logDirs, [
       ...(corruption?.symptoms ?? []),
       ...current,
       ...nodeConditionEvents(cluster, 'away', awaited),
-    ],
+    ]),
     why:
       corruption?.sentence ??
       (awaited.length > 0
         ? `${nodesWithVerb(awaited, 'is', 'are')} down or unreachable.`
-        : (blocker ?? 'No running replica is known to have every committed record.')),
+        : (blocker ??
+          (logDirs.length > 0
+            ? null
+            : 'No running replica is known to have every committed record.'))),
     note: awaited.length > 0 ? blocker : null,
     remedies: [
       ...awaited.flatMap(node => remedies.forDownNode(node)),
+      ...logDirs.flatMap(dir => remedies.forOfflineLogDir(dir)),
       {
-        text: `${awaited.length === 0 ? 'Check' : 'If that is not possible, check'} which replicas remain and what an unclean election would lose.`,
+        text: `${awaited.length + logDirs.length === 0 ? 'Check' : 'If that is not possible, check'} which replicas remain and what an unclean election would lose.`,
         command: remedies.clientCommand('topics describe', name, '--unavailable-partitions'),
       },
     ],

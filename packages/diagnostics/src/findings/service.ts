@@ -17,6 +17,7 @@ import {
 } from '../words.ts'
 import {
   type HealthRule,
+  diskConditionEvents,
   eventsOf,
   nodeConditionEvents,
   partitionConditionEvents,
@@ -25,7 +26,9 @@ import {
   underReplicatedText,
   failureRiskText,
 } from './finding.ts'
-import { fullDiskNodes, slowDiskNodes, diskFullText } from './disks.ts'
+import { diskStateText } from '../disk-names.ts'
+import { fullDisks, slowDisks } from './disks.ts'
+import { attributeToLogDirs, offlineLogDirs, offlineLogDirsOf } from './offline-log-dirs.ts'
 
 const replicasOf = (
   { snapshot }: ClusterState,
@@ -129,11 +132,12 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
   const { rejectingWrites, history, outOfSyncNodes, snapshot } = cluster
   if (rejectingWrites.length === 0) return null
   const rejections = partitionConditionEvents(cluster, 'refused', rejectingWrites)
-  const full = fullDiskNodes(cluster)
+  const full = fullDisks(cluster)
+  const logDirs = offlineLogDirsOf(cluster, rejectingWrites)
   const symptoms =
     rejections.length > 0
       ? rejections
-      : [...minIsrCauses(cluster), ...nodeConditionEvents(cluster, 'diskFull', full)]
+      : [...minIsrCauses(cluster), ...diskConditionEvents(cluster, 'diskFull', full)]
   const changes = symptoms
     .flatMap(({ id }) => history.chainOf(id))
     .filter(({ kind }) => kind === 'config.changed')
@@ -145,15 +149,16 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
     label: 'Writes rejected',
     sentence: rejectedWritesText(cluster, rejectingWrites),
     topics: rejectingWrites,
-    symptoms,
+    logDirs,
+    symptoms: attributeToLogDirs(cluster, logDirs, symptoms),
     why:
       downNodesText(cluster) ??
       (full.length > 0
-        ? diskFullText(full)
+        ? diskStateText(full, 'full')
         : 'Fewer replicas are in sync than min.insync.replicas requires.'),
     remedies: [
       ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
-      ...sortedUnique([...outOfSyncNodes, ...full])
+      ...sortedUnique([...outOfSyncNodes, ...full.map(({ node }) => node)])
         .filter(hostsReplica)
         .flatMap(node => outOfSyncRemedies(cluster, remedies, node)),
     ],
@@ -183,8 +188,17 @@ function minIsrCauses(cluster: ClusterState): HistoryEvent[] {
 
 function outOfSyncRemedies(cluster: ClusterState, remedies: Remedies, node: NodeId): Remedy[] {
   if (cluster.downNodes.includes(node)) return remedies.forDownNode(node)
-  if (fullDiskNodes(cluster).includes(node)) return remedies.forFullDisk(node)
-  if (slowDiskNodes(cluster).includes(node)) return remedies.forSlowDisk(node)
+  const isOnNode = (disk: { readonly node: NodeId }): boolean => disk.node === node
+  const offline = offlineLogDirsOf(cluster, cluster.underReplicated).filter(isOnNode)
+  const diskRemedies = [
+    ...offline.flatMap(dir => remedies.forOfflineLogDir(dir)),
+    ...fullDisks(cluster)
+      .filter(isOnNode)
+      .flatMap(disk => remedies.forFullDisk(disk)),
+  ]
+  if (diskRemedies.length > 0) return diskRemedies
+  const slow = slowDisks(cluster).filter(isOnNode)
+  if (slow.length > 0) return slow.flatMap(disk => remedies.forSlowDisk(disk))
   if (cluster.snapshot === null) return []
   const command = remedies.clientCommand('topics describe', null, '--under-replicated-partitions')
   return [{ text: `Node ${node} rejoins the ISR automatically once it has caught up.`, command }]
@@ -217,13 +231,21 @@ export const unresponsiveNodes: HealthRule = cluster => {
   }
 }
 
+/** Full disks and the problems of log directories have their own rules. */
 const warnedNodes = ({ snapshot }: ClusterState) =>
-  snapshot?.nodes.filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
+  snapshot?.nodes
+    .map(each => ({
+      ...each,
+      warnings: each.warnings.filter(text => !text.startsWith('Log directory ')),
+    }))
+    .filter(each => each.warnings.length > 0 && !each.hasFullDisk) ?? []
 
 export const reducedRedundancy: HealthRule = (cluster, remedies) => {
   const { downNodes, underReplicated, outOfSyncNodes, snapshot } = cluster
   const ids = sortedUnique([...downNodes, ...outOfSyncNodes])
   if (ids.length === 0) return null
+  const logDirs = offlineLogDirsOf(cluster, underReplicated)
+  const isFromLogDirs = ids.every(id => logDirs.some(({ node }) => node === id))
   const state =
     downNodes.length > 0
       ? `${nodesWithVerb(downNodes, 'is', 'are')} down.`
@@ -232,14 +254,15 @@ export const reducedRedundancy: HealthRule = (cluster, remedies) => {
   const hasOutage =
     cluster.lacksQuorum || cluster.offline.length + cluster.rejectingWrites.length > 0
   // A warning can mean that only the absent node has some records, which the ISR does not show.
-  const hasWarning = warnedNodes(cluster).length > 0
+  const hasWarning = warnedNodes(cluster).length + offlineLogDirs(cluster).length > 0
   return {
     rule: 'fragile',
     severity: 'warn',
     label: risk === null ? 'Degraded' : 'At risk',
     topics: underReplicated,
-    sentence:
-      snapshot === null || hasOutage || hasWarning
+    sentence: isFromLogDirs
+      ? `${underReplicatedText(cluster)}`
+      : snapshot === null || hasOutage || hasWarning
         ? `${state.slice(0, -1)}${downNodes.length > 0 && underReplicated.length > 0 ? `, and ${underReplicatedText(cluster)}` : '.'}`
         : `The cluster is available, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'cannot tolerate another node failure.'}`,
     symptoms: [

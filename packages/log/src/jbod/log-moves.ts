@@ -34,6 +34,11 @@ export interface MoveProgress {
   readonly copiedBytes: number
 }
 
+type MoveEndListener = (
+  move: Pick<Move, 'log' | 'source' | 'target'>,
+  error: ClusterError | null,
+) => void
+
 interface Move {
   readonly placement: Placement
   readonly log: PartitionLog
@@ -50,6 +55,8 @@ interface Move {
  * and the outcome of a crash in each are in docs/internals/log-directories.md.
  */
 export class LogMoves {
+  /** Called when a move completes or fails, but not when it is cancelled or interrupted. */
+  onEnd: MoveEndListener = () => {}
   readonly #ports: { readonly clock: Clock; readonly logEvent: LogEvent }
   readonly #dirs: readonly LogDir[]
   readonly #placements: Placements
@@ -145,12 +152,13 @@ export class LogMoves {
   }
 
   /** The log has no files, and its first append waits until the placement is durable. */
-  #moveEmpty({ placement, log, target, from, to, hooks }: Move): void {
+  #moveEmpty({ placement, log, source, target, from, to, hooks }: Move): void {
     from.release(log)
     to.adopt(log, 0)
     this.#placements.serveFrom(placement, target)
     this.#placements.commit(placement)
     hooks.onRelocated(log)
+    this.onEnd({ log, source, target }, null)
   }
 
   async #run(move: Move, state: LogState): Promise<void> {
@@ -168,6 +176,7 @@ export class LogMoves {
       await this.#copyAndCommit(move, state)
       if (this.#hooks === null) return
       logEvent('info', 'replica move completed', fields)
+      this.onEnd(move, null)
       source.change(() => from.removeReleased(sourcePath, 'delete'))
       await from.context.dataDirectorySync.request().catch(rethrowUnlessOperational)
       if (source.failure === null) placement.copyId = null
@@ -181,6 +190,7 @@ export class LogMoves {
       else if (source.failure === null) this.#discardCopy(move)
       if (err.code === 'STOPPING') return logEvent('info', 'replica move interrupted', fields)
       logEvent('error', 'replica move failed', { ...fields, err })
+      this.onEnd(move, err)
       if (placement.targetId === target.id) this.#withdraw(placement)
     } finally {
       state.segments.isMoving = false

@@ -47,6 +47,23 @@ const quorum = struct({
   followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
 })
 
+/** See `LogDirStatus` in `server/src/node/log-dir-monitor.ts`. */
+const logDir = struct({
+  path: string,
+  id: string,
+  state: string,
+  isCordoned: boolean,
+  replicaCount: int32,
+  sizeBytes: int64,
+  totalBytes: int64,
+  usableBytes: int64,
+  reserveBytes: int64,
+  waitMs: int64,
+  incomingMoveCount: int32,
+  outgoingMoveCount: int32,
+  incomingBytesRemaining: int64,
+})
+
 const node = struct({
   version: string,
   uptimeMs: int64,
@@ -57,6 +74,7 @@ const node = struct({
   quorum,
   /** The nodes that this one has not reached for some seconds. */
   unreachable: array(struct({ nodeId: int32, reason: string, forMs: int64 })),
+  /** With several log directories: the total sizes, the best state and the first one's wait. */
   disk: struct({
     /** hasCapacity, full or exhausted */
     state: string,
@@ -88,6 +106,8 @@ const node = struct({
   quorumRecoveredAtMs: tagged(3, '0+', int64, -1),
   /** True if ACLs hide a stalled group or a hanging transaction from the caller. */
   hasHiddenStalls: tagged(4, '0+', boolean),
+  /** Empty on a node with one log directory. */
+  logDirs: tagged(5, '0+', array(logDir)),
 })
 
 const replica = struct({

@@ -101,6 +101,7 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     hasFullDisk: local !== null && local.diskState !== 'hasRoom',
     diskWaitMs: local?.diskWaitMs ?? 0,
     warnings: local?.warnings ?? [],
-    replicaProblems: collectReplicaProblems(local?.broker ?? null),
+    replicaProblems: local === null ? [] : collectReplicaProblems(local),
+    logDirs: local?.logDirs?.describe() ?? [],
   }
 }

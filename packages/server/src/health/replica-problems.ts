@@ -1,5 +1,6 @@
-import type { Broker, StrayStatus } from '@trimaran/broker'
+import type { StrayStatus } from '@trimaran/broker'
 import type { ReplicaProblem } from '@trimaran/diagnostics/health-snapshot'
+import type { StatusSources } from '../node/node-status.ts'
 
 /** Bounds a DescribeNode response. The limit is per kind, so that no kind hides another. */
 const problemsMax = 1000
@@ -9,6 +10,7 @@ type PartitionName = Pick<ReplicaProblem, 'topic' | 'partition'>
 export function replicaProblems(
   corrupt: readonly PartitionName[],
   strays: readonly StrayStatus[],
+  inFullDirs: readonly PartitionName[],
 ): ReplicaProblem[] {
   const list = (kind: string, all: readonly (PartitionName & Partial<StrayStatus>)[]) =>
     all.slice(0, problemsMax).map(({ topic, partition, setAsideAtMs }) => ({
@@ -23,10 +25,11 @@ export function replicaProblems(
     ...list('corrupt', corrupt),
     ...list('quarantined', quarantined),
     ...list('restored', restored),
+    ...list('logDirFull', inFullDirs),
   ]
 }
 
-export const collectReplicaProblems = (broker: Broker | null): ReplicaProblem[] =>
+export const collectReplicaProblems = ({ broker, logDirs }: StatusSources): ReplicaProblem[] =>
   broker === null
     ? []
     : replicaProblems(
@@ -34,4 +37,5 @@ export const collectReplicaProblems = (broker: Broker | null): ReplicaProblem[] 
           .incompleteReplicas()
           .map(({ topicName, partition }) => ({ topic: topicName, partition })),
         broker.replicas.strays(),
+        logDirs?.replicasInFullDirs() ?? [],
       )

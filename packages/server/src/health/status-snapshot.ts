@@ -1,6 +1,7 @@
 /** The health collector for `NodeStatus`: local clusters, `explain()` and the simulator. */
 import { partitionKey, type NodeId } from '@trimaran/common'
 import {
+  isLogDirFull,
   knowsQuorumLeader,
   mostCurrentReport,
   type HealthSnapshot,
@@ -53,6 +54,8 @@ function nodeSnapshot(
   const status = observed?.status ?? null
   const registration = newest?.brokers.find(each => each.id === id)
   const corrupt = status?.partitions.filter(({ local }) => local?.missingCount !== undefined)
+  const fullPaths = new Set(status?.logDirs?.filter(isLogDirFull).map(({ path }) => path))
+  const inFullDirs = status?.partitions.filter(({ logDir = '' }) => fullPaths.has(logDir))
   const isOlderRelease = status !== null && status.diskState === undefined
   return {
     id,
@@ -66,7 +69,8 @@ function nodeSnapshot(
     diskWaitMs: status?.diskWaitMs ?? 0,
     warnings: status?.warnings ?? [],
     unreachable: status?.unreachable ?? [],
-    replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? []),
+    replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []),
+    logDirs: status?.logDirs ?? [],
   }
 }
 

@@ -157,7 +157,9 @@ function route(
     // Scripts compare the body with `ok`, and must not consider every node unhealthy because one is
     // down.
     const isVerbose = problem !== null || /[?&]verbose\b/.test(request.url ?? '')
-    const lines = [problem ?? 'ok', ...(isVerbose ? peers : [])]
+    // The node still serves its other log directories, so it must keep receiving traffic.
+    const logDirs = isVerbose && maySeeNames ? node?.statusSources().logDirs : null
+    const lines = [problem ?? 'ok', ...(isVerbose ? peers : []), ...(logDirs?.warnings ?? [])]
     send(problem === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
   }
   // A node is unready only before it first becomes ready, and during shutdown.

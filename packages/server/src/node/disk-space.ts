@@ -143,7 +143,7 @@ export class DiskSpace implements DiskCapacity {
     const safe = (bytes = Infinity): number | null => (Number.isSafeInteger(bytes) ? bytes : null)
     const totalBytes = safe(this.#size?.totalBytes)
     const usableBytes = safe(Math.max(0, Math.round(this.#usableBytes)))
-    const sizes = { usableBytes, totalBytes, waitMs: null }
+    const sizes = { usableBytes, totalBytes, waitMs: null, logDirectory: null }
     if (this.state === 'full') return { ...sizes, state: 'full' }
     if (slowWaitMs !== null) return { ...sizes, state: 'slow', waitMs: slowWaitMs }
     const isGettingLow = this.#usableBytes < Math.min(8 * this.#reserveBytes, (totalBytes ?? 0) / 8)

@@ -34,6 +34,8 @@ export interface DiskStack {
   readonly hungDisk: HungDiskDetector
   readonly store: QuorumStore
   readonly diskReport: () => DiskReport | null
+  /** The age of the oldest pending operation. */
+  readonly waitMs: () => number
 }
 
 /** Divides a node's budget evenly, so that a stalled directory cannot take another one's share. */
@@ -91,7 +93,8 @@ export function stackDisk(
     },
   }
   const diskReport = (): DiskReport | null => space.report(watch?.slowWaitMs ?? null)
-  return { guarded, writeBehind, space, hungDisk, store, diskReport }
+  const waitMs = (): number => Math.max(writeBehind?.waitMs ?? 0, hungDisk.stall?.waitMs ?? 0)
+  return { guarded, writeBehind, space, hungDisk, store, diskReport, waitMs }
 }
 
 function missingFileReporter({ clock, metrics, nodeId, emit }: DiskPorts & { nodeId: NodeId }) {

@@ -1,7 +1,10 @@
+import type { TopicId } from '@trimaran/common'
+import { bean } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
+import type { LogDirMonitor } from './log-dir-monitor.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { SecondaryDisk } from './secondary-disk.ts'
+import { SecondaryDisk, withLogDirectory } from './secondary-disk.ts'
 
 /** The disks of all of a node's log directories. */
 export class NodeDisks {
@@ -9,12 +12,44 @@ export class NodeDisks {
   readonly primary: DiskStack
   /** By path. A directory that was offline at startup has none. */
   readonly secondaries = new Map<string, SecondaryDisk>()
+  /** Set when the logs of a broker with several directories are open. */
+  monitor: LogDirMonitor | null = null
+  readonly #paths: readonly string[]
 
   constructor(options: ClusterNodeOptions, settings: Settings, ports: DiskPorts) {
-    this.primary = stackDisk(options, settings, ports)
+    const { config, secondaryLogDirs } = options
+    this.#paths = [config.logDirectory, ...(secondaryLogDirs ?? []).map(({ path }) => path)]
+    const primaryPorts = secondaryLogDirs ? withLogDirectory(ports, config.logDirectory) : ports
+    this.primary = stackDisk(options, settings, primaryPorts)
+    if (config.roles.broker) this.#registerGauges(ports)
     for (const each of options.secondaryLogDirs ?? [])
       if ('disk' in each)
         this.secondaries.set(each.path, new SecondaryDisk(options, each, settings, ports))
+  }
+
+  #registerGauges({ metrics }: DiskPorts): void {
+    const gauge = (name: string, help: string, read: () => number | undefined, labels = {}): void =>
+      metrics.gauge(bean('kafka.log', 'LogManager', name, help), () => read() ?? 0, labels)
+    const offline = (): string[] => this.monitor?.offlinePaths ?? []
+    gauge('OfflineLogDirectoryCount', 'Log directories that are offline', () => offline().length)
+    for (const logDirectory of this.#paths) {
+      const read = (): number => Number(offline().includes(logDirectory))
+      gauge('LogDirectoryOffline', '1 while the directory is offline', read, { logDirectory })
+    }
+    gauge('PendingMoveCount', 'Incomplete moves between directories', () => this.monitor?.moveCount)
+    gauge(
+      'MoveBytesRemaining',
+      'Bytes that moves have yet to copy',
+      () => this.monitor?.moveBytesRemaining,
+    )
+  }
+
+  diskOf(path: string): DiskStack {
+    return this.secondaries.get(path)?.stack ?? this.primary
+  }
+
+  isOnFullDisk(topicId: TopicId, partition: number): boolean {
+    return this.diskOf(this.monitor?.pathOf(topicId, partition) ?? '').space.state !== 'hasRoom'
   }
 
   get #working(): DiskStack[] {
@@ -23,17 +58,23 @@ export class NodeDisks {
   }
 
   get warnings(): string[] {
-    return this.#working.flatMap(({ hungDisk, space }) => [...hungDisk.warnings, ...space.warnings])
+    const { hungDisk, space } = this.primary
+    return this.monitor?.warnings ?? [...hungDisk.warnings, ...space.warnings]
   }
 
   /** A heartbeat has one report, so a full disk takes precedence. */
   report(): DiskReport | null {
-    const reports = this.#working.flatMap(stack => stack.diskReport() ?? [])
+    if (this.monitor === null) return this.primary.diskReport()
+    const { offlinePaths } = this.monitor
+    const reports = this.#paths.flatMap(path => {
+      const report = offlinePaths.includes(path) ? null : this.diskOf(path).diskReport()
+      return report === null ? [] : { ...report, logDirectory: path }
+    })
     return reports.find(({ state }) => state === 'full') ?? reports[0] ?? null
   }
 
   areReadsStalled(logDirectory: string): boolean {
-    return (this.secondaries.get(logDirectory)?.stack ?? this.primary).hungDisk.areReadsStalled
+    return this.diskOf(logDirectory).hungDisk.areReadsStalled
   }
 
   startWriteBehind(): void {
@@ -41,6 +82,7 @@ export class NodeDisks {
   }
 
   start(): void {
+    this.monitor?.start()
     this.primary.space.start()
     for (const secondary of this.secondaries.values()) secondary.start()
   }

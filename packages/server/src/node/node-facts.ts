@@ -11,14 +11,14 @@ import { stateNames, type StatusSources } from './node-status.ts'
 interface FactSources extends StatusSources {
   readonly clock: Clock
   readonly startedMs: number
-  readonly space: DiskSpace
+  readonly space: Pick<DiskSpace, 'sizes' | 'state'>
   readonly connectionCount: number
   readonly consolePort: number
 }
 
 /**
  * Returns the node-level part of a DescribeNode response. Unlike `nodeStatus`, it does not iterate
- * over partitions.
+ * over the cluster's partitions.
  */
 export function nodeFacts(sources: FactSources): NodeFacts {
   const { config, broker, space } = sources
@@ -40,7 +40,8 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     waitsFor: sources.waits.map(wait => waitText(wait, false)),
     quorumRecoveredAtMs: parseRecoveryTime(sources.raft.status.history),
     reportsReplicaProblems: true,
-    replicaProblems: collectReplicaProblems(broker),
+    replicaProblems: collectReplicaProblems(sources),
+    logDirs: sources.logDirs?.describe() ?? [],
   }
 }
 

@@ -19,11 +19,13 @@ import type {
   StrayStatus,
 } from '@trimaran/broker'
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
+import { isInOfflineLogDir } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainCorruptLeader, leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { type Wait, waitText } from '../readiness/waits.ts'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
+import type { LogDirMonitor, LogDirStatus } from './log-dir-monitor.ts'
 import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. An absent ID is −1. */
@@ -35,10 +37,12 @@ export interface NodeStatus {
   readonly controllerId: NodeId
   /** End offset of the metadata that this node has applied. */
   readonly metadataOffset: Offset
-  /** Age of the oldest pending disk operation; 0 if there is none. */
+  /** Age of the oldest pending operation in the first log directory; 0 if there is none. */
   readonly diskWaitMs: number
-  /** Older nodes do not report it. */
+  /** The best state of any log directory. Older nodes do not report it. */
   readonly diskState?: DiskState
+  /** Absent on a node with one log directory. */
+  readonly logDirs?: readonly LogDirStatus[]
   /** The recent events that the health rules need. Only `/status?events` has them. */
   readonly events?: readonly ClusterEvent[]
   /** The metadata format version that all nodes support. */
@@ -103,6 +107,10 @@ export interface PartitionStatus {
    * with an empty disk.
    */
   readonly recovering: boolean
+  /** The replicas in an offline log directory. Absent if there are none. */
+  readonly offlineReplicas?: readonly BrokerId[]
+  /** The directory of this node's replica, if the node has several. */
+  readonly logDir?: string
   /** The replica on this node; null where there is none. */
   readonly local: {
     readonly role: HostedPartition['role']
@@ -144,6 +152,10 @@ const corruptionWarningsMax = 10
 export interface StatusSources {
   readonly nowMs: number
   readonly diskState: DiskState
+  readonly logDirs: Pick<
+    LogDirMonitor,
+    'describe' | 'pathOf' | 'replicasInFullDirs' | 'warnings'
+  > | null
   readonly unreachable: readonly UnreachablePeer[]
   readonly waits: readonly Wait[]
   readonly config: NodeConfig
@@ -157,7 +169,7 @@ export interface StatusSources {
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { config, raft, image, broker, waits } = sources
   const { epoch, leaderId, role, highWatermark, logStartOffset, logEndOffset, voters } = raft.status
-  const partitions = partitionStatuses(image, broker)
+  const partitions = partitionStatuses(sources)
   return {
     nodeId: config.nodeId,
     clusterId: config.clusterId,
@@ -166,6 +178,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     metadataOffset: image.endOffset,
     diskWaitMs: Math.round(sources.diskWaitMs),
     diskState: sources.diskState,
+    ...(sources.logDirs && { logDirs: sources.logDirs.describe() }),
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...corruptionWarnings(sources, partitions)],
     unreachable: sources.unreachable,
@@ -229,7 +242,7 @@ function brokerStatus(broker: Broker): NodeStatus['broker'] {
   return { state: stateNames[state], epoch: brokerEpoch, fenced, replication }
 }
 
-function partitionStatuses(image: Image, broker: Broker | null): readonly PartitionStatus[] {
+function partitionStatuses({ image, broker, logDirs }: StatusSources): readonly PartitionStatus[] {
   const hosted = new Map<string, HostedPartition>()
   for (const each of broker?.partitions() ?? [])
     hosted.set(partitionKey(each.topicId, each.partition), each)
@@ -242,6 +255,10 @@ function partitionStatuses(image: Image, broker: Broker | null): readonly Partit
       const key = partitionKey(topic.id, state.partition)
       const local = withMissingRecords(localReplicaStatus(hosted.get(key)), incomplete.get(key))
       const electionBlocker = broker?.replicas.electionBlocker(topic.id, state.partition)
+      const logDir = logDirs?.pathOf(topic.id, state.partition)
+      const offlineReplicas = state.replicas.filter(id =>
+        isInOfflineLogDir(image, id, topic.id, state.partition),
+      )
       statuses.push({
         topic: topic.name,
         topicId: topic.id,
@@ -254,6 +271,8 @@ function partitionStatuses(image: Image, broker: Broker | null): readonly Partit
         elr: state.elr ?? [],
         lastKnownElr: state.lastKnownElr ?? [],
         recovering: state.recovering,
+        ...(offlineReplicas.length > 0 && { offlineReplicas }),
+        ...(logDir !== undefined && { logDir }),
         local: local && electionBlocker ? { ...local, electionBlocker } : local,
       })
     }

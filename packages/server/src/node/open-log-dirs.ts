@@ -1,13 +1,15 @@
-import { must } from '@trimaran/common'
+import { type EmitEvent, must } from '@trimaran/common'
 import type { LogDirectoryOptions } from '@trimaran/log'
 import { LogDirs } from '@trimaran/log/log-dirs'
 import { type Image, isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import type { DiskStack } from './disk-stack.ts'
+import { LogDirMonitor } from './log-dir-monitor.ts'
 import type { NodeDisks } from './node-disks.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 
 interface Parts {
   readonly disks: NodeDisks
+  readonly emit: EmitEvent
   readonly image: () => Image
   readonly failed: (error: unknown) => void
 }
@@ -16,7 +18,7 @@ interface Parts {
 export function openLogDirs(
   { config, secondaryLogDirs = [] }: ClusterNodeOptions,
   primaryOptions: LogDirectoryOptions,
-  { disks, image, failed }: Parts,
+  { disks, image, failed, emit }: Parts,
 ): LogDirs {
   const onDisk = (directory: string, { guarded, space, hungDisk }: DiskStack) => ({
     path: directory,
@@ -50,5 +52,7 @@ export function openLogDirs(
     if (disk !== undefined) disk.onFailure = error => dir.fail(error)
     onFailure(dir)
   }
+  const diskOf = (path: string): DiskStack => disks.diskOf(path)
+  disks.monitor = new LogDirMonitor({ nodeId: config.nodeId, logDirs, diskOf, image, emit })
   return logDirs
 }

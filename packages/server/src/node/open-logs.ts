@@ -1,5 +1,5 @@
 import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trimaran/broker'
-import type { Threads } from '@trimaran/common'
+import type { EmitEvent, Threads } from '@trimaran/common'
 import { LogDirectory, type LogDirectoryOptions, type LogDirs } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { compactionKeyBytes } from '@trimaran/config/compaction-keys'
@@ -13,6 +13,7 @@ interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEve
   readonly disks: NodeDisks
   readonly failed: (error: unknown) => void
   readonly threads: Threads
+  readonly emit: EmitEvent
   readonly image: () => Image
   readonly metrics: BrokerMetrics
   readonly memory: MemoryBudgets
@@ -21,7 +22,7 @@ interface LogParts extends Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEve
 export function openLogs(
   options: ClusterNodeOptions,
   brokerConfig: BrokerConfig,
-  { disks, failed, threads, image, metrics, memory, clock, random, logEvent }: LogParts,
+  { disks, failed, threads, image, metrics, memory, clock, random, logEvent, emit }: LogParts,
 ): LogDirectory | LogDirs {
   const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = options
   const { nodeId, properties } = config
@@ -48,5 +49,5 @@ export function openLogs(
     }),
   }
   if (options.secondaryLogDirs === undefined) return LogDirectory.open(primary)
-  return openLogDirs(options, primary, { disks, image, failed })
+  return openLogDirs(options, primary, { disks, image, failed, emit })
 }

@@ -1,4 +1,4 @@
-import { ClusterError, type EmitEvent } from '@trimaran/common'
+import { ClusterError, type EmitEvent, type NewEvent } from '@trimaran/common'
 import type { Settings } from '@trimaran/metadata'
 import { PendingCalls } from '@trimaran/storage/pending-calls'
 import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
@@ -7,6 +7,13 @@ import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 const probeIntervalMs = 1_000
 /** Half of the shutdown deadline, which leaves time to close the other directories cleanly. */
 const shutdownStallMaxMs = 15_000
+
+/** Names the directory in the events and metrics of its disk. */
+export const withLogDirectory = (ports: DiskPorts, logDirectory: string): DiskPorts => ({
+  ...ports,
+  emit: event => ports.emit({ ...event, facts: { ...event.facts, logDirectory } } as NewEvent),
+  metrics: ports.metrics.withLabels({ logDirectory }),
+})
 
 /** The disk of a log directory other than the first. Its failure does not stop the node. */
 export class SecondaryDisk {
@@ -25,12 +32,20 @@ export class SecondaryDisk {
   ) {
     this.#directory = directory
     this.#ports = ports
-    const logDirectory = directory.path
-    const emit: EmitEvent = event =>
-      this.#hasFailed ? '' : ports.emit({ ...event, details: { ...event.details, logDirectory } })
+    const { emit: emitLabelled, metrics: labelled } = withLogDirectory(ports, directory.path)
+    const emit: EmitEvent = event => {
+      if (this.#hasFailed) return ''
+      if (event.kind !== 'disk.hung') return emitLabelled(event)
+      return emitLabelled({ ...event, facts: { ...event.facts, isSecondary: true } })
+    }
     const failed = (error: unknown): void =>
       error instanceof ClusterError ? this.fail(error) : ports.failed(error)
-    const metrics = ports.metrics.withLabels({ logDirectory })
+    // NaN omits a series. The last values of a failed disk would keep its alerts firing.
+    const metrics: DiskPorts['metrics'] = {
+      ...labelled,
+      gauge: (name, read, labels) =>
+        labelled.gauge(name, () => (this.#hasFailed ? Number.NaN : read()), labels),
+    }
     const secondary = { ...directory, calls: new PendingCalls() }
     this.stack = stackDisk(options, settings, { ...ports, emit, failed, metrics }, secondary)
   }

@@ -1,7 +1,13 @@
-import { type Clock, ClusterError, type LogEvent, type NodeId } from '@trimaran/common'
+import {
+  type Clock,
+  ClusterError,
+  type LogEvent,
+  type NodeId,
+  type TopicId,
+} from '@trimaran/common'
 import { count } from '@trimaran/common/tool'
 import type { Broker } from '@trimaran/broker'
-import { isBrokerActive, type PartitionImage } from '@trimaran/metadata'
+import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 import {
   isBehind,
@@ -176,7 +182,9 @@ export class Readiness {
     const nowMs = clock.monotonicMs()
     this.#unfencedMs ??= nowMs
     const expectsElections = nowMs - this.#unfencedMs < electionsMaxMs
-    const isOutOfSync = (partition: PartitionImage): boolean =>
+    // An offline log directory needs an operator, and must not keep the others out of service.
+    const isOutOfSync = (partition: PartitionImage, topicId: TopicId): boolean =>
+      !isInOfflineLogDir(image, nodeId, topicId, partition.partition) &&
       isBehind(image, nodeId, partition, expectsElections)
     const left = filterReplicas(image, this.#outOfSync, isOutOfSync)
     this.#outOfSync = left.length > 0 ? left : replicasWhere(image, nodeId, isOutOfSync)
@@ -185,18 +193,20 @@ export class Readiness {
     let lag = 0
     for (const { topicId, partition } of this.#outOfSync)
       lag += replicas.partition(topicId, partition)?.lag ?? 0
-    const isDiskFull = node.diskState !== 'hasRoom'
+    const isDiskFull = this.#outOfSync.some(each => node.isOnFullDisk(each.topicId, each.partition))
     return replicasWait(this.#outOfSync, { total: this.#outOfSyncCountMax, lag, isDiskFull })
   }
 
   /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
   async #reclaimLeadership(): Promise<void> {
     const { node, nodeId, reclaimsLeadership } = this.#options
-    if (!reclaimsLeadership || this.#hasRequestedLeadership || node.diskState !== 'hasRoom') return
+    if (!reclaimsLeadership || this.#hasRequestedLeadership) return
     this.#hasRequestedLeadership = true
     const needsElection = ({ replicas, leader, isr }: PartitionImage): boolean =>
       replicas[0] === nodeId && leader !== nodeId && isr.includes(nodeId)
-    const pending = replicasWhere(node.image, nodeId, needsElection)
+    const pending = replicasWhere(node.image, nodeId, needsElection).filter(
+      each => !node.isOnFullDisk(each.topicId, each.partition),
+    )
     for (let at = 0; at < pending.length && !this.#isStopped; at += electionsPerRequest) {
       this.#waits = [{ what: `the leadership of ${count(pending.length - at, 'partition')}` }]
       const partitions = pending

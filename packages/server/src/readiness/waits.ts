@@ -47,12 +47,12 @@ export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boo
 export function replicasWhere(
   image: Image,
   brokerId: BrokerId,
-  predicate: (partition: PartitionImage) => boolean,
+  predicate: (partition: PartitionImage, topicId: TopicId) => boolean,
 ): Replica[] {
   const found: Replica[] = []
   for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
     for (const each of partitions) {
-      if (each.replicas.includes(brokerId) && predicate(each))
+      if (each.replicas.includes(brokerId) && predicate(each, topicId))
         found.push({ topicId, topic, partition: each.partition })
     }
   }
@@ -80,11 +80,11 @@ export function isBehind(
 export const filterReplicas = (
   image: Image,
   replicas: readonly Replica[],
-  predicate: (partition: PartitionImage) => boolean,
+  predicate: (partition: PartitionImage, topicId: TopicId) => boolean,
 ): Replica[] =>
   replicas.filter(({ topicId, partition }) => {
     const now = partitionOf(image, topicId, partition)
-    return now !== undefined && predicate(now)
+    return now !== undefined && predicate(now, topicId)
   })
 
 export function replicasWait(

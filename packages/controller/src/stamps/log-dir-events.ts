@@ -1,0 +1,37 @@
+import type { BrokerId } from '@trimaran/common'
+import { includesPartition } from '@trimaran/metadata'
+import type { Image, LogDirState, MetadataRecord, Motive } from '@trimaran/metadata'
+import { aboutNode, type EventCollector } from './event-collector.ts'
+
+/**
+ * Emits an event for each log directory that went offline or came back. A registration ends the
+ * conditions of the previous process, so it repeats the directories that are still offline.
+ */
+export function emitLogDirChanges(
+  collector: EventCollector,
+  image: Image,
+  brokerId: BrokerId,
+  { directories }: LogDirState,
+  source: 'registration' | 'heartbeat',
+): void {
+  const before = image.brokers.get(brokerId)?.logDirState?.directories
+  for (const { path: logDirectory, isOnline } of directories) {
+    const wasOnline = before?.find(({ path }) => path === logDirectory)?.isOnline ?? true
+    if (isOnline === wasOnline && (isOnline || source === 'heartbeat')) continue
+    const kind = isOnline ? 'disk.online' : 'disk.offline'
+    collector.emit({ kind, about: aboutNode(brokerId), facts: { logDirectory } })
+  }
+}
+
+/** A report does not name each replica's directory, so the latest change is taken as the cause. */
+export function causeOfLogDirChange(
+  { recent }: EventCollector,
+  brokerId: BrokerId,
+  { offlineReplicas }: LogDirState,
+  record: MetadataRecord,
+): Motive {
+  if (record.kind !== 'partitionChange') return {}
+  return includesPartition(offlineReplicas, record.topicId, record.partition)
+    ? { reason: 'logDirOffline', cause: recent.last('disk.offline', brokerId)?.id ?? null }
+    : { reason: 'logDirOnline', cause: recent.last('disk.online', brokerId)?.id ?? null }
+}

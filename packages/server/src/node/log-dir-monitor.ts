@@ -1,0 +1,184 @@
+import { type DiskState, diskStates, type EmitEvent, type NodeId } from '@trimaran/common'
+import type { TopicId } from '@trimaran/common'
+import { count } from '@trimaran/common/tool'
+import { diskRemedy } from '@trimaran/journal/log-lines'
+import type { LogDirs } from '@trimaran/log'
+import { type Image, isLogDirCordoned } from '@trimaran/metadata'
+import type { DiskSpace } from './disk-space.ts'
+import type { DiskStack } from './disk-stack.ts'
+
+type LogDir = LogDirs['dirs'][number]
+
+/** One log directory of a node that has several. */
+export interface LogDirStatus {
+  readonly path: string
+  /** The value for `replaced.log.dir.ids`. */
+  readonly id: string
+  /** `full` rejects produce requests, and `exhausted` also rejects offset commits. */
+  readonly state: 'online' | 'full' | 'exhausted' | 'hung' | 'offline'
+  readonly isCordoned: boolean
+  readonly replicaCount: number
+  /** The size of the replicas, without incomplete moves. A size is −1 if it is unknown. */
+  readonly sizeBytes: number
+  readonly totalBytes: number
+  readonly usableBytes: number
+  readonly reserveBytes: number
+  /** The age of the oldest pending disk operation. */
+  readonly waitMs: number
+  /** The counts include moves that have not started. */
+  readonly incomingMoveCount: number
+  readonly outgoingMoveCount: number
+  readonly incomingBytesRemaining: number
+}
+
+interface Options {
+  readonly nodeId: NodeId
+  readonly logDirs: LogDirs
+  readonly diskOf: (path: string) => DiskStack
+  readonly image: () => Image
+  readonly emit: EmitEvent
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
+
+const bytesRemaining = (moves: ReturnType<LogDirs['moves']['progress']>): number =>
+  sum(moves.map(({ log, copiedBytes }) => Math.max(0, log.sizeBytes - copiedBytes)))
+
+const unknownSizes = { totalBytes: -1, usableBytes: -1, reserveBytes: -1 }
+
+/** Reports on the directories of a node that has several. It reads only memory. */
+export class LogDirMonitor {
+  readonly #options: Options
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  /** Call it after `node.started`, which ends the conditions of the events before it. */
+  start(): void {
+    const { logDirs, nodeId, emit } = this.#options
+    const nodes = [nodeId]
+    // The error's message stays in the log, because it can name a topic that ACLs hide.
+    const emitIfFailed = ({ index, path, id, failure }: LogDir): void => {
+      if (index === 0 || failure === null) return
+      const facts = { logDirectory: path, directoryId: id, code: failure.code }
+      emit({ kind: 'disk.failed', about: { nodes }, facts })
+    }
+    for (const dir of logDirs.dirs) emitIfFailed(dir)
+    logDirs.onFailure(emitIfFailed)
+    logDirs.moves.onEnd = ({ log, source, target }, error) => {
+      const { topicName: name, partition, sizeBytes: bytes } = log
+      const about = { nodes, topics: [{ name, partitions: [[partition, partition] as const] }] }
+      const paths = { sourceDirectory: source.path, logDirectory: target.path }
+      if (error === null) emit({ kind: 'replica.moved', about, facts: { ...paths, bytes } })
+      else emit({ kind: 'replica.moveFailed', about, facts: { ...paths, code: error.code } })
+    }
+  }
+
+  get #spaces(): DiskSpace[] {
+    const { logDirs, diskOf } = this.#options
+    return logDirs.dirs.filter(({ failure }) => failure === null).map(dir => diskOf(dir.path).space)
+  }
+
+  /** The node as a whole is full only if all of its directories are. */
+  get state(): DiskState {
+    return diskStates.find(state => this.#spaces.some(each => each.state === state)) ?? 'hasRoom'
+  }
+
+  get sizes(): DiskSpace['sizes'] {
+    const known = this.#spaces.map(({ sizes }) => sizes).filter(each => each.totalBytes >= 0)
+    if (known.length === 0) return unknownSizes
+    // Elastic file systems report 8 EiB each, and the sum would overflow an int64.
+    const total = (key: keyof typeof unknownSizes): number =>
+      Math.min(sum(known.map(each => each[key])), Number.MAX_SAFE_INTEGER)
+    return {
+      totalBytes: total('totalBytes'),
+      usableBytes: total('usableBytes'),
+      reserveBytes: total('reserveBytes'),
+    }
+  }
+
+  get moveCount(): number {
+    return this.#options.logDirs.moves.progress().length
+  }
+
+  get moveBytesRemaining(): number {
+    return bytesRemaining(this.#options.logDirs.moves.progress())
+  }
+
+  /** A hung primary directory affects the whole node, and does not count. */
+  get offlinePaths(): string[] {
+    const { dirs } = this.#options.logDirs
+    return dirs.filter(dir => dir.index > 0 && !dir.isAvailable).map(({ path }) => path)
+  }
+
+  pathOf(topicId: TopicId, partition: number): string | undefined {
+    return this.#options.logDirs.dirOf(topicId, partition)?.path
+  }
+
+  replicasInFullDirs(): { readonly topic: string; readonly partition: number }[] {
+    return this.#options.logDirs.dirs
+      .flatMap(({ logs }) =>
+        logs === null || logs.room.state === 'hasRoom' ? [] : [...logs.logs()],
+      )
+      .map(({ topicName, partition }) => ({ topic: topicName, partition }))
+  }
+
+  describe(): LogDirStatus[] {
+    const { logDirs, diskOf, image, nodeId } = this.#options
+    const moves = logDirs.moves.progress()
+    return logDirs.dirs.map(dir => {
+      const { path, id, logs, replicaCount } = dir
+      const disk = logs && diskOf(path)
+      const incoming = moves.filter(({ target }) => target === dir)
+      return {
+        path,
+        id,
+        state: stateOf(dir),
+        isCordoned: isLogDirCordoned(image(), nodeId, path),
+        replicaCount,
+        sizeBytes: logs === null ? -1 : sum(Array.from(logs.logs(), log => log.sizeBytes)),
+        ...(disk?.space.sizes ?? unknownSizes),
+        waitMs: Math.round(disk?.waitMs() ?? 0),
+        incomingMoveCount: incoming.length,
+        outgoingMoveCount: moves.filter(({ log }) => log.logDirectory === path).length,
+        incomingBytesRemaining: bytesRemaining(incoming),
+      }
+    })
+  }
+
+  /** The health rules recognize these by their prefix, and do not repeat them. */
+  get warnings(): string[] {
+    const { logDirs, nodeId } = this.#options
+    return logDirs.dirs.flatMap(dir => {
+      const problem = problemText(dir)
+      return problem === null ? [] : `Log directory ${dir.path} of node ${nodeId} is ${problem}`
+    })
+  }
+}
+
+function stateOf({ logs, isHung }: LogDir): LogDirStatus['state'] {
+  if (logs === null) return 'offline'
+  if (isHung()) return 'hung'
+  return logs.room.state === 'hasRoom' ? 'online' : logs.room.state
+}
+
+function problemText(dir: LogDir): string | null {
+  const state = stateOf(dir)
+  if (state === 'online') return null
+  const replicas = count(dir.replicaCount, 'replica')
+  if (state === 'offline')
+    return (
+      `offline, with ${replicas}. Repair or mount its volume and restart the node. If its data ` +
+      `is lost, restart with replaced.log.dir.ids=${dir.id}`
+    )
+  if (state === 'hung')
+    return dir.index === 0
+      ? 'hung, which affects the whole node. Stop the node and check the volume.'
+      : `hung, which takes ${replicas} offline until I/O resumes. Check its volume.`
+  const rejected = state === 'full' ? 'produce requests' : 'all writes, including offset commits,'
+  return (
+    `full. It rejects ${rejected} for ${replicas}. To free space, move replicas to another ` +
+    `directory, ${diskRemedy}.`
+  )
+}
