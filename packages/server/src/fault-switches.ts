@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { LogEvent, Random } from '@trimaran/common'
+import type { AsyncDisk, LogEvent, Random } from '@trimaran/common'
+import { withIoErrors } from './failing-disk.ts'
 import type { NodeStorage } from './node-host.ts'
 import type { StorageOnDisk } from './node-storage.ts'
 import { isLoopback } from '@trimaran/runtime/addresses'
@@ -25,7 +26,9 @@ const plainText = 'text/plain; charset=utf-8'
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
   readonly #faults: DiskFaults
-  #disk: FaultyDisk | null = null
+  /** The disks that were online at startup, by their index in `log.dirs`. */
+  readonly #disks = new Map<number, FaultyDisk>()
+  readonly #failedIndexes = new Set<number>()
 
   constructor(options: FaultSwitchesOptions) {
     this.#options = options
@@ -33,20 +36,31 @@ export class FaultSwitches {
   }
 
   wrap(storage: StorageOnDisk): NodeStorage {
-    this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#faults)
     const store = new FaultyQuorumStore(storage.store, this.#faults)
     return {
       identity: storage.identity,
       durable: storage.durable,
       logDirectory: storage.logDirectory,
-      disk: this.#disk,
-      secondaryLogDirs: storage.secondaryLogDirs,
+      disk: this.#wrapDisk(0, storage.disk, storage.logDirectory),
+      secondaryLogDirs: storage.secondaryLogDirs?.map((each, at) => {
+        if ('failure' in each) return each
+        // All directories of a `StorageOnDisk` have the same kind of disk.
+        const disk = this.#wrapDisk(at + 1, each.disk as AsyncDisk, each.path)
+        const hasFailed = (): boolean => this.#failedIndexes.has(at + 1)
+        return { ...each, disk: withIoErrors(disk, each.path, hasFailed) }
+      }),
       ...(storage.ballast && { ballast: storage.ballast }),
       store,
       journal: storage.journal,
       close: () => storage.close(),
       abandon: () => storage.abandon(),
     }
+  }
+
+  #wrapDisk(index: number, disk: AsyncDisk, path: string): FaultyDisk {
+    const faulty = new FaultyDisk(disk, path, this.#faults)
+    this.#disks.set(index, faulty)
+    return faulty
   }
 
   /** Returns false if the request is not for a /faults/ route. */
@@ -95,18 +109,32 @@ export class FaultSwitches {
         this.#faults.bytesPerSecond = Infinity
         this.#faults.isFull = false
         return null
+      case 'failed-log-dir': {
+        const index = parseSmallInteger(parameters.get('index'))
+        if (index === 0 || !this.#disks.has(index))
+          return 'index must name an online entry of log.dirs after the first, which has index 0'
+        logEvent('warn', 'fault injected: failed log directory', { index })
+        this.#failedIndexes.add(index)
+        return null
+      }
       case 'power-cut':
         return this.#cutPower()
       default:
-        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk or power-cut'
+        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1 or power-cut'
     }
   }
 
   #cutPower(): string | null {
-    const disk = this.#disk
-    if (disk === null) return 'the node has not opened its disk yet'
-    disk.betweenNameChanges(() => {
-      const lost = disk.unsynced.cutPower(this.#options.random)
+    const disks = [...this.#disks.values()]
+    if (disks.length === 0) return 'the node has not opened its disk yet'
+    FaultyDisk.betweenNameChanges(disks, () => {
+      const lost = disks
+        .map(({ unsynced }) => unsynced.cutPower(this.#options.random))
+        .reduce((a, b) => ({
+          bytes: a.bytes + b.bytes,
+          files: a.files + b.files,
+          names: a.names + b.names,
+        }))
       this.#options.logEvent('fatal', 'fault injected: power loss', { ...lost })
       this.#options.die()
     })

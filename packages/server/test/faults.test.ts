@@ -150,6 +150,11 @@ async function switches(): Promise<{
   const storage = faults.wrap({
     ...new MemoryStorage(identity).open(),
     disk: new NodeDisk(newRoot()),
+    secondaryLogDirs: [newRoot(), newRoot()].map(path => ({
+      id: path,
+      path,
+      disk: new NodeDisk(path),
+    })),
   })
   server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => null, faults.handle.bind(faults))
   return Object.assign(state, { storage, url: `http://127.0.0.1:${server.port}/faults` })
@@ -175,6 +180,40 @@ test('faults are injected over HTTP', async () => {
   expect(state.deaths).toBe(0)
   expect(await post('power-cut')).toBe(200)
   expect(state.deaths).toBe(1)
+})
+
+test('full, slow and power faults affect every log directory', async () => {
+  const { url, storage } = await switches()
+  const post = (fault: string) => fetch(`${url}/${fault}`, { method: 'POST' })
+  const directories = storage.secondaryLogDirs
+  await post('full-disk')
+  for (const { disk } of directories) expect(() => disk.makeDirectory('a')).toThrow('no space')
+  await post('repaired-disk')
+  await post('slow-disk?ms=100')
+  const unsynced = Buffer.alloc(100, 1)
+  for (const { disk } of directories) {
+    disk.open('log', { create: true }).append([unsynced])
+    const startMs = performance.now()
+    disk.syncDirectory('')
+    expect(performance.now() - startMs).toBeGreaterThan(20)
+  }
+  await post('power-cut')
+  for (const { path } of directories)
+    expect(fs.readFileSync(join(path, 'log'))).not.toEqual(unsynced)
+})
+
+test('a failed log directory returns I/O errors, and the others keep working', async () => {
+  const { url, storage } = await switches()
+  const fail = async (index: string) =>
+    (await fetch(`${url}/failed-log-dir?index=${index}`, { method: 'POST' })).status
+  const [second, third] = storage.secondaryLogDirs.map(({ disk }) => disk)
+  const file = await third.openAsync('log', { create: true })
+  for (const invalid of ['', '0', '3', 'x']) expect(await fail(invalid)).toBe(400)
+  expect(await fail('2')).toBe(200)
+  await expect(file.sync()).rejects.toThrow('i/o error')
+  file.close()
+  expect(() => third.list('')).toThrow('i/o error')
+  expect([storage.disk.list(''), second.list('')]).toEqual([[], []])
 })
 
 test('other paths are not handled as faults, however odd they are', async () => {

@@ -153,12 +153,13 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   /**
-   * Calls `use` when no create, rename or delete is in flight, so that `unsynced` knows every
-   * file's path.
+   * Calls `use` when no create, rename or delete is in flight on any of the disks, so that
+   * `unsynced` knows every file's path.
    */
-  betweenNameChanges(use: () => void): void {
-    if (this.#nameChanges.size === 0) use()
-    else void Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use))
+  static betweenNameChanges(disks: readonly FaultyDisk[], use: () => void): void {
+    const changes = disks.flatMap(disk => [...disk.#nameChanges])
+    if (changes.length === 0) use()
+    else void Promise.allSettled(changes).then(() => FaultyDisk.betweenNameChanges(disks, use))
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
