@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import {
   claimDirectory,
   type DirectoryIdentity,
@@ -11,6 +11,7 @@ import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
+import type { OnlineLogDir } from './node/node-options.ts'
 import { LevelQuorumStore, type WhenFull } from '@trimaran/storage/quorum-store/level-quorum-store'
 import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
@@ -137,15 +138,26 @@ async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   return () => lock.close()
 }
 
+/** Kafka's tools accept only absolute paths. Nothing is written to this one. */
+export const memoryLogDirectory = '/memory/data'
+
 /** The storage of an in-memory node. Like a disk, it survives a kill and restart. */
 export class MemoryStorage {
   readonly #identity: DirectoryIdentity
   readonly #disk = new MemoryDisk()
   readonly journal = new Journal()
   readonly #quorum = new MemoryQuorumStore()
+  readonly #logDirectory: string
+  readonly #secondaries = new Map<string, OnlineLogDir>()
 
-  constructor(identity: DirectoryIdentity) {
+  constructor(identity: DirectoryIdentity, logDirectory = memoryLogDirectory) {
     this.#identity = identity
+    this.#logDirectory = logDirectory
+  }
+
+  /** Adds an empty log directory, or replaces the one at `path`, as of the next `open`. */
+  formatLogDir(path: string, id: Uuid): void {
+    this.#secondaries.set(path, { id, path, disk: new MemoryDisk(), probePath: path })
   }
 
   open(): NodeStorage {
@@ -153,7 +165,8 @@ export class MemoryStorage {
       identity: this.#identity,
       disk: this.#disk,
       journal: this.journal,
-      logDirectory: 'logs',
+      logDirectory: this.#logDirectory,
+      secondaryLogDirs: this.#secondaries.size > 0 ? [...this.#secondaries.values()] : undefined,
       ...this.#quorum.open(),
       close: () => Promise.resolve(),
       abandon: () => Promise.resolve(),

@@ -9,6 +9,7 @@ export type {
 export type { FailNextOptions } from './in-process/failing-rule.ts'
 export type {
   ConfigValues,
+  LogDirControls,
   NewTopicOptions,
   OneWayCut,
   SecurityOptions,

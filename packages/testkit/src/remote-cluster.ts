@@ -152,6 +152,13 @@ export class RemoteCluster implements TestCluster {
   readonly configureGroup = this.#asyncMethod('configureGroup')
   readonly deleteGroup = this.#asyncMethod('deleteGroup')
 
+  readonly logDirs: TestCluster['logDirs'] = {
+    paths: this.#syncMethod('logDirs.paths'),
+    fail: this.#asyncMethod('logDirs.fail'),
+    repair: this.#asyncMethod('logDirs.repair'),
+    replace: this.#asyncMethod('logDirs.replace'),
+  }
+
   readonly clock: TestCluster['clock'] = {
     advance: this.#asyncMethod('clock.advance'),
     jump: this.#asyncMethod('clock.jump'),

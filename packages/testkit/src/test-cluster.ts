@@ -25,6 +25,7 @@ type Shared = Pick<
   | 'heal'
   | 'failNext'
   | 'clock'
+  | 'logDirs'
   | 'leaderOf'
   | 'controller'
   | 'coordinatorOf'

@@ -40,6 +40,8 @@ test('workers have clusters of their own, and names that do not collide', async 
   await Promise.all(leases.map(lease => lease.end()))
   await using next = (await begun(one)).cluster
   expect(next.topicNames()).toEqual([])
+  expect(next.logDirs.paths(1)).toEqual(['/memory/data'])
+  await expect(next.logDirs.fail(1, '/memory/data')).rejects.toThrow('one log directory')
   expect(next.leaderOf('orders', 0)).toBe(null)
 })
 

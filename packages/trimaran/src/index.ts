@@ -11,6 +11,7 @@ export type {
   FailingReport,
   FailNextOptions,
   Failure,
+  LogDirControls,
   NewTopicOptions,
   NodeReport,
   OneWayCut,

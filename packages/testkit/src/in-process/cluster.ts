@@ -1,10 +1,5 @@
-import {
-  ClusterError,
-  type ClusterEvent,
-  type LogEvent,
-  type NodeId,
-  randomUuid,
-} from '@trimaran/common'
+import { ClusterError, randomUuid } from '@trimaran/common'
+import type { ClusterEvent, LogEvent, NodeId } from '@trimaran/common'
 import { storedClusterId } from '@trimaran/config/data-directory'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
@@ -25,6 +20,7 @@ import { requireRunningTimers } from './fake-timers.ts'
 import { warnIfNotStopped } from './unstopped-warning.ts'
 import { Groups } from './groups.ts'
 import { LinkFaults } from './link-faults.ts'
+import { logDirControls } from './log-dir-controls.ts'
 import { Member, type MemberContext } from './member.ts'
 import { dataDirectoryOf, memberConfig } from './member-config.ts'
 import { Members } from './members.ts'
@@ -342,9 +338,9 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Restores the cluster to a clean state for the next test. It heals network partitions, resumes
-   * paused nodes and starts stopped ones. It reverts `failNext`, `clock.jump` and changes to
-   * configs, ACLs, users and quotas. It aborts open transactions, and deletes all topics and
-   * groups. On a healthy cluster this takes a few milliseconds.
+   * paused nodes and starts stopped ones. It reverts `failNext`, `logDirs.fail`, `clock.jump` and
+   * changes to configs, ACLs, users and quotas. It aborts open transactions, and deletes all topics
+   * and groups. On a healthy cluster this takes a few milliseconds.
    */
   async reset(): Promise<void> {
     this.#prepareToStart()
@@ -353,7 +349,8 @@ export class Cluster implements AsyncDisposable {
     this.#requests.cancelAll()
     this.#clock.jump(systemClock.wallMs())
     this.heal()
-    for (const member of this.#members.all) member.resume()
+    await Promise.all(this.#members.all.map(member => member.clearFaults()))
+    this.throwIfStopped()
     const down = this.#members.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
     await this.#admin.awaitAllUnfenced('not all nodes rejoined the cluster')
@@ -373,6 +370,9 @@ export class Cluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop()
   }
+
+  /** Lists, fails, repairs and replaces the log directories of a node. */
+  readonly logDirs = logDirControls(this.#admin, nodeId => this.restart(nodeId))
 
   // Network faults
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { LogEvent, NodeId } from '@trimaran/common'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
+import { memoryLogDirectory } from '@trimaran/server/node-storage'
 import { asText, type StartClusterOptions } from './options.ts'
 import type { ClusterSecurity } from './security.ts'
 
@@ -25,10 +26,12 @@ export function memberConfig(
   /** Addresses of other nodes, `host:port,…`, for a node that joins a running cluster. */
   bootstrapServers: string | null = null,
 ): ServerConfig {
-  const { directory, config, ports, inMemory = true, secured } = options
+  const { directory, config, ports, inMemory = true, logDirs = 1, secured } = options
   const given = asText(config)
   const superUsers = [secured?.settings['super.users'] ?? [], given['super.users'] ?? []].flat()
   const replicas = String(Math.min(3, options.nodes))
+  const first = inMemory ? memoryLogDirectory : dataDirectoryOf(directory ?? '', nodeId)
+  const others = Array.from({ length: logDirs - 1 }, (_, at) => `${first}-${at + 2}`)
   const loaded = loadConfig({
     overrides: {
       'offsets.topic.replication.factor': replicas,
@@ -64,7 +67,7 @@ export function memberConfig(
       listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
       'controller.listener.names': 'CONTROLLER',
       ...(bootstrapServers !== null && { 'controller.quorum.bootstrap.servers': bootstrapServers }),
-      ...(inMemory ? {} : { 'log.dirs': dataDirectoryOf(directory ?? '', nodeId) }),
+      'log.dirs': [first, ...others].join(),
     },
   })
   for (const { level, phrase, fields } of loaded.notices) logEvent(level, phrase, fields)

@@ -7,6 +7,7 @@ import { NodeHost, type NodeStorage } from '@trimaran/server/node-host'
 import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
 import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
+import type { LogDirFaults } from './log-dir-faults.ts'
 import { loopbackHost, type MemberPorts, withPorts } from './member-config.ts'
 import { MemberConsole } from './member-console.ts'
 import { PauseGate } from './pause-gate.ts'
@@ -31,6 +32,8 @@ export interface MemberContext {
 export class Member {
   readonly nodeId: NodeId
   readonly console: MemberConsole | null
+  /** Null if the node has one log directory. */
+  logDirFaults: LogDirFaults | null = null
   readonly #config: ServerConfig
   readonly #context: MemberContext
   readonly #memory: MemoryStorage | null
@@ -55,7 +58,7 @@ export class Member {
     this.#context = context
     const { clusterId, random } = context
     const identity = { clusterId, nodeId, directoryId: randomUuid(random) }
-    this.#memory = inMemory ? new MemoryStorage(identity) : null
+    this.#memory = inMemory ? new MemoryStorage(identity, config.logDirs[0]) : null
   }
 
   get state(): MemberState {
@@ -65,6 +68,10 @@ export class Member {
   /** The broker configs that the node was started with. */
   get properties(): ReadonlyMap<string, string> {
     return this.#config.properties
+  }
+
+  get logDirs(): readonly string[] {
+    return this.#config.logDirs
   }
 
   get ports(): MemberPorts {
@@ -152,7 +159,7 @@ export class Member {
       random,
       logEvent: (level, message, fields) => logEvent(level, message, { nodeId, ...fields }),
       openStorage: async () => {
-        const storage = await this.#openStorage()
+        const storage = await this.#openStorageWithFaults()
         storage.journal.subscribe(this.#context.onEvent)
         return { ...storage, store: gate.store(storage.store) }
       },
@@ -231,6 +238,14 @@ export class Member {
     this.#context.links.onResumed(this.nodeId)
   }
 
+  /** Resumes the node and repairs its log directories. A node with a failed one is left down. */
+  async clearFaults(): Promise<void> {
+    this.resume()
+    if (!this.logDirFaults?.failedPaths.size) return
+    this.logDirFaults.failedPaths.clear()
+    await this.kill()
+  }
+
   /** Marks the node as down, which cancels a start in progress. */
   #detachHost(): NodeHost | null {
     const host = this.#host
@@ -241,12 +256,23 @@ export class Member {
     return host
   }
 
+  async #openStorageWithFaults(): Promise<NodeStorage> {
+    if (this.logDirs.length === 1) return this.#openStorage()
+    const { LogDirFaults: Faults } = await import('./log-dir-faults.ts')
+    this.logDirFaults ??= new Faults(this.logDirs.slice(1), this.#memory, this.#context.random)
+    return this.logDirFaults.open(() => this.#openStorage())
+  }
+
   #openStorage(): Promise<NodeStorage> {
     if (this.#memory !== null) return Promise.resolve(this.#memory.open())
     return openDiskStorage({
       logEvent: this.#context.logEvent,
       dataDirectory: this.#config.dataDirectory,
       metadataDirectory: this.#config.metadataDirectory,
+      logDirs: this.logDirs,
+      replacedLogDirIds: this.#config.replacedLogDirIds.concat(
+        this.logDirFaults?.replacedIds ?? [],
+      ),
       clusterId: this.#context.clusterId,
       nodeId: this.nodeId,
       random: this.#context.random,

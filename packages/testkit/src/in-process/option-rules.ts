@@ -90,6 +90,7 @@ export function checkStart(options: StartClusterOptions): void {
         ),
       ),
       directory: optional(warnOnlyIf(value => value === '', text('a directory path'))),
+      logDirs: optional(integer('an integer from 1 to 32', 1, 32)),
       ports: optional(
         warnOnlyIf(
           always,
@@ -117,6 +118,7 @@ export function checkStart(options: StartClusterOptions): void {
       brokers: 'nodes',
       port: 'ports',
       dir: 'directory',
+      disks: 'logDirs',
       secure: 'security',
       sasl: 'security',
       ssl: 'security',
@@ -128,6 +130,8 @@ export function checkStart(options: StartClusterOptions): void {
   }
   if (inMemory && directory !== undefined)
     warn('startCluster: directory is ignored unless inMemory is false')
+  if (options.config?.['log.dirs'] !== undefined)
+    warn('startCluster: log.dirs is ignored; use the options directory and logDirs')
   if (Array.isArray(ports) && ports.length < nodes)
     warn(
       `startCluster: ports lists ${ports.length} for ${nodes} nodes; the other nodes use free ports`,

@@ -21,6 +21,8 @@ export interface StartClusterOptions {
   readonly inMemory?: boolean
   /** The data directory, required with `inMemory: false`. Each node gets a subdirectory. */
   readonly directory?: string
+  /** The number of log directories per node, up to 32. Defaults to 1. See `cluster.logDirs`. */
+  readonly logDirs?: number
   /** The client ports, one per node. Defaults to free ports. */
   readonly ports?: readonly number[]
   /** Broker configs for every node. */
@@ -60,4 +62,20 @@ export interface NewTopicOptions {
 export interface OneWayCut {
   readonly from: readonly NodeId[]
   readonly to: readonly NodeId[]
+}
+
+/**
+ * Disk failures in a cluster with several `logDirs`. They apply to the directories after the first,
+ * because a node cannot run without that one. If the node is connected to the controller, a change
+ * resolves when it has propagated.
+ */
+export interface LogDirControls {
+  /** Returns the absolute paths of a node's log directories, as DescribeLogDirs reports them. */
+  paths(nodeId: NodeId): string[]
+  /** Fails all I/O in a directory, which takes its replicas offline, also after a restart. */
+  fail(nodeId: NodeId, path: string): Promise<void>
+  /** Ends the failure of a directory, keeps its data, and restarts the node. */
+  repair(nodeId: NodeId, path: string): Promise<void>
+  /** Replaces a directory with an empty one, and restarts the node. */
+  replace(nodeId: NodeId, path: string): Promise<void>
 }
