@@ -25,6 +25,14 @@ const faultTable = {
   'fill-disk': { remedy: 'repair-disk', mechanism: 'route' },
   /** Simulates power loss: the node dies and loses data that was not fsynced. */
   'cut-power': { remedy: 'start', mechanism: 'route' },
+  /** Fails all I/O in a log directory after the first. The remedy restarts the node. */
+  'fail-log-dir': { remedy: 'repair-log-dir', mechanism: 'logDirs' },
+  /** Like `fail-log-dir`, but the remedy restarts the node with an empty directory. */
+  'lose-log-dir': { remedy: 'replace-log-dir', mechanism: 'logDirs' },
+  /** Moves the node's replicas between its log directories, and kills it meanwhile. */
+  'kill-during-move': { remedy: 'start', mechanism: 'logDirs' },
+  /** Like `kill-during-move`, with a power loss. */
+  'cut-power-during-move': { remedy: 'start', mechanism: 'logDirs' },
   /** Deletes partition directories. This fault and those below require a stopped node. */
   'remove-partitions': { remedy: 'start', mechanism: 'files' },
   /** Truncates segments to zero bytes. */
@@ -60,6 +68,9 @@ export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
 export const isFileFault = (name: string): name is Harm =>
   isFault(name) && mechanismOf(name) === 'files'
+/** These faults can destroy data, so only a temporary cluster supports them. */
+export const isDestructive = (name: string): boolean =>
+  isFault(name) && ['files', 'logDirs'].includes(mechanismOf(name))
 export const fileFaults: readonly Harm[] = faults.filter(isFileFault)
 /** These faults require an earlier `back-up` of the node. */
 export const restoreFaults: readonly Harm[] = ['restore-data', 'restore-quorum']
@@ -70,4 +81,5 @@ export const routes = {
   'repair-disk': '/faults/repaired-disk',
   'fill-disk': '/faults/full-disk',
   'cut-power': '/faults/power-cut',
+  'fail-log-dir': '/faults/failed-log-dir',
 } as const satisfies Partial<Record<Action, string>>

@@ -6,7 +6,14 @@ import type { Leaders, Target } from './targets/target.ts'
  * A node can become ready only if the other nodes are reachable and not paused, so those faults are
  * reverted first.
  */
-const remedyOrder: readonly Remedy[] = ['reconnect', 'resume', 'start', 'repair-disk']
+const remedyOrder: readonly Remedy[] = [
+  'reconnect',
+  'resume',
+  'start',
+  'repair-disk',
+  'repair-log-dir',
+  'replace-log-dir',
+]
 
 /** Injects a scenario's faults, reports each one, and tracks which are still active. */
 export class Nemesis {

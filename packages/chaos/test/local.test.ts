@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
-import { faults, isFileFault, remedyOf, routes } from '../src/faults.ts'
+import { faults, isDestructive, remedyOf, routes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/local-cluster/processes/node-config'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
@@ -28,7 +28,7 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
   const switches = ['cut-power', 'fill-disk', 'kill', 'pause', 'slow-disk', 'stop']
   expect(can(null)).toEqual(switches)
   const network = await LinkNetwork.open(state)
-  expect(can(network)).toEqual(faults.filter(fault => !isFileFault(fault)).toSorted())
+  expect(can(network)).toEqual(faults.filter(fault => !isDestructive(fault)).toSorted())
   network.close()
 })
 
@@ -42,6 +42,7 @@ test('a fault on a node that exited unexpectedly fails with an error', async () 
 test("a target without access to the cluster's files rejects file faults", async () => {
   const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, port + 10)), ['t'], null)
   await expect(target.act('new-disk', 1)).rejects.toThrow('requires a temporary cluster')
+  await expect(target.act('lose-log-dir', 1)).rejects.toThrow('requires a temporary cluster')
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {

@@ -124,3 +124,20 @@ test('a running node, a missing backup and missing files are errors that change 
   await expect(files.backUp(1)).rejects.toThrow('Node 1 is running')
   expect(contentOf(data)).toEqual(before)
 })
+
+test.each(fileFaults.filter(fault => !fault.endsWith('quorum')))(
+  '%s reaches a partition in the second log directory',
+  async fault => {
+    const directory = fs.mkdtempSync(join(scratch, 'cluster-'))
+    const second = join(directory, 'node-1/data-2')
+    const files = new NodeFiles(directory, new Prng(1), 2)
+    write(join(directory, 'node-1/data'), 'o', ['meta.properties'])
+    write(second, 'o', [segment, topicId])
+    await files.backUp(1)
+    write(second, 'n', [segment, topicId])
+    const before = contentOf(second)
+    await files.applyFault(fault, 1)
+    expect(contentOf(second)).not.toEqual(before)
+    expect(kindOf(contentOf(second)[segment]) === 'old').toBe(fault === 'restore-data')
+  },
+)

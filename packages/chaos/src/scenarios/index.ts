@@ -2,6 +2,7 @@ import { allKill } from './all-kill.ts'
 import { controllerKill } from './controller-kill.ts'
 import { blackout, diskFull, powerLoss, slowDisk } from './disk.ts'
 import { leaderKill } from './leader-kill.ts'
+import { logDirs } from './log-dirs.ts'
 import { createMixScenario } from './mix.ts'
 import { operator } from './operator.ts'
 import { controllerPartition, oneWayPartition, partition, slowLinks } from './partition.ts'
@@ -39,4 +40,5 @@ export const scenarios: readonly Scenario[] = [
   blackout,
   uncleanElection,
   operator,
+  logDirs,
 ]

@@ -38,6 +38,8 @@ export interface Scenario {
    * quorum.
    */
   readonly nodesMin?: number
+  /** The default number of log directories per node of a temporary cluster. */
+  readonly logDirs?: number
   /** Broker configs for each node of a temporary cluster. */
   readonly settings?: Settings
   /** Configs for all topics. */

@@ -9,6 +9,7 @@ export function composeInjector(cluster: ComposeCluster): Injector {
     signal: true,
     proxy: false,
     files: false,
+    logDirs: false,
     route: cluster.hasFaultRoutes,
   }
   // Docker can disconnect a container from its network, but cannot block individual links.

@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { signal } from '@trimaran/local-cluster/processes/processes'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { faults, isFault, isFileFault, remedyOf, type Action } from '../faults.ts'
+import { faults, isDestructive, isFault, remedyOf, type Action } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
 export interface Hooks {
@@ -47,10 +47,10 @@ export async function loadHookCommands(file: string): Promise<Hooks['commands']>
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
   const command = shellWord(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
-  const invalid = words.filter(word => !isFault(word) || isFileFault(word))
+  const invalid = words.filter(word => !isFault(word) || isDestructive(word))
   if (invalid.length > 0 || words.length === 0) {
     throw new UsageError(
-      `"${file} can" printed "${words.join(' ')}". It must print one or more of: ${faults.filter(fault => !isFileFault(fault)).join(' ')}.`,
+      `"${file} can" printed "${words.join(' ')}". It must print one or more of: ${faults.filter(fault => !isDestructive(fault)).join(' ')}.`,
     )
   }
   const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])

@@ -16,6 +16,7 @@ import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/p
 import type { LinkNetwork } from '../network/link-network.ts'
 import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'
+import type { NodeLogDirs } from './node-log-dirs.ts'
 import { pendingQuorumCondition } from './quorum-obstacle.ts'
 import type { Leaders, Target } from './target.ts'
 
@@ -48,13 +49,17 @@ export class LocalTarget implements Target {
   readonly #network: LinkNetwork | null
   /** Null unless the run is allowed to destroy the cluster's files. */
   readonly #files: NodeFiles | null
+  /** Null unless the cluster is temporary and has several log directories per node. */
+  readonly #logDirs: NodeLogDirs | null
 
   constructor(
     cluster: ProcessCluster,
     topics: readonly string[],
     network: LinkNetwork | null,
     files: NodeFiles | null = null,
+    logDirs: NodeLogDirs | null = null,
   ) {
+    this.#logDirs = logDirs
     this.#files = files
     this.#cluster = cluster
     this.#topics = topics
@@ -66,6 +71,7 @@ export class LocalTarget implements Target {
       proxy: network !== null,
       route,
       files: files !== null,
+      logDirs: route && logDirs !== null,
     }
     this.can = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
   }
@@ -99,6 +105,21 @@ export class LocalTarget implements Target {
         // The node dies before it responds.
         await this.#post(node, routes[action]).catch(() => {})
         return this.#requireExit(node, action, powerCutTimeoutMs)
+      case 'fail-log-dir':
+      case 'lose-log-dir':
+        return this.#requireLogDirs(action).fail(node, { isLost: action === 'lose-log-dir' })
+      case 'repair-log-dir':
+      case 'replace-log-dir':
+        // This throws if the node has exited, which a failed directory must not cause.
+        this.#cluster.pid(node)
+        await this.#stop(node)
+        if (action === 'replace-log-dir') await this.#requireLogDirs(action).replaceLost(node)
+        return this.#start(node)
+      case 'kill-during-move':
+      case 'cut-power-during-move':
+        return this.#requireLogDirs(action).crashDuringMoves(node, () =>
+          this.act(action === 'kill-during-move' ? 'kill' : 'cut-power', node),
+        )
       default:
         if (this.#files === null)
           throw new CliError(
@@ -110,9 +131,15 @@ export class LocalTarget implements Target {
     }
   }
 
+  #requireLogDirs(action: Action): NodeLogDirs {
+    if (this.#logDirs !== null) return this.#logDirs
+    throw new CliError(`${action} requires a temporary cluster with --log-dirs 2 or more.`)
+  }
+
   async healed(onWait?: (awaited: string) => void): Promise<void> {
     const problem = async (): Promise<string | null> => {
-      const pending = await this.#pendingCondition()
+      const pending =
+        (await this.#pendingCondition()) ?? (await this.#logDirs?.pendingCondition()) ?? null
       if (pending !== null) onWait?.(pending.awaited)
       return pending?.detail ?? null
     }
@@ -122,8 +149,9 @@ export class LocalTarget implements Target {
 
   async #pendingCondition(): Promise<PendingCondition | null> {
     const cluster = this.#cluster
-    if (this.#files === null) return cluster.pendingCondition({ topics: this.#topics })
-    // File faults also affect the internal topics and the quorum.
+    if ((this.#files ?? this.#logDirs) === null)
+      return cluster.pendingCondition({ topics: this.#topics })
+    // File and directory faults also affect the internal topics and the quorum.
     return (
       (await cluster.pendingCondition()) ??
       pendingQuorumCondition(cluster.bootstrapServers, this.nodes)

@@ -1,6 +1,6 @@
 import { appendFile, cp, open, readdir, rm, stat, truncate } from 'node:fs/promises'
-import { join, relative } from 'node:path'
-import { nodeDirectory, readPid } from '@trimaran/local-cluster/processes/state'
+import { basename, join, relative } from 'node:path'
+import { logDirsOf, nodeDirectory, readPid } from '@trimaran/local-cluster/processes/state'
 import { equalBytes, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { Harm } from '../faults.ts'
@@ -31,19 +31,22 @@ interface ZeroedRange {
 export class NodeFiles {
   readonly #directory: string
   readonly #random: Prng
+  readonly #logDirCount: number
   readonly #zeroedRanges: ZeroedRange[] = []
 
-  constructor(directory: string, random: Prng) {
+  constructor(directory: string, random: Prng, logDirCount = 1) {
+    this.#logDirCount = logDirCount
     this.#directory = directory
     this.#random = random
   }
 
-  /** Backs up the node's data and quorum directory, replacing the previous backup. */
+  /** Backs up the node's log directories and quorum directory, replacing the previous backup. */
   async backUp(node: number): Promise<void> {
     this.#requireStopped(node, 'back-up')
     await rm(this.#backupDirectory(node), { recursive: true, force: true })
-    await copy(this.#dataDirectory(node), this.#backupDirectory(node))
-    await this.#logFault(node, 'back-up', [this.#dataDirectory(node)])
+    for (const path of this.#logDirs(node))
+      await copy(path, join(this.#backupDirectory(node), basename(path)))
+    await this.#logFault(node, 'back-up', this.#logDirs(node))
   }
 
   async applyFault(fault: Harm, node: number): Promise<void> {
@@ -70,7 +73,7 @@ export class NodeFiles {
 
   /** Applies the fault, and returns a description of each affected file. */
   async #applyFault(fault: Harm, node: number): Promise<readonly string[]> {
-    const data = this.#dataDirectory(node)
+    const data = this.#logDirs(node)
     switch (fault) {
       case 'remove-partitions':
         return mapSequentially(this.#randomSubset(await partitionsIn(data)), remove)
@@ -91,13 +94,11 @@ export class NodeFiles {
           this.#zeroPage(node, segment),
         )
       case 'remove-quorum':
-        return mapSequentially((await namesIn(data)).filter(isQuorum), name =>
-          remove(join(data, name)),
-        )
+        return mapSequentially((await pathsIn(data)).filter(isQuorum), remove)
       case 'new-disk':
-        return mapSequentially(await namesIn(data), name => remove(join(data, name)))
+        return mapSequentially(await pathsIn(data), remove)
       case 'restore-data':
-        return this.#restore(node, name => !isQuorum(name))
+        return this.#restore(node, path => !isQuorum(path))
       case 'restore-quorum':
         return this.#restore(node, isQuorum)
     }
@@ -114,7 +115,7 @@ export class NodeFiles {
   /**
    * Picks some partitions and returns one segment of each: the last non-empty one, or a random one.
    */
-  async #randomSegments(data: string): Promise<readonly Segment[]> {
+  async #randomSegments(data: readonly string[]): Promise<readonly Segment[]> {
     const logs = await Promise.all((await partitionsIn(data)).map(segmentsIn))
     return this.#randomSubset(logs.filter(segments => segments.length > 0)).map(segments =>
       this.#random.pick(this.#random.chance(1, 2) ? segments.slice(-1) : segments),
@@ -135,13 +136,14 @@ export class NodeFiles {
     return `${path} at byte ${position}`
   }
 
-  async #restore(node: number, matches: (name: string) => boolean): Promise<readonly string[]> {
-    const [data, backup] = [this.#dataDirectory(node), this.#backupDirectory(node)]
-    const saved = (await namesIn(backup)).filter(matches)
+  async #restore(node: number, matches: (path: string) => boolean): Promise<readonly string[]> {
+    const [data, backup] = [this.#logDirs(node), this.#backupDirectory(node)]
+    const saved = (await pathsIn(await pathsIn([backup]))).filter(matches)
     if (saved.length === 0)
       throw new CliError(`Node ${node} has no backup to restore; call nemesis.backUp first.`)
-    await mapSequentially((await namesIn(data)).filter(matches), name => remove(join(data, name)))
-    return mapSequentially(saved, name => copy(join(backup, name), join(data, name)))
+    await mapSequentially((await pathsIn(data)).filter(matches), remove)
+    const nodePath = nodeDirectory(this.#directory, node)
+    return mapSequentially(saved, path => copy(path, join(nodePath, relative(backup, path))))
   }
 
   #requireStopped(node: number, action: string): void {
@@ -162,8 +164,8 @@ export class NodeFiles {
     return appendFile(join(directoryOfNode, 'faults.log'), lines.join(''))
   }
 
-  #dataDirectory(node: number): string {
-    return join(nodeDirectory(this.#directory, node), 'data')
+  #logDirs(node: number): string[] {
+    return logDirsOf(this.#directory, node, this.#logDirCount)
   }
 
   #backupDirectory(node: number): string {
@@ -171,7 +173,7 @@ export class NodeFiles {
   }
 }
 
-const isQuorum = (name: string): boolean => name === quorumDirectoryName
+const isQuorum = (path: string): boolean => basename(path) === quorumDirectoryName
 
 /** Runs `work` on each item sequentially, so that random draws are deterministic for a seed. */
 async function mapSequentially<T>(
@@ -230,15 +232,22 @@ async function namesIn(directory: string, kind?: 'isFile' | 'isDirectory'): Prom
     .toSorted()
 }
 
-const partitionsIn = async (data: string): Promise<string[]> =>
-  (await namesIn(data, 'isDirectory'))
-    .filter(name => partitionDirectoryPattern.test(name))
-    .map(name => join(data, name))
+async function pathsIn(directories: readonly string[], kind?: 'isDirectory'): Promise<string[]> {
+  const found = directories.map(async directory =>
+    (await namesIn(directory, kind)).map(name => join(directory, name)),
+  )
+  return (await Promise.all(found)).flat()
+}
+
+const partitionsIn = async (data: readonly string[]): Promise<string[]> =>
+  (await pathsIn(data, 'isDirectory')).filter(path =>
+    partitionDirectoryPattern.test(basename(path)),
+  )
 
 const filesIn = async (folder: string, matches: (name: string) => boolean): Promise<string[]> =>
   (await namesIn(folder, 'isFile')).filter(matches).map(name => join(folder, name))
 
-async function topicIdFilesIn(data: string): Promise<string[]> {
+async function topicIdFilesIn(data: readonly string[]): Promise<string[]> {
   const found = (await partitionsIn(data)).map(folder =>
     filesIn(folder, name => name === 'partition.metadata'),
   )

@@ -11,6 +11,7 @@ export interface TemporaryOptions {
   readonly purpose: string
   readonly nodes: number
   readonly port: number
+  readonly logDirs?: number
   /** Network faults require proxies. */
   readonly hasProxies: boolean
 }
@@ -33,9 +34,10 @@ export class TemporaryCluster {
     purpose,
     nodes,
     port,
+    logDirs,
     hasProxies,
   }: TemporaryOptions): Promise<TemporaryCluster> {
-    const state = newCluster(nodes, port)
+    const state = newCluster(nodes, port, logDirs)
     const network = hasProxies ? await LinkNetwork.open(state) : null
     const directory = mkdtempSync(join(tmpdir(), `trimaran-${purpose}-`))
     return new TemporaryCluster(new ProcessCluster(directory, state), network)

@@ -7,7 +7,7 @@ import { respawnSync } from '@trimaran/local-cluster/processes/processes'
 import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
-import { isFault, isFileFault, mechanismOf } from '@trimaran/chaos/faults'
+import { isDestructive, isFault, mechanismOf } from '@trimaran/chaos/faults'
 import { groupSettings } from '@trimaran/chaos/load/groups'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
@@ -18,6 +18,7 @@ import { composeInjector } from '@trimaran/chaos/targets/compose-injector'
 import { loadHookCommands, hookInjector } from '@trimaran/chaos/targets/hook-injector'
 import { LocalTarget } from '@trimaran/chaos/targets/local-target'
 import { NodeFiles } from '@trimaran/chaos/targets/node-files'
+import { NodeLogDirs } from '@trimaran/chaos/targets/node-log-dirs'
 import { RemoteTarget, type Injector } from '@trimaran/chaos/targets/remote-target'
 import type { Target } from '@trimaran/chaos/targets/target'
 import { TemporaryCluster } from '@trimaran/chaos/targets/temporary-cluster'
@@ -38,6 +39,7 @@ export interface ChaosClusterOptions extends PropertyOptions {
   readonly here?: boolean
   readonly nodes?: number
   readonly port?: number
+  readonly logDirs?: number
   readonly override: readonly string[]
   readonly transactions?: boolean
   readonly groups?: boolean
@@ -94,7 +96,7 @@ export async function selectCluster(
   requireOneCluster(options)
   rejectDestructiveScenario(options, context.scenario)
   const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
-  const hasTopologyOptions = (nodes ?? port) !== undefined || override.length > 0
+  const hasTopologyOptions = (nodes ?? port ?? options.logDirs) !== undefined || override.length > 0
   if (hasTopologyOptions && (dir ?? bootstrapServer) !== undefined)
     context.print('--nodes and --port apply only to a temporary cluster and are ignored.')
   if (bootstrapServer !== undefined) return hookCluster(bootstrapServer, options, context)
@@ -127,9 +129,10 @@ function requireOneCluster(options: ChaosClusterOptions): void {
   }
   if ([here, dir, bootstrapServer].filter(given => given !== undefined).length > 1)
     throw new UsageError('Specify only one of --here, --dir and --bootstrap-server.')
-  if (override.length > 0 && (here ?? dir ?? bootstrapServer) !== undefined) {
+  const isTemporary = (here ?? dir ?? bootstrapServer) === undefined
+  if (!isTemporary && (override.length > 0 || options.logDirs !== undefined)) {
     throw new UsageError(
-      '--override applies only to a temporary cluster and cannot be combined with --here, --dir or -b.',
+      `${override.length > 0 ? '--override' : '--log-dirs'} applies only to a temporary cluster and cannot be combined with --here, --dir or -b.`,
     )
   }
   if (here === true && (options.nodes ?? options.port) !== undefined)
@@ -146,7 +149,7 @@ function rejectDestructiveScenario(
   { here, dir, bootstrapServer }: ChaosClusterOptions,
   { name, needs }: Scenario,
 ): void {
-  if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isFileFault)) {
+  if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isDestructive)) {
     throw new UsageError(
       `Scenario ${name} destroys data files, including those of other topics, so it runs only on a temporary cluster. Omit --here, --dir and -b, and use --nodes and --override to match your cluster.`,
     )
@@ -282,8 +285,12 @@ async function temporaryCluster(
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
     print('--command-config and -X have no effect on a temporary cluster, which is not secured.')
   const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(mechanismOf)
+  const logDirs = options.logDirs ?? scenario.logDirs ?? 1
+  if (logDirs < 2 && scenario.needs.filter(isFault).map(mechanismOf).includes('logDirs'))
+    throw new UsageError(`Scenario ${scenario.name} needs --log-dirs 2 or more.`)
+  const hasRoutes = mechanisms.includes('route') || mechanisms.includes('logDirs')
   const settings = [
-    ...Object.entries(mechanisms.includes('route') ? { 'test.faults': 'true' } : {}),
+    ...Object.entries(hasRoutes ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(options.groups === true ? groupSettings : {}),
@@ -291,10 +298,19 @@ async function temporaryCluster(
     ...parseOverrides(options.override),
   ]
   const hasProxies = mechanisms.includes('proxy')
-  const cluster = await TemporaryCluster.prepare({ purpose: 'chaos', nodes, port, hasProxies })
+  const cluster = await TemporaryCluster.prepare({
+    purpose: 'chaos',
+    nodes,
+    port,
+    logDirs,
+    hasProxies,
+  })
   const { bootstrapServers, processes, network } = cluster
   const { directory } = processes
-  const files = mechanisms.includes('files') ? new NodeFiles(directory, new Prng(seed)) : null
+  const files = mechanisms.includes('files')
+    ? new NodeFiles(directory, new Prng(seed), logDirs)
+    : null
+  const directories = logDirs > 1 ? new NodeLogDirs(processes, new Prng(seed)) : null
   const stop = (keepsFiles: boolean): Promise<void> =>
     progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
@@ -308,7 +324,7 @@ async function temporaryCluster(
   return {
     kind: 'temporary',
     bootstrapServers,
-    target: new LocalTarget(processes, topics, network, files),
+    target: new LocalTarget(processes, topics, network, files, directories),
     cleanUp: async outcome => {
       await stop(outcome === 'failed')
       return outcome === 'failed' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []

@@ -71,6 +71,10 @@ export const chaos = commandGroup(
         ),
         '--here': 'test the cluster of docker-compose up or `cluster up` in this directory',
         '--nodes <count>': wholeNumber('number of nodes in the temporary cluster (default: 3)', 1),
+        '--log-dirs <count>': wholeNumber(
+          'log directories per node of the temporary cluster (default: 1, or 2 for log-dirs)',
+          1,
+        ),
         '-p, --port <port>': wholeNumber(
           'first port of the temporary cluster, as in `cluster up` (default: 29092)',
           1,

@@ -4,16 +4,13 @@ import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { mergeNodeSettings } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
-import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
+import { logDirsOf, nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
 /** A copy of the generated server.properties, used to detect the user's edits. */
 const generatedConfigFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
-
-const dataDirectory = (directory: string, id: number): string =>
-  resolve(nodeDirectory(directory, id), 'data')
 
 /** Returns the generated server.properties entries for a node of this cluster. */
 export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
@@ -68,7 +65,8 @@ export function writeNodeConfig(
   // Prevent other local users from bypassing the ACLs by reading the files.
   const mode = state.isSecured === true ? 0o700 : 0o777
   mkdirSync(nodeDirectory(directory, node.id), { recursive: true, mode })
-  const data = propertiesText([['log.dirs', dataDirectory(directory, node.id)]])
+  const logDirs = logDirsOf(directory, node.id, state.logDirCount)
+  const data = propertiesText([['log.dirs', logDirs.join()]])
   const text = `${fileHeader}${serverProperties(state, node, overrides)}${data}`
   writeFileSync(configFile(directory, node.id), text)
   writeFileSync(generatedConfigFile(directory, node.id), text)
@@ -94,7 +92,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
   const warnings: string[] = []
   const nodes: LocalNode[] = []
   for (const node of state.nodes) {
-    const edited = await readEdits(directory, node.id)
+    const edited = await readEdits(directory, node.id, state.logDirCount)
     if (edited.length === 0) {
       nodes.push(node)
       continue
@@ -146,6 +144,7 @@ const isFormatted = (directory: string): boolean => existsSync(join(directory, '
 async function readEdits(
   directory: string,
   id: number,
+  logDirCount: number | undefined,
 ): Promise<readonly (readonly [key: string, value: string | undefined])[]> {
   const file = configFile(directory, id)
   const [now, written] = [file, generatedConfigFile(directory, id)].map(readTextIfExists)
@@ -153,15 +152,16 @@ async function readEdits(
   const { parseProperties, parseServerProperties } =
     await import('@trimaran/config/properties-file')
   const [after, before] = [parseServerProperties(now), parseProperties(written)]
-  const data = dataDirectory(directory, id)
-  const configuredDirectory = after.get('log.dirs') ?? data
+  const expected = logDirsOf(directory, id, logDirCount)
+  const data = expected.join()
+  const configured = after.get('log.dirs') ?? data
+  const otherPaths = configured
+    .split(',')
+    .map(path => resolve(path.trim()))
+    .filter(path => !expected.includes(path))
   // If the user has moved the data, discarding this edit would start the node without its records.
-  const hasMoved = !isFormatted(data) || isFormatted(configuredDirectory)
-  if (
-    configuredDirectory !== before.get('log.dirs') &&
-    resolve(configuredDirectory) !== data &&
-    hasMoved
-  ) {
+  const hasMoved = !expected.every(isFormatted) || otherPaths.some(isFormatted)
+  if (configured !== before.get('log.dirs') && otherPaths.length > 0 && hasMoved) {
     throw new CliError(
       `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
     )

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { randomUuid } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
-import { CliError } from '@trimaran/common/tool'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'
@@ -20,9 +20,14 @@ import {
 /** How long after spawning the nodes the cluster may take to accept writes. */
 const readyTimeoutMs = 30_000
 const readyPollIntervalMs = 25
+/** A node's limit for `log.dirs`. A cluster that was saved with more could never start. */
+const logDirCountMax = 32
 
-export function newCluster(nodes: number, port: number): LocalCluster {
+export function newCluster(nodes: number, port: number, logDirCount = 1): LocalCluster {
+  if (logDirCount > logDirCountMax)
+    throw new UsageError(`--log-dirs must be at most ${logDirCountMax}, not ${logDirCount}.`)
   return {
+    ...(logDirCount > 1 && { logDirCount }),
     clusterId: randomUuid({ bytes: count => crypto.getRandomValues(new Uint8Array(count)) }),
     nodes: Array.from({ length: nodes }, (_, at) => ({
       id: at + 1,

@@ -1,4 +1,11 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
 import { decodeTextFile } from '@trimaran/common/text-file'
@@ -9,6 +16,8 @@ export interface LocalCluster {
   readonly nodes: readonly LocalNode[]
   /** True if the cluster was created with `cluster up --secure`. */
   readonly isSecured?: boolean
+  /** The number of log directories per node, if there are several. */
+  readonly logDirCount?: number
   /**
    * Overrides for all nodes, from `cluster up --override`. The first build of 0.1.0 did not save
    * them.
@@ -44,6 +53,18 @@ export const clientPropertiesFile = (directory: string): string =>
   join(directory, 'client.properties')
 export const nodeDirectory = (directory: string, id: number): string =>
   join(directory, `node-${id}`)
+/** Returns the absolute paths of a node's log directories: `data`, `data-2` and so on. */
+export const logDirsOf = (directory: string, id: number, count = 1): string[] =>
+  Array.from({ length: count }, (_, at) =>
+    resolve(nodeDirectory(directory, id), at === 0 ? 'data' : `data-${at + 1}`),
+  )
+/** Lists the log directories in the directory of a node, which may have left the cluster. */
+export const logDirsIn = (nodePath: string): string[] =>
+  (existsSync(nodePath) ? readdirSync(nodePath) : [])
+    .filter(name => /^data(-\d\d?)?$/.test(name))
+    .map(name => join(nodePath, name))
+    .filter(existsSync)
+    .toSorted()
 export const logFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'node.log')
 const pidFile = (directory: string, id: number): string =>

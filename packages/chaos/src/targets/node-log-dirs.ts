@@ -1,0 +1,127 @@
+import { appendFile, readFile, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { outcomeText, withClient, type KafkaConnection } from '@trimaran/client'
+import { must, type Prng } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
+import { postToNode } from '@trimaran/local-cluster/processes/node-control'
+import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
+import {
+  formatBootstrapServers,
+  logDirsOf,
+  nodeDirectory,
+  requireNode,
+} from '@trimaran/local-cluster/processes/state'
+import { until, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { routes } from '../faults.ts'
+
+/** Moves copy all of a node's data, which is slow on a busy machine. */
+const stepTimeoutMs = 120_000
+/** A small replica moves within a few fsyncs. */
+const movePollIntervalMs = 5
+
+const describe = async (broker: KafkaConnection) =>
+  (await broker.request(apis.describeLogDirs, { topics: null })).results
+
+const replicasIn = (directories: Awaited<ReturnType<typeof describe>>) =>
+  directories.flatMap(({ logDir, topics }) =>
+    topics.flatMap(({ name, partitions }) => partitions.map(each => ({ ...each, name, logDir }))),
+  )
+
+const countMoves = async (broker: KafkaConnection): Promise<number> =>
+  replicasIn(await describe(broker)).filter(({ isFutureKey }) => isFutureKey).length
+
+/** Fails and replaces the log directories of a temporary cluster, and moves their replicas. */
+export class NodeLogDirs {
+  readonly #cluster: ProcessCluster
+  readonly #random: Prng
+  readonly #lostPaths = new Set<string>()
+
+  constructor(cluster: ProcessCluster, random: Prng) {
+    this.#cluster = cluster
+    this.#random = random
+  }
+
+  /** Fails a random directory after the first, and waits until the node reports it as offline. */
+  async fail(node: number, { isLost }: { readonly isLost: boolean }): Promise<void> {
+    const paths = this.#pathsOf(node)
+    const path = this.#random.pick(paths.slice(1))
+    const index = paths.indexOf(path)
+    if (isLost) this.#lostPaths.add(path)
+    const route = `${routes['fail-log-dir']}?index=${index}`
+    await postToNode(requireNode(this.#cluster.state, node), route)
+    await this.#withBroker(node, broker => {
+      const isOffline = async (): Promise<boolean> =>
+        (await describe(broker))[index]?.errorCode === errorCodes.KAFKA_STORAGE_ERROR
+      return until(`${path} is offline`, isOffline, stepTimeoutMs)
+    })
+  }
+
+  /** Replaces the lost directories of a stopped node, as an operator would. */
+  async replaceLost(node: number): Promise<void> {
+    const { directory } = this.#cluster
+    const key = 'replaced.log.dir.ids'
+    for (const path of this.#pathsOf(node)) {
+      if (!this.#lostPaths.delete(path)) continue
+      const identity = await readFile(join(path, 'meta.properties'), 'utf8')
+      const id = must(/^directory\.id=(.+)$/m.exec(identity)?.[1], `${path} has no id`)
+      const ids = [(await settingsInFile(directory, node)).get(key) ?? [], id].flat()
+      await rm(path, { recursive: true })
+      const config = join(nodeDirectory(directory, node), 'server.properties')
+      await appendFile(config, `${key}=${ids.join()}\n`)
+    }
+  }
+
+  /**
+   * Moves every replica to the next directory, and calls `crash` after up to half of the moves. A
+   * throttle would make nearly every crash hit a copy, and none a commit.
+   */
+  crashDuringMoves(node: number, crash: () => Promise<void>): Promise<void> {
+    const paths = this.#pathsOf(node)
+    const remainingShare = this.#random.between(50, 100) / 100
+    return this.#withBroker(node, async broker => {
+      const replicas = replicasIn(await describe(broker)).filter(({ isFutureKey }) => !isFutureKey)
+      const dirs = paths.map((path, at) => {
+        const moved = replicas.filter(({ logDir }) => logDir === paths.at(at - 1))
+        const topics = Array.from(
+          Map.groupBy(moved, ({ name }) => name),
+          ([name, items]) => ({ name, partitions: items.map(each => each.partitionIndex) }),
+        )
+        return { path, topics }
+      })
+      const { results } = await broker.request(apis.alterReplicaLogDirs, { dirs })
+      for (const { errorCode } of results.flatMap(({ partitions }) => partitions))
+        if (errorCode !== errorCodes.NONE)
+          throw new CliError(`Node ${node} rejected a move: ${outcomeText(errorCode, null)}`)
+      const isDue = async (): Promise<boolean> =>
+        (await countMoves(broker)) <= Math.ceil(replicas.length * remainingShare)
+      await until(`node ${node} moves replicas`, isDue, stepTimeoutMs, movePollIntervalMs)
+      await crash()
+    })
+  }
+
+  /** Returns null if all directories are online and all moves are complete. */
+  async pendingCondition(): Promise<PendingCondition | null> {
+    for (const node of this.#cluster.nodeIds) {
+      const detail = await this.#withBroker(node, async broker => {
+        const directories = await describe(broker)
+        const offline = directories.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+        if (offline !== undefined) return `${offline.logDir} is offline`
+        const moving = replicasIn(directories).find(({ isFutureKey }) => isFutureKey)
+        return moving && `${moving.name}-${moving.partitionIndex} is moving to ${moving.logDir}`
+      }).catch((error: Error) => error.message)
+      if (detail !== undefined) return { awaited: `node ${node}'s log directories`, detail }
+    }
+    return null
+  }
+
+  #pathsOf(node: number): string[] {
+    return logDirsOf(this.#cluster.directory, node, this.#cluster.state.logDirCount)
+  }
+
+  #withBroker<T>(node: number, use: (broker: KafkaConnection) => Promise<T>): Promise<T> {
+    const bootstrapServer = formatBootstrapServers([requireNode(this.#cluster.state, node)])
+    return withClient({ bootstrapServer }, async client => use(await client.anyBroker()))
+  }
+}
