@@ -71,7 +71,8 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
   writeFileSync(join(nodeOutput, 'node.log'), readLogTail(cluster, node.id, logBytesMax))
   const settings = await settingsInFile(cluster, node.id)
   writeJson(join(nodeOutput, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
-  const data = settings.get('log.dirs') ?? join(nodeDirectory(cluster, node.id), 'data')
+  const data =
+    settings.get('log.dirs')?.split(',')[0] ?? join(nodeDirectory(cluster, node.id), 'data')
   copyJournal(join(data, journalFolderName), join(nodeOutput, journalFolderName))
   for (const [path, name] of [
     ['/status', 'status.json'],

@@ -51,6 +51,7 @@ import { type ConsoleLink, localLink } from './console-link.ts'
 interface UpOptions extends LocalCommandOptions {
   readonly nodes: number
   readonly port: number
+  readonly logDirs: number
   readonly detach?: boolean
   readonly secure?: boolean
   readonly override: readonly string[]
@@ -80,6 +81,8 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   }
   await printIgnored()
   for (const warning of warnings) printWarning(warning)
+  if (state.settings?.['log.dirs'] !== undefined)
+    printWarning('--override log.dirs has no effect. Use --dir and --log-dirs.')
   if (edits.length > 0) {
     printNotice(`Keeping manual edits to the nodes' server.properties: ${edits.join('; ')}`)
   }
@@ -104,11 +107,13 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
 
-async function createLocalCluster({ nodes, port, secure, dir }: UpOptions): Promise<LocalCluster> {
-  if (secure !== true) return newCluster(nodes, port)
+async function createLocalCluster(options: UpOptions): Promise<LocalCluster> {
+  const { nodes, port, logDirs, secure, dir } = options
+  const state = newCluster(nodes, port, logDirs)
+  if (secure !== true) return state
   const { requireNoSecrets } = await import('@trimaran/local-cluster/processes/secured')
   requireNoSecrets(dir)
-  return { ...newCluster(nodes, port), isSecured: true }
+  return { ...state, isSecured: true }
 }
 
 /**
@@ -121,8 +126,13 @@ const connectionOption = (
   port: number | undefined,
 ): string => (state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`)
 
-/** Warns that `--nodes` and `--port` apply only to a new cluster. */
-function warnOfIgnoredOptions({ nodes }: LocalCluster, options: UpOptions, command: Command): void {
+/** Warns that `--nodes`, `--port` and `--log-dirs` apply only to a new cluster. */
+function warnOfIgnoredOptions(state: LocalCluster, options: UpOptions, command: Command): void {
+  const { nodes, logDirCount = 1 } = state
+  if (command.getOptionValueSource('logDirs') === 'cli' && options.logDirs !== logDirCount)
+    printWarning(
+      `--log-dirs has no effect: the cluster in ${options.dir} already exists, with ${logDirCount} per node. Use another --dir to create a new cluster.`,
+    )
   const port = nodes[0]?.port
   // Rerunning the original command after `cluster add` should not warn.
   const initialNodes = nodes.filter(({ joined }) => joined !== true)

@@ -60,6 +60,10 @@ export const cluster = commandGroup(
             1,
           ),
         ),
+        '--log-dirs <count>': withDefault(
+          1,
+          wholeNumber('log directories per node in a new cluster', 1),
+        ),
         '--secure': 'create the cluster with TLS, ACLs, and the users admin, alice and bob',
         '-d, --detach': 'run the nodes in the background',
         '-o, --override <key=value>': repeatable(

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileS
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
-import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { dataLossReportWindowMs } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
@@ -75,11 +75,12 @@ export const removedNodeDirectories = (clusterDirectory: string): string[] =>
     .filter(name => new RegExp(`^${removedNodePrefix}\\d+-\\d+$`).test(name))
     .map(name => join(clusterDirectory, name))
 
-/** `nodePath` is the directory of a local node. Its data directory may be missing. */
+/** `nodePath` is the directory of a local node. Its log directories may be missing. */
 export function foldersOfNode(nodePath: string): Folder[] {
-  const data = join(nodePath, 'data')
-  const names = existsSync(data) ? attempt(data, () => readdirSync(data)).toSorted() : []
-  return names.flatMap(name => folderAt(join(data, name), false))
+  return attempt(nodePath, () => logDirsIn(nodePath)).flatMap(data => {
+    const names = attempt(data, () => readdirSync(data)).toSorted()
+    return names.flatMap(name => folderAt(join(data, name), false))
+  })
 }
 
 function foldersAt(path: string): Folder[] {

@@ -1,7 +1,7 @@
 /** Keeps the directory of a removed local node if it may hold the only copy of any record. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   formatStrayMetadata,
   parsePartitionDirectoryName,
@@ -24,19 +24,19 @@ export const listUnrestoredFolders = (nodePath: string): Folder[] =>
  */
 export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
   const nodePath = nodeDirectory(clusterDirectory, id)
-  const replicas = wasDown ? replicasIn(join(nodePath, 'data')) : []
+  const replicas = wasDown ? logDirsIn(nodePath).flatMap(replicasIn) : []
   if (replicas.length === 0 && listUnrestoredFolders(nodePath).length === 0) {
     fs.rmSync(nodePath, { recursive: true, force: true })
     return null
   }
   const kept = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
   fs.renameSync(nodePath, kept)
-  for (const name of replicas) quarantine(join(kept, 'data'), name)
+  for (const data of wasDown ? logDirsIn(kept) : [])
+    for (const name of replicasIn(data)) quarantine(data, name)
   return kept
 }
 
 function replicasIn(data: string): string[] {
-  if (!fs.existsSync(data)) return []
   return fs
     .readdirSync(data, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && parseStrayName(entry.name) === null)

@@ -162,7 +162,7 @@ export class Sources {
     // In a copied directory, log.dirs still points to the original location.
     const usual = join(nodePath, 'data')
     if (existsSync(join(usual, journalFolderName))) return usual
-    return (await settingsInFile(directory, id)).get('log.dirs') ?? usual
+    return (await settingsInFile(directory, id)).get('log.dirs')?.split(',')[0] ?? usual
   }
 
   async #readFiles(): Promise<ClusterReport> {

@@ -1,0 +1,15 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { listUnrestoredFolders, retireNode } from '../src/strays/removed-nodes.ts'
+
+const cluster = scratchDirectory()
+
+test('a node that was down when removed keeps the records of its second log directory', () => {
+  const folder = join(cluster, 'node-1/data-2/orders-0')
+  mkdirSync(folder, { recursive: true })
+  writeFileSync(join(folder, '00000000000000000000.log'), 'records')
+  const kept = retireNode(cluster, 1, true)
+  expect(listUnrestoredFolders(kept)).toMatchObject([{ metadata: { topic: 'orders' } }])
+})
