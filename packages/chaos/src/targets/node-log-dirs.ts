@@ -108,8 +108,11 @@ export class NodeLogDirs {
         const directories = await describe(broker)
         const offline = directories.find(({ errorCode }) => errorCode !== errorCodes.NONE)
         if (offline !== undefined) return `${offline.logDir} is offline`
-        const moving = replicasIn(directories).find(({ isFutureKey }) => isFutureKey)
-        return moving && `${moving.name}-${moving.partitionIndex} is moving to ${moving.logDir}`
+        const moving = replicasIn(directories).filter(({ isFutureKey }) => isFutureKey)
+        if (moving.length === 0) return undefined
+        // A changing text counts as progress.
+        const copiedBytes = moving.reduce((sum, each) => sum + each.partitionSize, 0)
+        return `node ${node} has copied ${copiedBytes} bytes of ${moving.length} moving replicas`
       }).catch((error: Error) => error.message)
       if (detail !== undefined) return { awaited: `node ${node}'s log directories`, detail }
     }
