@@ -20,7 +20,7 @@ jobs:
         stages:
           - mutations
           - coverage-points group-seeds acls scale
-          - more-chaos operator bounds containers groups
+          - more-chaos operator disks bounds containers groups
           - old-clients apache-tools streams on-top migration
           - tutorials images zookeeper more-console bench-tests
           - installs releases runtimes

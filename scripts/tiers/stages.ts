@@ -460,6 +460,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'disks',
+    about: 'multiple log directories: full, failed and replaced disks, and crashes during moves',
+    files: ['test-cluster/disks/*'],
+  },
+  {
+    tier: 'extended',
     name: 'differential',
     about: 'the same faults on Trimaran and Apache Kafka: lost records and availability',
     command: ['node', 'test-cluster/differential/main.ts'],
