@@ -30,6 +30,8 @@ import type { Stage } from './stage.ts'
 const stepMaxMs = 60_000
 /** How long empty voters wait for the other configured voters before bootstrapping. */
 const bootstrapWaitMs = 5_000
+/** An observer tries the voters in turn, and may wait for a fetch timeout at each. */
+const rejoinMaxMs = 6_000
 const askEveryMs = 400
 const folderName = `${witnessTopic}-0`
 const path = `logs/${folderName}`
@@ -129,6 +131,15 @@ export class Disaster {
     stage.trace(`recover the quorum from ${survivor.id}`)
     survivor.recoverQuorum()
     survivor.start()
+    // The manual has operators wait for every replica before they force an unclean election.
+    const observers = this.#replicas.filter(node => !voters.includes(node))
+    const hasRejoined = ({ node }: SimNode): boolean => node?.raft.status.leaderId === survivor.id
+    for (
+      let leftMs = rejoinMaxMs;
+      leftMs > 0 && !observers.every(hasRejoined);
+      leftMs -= askEveryMs
+    )
+      this.#observe(askEveryMs)
     this.#observe(2_000)
   }
 
