@@ -43,6 +43,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [31, [1, 3]],
   [32, [1, 4]],
   [33, [0, 2]],
+  [34, [1, 2]],
   [35, [1, 5]],
   [36, [0, 2]],
   [37, [0, 3]],

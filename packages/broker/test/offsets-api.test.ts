@@ -139,7 +139,7 @@ test('DescribeLogDirs shows replicas with their sizes, all or those asked for', 
   expect(all.results).toHaveLength(1)
   expect(all.results[0]).toMatchObject({
     errorCode: errorCodes.NONE,
-    logDir: '/data/1',
+    logDir: 'data',
     isCordoned: false,
   })
   const sizes = new Map(

@@ -5,7 +5,7 @@ import type { DiskStall } from '@trimaran/metadata'
 /**
  * Each kind can hang independently: the page cache may still accept writes, or still serve reads.
  */
-export type IoKind = 'write' | 'sync' | 'read' | 'metadata write'
+export type IoKind = 'write' | 'sync' | 'read' | 'metadata write' | 'probe'
 
 const checkIntervalMs = 500
 /**

@@ -4,6 +4,8 @@ import { expect, test } from 'vitest'
 import type { ReplicationContext } from '../../src/replication/context.ts'
 import { Cleaner } from '../../src/replication/maintenance/cleaner.ts'
 
+const room = { spareBytes: () => Infinity }
+
 test('the cleaner takes its next step, and begins its next pass, only when the disk has done the last', async () => {
   const clock = new SimClock()
   let stepCount = 0
@@ -18,13 +20,11 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
   const table = [
     {
       image: { isr: [1], replicas: [1] },
-      log: { prepareCompaction: () => null, startCompaction: () => pass },
+      log: { room, prepareCompaction: () => null, startCompaction: () => pass },
     },
   ]
-  const disks = { local: { spareBytes: () => Infinity } }
   const context = {
     clock,
-    disks,
     timers: new TimerQueue(clock),
     table,
     config: { cleanerBackoffMs: () => 10 },
@@ -40,11 +40,10 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
 test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when that is raised', async () => {
   const clock = new SimClock()
   const pass = { movedBytes: 0, stepAsync: async () => (pass.movedBytes += 1000) < 100_000 }
-  const log = { prepareCompaction: () => null, startCompaction: () => pass }
+  const log = { room, prepareCompaction: () => null, startCompaction: () => pass }
   const rates = { cleaner: 500 }
   const context = {
     clock,
-    disks: { local: { spareBytes: () => Infinity } },
     timers: new TimerQueue(clock),
     table: [{ image: { isr: [1], replicas: [1] }, log }],
     config: { cleanerBackoffMs: () => 5000, rates: () => rates },

@@ -522,11 +522,22 @@ test('listeners are notified of elections, with the epoch, and of resignations',
 test('the description of the log directory has every replica', async () => {
   const cluster = await clusterWithRecord()
   const log = cluster.log(2)
-  expect(await cluster.node(2).manager.describeLogDirs()).toEqual({
-    errorCode: errorCodes.NONE,
-    replicas: [
-      { topicId, topicName: 'orders', partition: 0, sizeBytes: log.sizeBytes, offsetLag: 0 },
-    ],
-    volume: null,
-  })
+  expect(await cluster.node(2).manager.logDirs.describe()).toEqual([
+    {
+      path: 'data',
+      isCordoned: false,
+      errorCode: errorCodes.NONE,
+      replicas: [
+        {
+          topicId,
+          topicName: 'orders',
+          partition: 0,
+          sizeBytes: log.sizeBytes,
+          offsetLag: 0,
+          isFuture: false,
+        },
+      ],
+      volume: null,
+    },
+  ])
 })

@@ -80,16 +80,21 @@ export class SecondaryDisk {
   /** Open files keep working after their volume is unmounted, and an idle disk reports nothing. */
   #scheduleProbe(): void {
     const { clock } = this.#ports
-    const { probePath } = this.#directory
+    const { probePath, disk } = this.#directory
     if (probePath === undefined) return
     clock.wakeAt(clock.monotonicMs() + probeIntervalMs, () => {
-      this.stack.guarded.modifiedAtMsAsync(probePath).then(
-        () => this.#scheduleProbe(),
-        (error: unknown) => {
-          if (!(error instanceof ClusterError)) this.#ports.failed(error)
-          else if (error.code !== 'STOPPING') this.fail(error)
-        },
-      )
+      if (this.#hasFailed) return
+      // The kernel may answer from its cache, so a probe must not count as progress of other I/O.
+      const { hungDisk } = this.stack
+      const operation = hungDisk.begin('probe', probePath)
+      disk
+        .modifiedAtMsAsync(probePath)
+        .finally(() => hungDisk.end(operation))
+        .then(
+          () => this.#scheduleProbe(),
+          (error: unknown) =>
+            error instanceof ClusterError ? this.fail(error) : this.#ports.failed(error),
+        )
     })
   }
 }
