@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
+import { runDisks } from './disks.ts'
 import { runRatios } from './ratios/main.ts'
 import { checkTargets, publish, textReport } from './report.ts'
 import {
@@ -66,6 +67,11 @@ async function measure(options: Options): Promise<Results> {
 }
 
 async function main(args: string[]): Promise<void> {
+  if (args.includes('--disks')) {
+    if (args.length > 1) throw new UsageError('--disks cannot be combined with other options.')
+    process.exitCode = await runDisks()
+    return
+  }
   if (args.includes('--ratios')) {
     process.exitCode = await runRatios(args, root, log)
     return

@@ -24,6 +24,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --again NAME,…       Repeat these workloads and update the saved results.
   --pages              Publish the saved results in docs/reference/benchmarks.md and README.md.
   --readme             Run with --kafka, and then publish.
+  --disks              Run the benchmark of multiple log directories instead.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
 Workloads:

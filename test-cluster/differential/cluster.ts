@@ -4,7 +4,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '@trimaran/common'
-import { isolatedEnvironment, runOk, until } from '../support/run.ts'
+import { isolatedEnvironment, until } from '../support/run.ts'
+import { buildDiskFaults } from './disk-faults.ts'
 import { brokerPort, controllerPort, Host } from './network.ts'
 
 export const clusterId = 'ZGlmZmVyZW50aWFsLXJ1bg'
@@ -116,12 +117,7 @@ export class Cluster {
     for (const node of cluster.nodes)
       writeProperties(node.configFile, { ...deployed, ...cluster.#buildNodeSettings(node) })
     await Promise.all(cluster.nodes.map(node => node.host.connect()))
-    if (options.hasDiskFaults) {
-      const library = join(directory, 'disk-faults.so')
-      const source = join(import.meta.dirname, 'disk-faults.c')
-      await runOk('cc', ['-shared', '-fPIC', '-o', library, source, '-ldl'])
-      cluster.#environment['LD_PRELOAD'] = library
-    }
+    if (options.hasDiskFaults) cluster.#environment['LD_PRELOAD'] = await buildDiskFaults(directory)
     return cluster
   }
 

@@ -22,6 +22,7 @@ export interface CliClusterOptions {
   /** Node 1 listens for clients on this port, as with `cluster up --port`. */
   readonly port: number
   readonly nodes?: number
+  readonly logDirCount?: number
   readonly settings?: Settings
   /** The cluster's directory is created in this one. */
   readonly parent?: string
@@ -79,8 +80,9 @@ export class CliCluster extends ProcessCluster {
 
   /** Runs `cluster up`, and resolves when the command has ended. */
   async launch(main = this.#main): Promise<void> {
-    const { port, settings } = this.#options
+    const { port, settings, logDirCount } = this.#options
     const shape = ['--nodes', String(this.nodeIds.length), '--port', String(port)]
+    if (logDirCount !== undefined) shape.push('--log-dirs', String(logDirCount))
     await this.commandWithVersion(
       main,
       'up',
