@@ -20,10 +20,8 @@ const updateModes = { readOnly: 'read-only', perBroker: 'per-broker', clusterWid
 const partlySupported: Readonly<Record<string, string>> = {
   'authorizer.class.name': "Kafka's built-in authorizer only",
   'config.providers': 'built-in providers only; dynamic values are ignored',
-  'cordoned.log.dirs': 'only as a dynamic config',
   'group.coordinator.rebalance.protocols': 'no streams groups',
   'group.share.assignors': '`simple` only',
-  'log.dirs': 'one log directory',
   'replica.selector.class': '`RackAwareReplicaSelector` only',
   'sasl.enabled.mechanisms': 'no GSSAPI',
   'ssl.provider': 'only `SunJSSE` is accepted',

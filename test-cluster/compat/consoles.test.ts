@@ -36,7 +36,6 @@ describe.skipIf(!hasJava())('consoles', () => {
         'metadata.version: 30',
         'may alter: true',
         'quorum leader: 1',
-        'alterReplicaLogDirs: UnsupportedVersionException',
         // A Kafka without an authorizer gives the same error.
         'describeAcls: SecurityDisabledException',
         '27 calls',

@@ -23,7 +23,7 @@ if (tool === '') {
  */
 const notServed = [
   '^share/streams-',
-  '^admin/(move-dirs|telemetry)',
+  '^admin/telemetry',
   '^configs/list',
   '^frames/cut/GetTelemetrySubscriptions',
 ]

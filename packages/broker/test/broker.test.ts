@@ -108,12 +108,12 @@ test('the configuration has the defaults of Kafka and rejects invalid values', (
   })
   const given = brokerConfig(
     new Map([
-      ['log.dirs', ' /a , /b'],
+      ['cordoned.log.dirs', '/a'],
       ['auto.create.topics.enable', 'FALSE'],
     ]),
     identity,
   )
-  expect(given).toMatchObject({ logDir: '/a', autoCreateTopicsEnable: false })
+  expect(given).toMatchObject({ staticCordon: '/a', autoCreateTopicsEnable: false })
   for (const [key, value] of [
     ['fetch.max.bytes', 'many'],
     ['fetch.max.bytes', ''],

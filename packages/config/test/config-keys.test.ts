@@ -61,7 +61,6 @@ test.each([
   'producer.acks',
   'confluent.support.metrics.enable',
   'listener.name.outside.max.connections.per.ip',
-  'replica.alter.log.dirs.io.max.bytes.per.second',
   'log.initial.task.delay.ms',
 ])('%s is in none of the lists above, and is reported at startup', key => {
   expect(JSON.stringify(load({ [key]: '1' }).notices)).toContain(`"${key}"`)
