@@ -78,7 +78,7 @@ export async function sampleBroker(
     offsetsAt(connection, ledPartitions, earliest),
     offsetsAt(connection, ledPartitions, latest),
   ])
-  const stored = Map.groupBy(directories?.flatMap(each => each.replicas) ?? [], each => each.topic)
+  const stored = Map.groupBy(currentReplicas(directories ?? []), each => each.topic)
   const buildTopicSample = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
     const name = given ?? ''
     const highWatermarks = ends.get(name) ?? new Map<number, number>()
@@ -113,6 +113,10 @@ export async function sampleBroker(
 }
 
 export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
+
+/** Omits the incomplete copies of replicas that are moving between directories. */
+export const currentReplicas = (directories: readonly LogDir[]): LogDir['replicas'] =>
+  directories.flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture))
 
 function summarizeDiskUsage(directories: readonly LogDir[]): NodeSample['disk'] {
   const totalBytes = sum(directories.map(each => each.totalBytes ?? 0))

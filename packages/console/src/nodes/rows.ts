@@ -1,5 +1,6 @@
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { NodeId } from '@trimaran/common'
+import { isLogDirFull } from '@trimaran/diagnostics/health-snapshot'
 import type { Points } from '../time-series.ts'
 import { unknownRates, type Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
@@ -31,6 +32,9 @@ export type NodeHealth =
   | 'notReady'
   | 'stopping'
   | 'diskFull'
+  | 'logDirOffline'
+  | 'logDirHung'
+  | 'logDirFull'
   | 'cutOff'
   | 'fenced'
   | 'silent'
@@ -67,6 +71,9 @@ const states: Readonly<Record<NodeHealth, State>> = {
   notReady: { tone: 'warn', text: 'Not ready' },
   stopping: { tone: 'warn', text: 'Stopping' },
   diskFull: { tone: 'bad', text: 'Disk full' },
+  logDirOffline: { tone: 'bad', text: 'Directory offline' },
+  logDirHung: { tone: 'bad', text: 'Directory hung' },
+  logDirFull: { tone: 'bad', text: 'Directory full' },
   cutOff: { tone: 'bad', text: 'Isolated' },
   fenced: { tone: 'warn', text: 'Fenced' },
   silent: { tone: 'bad', text: 'Not responding' },
@@ -157,7 +164,7 @@ function buildNodeRow(
  * only survivor rather than isolated.
  */
 function findProblem(
-  { brokerState, disk, unreachable }: NodeFacts,
+  { brokerState, disk, logDirs, unreachable }: NodeFacts,
   others: readonly { readonly nodeId: NodeId }[],
 ): NodeHealth | null {
   const isUnreachable = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
@@ -165,7 +172,10 @@ function findProblem(
   if (others.length > 0 && others.every(isUnreachable)) return 'cutOff'
   if (disk.state !== 'hasRoom') return 'diskFull'
   if (brokerState === 'STARTING' || brokerState === 'RECOVERY') return 'starting'
-  return brokerState === 'RUNNING' ? null : 'stopping'
+  if (brokerState !== 'RUNNING') return 'stopping'
+  if (logDirs.some(({ state }) => state === 'offline')) return 'logDirOffline'
+  if (logDirs.some(({ state }) => state === 'hung')) return 'logDirHung'
+  return logDirs.some(isLogDirFull) ? 'logDirFull' : null
 }
 
 const noReplicas = () => ({ leads: 0, refuses: 0, follows: 0, outOfSync: 0 })

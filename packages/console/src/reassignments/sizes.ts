@@ -2,6 +2,7 @@ import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import type { NodeRound } from '@trimaran/admin/node-round'
 import { toPartitionName, type AssignedPartition } from '@trimaran/client/partition-name'
 import { ResponseError } from '@trimaran/admin/client'
+import { currentReplicas } from '../node-sample.ts'
 
 export interface NodeSizes {
   readonly freeBytes: number | null
@@ -20,7 +21,7 @@ export async function fetchReplicaSizes(
   const queryNode = async (nodeId: number): Promise<void> => {
     const directories = await round.request(nodeId, node => describeLogDirs(node, partitions))
     if (directories === null || directories.length === 0) return
-    const replicas = directories.flatMap(each => each.replicas)
+    const replicas = currentReplicas(directories)
     const free = directories.flatMap(each => each.freeBytes ?? [])
     sizes.set(nodeId, {
       freeBytes: free.length === 0 ? null : free.reduce((sum, each) => sum + each),

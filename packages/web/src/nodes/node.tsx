@@ -4,6 +4,7 @@ import { bytes, count, counted, duration, roughly } from '../format.ts'
 import { Card, Empty, Facts, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
+import { LogDirs } from './log-dirs.tsx'
 import { Disk, NodeState, Roles } from './nodes.tsx'
 
 type NodeDetails = ResponseOf<'node'>
@@ -38,7 +39,7 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
           [
             'Free space',
             disk &&
-              `${bytes(disk.usableBytes)}${facts === null ? '' : `; writes are rejected below ${bytes(facts.disk.reserveBytes)}`}`,
+              `${bytes(disk.usableBytes)}${facts === null || facts.logDirs.length > 1 ? '' : `; writes are rejected below ${bytes(facts.disk.reserveBytes)}`}`,
           ],
           [
             'Oldest pending write',
@@ -84,6 +85,7 @@ const Summary = ({ node }: { readonly node: NodeDetails }): VNode => (
         tone="warn"
       >{`Node ${nodeId} has been unreachable from this node for ${roughly(forMs)}: ${reason}`}</Notice>
     ))}
+    {node.facts !== null && node.facts.logDirs.length > 0 && <LogDirs rows={node.facts.logDirs} />}
     <div class="halves">
       <NodeFactsCard node={node} />
       {node.meters.length > 0 && <Meters rows={node.meters} />}

@@ -54,14 +54,24 @@ export const Roles = ({ node }: { readonly node: NodeRow }): VNode => (
 )
 
 export function Disk({ node: { disk, state } }: { readonly node: NodeRow }): VNode {
-  if (disk === null) return <>{unknown}</>
+  return <DiskUsage disk={disk} isFull={state.health === 'diskFull'} />
+}
+
+export function DiskUsage({
+  disk,
+  isFull,
+}: {
+  readonly disk: NodeRow['disk']
+  readonly isFull: boolean
+}): VNode {
+  if (disk === null || disk.totalBytes <= 0) return <>{unknown}</>
   const used = 1 - disk.usableBytes / disk.totalBytes
   return (
     <span title={`${bytes(disk.usableBytes)} free`}>
       <svg class="meter" width="48" height="6" aria-hidden="true">
         <rect class="older" width="48" height="6" rx="3" />
         <rect
-          class={state.health === 'diskFull' ? 'refuses' : used > 0.9 ? 'fragile' : 'leads'}
+          class={isFull ? 'refuses' : used > 0.9 ? 'fragile' : 'leads'}
           width={48 * used}
           height="6"
           rx="3"
