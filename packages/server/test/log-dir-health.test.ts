@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { ClusterError, randomUuid } from '@trimaran/common'
 import { explainStatus } from '@trimaran/diagnostics/leaderless'
 import { describeEvent } from '@trimaran/diagnostics/sentences'
@@ -35,9 +36,12 @@ class Cluster extends BadDisks {
     await nodes.run(5000)
     for (const topic of ['first', 'orders']) {
       await nodes.create(topic, replicas, configs)
-      expect(await nodes.produce(1, topic)).toBe(0)
+      assert.equal(await nodes.produce(1, topic), 0)
     }
-    expect(nodes.status(1).partitions.map(each => each.logDir)).toEqual(['logs', 'disk2'])
+    assert.deepEqual(
+      nodes.status(1).partitions.map(each => each.logDir),
+      ['logs', 'disk2'],
+    )
     return nodes
   }
 

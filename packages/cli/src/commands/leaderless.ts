@@ -1,4 +1,4 @@
-import { errorCodes } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import {
   explainCorruptLeader,
   explainLeaderless,
@@ -47,7 +47,14 @@ export async function findLeaderless(
   if (leaderless.length === 0) return []
   const names = [...new Set(leaderless.map(({ topic }) => topic))]
   const brokerIds = [...new Set(leaderless.flatMap(({ up }) => up))]
-  const [described, ...storedReplicas] = await Promise.all([
+  const [metadata, described, ...storedReplicas] = await Promise.all([
+    nullIfUnavailable(async () =>
+      (await client.anyBroker()).request(
+        apis.metadata,
+        { topics: [], allowAutoTopicCreation: false },
+        timeoutMs,
+      ),
+    ),
     nullIfUnavailable(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
     ...brokerIds.map(id =>
       nullIfUnavailable(async () =>
@@ -63,7 +70,14 @@ export async function findLeaderless(
       elr: details.eligibleLeaderReplicas ?? [],
       lastKnownElr: details.lastKnownElr ?? [],
     }
-    return explainLeaderless({ ...each, ...eligible, copies: known }, bootstrapServers)
+    // A replica that is offline on a live broker is in an offline log directory.
+    const offlineReplicas = each.replicas.filter(
+      id => !each.up.includes(id) && metadata?.brokers.some(({ nodeId }) => nodeId === id),
+    )
+    return explainLeaderless(
+      { ...each, ...eligible, offlineReplicas, copies: known },
+      bootstrapServers,
+    )
   })
 }
 
