@@ -177,6 +177,7 @@ async function serve(access, faults = null) {
     raft: { status },
     unreachable,
     status: () => ({ warnings: ['hidden-topic-0 is damaged'] }),
+    statusSources: () => ({ logDirs: { warnings: ['Log directory /hidden-path is offline'] } }),
   }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, faults, access)
   onTestFinished(() => server.close())
@@ -197,7 +198,9 @@ test('the health endpoint of a secured node reveals no topic or host to unauthen
     /^503 (?!.*hidden).* this node has withdrawn from the quorum\n$/s,
   )
   expect(await ask('/status', proxied)).toMatch(/^401 .*"www-authenticate":"Bearer".*http.token/)
-  expect(await ask('/healthz', { ...proxied, ...bearer })).toMatch(/hidden-topic.*hidden-host/s)
+  expect(await ask('/healthz', { ...proxied, ...bearer })).toMatch(
+    /hidden-topic.*hidden-host.*hidden-path/s,
+  )
 })
 
 test('neither a cross-site page nor a proxy can inject faults', async () => {
