@@ -1,6 +1,7 @@
-import { apis } from '@trimaran/protocol'
-import type { AssignedPartition, KafkaConnection } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { requireSuccess } from './client.ts'
+import { queryAllNodes } from './every-node.ts'
 import { byPartition, byTopic } from './partitions.ts'
 
 export interface StoredReplica extends AssignedPartition {
@@ -51,4 +52,35 @@ export async function describeLogDirs(
       )
       .toSorted(byPartition),
   }))
+}
+
+export type LogDirsByNode = ReadonlyMap<number, readonly LogDir[]>
+
+export const isOnline = ({ errorCode }: LogDir): boolean => errorCode === errorCodes.NONE
+
+export const acceptsReplicas = (directory: LogDir): boolean =>
+  isOnline(directory) && !directory.isCordoned
+
+/** Excludes future replicas, which are counted in the directory that they are leaving. */
+export function replicaUsage({ replicas }: LogDir): { replicaCount: number; sizeBytes: number } {
+  const current = replicas.filter(({ isFuture }) => !isFuture)
+  const sizeBytes = current.reduce((sum, each) => sum + each.sizeBytes, 0)
+  return { replicaCount: current.length, sizeBytes }
+}
+
+/** A broker waits up to 2 s for the size of a hung volume. */
+export const logDirsTimeoutMs = 5000
+
+/** Describes the live brokers among `ids`, or all if that is null, and reports unresponsive ones. */
+export async function queryLogDirs(
+  client: ClusterClient,
+  ids: readonly number[] | null,
+  wanted: readonly AssignedPartition[] | null,
+): Promise<{ readonly answers: LogDirsByNode; readonly silent: readonly number[] }> {
+  if (ids?.length === 0) return { answers: new Map(), silent: [] }
+  const nodes = (await client.metadata([])).brokers
+    .filter(({ nodeId }) => ids?.includes(nodeId) ?? true)
+    .toSorted((a, b) => a.nodeId - b.nodeId)
+  const options = { nodes, timeoutMs: logDirsTimeoutMs }
+  return queryAllNodes(client, node => describeLogDirs(node, wanted), options)
 }

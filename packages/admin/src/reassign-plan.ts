@@ -7,13 +7,23 @@ export interface Move {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
+  /** The log directory of each replica, or `any`. */
+  readonly logDirs?: readonly string[]
 }
+
+/** Leaves an existing replica where it is, and lets the broker place a new one. */
+export const anyLogDir = 'any'
 
 /** The file format of kafka-reassign-partitions. */
 export const planJson = (moves: readonly Move[]): string =>
   JSON.stringify({
     version: 1,
-    partitions: moves.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
+    partitions: moves.map(({ topic, partition, replicas, logDirs }) => ({
+      topic,
+      partition,
+      replicas,
+      log_dirs: logDirs,
+    })),
   })
 
 /** Parses a list of broker ids such as `1,2,3`. */
@@ -48,12 +58,25 @@ export function parsePlan(text: string, file: string): readonly Move[] {
     if (!Array.isArray(replicas) || !replicas.every(isId)) {
       throw invalidFile(`the replicas of ${where} are not a list of broker ids`)
     }
-    return { topic, partition, replicas: replicas as number[] }
+    const move = { topic, partition, replicas: replicas as number[] }
+    return withLogDirs(move, (item as { log_dirs?: unknown }).log_dirs ?? [], problem =>
+      invalidFile(`the log_dirs of ${where} ${problem}`),
+    )
   })
   const names = moves.map(toPartitionName)
   const duplicate = names.find((name, at) => names.indexOf(name) !== at)
   if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return moves
+}
+
+/** Validates the directories of a partition's replicas, and adds them unless all are `any`. */
+export function withLogDirs(move: Move, value: unknown, invalid: (problem: string) => Error): Move {
+  if ([value].flat().every(each => each === anyLogDir)) return move
+  if (!Array.isArray(value) || value.some(each => typeof each !== 'string' || each === ''))
+    throw invalid('must be a list in which each entry is an absolute path or "any"')
+  if (value.length !== move.replicas.length)
+    throw invalid(`must have one entry per replica: ${move.replicas.length}, not ${value.length}`)
+  return { ...move, logDirs: (value as string[]).map(path => path.replace(/(?<=.)\/$/, '')) }
 }
 
 /** Parses a topics-to-move file. `file` is only used in error messages. */

@@ -2,27 +2,55 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { errorCodes } from '@trimaran/protocol'
+import {
+  distinctNodes,
+  logDirMoveProblem,
+  logDirMoveStatus,
+  logDirTargets,
+  prepareLogDirMoves,
+  startLogDirMoves,
+} from './log-dir-moves.ts'
 import type { PartitionOutcome } from './partitions.ts'
 import type { Move } from './reassign-plan.ts'
 import { alterReassignments, listReassignments } from './reassignments.ts'
-import { setThrottles, distinctTopics } from './replication-throttles.ts'
+import { setLogDirThrottle, setThrottles, distinctTopics } from './replication-throttles.ts'
 
 export interface StartOptions {
   /** Bytes per second for each broker. The caller removes the throttle with `releaseThrottle`. */
   readonly throttle?: number | undefined
+  /** The same for moves between log directories, removed with `releaseLogDirThrottle`. */
+  readonly logDirThrottle?: number | undefined
+  /** How long to wait for a new replica to exist, so that its log directory can be set. */
+  readonly logDirTimeoutMs?: number | undefined
   readonly disallowReplicationFactorChange?: boolean
+  readonly onThrottled?: () => void
+  /** Called before the moves between log directories start. */
+  readonly onReassigned?: (rejected: readonly PartitionOutcome[]) => void
 }
 
-/** Starts the reassignments of a plan, and returns those that the controller rejected. */
+/**
+ * Starts the reassignments of a plan and its moves between log directories. Returns the
+ * reassignments that the controller rejected.
+ */
 export async function startReassignments(
   client: ClusterClient,
   plan: readonly Move[],
   options: StartOptions = {},
 ): Promise<PartitionOutcome[]> {
+  const targets = logDirTargets(plan)
+  await prepareLogDirMoves(client, targets)
   // The throttle comes first, so that no replica starts to copy at full speed.
   if (options.throttle !== undefined) await setThrottles(client, plan, options.throttle)
+  if (options.logDirThrottle !== undefined)
+    await setLogDirThrottle(client, distinctNodes(targets), options.logDirThrottle)
+  options.onThrottled?.()
   const outcomes = await alterReassignments(client, plan, options)
-  return outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+  const rejected = outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+  options.onReassigned?.(rejected)
+  const rejectedNames = new Set(rejected.map(toPartitionName))
+  const accepted = targets.filter(each => !rejectedNames.has(toPartitionName(each)))
+  await startLogDirMoves(client, accepted, options.logDirTimeoutMs)
+  return rejected
 }
 
 /** Cancels reassignments. One that has already completed is not an error and has no outcome. */
@@ -53,7 +81,7 @@ export function reassignmentState(
 export interface ReassignmentProgress extends Move {
   readonly state: ReassignmentState | 'failed'
   readonly current: readonly number[]
-  /** Target replicas that are not in the ISR. */
+  /** Target replicas that are not in the ISR, or not yet in their log directory. */
   readonly missing: readonly number[]
   /** Those of `missing` that are offline. */
   readonly down: readonly number[]
@@ -74,6 +102,10 @@ export async function reassignmentProgress(
       partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each]),
     ),
   )
+  const unfinishedMoves = Map.groupBy(
+    (await logDirMoveStatus(client, logDirTargets(plan))).filter(({ state }) => state !== 'done'),
+    ({ target }) => toPartitionName(target),
+  )
   return plan.map(move => {
     const partition = known.get(toPartitionName(move))
     if (partition === undefined) {
@@ -81,9 +113,24 @@ export async function reassignmentProgress(
       return { ...move, state: 'failed', current: [], missing: [], down: [], error }
     }
     const current = partition.replicaNodes
-    const missing = move.replicas.filter(id => !partition.isrNodes.includes(id))
+    const unfinished = unfinishedMoves.get(toPartitionName(move)) ?? []
+    const missing = move.replicas.filter(
+      id =>
+        !partition.isrNodes.includes(id) || unfinished.some(({ target }) => target.nodeId === id),
+    )
     const down = missing.filter(id => partition.offlineReplicas.includes(id))
     const state = reassignmentState(move.replicas, current, inProgress.has(toPartitionName(move)))
+    if (state === 'done' && unfinished.length > 0) {
+      const error = unfinished.map(logDirMoveProblem).find(each => each !== null) ?? null
+      return {
+        ...move,
+        state: error === null ? 'moving' : 'elsewhere',
+        current,
+        missing,
+        down,
+        error,
+      }
+    }
     const error =
       state === 'elsewhere'
         ? `Its replicas are ${current.join(',')}, and no reassignment is in progress.`

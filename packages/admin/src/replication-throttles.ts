@@ -8,14 +8,18 @@ import {
   alterBrokerConfigs,
   alterConfigs,
   alterEach,
+  brokerResource,
+  configSources,
   describeConfigs,
   toDefault,
   topicResource,
 } from './configs.ts'
+import { queryLogDirs } from './log-dirs.ts'
 import { currentAssignments, type Move } from './reassign-plan.ts'
 import { listReassignments, originalReplicas } from './reassignments.ts'
 
 export const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+const logDirRateKey = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'
 
@@ -101,10 +105,10 @@ export async function setThrottledReplicas(
 export async function clearThrottles(
   client: ClusterClient,
   topics: readonly string[],
+  keys: readonly string[] = [...rateKeys, logDirRateKey],
 ): Promise<readonly number[]> {
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  const keys = [...rateKeys, 'replica.alter.log.dirs.io.max.bytes.per.second']
   const brokerResults = await alterBrokerConfigs(client, ids, keys.map(toDefault))
   const topicResults = await alterConfigs(
     client,
@@ -126,8 +130,39 @@ export async function releaseThrottle(
   const topics = names.length === 0 ? [] : await throttledTopics(client, names)
   if (topics.length === 0) return 'none'
   if ((await listReassignments(client, null)).size > 0) return 'stays'
-  await clearThrottles(client, topics)
+  await clearThrottles(client, topics, rateKeys)
   return 'removed'
+}
+
+/** Limits the moves between the log directories of each broker. Null removes the limit. */
+export async function setLogDirThrottle(
+  client: ClusterClient,
+  ids: readonly number[],
+  bytesPerSecond: number | null,
+): Promise<void> {
+  const change = [logDirRateKey, bytesPerSecond?.toString() ?? null] as const
+  const verb = bytesPerSecond === null ? 'removed' : 'set'
+  requireThrottleChange(verb, await alterBrokerConfigs(client, ids, [change]))
+}
+
+/** Removes that limit from those of the brokers, by default all, that have no move in progress. */
+export async function releaseLogDirThrottle(
+  client: ClusterClient,
+  ids: readonly number[] | null = null,
+): Promise<'none' | 'stays' | 'removed'> {
+  const idle: number[] = []
+  let isNeeded = false
+  for (const [id, directories] of (await queryLogDirs(client, ids, null)).answers) {
+    const [result] = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
+      keys: [logDirRateKey],
+    })
+    // A user who may not describe configs cannot have set the limit, and gets an empty list.
+    if (!result?.configs.some(({ configSource }) => configSource === configSources.broker)) continue
+    if (directories.some(({ replicas }) => replicas.some(each => each.isFuture))) isNeeded = true
+    else idle.push(id)
+  }
+  await setLogDirThrottle(client, idle, null)
+  return isNeeded ? 'stays' : idle.length > 0 ? 'removed' : 'none'
 }
 
 /**

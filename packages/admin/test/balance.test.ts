@@ -97,13 +97,13 @@ test('a draining node gets no new partitions until the removal is cancelled', as
   expect(await rates()).not.toContain('throttled.rate')
 }, 40_000)
 
-test('a cordon that names a path is rejected', async () => {
+test('a cordon that names an unknown path is rejected', async () => {
   const [{ errorMessage }] = await alterConfigs(
     client,
     [brokerResource('1')],
     [['cordoned.log.dirs', '/data']],
   )
-  expect(errorMessage).toContain('cordon it with *')
+  expect(errorMessage).toContain("/data is not one of the broker's log directories")
 })
 
 test('nodes are drained, lose their vote, and are unregistered once they have stopped', async () => {

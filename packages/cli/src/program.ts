@@ -11,7 +11,7 @@ import { topLevelHelp } from './program/top-level-help.ts'
 import { groups } from './program/groups.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
-import { reassign, rebalance } from './program/reassign.ts'
+import { logDirs, reassign, rebalance } from './program/reassign.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
@@ -48,6 +48,7 @@ const commands: readonly CommandDefinition[] = [
   quotas,
   quorum,
   elect,
+  logDirs,
   rebalance,
   reassign,
   strays,

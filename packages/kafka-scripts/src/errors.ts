@@ -9,6 +9,7 @@ const exceptions: Readonly<Record<number, string>> = {
   [errorCodes.REQUEST_TIMED_OUT]: 'TimeoutException',
   [errorCodes.TOPIC_ALREADY_EXISTS]: 'TopicExistsException',
   [errorCodes.INVALID_CONFIG]: 'InvalidConfigurationException',
+  [errorCodes.KAFKA_STORAGE_ERROR]: 'KafkaStorageException',
   [errorCodes.NON_EMPTY_GROUP]: 'GroupNotEmptyException',
   [errorCodes.TOPIC_AUTHORIZATION_FAILED]: 'TopicAuthorizationException',
   [errorCodes.GROUP_AUTHORIZATION_FAILED]: 'GroupAuthorizationException',

@@ -34,7 +34,7 @@ test('a plan is proposed, after the current assignment', async () => {
   const [head, now, gap, title, proposed] = stdout.split('\n')
   expect([code, head, gap]).toEqual([0, 'Current partition replica assignment', ''])
   expect(now).toBe(
-    '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2],"log_dirs":["any","any"]},{"topic":"orders","partition":1,"replicas":[2,3],"log_dirs":["any","any"]}]}',
+    '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2],"log_dirs":["/memory/data","/memory/data"]},{"topic":"orders","partition":1,"replicas":[2,3],"log_dirs":["/memory/data","/memory/data"]}]}',
   )
   expect(title).toBe('Proposed partition reassignment configuration')
   const { partitions } = JSON.parse(proposed ?? '')
@@ -48,7 +48,7 @@ test('a plan is executed, and throttles are cleared at the end', async () => {
   expect(stdout).toBe(
     `Current partition replica assignment
 
-{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2],"log_dirs":["any","any"]},{"topic":"orders","partition":1,"replicas":[2,3],"log_dirs":["any","any"]}]}
+{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2],"log_dirs":["/memory/data","/memory/data"]},{"topic":"orders","partition":1,"replicas":[2,3],"log_dirs":["/memory/data","/memory/data"]}]}
 
 Save this to use as the --reassignment-json-file option during rollback
 Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.

@@ -1,21 +1,26 @@
 /** Reads the planner's input: brokers with racks and free space, and partitions with sizes. */
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
 import { permittedTopics } from '../client.ts'
 import { registeredBrokers } from '../every-node.ts'
-import { describeLogDirs, type LogDir } from '../log-dirs.ts'
+import { acceptsReplicas, describeLogDirs, isOnline, type LogDir } from '../log-dirs.ts'
 import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
 import { addedReplicas, type PlanInput, type PlannedMove, type Target } from './planner.ts'
 
 export interface BrokerLayout extends Target {
   readonly isUp: boolean
   readonly isCordoned: boolean
+  /** Empty if the broker is down. */
+  readonly logDirs: readonly LogDir[]
 }
 
 /** During a reassignment, `replicas` is the target assignment. Otherwise it equals `from`. */
 export interface PartitionLayout extends PlannedMove {
   /** All current replicas, including those being added or removed. */
   readonly currentReplicas: readonly number[]
+  /** Replicas on a broker that is down, or in an offline log directory. */
+  readonly offlineReplicas: readonly number[]
   readonly leader: number
   readonly isMoving: boolean
 }
@@ -38,7 +43,9 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
     const live = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
     return { registered: brokers, directories: await describeBrokerLogDirs(client, live, null) }
   })
-  const stored = [...directories.values()].flat().flatMap(({ replicas }) => replicas)
+  const stored = [...directories.values()]
+    .flat()
+    .flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture))
   const sizes = new Map<string, number>()
   for (const each of stored)
     sizes.set(
@@ -65,19 +72,47 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
       rack: racks.get(id) ?? null,
       isUp: directories.has(id),
       isCordoned: isCordoned(directories.get(id) ?? []),
+      logDirs: directories.get(id) ?? [],
       availableBytes: computeAvailableBytes(directories.get(id) ?? []),
     }))
   return { brokers, partitions }
 }
 
+/** True if a cordon leaves the broker no directory for new replicas. */
 export const isCordoned = (directories: readonly LogDir[]): boolean =>
-  directories.length > 0 && directories.every(each => each.isCordoned)
+  directories.some(each => each.isCordoned) && !directories.some(acceptsReplicas)
 
+export const availableBytesOf = ({ freeBytes, totalBytes }: LogDir): number =>
+  freeBytes === null ? Infinity : freeBytes - Math.min(reservedBytesMax, (totalBytes ?? 0) / 8)
+
+/** The result is negative only if every directory that accepts replicas is full. */
 function computeAvailableBytes(directories: readonly LogDir[]): number {
-  const availableByDirectory = directories.map(({ freeBytes, totalBytes }) =>
-    freeBytes === null ? Infinity : freeBytes - Math.min(reservedBytesMax, (totalBytes ?? 0) / 8),
+  const all = directories.filter(acceptsReplicas).map(availableBytesOf)
+  const withSpace = all.filter(bytes => bytes >= 0)
+  return (withSpace.length > 0 ? withSpace : all).reduce((sum, bytes) => sum + bytes, 0)
+}
+
+/** Throws if a reassignment would wait for a replica in an offline directory to join the ISR. */
+export function requireOnlineReplicas(
+  { brokers, partitions }: Layout,
+  moves: readonly PlannedMove[],
+): void {
+  const degraded = new Set(
+    brokers.filter(({ logDirs }) => !logDirs.every(isOnline)).map(({ id }) => id),
   )
-  return availableByDirectory.reduce((sum, bytes) => sum + bytes, 0)
+  const offline = new Map(partitions.map(each => [toPartitionName(each), each.offlineReplicas]))
+  for (const move of moves) {
+    const name = toPartitionName(move)
+    const offlineIds = offline.get(name) ?? []
+    const hasSource = move.from.some(id => !offlineIds.includes(id))
+    const id = offlineIds.find(
+      each => degraded.has(each) && (!hasSource || move.replicas.includes(each)),
+    )
+    if (id === undefined) continue
+    throw new CliError(
+      `${name} cannot be reassigned while its replica on node ${id} is in an offline log directory. Repair or replace that disk first. To find it: trimaran log-dirs`,
+    )
+  }
 }
 
 export async function describeBrokerLogDirs(
@@ -104,7 +139,7 @@ export async function readPartitions(
   // between the two responses would appear to have kept its old replicas.
   const reassignments = await listReassignments(client, null)
   return (await permittedTopics(client, names)).flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex: partition, replicaNodes, leaderId }) => {
+    partitions.map(({ partitionIndex: partition, replicaNodes, offlineReplicas, leaderId }) => {
       const topic = name ?? ''
       const key = partitionName(topic, partition)
       const move = reassignments.get(key)
@@ -116,6 +151,7 @@ export async function readPartitions(
         from: move === undefined ? currentReplicas : originalReplicas(move),
         replicas: move === undefined ? currentReplicas : targetReplicas(move),
         sizeBytes: sizes.get(key) ?? 0,
+        offlineReplicas,
         leader: leaderId,
         isMoving: move !== undefined,
       }

@@ -287,7 +287,7 @@ class PlanExecutor {
         sizesTimeoutMs,
       ))
         for (const each of directories.flatMap(({ replicas }) => replicas))
-          sizes.set(`${id} ${toPartitionName(each)}`, each.sizeBytes)
+          if (!each.isFuture) sizes.set(`${id} ${toPartitionName(each)}`, each.sizeBytes)
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
     }

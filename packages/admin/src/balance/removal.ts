@@ -1,13 +1,14 @@
 /** The steps of decommissioning nodes. Each step is idempotent. */
-import { outcomeText, type ClusterClient } from '@trimaran/client'
+import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellWord } from '@trimaran/common'
 import { CliError, count } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
-import { alterBrokerConfigs } from '../configs.ts'
 import { describeQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
+import { writeCordon } from './cordons.ts'
 import {
+  requireOnlineReplicas,
   toPlanInput,
   readLayout,
   withActiveReassignments,
@@ -56,6 +57,7 @@ export function planDecommission(
     )
   }
   const planned = planDrain(toPlanInput(layout), ids, mayShrink)
+  requireOnlineReplicas(layout, planned)
   return withActiveReassignments({ ...layout, partitions }, planned)
 }
 
@@ -85,29 +87,6 @@ function uncleanElectionCommands(
 export async function fetchVoters(client: ClusterClient): Promise<readonly QuorumMember[]> {
   if ((await client.anyBroker()).versionOf(apis.describeQuorum) === null) return []
   return (await describeQuorum(client)).voters
-}
-
-/**
- * Cordons or uncordons the brokers (KIP-1066). Returns the reason if the cluster does not support
- * cordoning, as with Kafka before 4.3 and older Trimaran releases.
- */
-export async function setCordon(
-  client: ClusterClient,
-  ids: readonly number[],
-  shouldCordon: boolean,
-): Promise<string | null> {
-  const responses = await alterBrokerConfigs(client, ids, [
-    ['cordoned.log.dirs', shouldCordon ? '*' : null],
-  ])
-  const unsupportedCodes: readonly number[] = [
-    errorCodes.INVALID_REQUEST,
-    errorCodes.INVALID_CONFIG,
-  ]
-  for (const each of responses) if (!unsupportedCodes.includes(each.errorCode)) requireSuccess(each)
-  const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
-  return rejected === undefined
-    ? null
-    : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
 }
 
 /** Removes the nodes from the voter set, one at a time. Returns those that were voters. */
@@ -149,7 +128,7 @@ export async function unregister(client: ClusterClient, ids: readonly number[]):
       `${toPartitionName(newlyAssigned)} was assigned to a drained node. Run the command again.`,
     )
   // A later broker with the same id would inherit the cordon.
-  await setCordon(client, ids, false)
+  await writeCordon(client, ids, null)
   if ((await client.anyBroker()).versionOf(apis.unregisterBroker) === null) return
   for (const brokerId of ids) {
     const response = await client.request(apis.unregisterBroker, { brokerId })

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
+import { cordonBroker, uncordonBroker } from '@trimaran/admin/balance/cordons'
 import { readLayout, type Layout } from '@trimaran/admin/balance/layout'
 import { cancelMoves } from '@trimaran/admin/balance/plan-executor'
 import {
   planDecommission,
-  setCordon,
   removeVoters,
   unregister,
   fetchVoters,
@@ -145,7 +145,23 @@ async function cancel(
   { client, ids, options, print }: Removal,
   { brokers }: Layout,
 ): Promise<void> {
-  const canCordon = (await setCordon(client, ids, false)) === null
+  let canCordon = true
+  const uncordoned: number[] = []
+  for (const id of ids) {
+    const outcome = await uncordonBroker(
+      client,
+      id,
+      brokers.find(each => each.id === id),
+    )
+    canCordon &&= outcome !== 'unsupported'
+    if (outcome === 'kept')
+      print(`Node ${id} keeps its own cordoned.log.dirs setting. See: trimaran log-dirs`)
+    else if (outcome === 'unknown')
+      printWarning(
+        `Node ${id} is down, and its cordon is unchanged. Start it and repeat this command.`,
+      )
+    else uncordoned.push(id)
+  }
   // A running node that is not cordoned is not being removed, so its reassignments belong to a
   // rebalance.
   const leaving = brokers
@@ -153,7 +169,7 @@ async function cancel(
     .map(({ id }) => id)
   const cancelledPartitions = await cancelMoves(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
-  const uncordonedText = ids.length === 0 ? '' : ` ${nodesAre(ids)} not cordoned.`
+  const uncordonedText = uncordoned.length === 0 ? '' : ` ${nodesAre(uncordoned)} not cordoned.`
   print(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
 }
 
@@ -223,9 +239,10 @@ async function drain(
   { client, ids, options, connectionFlags }: Removal,
   { brokers }: Layout,
 ): Promise<number> {
-  const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id)).map(({ id }) => id)
-  const rejection = await setCordon(client, live, true)
-  if (rejection !== null)
+  const live = brokers.filter(({ id, isUp }) => isUp && ids.includes(id))
+  const rejections = await Promise.all(live.map(broker => cordonBroker(client, broker)))
+  const rejection = rejections.find(each => each !== null)
+  if (rejection !== undefined)
     printWarning(
       `This cluster does not support cordoning, so new topics may still be placed on the nodes being removed: ${rejection}`,
     )

@@ -3,6 +3,7 @@ import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { errorCodes } from '@trimaran/protocol'
 import { printJson, printLine, printNotice, red, table } from '@trimaran/terminal/output'
 import {
   currentAssignments,
@@ -10,6 +11,7 @@ import {
   planJson,
   proposeAssignments,
   parsePlan,
+  withLogDirs,
   type Move,
 } from '@trimaran/admin/reassign-plan'
 import { readText } from '@trimaran/terminal/read-text'
@@ -23,18 +25,30 @@ import {
 } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import {
+  releaseLogDirThrottle,
   releaseThrottle,
   removeThrottle,
+  setLogDirThrottle,
   setThrottles,
   distinctTopics,
 } from '@trimaran/admin/replication-throttles'
 import { formatNodes } from '@trimaran/common/format'
+import {
+  distinctNodes,
+  logDirTargets,
+  requestLogDirMoves,
+  toCancellation,
+  withCurrentLogDirs,
+} from '@trimaran/admin/log-dir-moves'
+import { fetchLogDirMoves, logDirMovesTable } from './log-dirs.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientCommandOptions {
   readonly file?: string
   readonly partition?: number
   readonly replicas?: string
+  readonly logDirs?: string
+  readonly logDirThrottle?: number
   readonly brokers?: string
   readonly replicationFactor?: number
   readonly disallowReplicationFactorChange?: boolean
@@ -67,13 +81,16 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
       case 'generate':
         return generate(client, topics, options)
       case 'execute':
-        if (options.throttle !== undefined && !hasPlanArguments(topics, options))
-          return changeThrottle(client, options.throttle, options)
+        if (hasThrottle(options) && !hasPlanArguments(topics, options))
+          return changeThrottle(client, options)
         return execute(client, parseMoves(topics, options), options)
       case 'unthrottle':
         if (topics.length > 0)
           throw new UsageError('--unthrottle applies to all topics and takes no topic arguments.')
-        return changeThrottle(client, null, options)
+        await removeThrottle(client)
+        return options.json === true
+          ? printJson({ throttle: null })
+          : printLine('The throttle was removed.')
       case 'verify':
         return verify(client, parseMoves(topics, options), options)
       case 'cancel':
@@ -84,8 +101,12 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
   })
 }
 
+const hasThrottle = (options: ReassignOptions): boolean =>
+  (options.throttle ?? options.logDirThrottle) !== undefined
+
 const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): boolean =>
-  (topics[0] ?? options.file ?? options.partition ?? options.replicas) !== undefined
+  (topics[0] ?? options.file ?? options.partition ?? options.replicas ?? options.logDirs) !==
+  undefined
 
 function parseMoves(topics: readonly string[], options: ReassignOptions): readonly Move[] {
   const { file, partition, replicas } = options
@@ -94,6 +115,8 @@ function parseMoves(topics: readonly string[], options: ReassignOptions): readon
     if (topic !== undefined || partition !== undefined || replicas !== undefined) {
       throw new UsageError('--file cannot be combined with a topic, --partition or --replicas.')
     }
+    if (options.logDirs !== undefined)
+      throw new UsageError('--file cannot be combined with --log-dirs. Use log_dirs in the file.')
     return parsePlan(readText(file), file)
   }
   if (
@@ -107,7 +130,9 @@ function parseMoves(topics: readonly string[], options: ReassignOptions): readon
         '--file plan.json for several. Use --generate to create a plan file.',
     )
   }
-  return [{ topic, partition, replicas: parseBrokers('--replicas', replicas) }]
+  const move = { topic, partition, replicas: parseBrokers('--replicas', replicas) }
+  const paths = options.logDirs?.split(',').map(path => path.trim()) ?? []
+  return [withLogDirs(move, paths, problem => new UsageError(`--log-dirs ${problem}.`))]
 }
 
 async function topicsNamed(
@@ -128,9 +153,12 @@ async function execute(
   )
   const wanted = new Set(moves.map(toPartitionName))
   const before = currentAssignments(topics).filter(each => wanted.has(toPartitionName(each)))
+  const logDirNodes = distinctNodes(logDirTargets(moves))
+  if (options.logDirThrottle !== undefined && logDirNodes.length === 0)
+    printNotice('--log-dir-throttle has no effect, because the plan names no log directory.')
   if (options.json !== true && moves.length > 0) {
     printLine('Current assignment (save for rollback):')
-    printLine(planJson(before))
+    printLine(planJson(logDirNodes.length > 0 ? await withCurrentLogDirs(client, before) : before))
     printLine()
   }
   const rejected = await startReassignments(client, moves, options)
@@ -155,36 +183,60 @@ async function execute(
       error: errors.get(toPartitionName(move)) ?? null,
     }))
   printResult([...results, ...failed], options, options.wait ? [] : results)
-  if (options.throttle !== undefined) await finishThrottle(client, moves, options)
+  await finishThrottle(
+    client,
+    options.throttle === undefined ? [] : moves,
+    options.logDirThrottle === undefined ? [] : logDirNodes,
+    options,
+  )
 }
 
 async function finishThrottle(
   client: ClusterClient,
   moves: readonly { readonly topic: string }[],
+  logDirNodes: readonly number[],
   { preserveThrottles = false }: ReassignOptions,
 ): Promise<void> {
-  const throttle = preserveThrottles ? 'none' : await releaseThrottle(client, distinctTopics(moves))
-  if (throttle === 'stays')
+  if (preserveThrottles) return
+  const outcomes = new Set([
+    await releaseThrottle(client, distinctTopics(moves)),
+    await releaseLogDirThrottle(client, logDirNodes),
+  ])
+  if (outcomes.has('stays'))
     printNotice('The throttle remains until --verify finds that all reassignments are complete.')
-  if (throttle === 'removed') printNotice('The throttle was removed.')
+  else if (outcomes.has('removed')) printNotice('The throttle was removed.')
 }
 
-/** Sets the throttle for reassignments in progress, or removes it if `throttle` is null. */
+/** Sets the throttles of the reassignments and log directory moves in progress. */
 async function changeThrottle(
   client: ClusterClient,
-  throttle: number | null,
-  { json }: ReassignOptions,
+  { throttle, logDirThrottle, json }: ReassignOptions,
 ): Promise<void> {
-  if (throttle === null) await removeThrottle(client)
-  else if ((await listReassignments(client, null)).size > 0)
-    await setThrottles(client, [], throttle)
-  else throw new CliError('Nothing is being reassigned, so there is nothing to throttle.')
-  if (json === true) printJson({ throttle })
-  else if (throttle === null) printLine('The throttle was removed.')
-  else
-    printLine(
-      `Reassignments are throttled to ${throttle} bytes per second. Use --unthrottle to remove the limit.`,
+  const report = (subject: string, rate: number): void => {
+    if (json !== true)
+      printLine(
+        `${subject} are throttled to ${rate} bytes per second. Use --unthrottle to remove the limit.`,
+      )
+  }
+  if (throttle !== undefined && (await listReassignments(client, null)).size === 0) {
+    throw new CliError(
+      'Nothing is being reassigned, so there is nothing to throttle. For moves between log directories, use --log-dir-throttle.',
     )
+  }
+  if (logDirThrottle !== undefined) {
+    const ids = distinctNodes(await fetchLogDirMoves(client))
+    if (ids.length === 0)
+      throw new CliError(
+        'No replica is moving between log directories, so there is nothing to throttle.',
+      )
+    await setLogDirThrottle(client, ids, logDirThrottle)
+    report('Moves between log directories', logDirThrottle)
+  }
+  if (throttle !== undefined) {
+    await setThrottles(client, [], throttle)
+    report('Reassignments', throttle)
+  }
+  if (json === true) printJson({ throttle, logDirThrottle })
 }
 
 /** Waits for the reassignments to complete. Ctrl-C stops waiting but does not cancel them. */
@@ -255,6 +307,9 @@ function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[
   return `${moved} · ${waitingText(moving) || blocker}`
 }
 
+const targetText = ({ replicas, logDirs }: Move): string =>
+  replicas.map((id, at) => (logDirs === undefined ? id : `${id}:${logDirs[at]}`)).join(',')
+
 function printResult(
   progress: readonly ReassignmentProgress[],
   options: ReassignOptions,
@@ -264,15 +319,14 @@ function printResult(
     printJson(progress.map(({ state, ...rest }) => ({ ...rest, state })))
   } else {
     for (const each of progress) {
-      if (each.state === 'done')
-        printLine(`Moved ${toPartitionName(each)} to ${each.replicas.join(',')}.`)
+      if (each.state === 'done') printLine(`Moved ${toPartitionName(each)} to ${targetText(each)}.`)
       else if (each.error !== null)
         printNotice(`${red('error:')} ${printable(`${toPartitionName(each)}: ${each.error}`)}`)
     }
     for (const each of alsoMoving) {
       if (each.state === 'moving')
         printLine(
-          `${toPartitionName(each)} is moving to ${each.replicas.join(',')}. Use --verify to check progress, or --cancel.`,
+          `${toPartitionName(each)} is moving to ${targetText(each)}. Use --verify to check progress, or --cancel.`,
         )
     }
   }
@@ -294,7 +348,7 @@ async function verify(
         ['PARTITION', 'TARGET', 'REPLICAS', 'STATE', 'WAITING FOR'],
         progress.map(each => [
           toPartitionName(each),
-          each.replicas.join(','),
+          targetText(each),
           each.current.join(','),
           each.state,
           each.state === 'moving' && each.missing.length > 0 ? each.missing.join(',') : '-',
@@ -306,7 +360,7 @@ async function verify(
   const hasActiveOrDone = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
   if (done < progress.length)
     process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
-  await finishThrottle(client, moves, options)
+  await finishThrottle(client, moves, distinctNodes(logDirTargets(moves)), options)
 }
 
 async function list(
@@ -318,7 +372,13 @@ async function list(
     .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
     .toSorted((a, b) => (toPartitionName(a) < toPartitionName(b) ? -1 : 1))
   if (options.json === true) return printJson(moving)
-  if (moving.length === 0) return printLine('Nothing is being reassigned.')
+  const logDirMoves = (await fetchLogDirMoves(client)).filter(
+    ({ topic }) => topics.length === 0 || topics.includes(topic),
+  )
+  if (logDirMoves.length > 0) printLine(logDirMovesTable(logDirMoves))
+  else if (moving.length === 0) printLine('Nothing is being reassigned.')
+  if (moving.length === 0) return
+  if (logDirMoves.length > 0) printLine()
   const ids = (brokers: readonly number[]): string => (brokers.length > 0 ? brokers.join(',') : '-')
   printLine(
     table(
@@ -346,17 +406,25 @@ async function cancel(
     throw new UsageError('--partition requires exactly one topic.')
   const named =
     file === undefined ? null : new Set(parsePlan(readText(file), file).map(toPartitionName))
-  const moving = [...(await listReassignments(client, null)).values()].filter(
-    each =>
-      (named?.has(toPartitionName(each)) ?? true) &&
-      (topics.length === 0 || topics.includes(each.topic)) &&
-      (partition === undefined || each.partition === partition),
-  )
+  const isSelected = (each: Pick<Move, 'topic' | 'partition'>): boolean =>
+    (named?.has(toPartitionName(each)) ?? true) &&
+    (topics.length === 0 || topics.includes(each.topic)) &&
+    (partition === undefined || each.partition === partition)
+  const moving = [...(await listReassignments(client, null)).values()].filter(isSelected)
   const outcomes = await cancelReassignments(client, moving)
-  const items = outcomes.map(each => ({ ...each, name: toPartitionName(each) }))
+  const logDirMoves = (await fetchLogDirMoves(client)).filter(isSelected)
+  await requestLogDirMoves(client, logDirMoves.map(toCancellation))
+  const items = [
+    ...outcomes.map(each => ({ ...each, name: toPartitionName(each) })),
+    ...logDirMoves.map(each => ({
+      name: `${toPartitionName(each)} to ${each.nodeId}:${each.to}`,
+      errorCode: errorCodes.NONE,
+      errorMessage: null,
+    })),
+  ]
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
-  await finishThrottle(client, moving, options)
+  await finishThrottle(client, moving, distinctNodes(logDirMoves), options)
 }
 
 async function generate(

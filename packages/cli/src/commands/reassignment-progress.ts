@@ -1,7 +1,11 @@
 /** Formats the reassignment plan and progress for `rebalance` and `cluster remove`. */
 import type { ClusterClient } from '@trimaran/client'
 import type { Layout } from '@trimaran/admin/balance/layout'
-import { executePlan, type MoveProgress } from '@trimaran/admin/balance/plan-executor'
+import {
+  executePlan,
+  type MoveOptions,
+  type MoveProgress,
+} from '@trimaran/admin/balance/plan-executor'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
@@ -13,7 +17,7 @@ export interface ThrottleOptions {
   readonly unthrottled?: boolean
 }
 
-interface BrokerLoad {
+export interface BrokerLoad {
   replicas: number
   leaders: number
   bytes: number
@@ -77,14 +81,16 @@ export function planText(report: ReturnType<typeof planReport>, options: Throttl
   return `${loads}\n\n${count(moves.length, 'partition')} to reassign: ${copying}.`
 }
 
-/**
- * Runs the reassignments. Progress is one updating line in a terminal, and otherwise a line every
- * ten seconds.
- */
-export async function reassignWithProgress(
+export const reassignWithProgress = (
   client: ClusterClient,
   moves: readonly PlannedMove[],
+  options: ThrottleOptions,
+): Promise<void> => withProgress(options, moveOptions => executePlan(client, moves, moveOptions))
+
+/** Progress is one updating line in a terminal, and otherwise a line every ten seconds. */
+export async function withProgress(
   { throttle, unthrottled }: ThrottleOptions,
+  execute: (options: MoveOptions) => Promise<void>,
 ): Promise<void> {
   const isLive = process.stderr.isTTY === true
   const describe = progressFormatter(performance.now())
@@ -102,7 +108,7 @@ export async function reassignWithProgress(
   }
   for (const signal of Object.keys(signals)) process.once(signal, exitOnSignal)
   try {
-    await executePlan(client, moves, { throttle: unthrottled ? null : throttle, onProgress })
+    await execute({ throttle: unthrottled ? null : throttle, onProgress })
   } finally {
     for (const signal of Object.keys(signals)) process.off(signal, exitOnSignal)
     draw('')

@@ -3,15 +3,26 @@ import {
   toPlanInput,
   readLayout,
   readPartitions,
+  requireOnlineReplicas,
   withActiveReassignments,
   type Layout,
 } from '@trimaran/admin/balance/layout'
 import { cancelMoves, electPreferred } from '@trimaran/admin/balance/plan-executor'
 import { planRebalance } from '@trimaran/admin/balance/planner'
+import { requestLogDirMoves, toCancellation } from '@trimaran/admin/log-dir-moves'
+import { releaseLogDirThrottle } from '@trimaran/admin/replication-throttles'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
+import { fetchLogDirMoves } from './log-dirs.ts'
+import {
+  balanceLogDirs,
+  cancelDrain,
+  drainLogDir,
+  parseDrainTarget,
+  reportWithLogDirs,
+} from './rebalance-log-dirs.ts'
 import {
   reassignWithProgress,
   planText,
@@ -22,18 +33,43 @@ import {
 interface RebalanceOptions extends ClientCommandOptions, ThrottleOptions {
   readonly dryRun?: boolean
   readonly cancel?: boolean
+  readonly logDirsOnly?: boolean
+  readonly drain?: string
 }
 
 export async function rebalance(options: RebalanceOptions): Promise<void> {
   if (options.cancel && options.dryRun)
     throw new UsageError('Specify only one of --cancel and --dry-run.')
-  await withClient(options, async client => {
-    if (!options.cancel) return runRebalance(client, options)
-    const cancelledPartitions = await cancelMoves(client, null)
-    if (options.json === true) printJson({ cancelledPartitions })
-    else
-      printLine(`Cancelled ${count(cancelledPartitions, 'reassignment')} and removed the throttle.`)
+  const target = options.drain === undefined ? null : parseDrainTarget(options.drain)
+  await withClient(options, client => {
+    if (target !== null)
+      return (options.cancel ? cancelDrain : drainLogDir)(client, target, options)
+    if (options.cancel) return cancel(client, options)
+    return (options.logDirsOnly ? rebalanceLogDirs : runRebalance)(client, options)
   })
+}
+
+async function cancel(client: ClusterClient, options: RebalanceOptions): Promise<void> {
+  const cancelledPartitions = options.logDirsOnly ? 0 : await cancelMoves(client, null)
+  const moves = await fetchLogDirMoves(client)
+  await requestLogDirMoves(client, moves.map(toCancellation))
+  await releaseLogDirThrottle(client)
+  if (options.json === true) return printJson({ cancelledPartitions, cancelledMoves: moves.length })
+  const movesText = moves.length === 0 ? '' : ` and ${count(moves.length, 'log directory move')},`
+  printLine(
+    `Cancelled ${count(cancelledPartitions, 'reassignment')}${movesText} and removed the throttle.`,
+  )
+}
+
+async function rebalanceLogDirs(client: ClusterClient, options: RebalanceOptions): Promise<void> {
+  const layout = await readLayout(client)
+  for (const { id, isUp } of layout.brokers)
+    if (!isUp) printWarning(`Node ${id} is down, so its log directories are not balanced.`)
+  const plan = await balanceLogDirs(client, layout, [], options)
+  if (options.json === true) printJson(reportWithLogDirs(layout, [], plan))
+  else if (plan.logDirs.length === 0) printLine('No running node has more than one log directory.')
+  else if (plan.logDirMoves.length === 0) printLine('\nThe log directories are already balanced.')
+  else printLine(options.dryRun ? 'Nothing was changed.' : 'The log directories are rebalanced.')
 }
 
 async function runRebalance(client: ClusterClient, options: RebalanceOptions): Promise<void> {
@@ -41,18 +77,21 @@ async function runRebalance(client: ClusterClient, options: RebalanceOptions): P
   const layout = await readLayout(client)
   checkBrokers(layout)
   const moves = withActiveReassignments(layout, planRebalance(toPlanInput(layout)))
-  const report = planReport(layout, moves)
-  print(planText(report, options))
-  if (moves.length === 0) print('\nThe cluster is already balanced.')
-  if (options.dryRun) {
-    if (moves.length > 0) print('Nothing was changed.')
-  } else {
+  requireOnlineReplicas(layout, moves)
+  print(planText(planReport(layout, moves), options))
+  let elected = 0
+  if (!options.dryRun) {
     await reassignWithProgress(client, moves, options)
-    const elected = await electPreferred(client, await readPartitions(client, null))
-    if (moves.length > 0) print('The cluster is rebalanced.')
-    else if (elected > 0) print(`Elected the preferred leader for ${count(elected, 'partition')}.`)
+    elected = await electPreferred(client, await readPartitions(client, null))
   }
-  if (options.json === true) printJson(report)
+  const plan = await balanceLogDirs(client, layout, moves, options)
+  if (moves.length + plan.logDirMoves.length > 0)
+    print(options.dryRun ? 'Nothing was changed.' : 'The cluster is rebalanced.')
+  else {
+    print('\nThe cluster is already balanced.')
+    if (elected > 0) print(`Elected the preferred leader for ${count(elected, 'partition')}.`)
+  }
+  if (options.json === true) printJson(reportWithLogDirs(layout, moves, plan))
 }
 
 function checkBrokers({ brokers, partitions }: Layout): void {

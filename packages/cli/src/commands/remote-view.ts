@@ -5,7 +5,7 @@
 import { partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
 import { isCordoned } from '@trimaran/admin/balance/layout'
 import { queryAllNodes } from '@trimaran/admin/every-node'
-import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import { describeLogDirs, logDirsTimeoutMs } from '@trimaran/admin/log-dirs'
 import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
 import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import {
@@ -33,6 +33,7 @@ export async function describeRemoteCluster(
   const [cordons, topics] = await Promise.all([
     queryAllNodes(client, async node => isCordoned(await describeLogDirs(node, [])), {
       nodes: brokers.filter(({ nodeId }) => descriptions.has(nodeId) && mayDescribeCluster),
+      timeoutMs: logDirsTimeoutMs,
     }),
     topicViews(client, responses, snapshot, bootstrapServers),
   ])

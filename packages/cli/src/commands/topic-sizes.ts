@@ -1,6 +1,5 @@
-import { errorCodes } from '@trimaran/protocol'
 import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
-import { describeLogDirs } from '@trimaran/admin/log-dirs'
+import { describeLogDirs, isOnline } from '@trimaran/admin/log-dirs'
 import { formatBytes } from '@trimaran/common/format'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 
@@ -21,7 +20,7 @@ interface DiskSize {
   readonly node: number
   /** The disk space used by topics on this node. */
   readonly topicBytes: number
-  /** Null if the broker does not report it. */
+  /** The sum over the online log directories, or null if the broker does not report it. */
   readonly freeBytes: number | null
   readonly totalBytes: number | null
 }
@@ -39,10 +38,12 @@ export async function printSizes(
   for (const { nodeId } of brokers.toSorted((a, b) => a.nodeId - b.nodeId)) {
     const directories = await describeLogDirs(await client.broker(nodeId), null)
     let topicBytes = 0
-    for (const { errorCode, replicas } of directories) {
-      if (errorCode !== errorCodes.NONE)
-        process.stderr.write(`node ${nodeId}: ${outcomeText(errorCode)}\n`)
-      for (const { topic, sizeBytes } of replicas) {
+    for (const directory of directories) {
+      const { path, errorCode, replicas } = directory
+      if (!isOnline(directory))
+        process.stderr.write(`node ${nodeId}: ${path}: ${outcomeText(errorCode)}\n`)
+      for (const { topic, sizeBytes, isFuture } of replicas) {
+        if (isFuture) continue
         topicBytes += sizeBytes
         const size = sizes.get(topic)
         if (size === undefined) continue
@@ -50,8 +51,16 @@ export async function printSizes(
         size.largest = Math.max(size.largest, sizeBytes)
       }
     }
-    const [{ freeBytes = null, totalBytes = null } = {}] = directories
-    disks.push({ node: nodeId, topicBytes, freeBytes, totalBytes })
+    const sum = (key: 'freeBytes' | 'totalBytes'): number | null => {
+      const known = directories.filter(isOnline).flatMap(each => each[key] ?? [])
+      return known.length === 0 ? null : known.reduce((total, bytes) => total + bytes)
+    }
+    disks.push({
+      node: nodeId,
+      topicBytes,
+      freeBytes: sum('freeBytes'),
+      totalBytes: sum('totalBytes'),
+    })
   }
   const topics = shown
     .map(({ name, partitions }): TopicSize => {
@@ -92,5 +101,5 @@ function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
       ]),
     ),
   )
-  printLine(dim('Nodes on the same machine may report the same disk.'))
+  printLine(dim('Nodes and log directories on the same machine may report the same disk.'))
 }

@@ -3,20 +3,25 @@ import { defineCommand, wholeNumber } from './define-command.ts'
 
 export const rebalance = defineCommand('rebalance', {
   description:
-    'balance replicas and leaders across brokers by size and rack, with few reassignments; safe to rerun if interrupted',
+    'balance replicas and leaders across brokers by size and rack, then across the log directories of each broker; safe to rerun if interrupted',
   options: {
     '--dry-run': 'show the plan without changing anything',
+    '--log-dirs-only': 'only move replicas between the log directories of each broker',
+    '--drain <node:path>': "cordon one log directory and move its replicas to the node's others",
     ...throttleOptions,
-    '--cancel': 'cancel reassignments in progress and remove their throttle',
+    '--cancel':
+      'cancel reassignments and moves in progress and remove their throttle; with --drain, also uncordon the directory',
     ...clientOptions,
   },
-  noEffect: ({ cancel, unthrottled }) => ({
+  noEffect: ({ cancel, unthrottled, drain }) => ({
+    logDirsOnly: drain !== undefined && 'with --drain',
     throttle: cancel ? 'with --cancel' : unthrottled === true && 'with --unthrottled',
     unthrottled: cancel === true && 'with --cancel',
   }),
   examples: [
     'trimaran rebalance --dry-run',
     'trimaran rebalance --throttle 200000000',
+    'trimaran rebalance --drain 1:/disk2/trimaran',
     'trimaran rebalance --dry-run --json > plan.json    # a file for reassign --file',
   ],
   load: async () => (await import('../commands/rebalance.ts')).rebalance,
@@ -29,12 +34,18 @@ export const reassign = defineCommand('reassign', {
   options: {
     '-p, --partition <number>': wholeNumber('one partition of the topic', 0),
     '--replicas <ids>': 'the new replica list, such as 2,3,1; the first is the preferred leader',
+    '--log-dirs <paths>':
+      'the log directory of each of --replicas, such as /disk2/trimaran,any,any',
     '-f, --file <file>':
       'a reassignment plan: {"version":1,"partitions":[{topic,partition,replicas}]}',
     '--execute': 'start the reassignment (the default)',
     '--no-wait': 'return without waiting for completion',
     '--throttle <bytes>': wholeNumber(
       'replication limit in bytes per second per broker and direction; without a plan, changes the limit of reassignments in progress',
+      1,
+    ),
+    '--log-dir-throttle <bytes>': wholeNumber(
+      'like --throttle, for moves between the log directories of a broker',
       1,
     ),
     '--unthrottle': 'remove the throttle from all reassignments',
@@ -69,6 +80,8 @@ export const reassign = defineCommand('reassign', {
       file: (generate || list || unthrottle) && withMode,
       partition: (generate || list || unthrottle) && withMode,
       replicas: !verify && withMode,
+      logDirs: !verify && withMode,
+      logDirThrottle: withMode,
       wait: withMode,
       throttle: withMode,
       preserveThrottles: (generate || list || unthrottle) && withMode,
@@ -85,4 +98,15 @@ export const reassign = defineCommand('reassign', {
     'trimaran reassign --cancel orders',
   ],
   load: async () => (await import('../commands/reassign.ts')).reassign,
+})
+
+export const logDirs = defineCommand('log-dirs', {
+  description: "list the brokers' log directories with their state, usage and moves in progress",
+  options: {
+    '--node <id>': wholeNumber('only this broker', 0),
+    '--replicas': 'also list the replicas in each directory',
+    ...clientOptions,
+  },
+  examples: ['trimaran log-dirs', 'trimaran log-dirs --node 1 --replicas'],
+  load: async () => (await import('../commands/log-dirs.ts')).listLogDirs,
 })

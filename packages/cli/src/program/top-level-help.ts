@@ -25,15 +25,13 @@ export function topLevelHelp({ commands }: Command): string {
     .filter(each => describedCommands.has(each.name()))
     .map(each => `  ${each.name().padEnd(14)}${each.summary() || each.description()}`)
   const others = commands.map(each => each.name()).filter(name => !describedCommands.has(name))
-  const half = Math.ceil(others.length / 2)
+  const wrapped = others.join(', ').match(/\S.{0,71}(?= |$)/g) ?? []
   return `Usage: trimaran [-b host:port | --context name] <command> [options]
-
 A Kafka-compatible, Raft-replicated cluster, and tools for any Kafka cluster.
 
 ${lines.join('\n')}
 
-Also:   ${others.slice(0, half).join(', ')},
-        ${others.slice(half).join(', ')}
+Also:   ${wrapped.join('\n        ')}
 Start:  trimaran cluster up
 More:   trimaran <command> --help, trimaran --version
 `

@@ -8,21 +8,32 @@ import {
   proposeAssignments,
   parsePlan,
   parseTopicsToMove,
-  parseJsonList,
+  anyLogDir,
+  planJson,
   type Move,
 } from '@trimaran/admin/reassign-plan'
 import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
 import { selectAction } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
-import { flag, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
+import { flag, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { requireTopic } from './groups.ts'
 import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
-import { clearThrottles, setThrottles, distinctTopics } from '@trimaran/admin/replication-throttles'
+import { clearThrottles, distinctTopics } from '@trimaran/admin/replication-throttles'
 import { reassignmentState, startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
-import { permittedTopics } from '@trimaran/admin/client'
+import { permittedTopics, ResponseError } from '@trimaran/admin/client'
+import {
+  logDirMoveStatus,
+  logDirTargets,
+  replicaName,
+  startLogDirMoves,
+  toCancellation,
+  withCurrentLogDirs,
+  type LogDirMoveStatus,
+  type LogDirTarget,
+} from '@trimaran/admin/log-dir-moves'
 
 const planOption = 'reassignment-json-file'
 const numbers = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
@@ -41,9 +52,9 @@ const actions = {
 }
 type Action = keyof typeof actions
 
-/** kafka-reassign-partitions.sh moves replicas between brokers. */
+/** kafka-reassign-partitions.sh moves replicas between brokers and log directories. */
 export const reassignPartitions: Script = {
-  purpose: 'Reassigns partition replicas to other brokers.',
+  purpose: 'Reassigns partition replicas to other brokers or log directories.',
   actions,
   options: {
     ...clusterOptions,
@@ -64,10 +75,12 @@ export const reassignPartitions: Script = {
     throttle: single(
       'With --execute: the reassignment throttle per broker and direction, in bytes per second.',
     ),
-    'replica-alter-log-dirs-throttle': noEffect(single('A broker has only one log directory.')),
+    'replica-alter-log-dirs-throttle': single(
+      'With --execute: the throttle per broker for moves between log directories, in bytes per second.',
+    ),
     'preserve-throttles': flag('Do not remove the throttles.'),
-    timeout: noEffect(
-      single('It applies to moves between log directories, and a broker has only one.'),
+    timeout: single(
+      'How long to wait for moves between log directories to start, in ms (default 10000).',
     ),
   },
   run: async (options, context) => {
@@ -92,32 +105,31 @@ function executeAction(
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const file = options.require(planOption)
-  const text = readText(file)
-  const plan = parsePlan(text, file).toSorted(byPartition)
-  if (action === 'execute' && namesDirectories(text))
-    printNotice(`The log_dirs of ${file} have no effect. A broker has only one log directory.`)
+  const plan = parsePlan(readText(file), file).toSorted(byPartition)
   return { execute, verify, cancel }[action](client, plan, options)
 }
-
-const namesDirectories = (plan: string): boolean =>
-  parseJsonList(plan, 'partitions', Error).some(item =>
-    [(item as { log_dirs?: unknown }).log_dirs ?? []].flat().some(each => each !== 'any'),
-  )
 
 const names = (moves: readonly Move[]): string => moves.map(toPartitionName).join(',')
 const plural = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
 
-/** Kafka's plans also name directories; `any` leaves the choice to the broker. */
+/** Kafka's tool always prints `log_dirs`. */
 const planText = (moves: readonly Move[]): string =>
-  JSON.stringify({
-    version: 1,
-    partitions: moves.toSorted(byPartition).map(({ topic, partition, replicas }) => ({
-      topic,
-      partition,
-      replicas,
-      log_dirs: replicas.map(() => 'any'),
-    })),
-  })
+  planJson(
+    moves
+      .toSorted(byPartition)
+      .map(move => ({ logDirs: move.replicas.map(() => anyLogDir), ...move })),
+  )
+
+async function currentPlanText(client: ClusterClient, current: readonly Move[]): Promise<string> {
+  try {
+    return planText(await withCurrentLogDirs(client, current))
+  } catch (error) {
+    // The rest of --generate needs no permission on the cluster.
+    if (!(error instanceof ResponseError)) throw error
+    printNotice(`The current log directories are shown as "any": ${error.message}`)
+    return planText(current)
+  }
+}
 
 async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const file = options.require('topics-to-move-json-file')
@@ -130,7 +142,7 @@ async function generate(client: ClusterClient, options: ScriptOptions): Promise<
     ? live.map(each => ({ ...each, rack: null }))
     : live
   const proposed = proposeAssignments(current, brokers, { brokers: targetBrokers })
-  printLine(`Current partition replica assignment\n${planText(current)}\n`)
+  printLine(`Current partition replica assignment\n${await currentPlanText(client, current)}\n`)
   printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
 }
 
@@ -171,21 +183,73 @@ async function execute(
   if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
   const before = plan.flatMap(move => now.get(toPartitionName(move)) ?? [])
   printLine(
-    `Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
+    `Current partition replica assignment\n\n${await currentPlanText(client, before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
   )
-  const throttle = options.wholeNumber('throttle') ?? -1
-  if (throttle >= 0) {
-    printLine(
-      'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.',
-    )
-    await setThrottles(client, plan, throttle)
-    printLine(`The inter-broker throttle limit was set to ${throttle} B/s`)
-  }
-  const rejected = await startReassignments(client, plan, {
+  // In Kafka's tool, a negative rate means no throttle.
+  const [throttle, logDirThrottle] = ['throttle', 'replica-alter-log-dirs-throttle']
+    .map(name => options.wholeNumber(name) ?? -1)
+    .map(rate => (rate < 0 ? undefined : rate))
+  const targets = logDirTargets(plan)
+  printUnusedLogDirOptions(targets, options)
+  await startReassignments(client, plan, {
+    throttle,
+    logDirThrottle,
+    logDirTimeoutMs: options.wholeNumber('timeout'),
     disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
+    onThrottled: () => printThrottles(throttle, logDirThrottle),
+    onReassigned: rejected => {
+      checkOutcomes(rejected, 'Error reassigning partition(s):')
+      printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
+    },
   })
-  checkOutcomes(rejected, 'Error reassigning partition(s):')
-  printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
+  printStartedMoves(targets)
+}
+
+function printUnusedLogDirOptions(targets: readonly LogDirTarget[], options: ScriptOptions): void {
+  for (const name of ['replica-alter-log-dirs-throttle', 'timeout'])
+    if (targets.length === 0 && options.has(name))
+      printNotice(`--${name} has no effect. The plan names no log directory.`)
+}
+
+function printThrottles(throttle: number | undefined, logDirThrottle: number | undefined): void {
+  if ((throttle ?? logDirThrottle) === undefined) return
+  printLine(
+    'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.',
+  )
+  if (throttle !== undefined)
+    printLine(`The inter-broker throttle limit was set to ${throttle} B/s`)
+  if (logDirThrottle !== undefined)
+    printLine(`The replica-alter-dir throttle limit was set to ${logDirThrottle} B/s`)
+}
+
+function printStartedMoves(targets: readonly LogDirTarget[]): void {
+  for (const each of targets)
+    printLine(
+      `Successfully started moving log directory to ${each.to} for replica ${toPartitionName(each)} with broker ${each.nodeId} `,
+    )
+}
+
+/** Throws if a broker is unavailable, because its moves resume when it returns. */
+async function fetchMoveStatus(client: ClusterClient, plan: readonly Move[]) {
+  const statuses = await logDirMoveStatus(client, logDirTargets(plan))
+  const id = statuses.find(({ state }) => state === 'unreachable')?.target.nodeId
+  if (id === undefined) return statuses
+  throw new CliError(
+    `The log directories of broker ${id} cannot be described. Start it and repeat this command.`,
+  )
+}
+
+function moveStatusText({ target, state, location }: LogDirMoveStatus<LogDirTarget>): string {
+  const [partition, broker] = [`Partition ${toPartitionName(target)}`, `broker ${target.nodeId}`]
+  if (location === undefined)
+    return `${partition} cannot be found in any live log directory on ${broker}.`
+  if (state === 'done')
+    return `Reassignment of replica ${replicaName(target)} completed successfully.`
+  if (state === 'moving')
+    return `Reassignment of replica ${replicaName(target)} is still in progress.`
+  return location.from === location.to
+    ? `${partition} on ${broker} is not being moved from log dir ${location.from} to ${target.to}.`
+    : `${partition} on ${broker} is being moved to log dir ${location.to} instead of ${target.to}.`
 }
 
 function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): void {
@@ -217,8 +281,10 @@ async function verify(
         `There is no active reassignment of partition ${name}, but replica set is ${current.join(',')} rather than ${move.replicas.join(',')}.`,
       )
   }
-  printLine('')
-  if (inProgress.size === 0 && !options.has('preserve-throttles'))
+  const moves = await fetchMoveStatus(client, plan)
+  printLine(moves.map(moveStatusText).join('\n'))
+  const areMovesOver = moves.every(({ location }) => location && location.from === location.to)
+  if (inProgress.size === 0 && areMovesOver && !options.has('preserve-throttles'))
     await removeThrottles(client, plan)
 }
 
@@ -241,7 +307,13 @@ async function cancel(
       `Successfully cancelled partition reassignment${plural(active)} for: ${names(active)}`,
     )
   }
-  printLine('None of the specified partition moves are active.')
+  printUnusedLogDirOptions(logDirTargets(plan), options)
+  const cancellations = (await fetchMoveStatus(client, plan)).flatMap(({ location }) =>
+    location && location.from !== location.to ? toCancellation(location) : [],
+  )
+  if (cancellations.length === 0) printLine('None of the specified partition moves are active.')
+  await startLogDirMoves(client, cancellations, options.wholeNumber('timeout'))
+  printStartedMoves(cancellations)
   if (!options.has('preserve-throttles')) await removeThrottles(client, plan)
 }
 

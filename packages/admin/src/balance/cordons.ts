@@ -1,0 +1,114 @@
+/**
+ * Changes `cordoned.log.dirs` (KIP-1066) without losing the paths that an operator has cordoned.
+ *
+ * A broker is normally cordoned with `*`, which cannot be combined with paths. If it already has a
+ * dynamic list of paths, all of its directories are appended instead. The paths that appear twice
+ * are then the operator's, so a cancellation can restore them without a state file.
+ */
+import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { requireSuccess } from '../client.ts'
+import { alterBrokerConfigs, brokerResource, configSources, describeConfigs } from '../configs.ts'
+import type { BrokerLayout } from './layout.ts'
+
+const cordonKey = 'cordoned.log.dirs'
+const appendOperation = 2
+const rejectionCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
+
+/** `dynamic` is null if the broker has no dynamic value. */
+async function readCordon(client: ClusterClient, id: number) {
+  const results = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
+    keys: [cordonKey],
+    includeSynonyms: true,
+  })
+  for (const result of results) requireSuccess(result)
+  const synonyms = results.flatMap(({ configs }) => configs.flatMap(each => each.synonyms))
+  const entriesOf = (wanted: number): string[] | null =>
+    synonyms
+      .find(({ source }) => source === wanted)
+      ?.value?.split(',')
+      .flatMap(entry => entry.trim() || []) ?? null
+  return { dynamic: entriesOf(configSources.broker), inFile: entriesOf(configSources.file) ?? [] }
+}
+
+/**
+ * Null removes the dynamic value. Returns the reason if the cluster rejects the change, as Kafka
+ * before 4.3 and older Trimaran releases do.
+ */
+export async function writeCordon(
+  client: ClusterClient,
+  ids: readonly number[],
+  entries: readonly string[] | null,
+): Promise<string | null> {
+  const responses = await alterBrokerConfigs(client, ids, [[cordonKey, entries?.join(',') ?? null]])
+  for (const each of responses) if (!rejectionCodes.includes(each.errorCode)) requireSuccess(each)
+  const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
+  return rejected === undefined
+    ? null
+    : outcomeText(rejected.errorCode, rejected.errorMessage ?? null)
+}
+
+const cordonedPaths = ({ logDirs }: BrokerLayout): string[] =>
+  logDirs.filter(({ isCordoned }) => isCordoned).map(({ path }) => path)
+
+/** Cordons a running broker. Returns the reason if the cluster does not support that. */
+export async function cordonBroker(
+  client: ClusterClient,
+  broker: BrokerLayout,
+): Promise<string | null> {
+  const [cordoned, all] = [cordonedPaths(broker), broker.logDirs.map(({ path }) => path)]
+  const dynamic = cordoned.length === 0 ? null : (await readCordon(client, broker.id)).dynamic
+  if (dynamic === null || dynamic.includes('*')) return writeCordon(client, [broker.id], ['*'])
+  return cordoned.length === all.length
+    ? null
+    : writeCordon(client, [broker.id], [...cordoned, ...all])
+}
+
+/**
+ * Reverses `cordonBroker`. Returns `kept` if a cordon by path remains, and `unknown` if the broker
+ * is down and may have one, in which case nothing changes.
+ */
+export async function uncordonBroker(
+  client: ClusterClient,
+  id: number,
+  broker: BrokerLayout | undefined,
+): Promise<'removed' | 'kept' | 'unknown' | 'unsupported'> {
+  const cordoned = broker === undefined ? [] : cordonedPaths(broker)
+  if (broker?.isUp === false && (await mayHavePathCordon(client, id))) return 'unknown'
+  const { dynamic = null, inFile = [] } = cordoned.length === 0 ? {} : await readCordon(client, id)
+  if (dynamic === null || dynamic.includes('*')) {
+    if ((await writeCordon(client, [id], null)) !== null) return 'unsupported'
+    return inFile.length > 0 ? 'kept' : 'removed'
+  }
+  const original = dynamic.filter((path, at) => dynamic.indexOf(path) !== at)
+  if (original.length === 0 || broker?.isCordoned !== true) return 'kept'
+  const existing = original.filter(path => cordoned.includes(path))
+  return (await writeCordon(client, [id], existing)) === null ? 'kept' : 'unsupported'
+}
+
+/** Only a broker describes its own configs, but any broker validates appending `*` to them. */
+async function mayHavePathCordon(client: ClusterClient, id: number): Promise<boolean> {
+  const configs = [{ name: cordonKey, value: '*', configOperation: appendOperation }]
+  const { responses } = await client.request(apis.incrementalAlterConfigs, {
+    resources: [{ ...brokerResource(`${id}`), configs }],
+    validateOnly: true,
+  })
+  for (const each of responses) if (!rejectionCodes.includes(each.errorCode)) requireSuccess(each)
+  return responses.some(({ errorCode }) => errorCode !== errorCodes.NONE)
+}
+
+/** Changes one directory of a running broker. Returns the reason if the cluster rejects that. */
+export async function setLogDirCordon(
+  client: ClusterClient,
+  broker: BrokerLayout,
+  path: string,
+  shouldCordon: boolean,
+): Promise<string | null> {
+  const cordoned = cordonedPaths(broker)
+  if (cordoned.includes(path) === shouldCordon) return null
+  if (shouldCordon) return writeCordon(client, [broker.id], [...cordoned, path])
+  const rest = cordoned.filter(each => each !== path)
+  const { inFile } = await readCordon(client, broker.id)
+  const matchesFile = inFile.toSorted().join() === rest.toSorted().join()
+  return writeCordon(client, [broker.id], matchesFile ? null : rest)
+}
