@@ -53,6 +53,34 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect((await runOk('helm', ['lint', '--strict', chart])).stdout).toContain('0 chart(s) failed')
   })
 
+  test('gives brokers a claim, a mount and a log directory for each additional volume', async () => {
+    const additionalVolumes = [{ name: 'b' }, { name: 'c', size: '1Gi', storageClass: 'hdd' }]
+    const text = await render({
+      persistence: { storageClass: 'ssd', additionalVolumes },
+      controllers: { replicas: 1 },
+    })
+    const [broker, controller] = propertiesIn(text).map(file => configOf(file, 'kafka-0'))
+    expect(broker.logDirs.slice(1)).toEqual(['/mnt/trimaran/b/data', '/mnt/trimaran/c/data'])
+    expect(broker.properties.get('log.segment.bytes')).toBe(`${2 ** 24}`)
+    expect(controller.logDirs).toEqual(['/var/lib/trimaran/data'])
+    expect(text.match(/name: logs-(\w), mountPath: \/mnt\/trimaran\/\1 /g)).toHaveLength(2)
+    const claims = text.matchAll(/name: (logs-\w)\n[^]*?ClassName: "(\w+)"[^]*?storage: (\w+)/g)
+    expect(Array.from(claims, each => each.slice(1).join())).toEqual([
+      'logs-b,ssd,10Gi',
+      'logs-c,hdd,1Gi',
+    ])
+  })
+
+  test.each([[{ name: 'b' }, { name: 'b' }], [{ name: '../b' }], [{ name: 'b', size: 5 }]])(
+    'rejects the additional volume %j',
+    async (...additionalVolumes) => {
+      expect(await template({ persistence: { additionalVolumes } })).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('additionalVolumes'),
+      })
+    },
+  )
+
   test.each(examples('yaml'))('renders the values of "$heading"', async ({ text }) => {
     expect(warningsOf(await render(text))).toEqual([])
   })

@@ -83,6 +83,9 @@ persistence:
   # Volume size per broker. As in Kafka, the default retention is 7 days with no size limit.
   size: 10Gi
   storageClass: ''
+  # More volumes per broker (JBOD), such as [{ name: disk2, size: 100Gi }]. Each is a log directory
+  # at /mnt/trimaran/NAME/data. `size` and `storageClass` default to those above.
+  additionalVolumes: []
 
 resources:
   requests: { cpu: 250m, memory: 1Gi }

@@ -17,6 +17,13 @@
     {{- fail (printf "resources.limits.memory of a %s is %v; it must be 512Mi or more" .component $limit) -}}
   {{- end -}}
 {{- end -}}
+{{- $volumes := list -}}
+{{- range .Values.persistence.additionalVolumes -}}
+  {{- if has .name $volumes -}}
+    {{- fail (printf "persistence.additionalVolumes lists %s twice; give each volume its own name" .name) -}}
+  {{- end -}}
+  {{- $volumes = append $volumes .name -}}
+{{- end -}}
 {{- if and .Values.users (not .Values.auth.enabled) -}}
   {{- fail "users need auth.enabled=true" -}}
 {{- end -}}

@@ -96,6 +96,9 @@ spec:
       resources: {{ toJson $pool.resources }}
       volumeMounts:
         - { name: data, mountPath: /var/lib/trimaran }
+        {{- range $pool.persistence.additionalVolumes }}
+        - { name: logs-{{ .name }}, mountPath: /mnt/trimaran/{{ .name }} }
+        {{- end }}
         - { name: tmp, mountPath: /tmp }
         - { name: run, mountPath: /run/trimaran }
         - { name: config, mountPath: /etc/trimaran/config, readOnly: true }

@@ -32,6 +32,11 @@
   {{- end -}}
 {{- end -}}
 
+{{- $logDirs := list "/var/lib/trimaran/data" -}}
+{{- range $pool.persistence.additionalVolumes -}}
+  {{- $logDirs = append $logDirs (printf "/mnt/trimaran/%s/data" .name) -}}
+{{- end -}}
+
 {{- $own := dict
   "cluster.id" (include "trimaran.clusterId" $)
   "node.id.offset" $pool.firstId
@@ -42,7 +47,7 @@
   "listeners" (join "," $listeners)
   "advertised.listeners" (join "," $advertised)
   "listener.security.protocol.map" (printf "CONTROLLER:%[1]s,INTERNAL:%[1]s,EXTERNAL:%[1]s" $protocol)
-  "log.dirs" "/var/lib/trimaran/data"
+  "log.dirs" (join "," $logDirs)
   "http.listener" "0.0.0.0:8080"
   "console.enable" (and $isBroker $.Values.console.enabled)
 -}}
@@ -50,6 +55,9 @@
 {{- $copies := min 3 $.Values.replicas -}}
 {{- $inSync := include "trimaran.defaultMinInsync" $ | int -}}
 {{- $volumeBytes := include "trimaran.bytes" $.Values.persistence.size | int64 -}}
+{{- range $.Values.persistence.additionalVolumes -}}
+  {{- with .size }}{{ $volumeBytes = include "trimaran.bytes" . | int64 | min $volumeBytes }}{{ end -}}
+{{- end -}}
 {{- $defaults := dict
   "default.replication.factor" $copies
   "offsets.topic.replication.factor" $copies

@@ -18,18 +18,20 @@ spec:
   template:
     {{- include "trimaran.pod" (list $ $pool) | nindent 4 }}
   volumeClaimTemplates:
+    {{- range prepend ($pool.persistence.additionalVolumes | default list) dict }}
     - apiVersion: v1
       kind: PersistentVolumeClaim
       metadata:
-        name: data
+        name: {{ with .name }}logs-{{ . }}{{ else }}data{{ end }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $pool.persistence.storageClass }}
+        {{- with dig "storageClass" $pool.persistence.storageClass . }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
           requests:
-            storage: {{ $pool.persistence.size }}
+            storage: {{ .size | default $pool.persistence.size }}
+    {{- end }}
 {{- if $.Values.podDisruptionBudget.enabled }}
 ---
 apiVersion: policy/v1
