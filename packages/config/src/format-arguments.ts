@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
+import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
 /**
@@ -8,9 +9,13 @@ import { badConfig } from './notices.ts'
  */
 const fileName = 'format-arguments'
 
-/** The configured data directory, or the default. */
-export const resolveDataDirectory = (settings: ReadonlyMap<string, string>): string =>
-  (settings.get('log.dirs') ?? settings.get('log.dir') ?? 'data').split(',')[0]?.trim() ?? ''
+/** The entries of `log.dirs`, or the default. */
+export const configuredLogDirs = (settings: ReadonlyMap<string, string>): readonly string[] =>
+  splitList(settings.get('log.dirs') ?? settings.get('log.dir') ?? 'data')
+
+/** The first log directory, which holds the node's identity and journal. */
+const resolveDataDirectory = (settings: ReadonlyMap<string, string>): string =>
+  configuredLogDirs(settings)[0] ?? ''
 
 export function readFormatArguments(settings: ReadonlyMap<string, string>): string {
   const path = join(resolveDataDirectory(settings), fileName)

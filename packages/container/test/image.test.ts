@@ -16,7 +16,12 @@ import { findBitnamiStores } from '../src/image/certificates.ts'
 import { preprocessEnvironment } from '../src/image/environment.ts'
 import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runInitScripts } from '../src/image/init-scripts.ts'
-import { containerUser, requireWriteAccess, takeOwnership } from '../src/image/owner.ts'
+import {
+  containerUser,
+  requireWriteAccess,
+  takeOwnership,
+  takeSecondaryOwnership,
+} from '../src/image/owner.ts'
 import { dataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
@@ -164,6 +169,14 @@ describe.runIf(isRoot)('when started as root, the container', () => {
     chownSync(owned, 1234, 1235)
     expect(takeOwnership([join(owned, 'data')])).toEqual({ uid: 1234, gid: 1235 })
     expect(existsSync(join(owned, 'data'))).toBe(false)
+  })
+
+  test('chowns further log directories, and only warns about a broken one', () => {
+    const [broken, fresh] = [join(file('disk2', ''), 'data'), join(scratch, 'disk3/data')]
+    expect(takeSecondaryOwnership([broken, fresh], containerUser)).toMatchObject([
+      { level: 'warn', fields: { path: broken } },
+    ])
+    expect(statSync(fresh).uid).toBe(containerUser.uid)
   })
 
   test('recursively chowns data that a node wrote as root', () => {

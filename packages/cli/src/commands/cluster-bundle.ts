@@ -8,6 +8,7 @@ import { fetchText } from '@trimaran/local-cluster/processes/node-status'
 import { shownSettings } from '@trimaran/local-cluster/processes/settings'
 import { type LocalNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
+import { placementFileName } from '@trimaran/log'
 import { journalFolderName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
@@ -74,6 +75,8 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
   const data =
     settings.get('log.dirs')?.split(',')[0] ?? join(nodeDirectory(cluster, node.id), 'data')
   copyJournal(join(data, journalFolderName), join(nodeOutput, journalFolderName))
+  const placementFile = join(data, placementFileName)
+  if (existsSync(placementFile)) cpSync(placementFile, join(nodeOutput, placementFileName))
   for (const [path, name] of [
     ['/status', 'status.json'],
     ['/metrics', 'metrics.txt'],

@@ -13,6 +13,7 @@ import {
   executeRecovery,
   compareSurvivors,
   planRecovery,
+  requireAllLogDirs,
   type RecoveryPlan,
 } from '@trimaran/server/recovery/recovery-plan'
 import {
@@ -22,6 +23,7 @@ import {
 } from '@trimaran/server/recovery/recovery-lockdown'
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
+import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { confirm } from '@trimaran/terminal/confirm'
 import { requireLocalNodes, securityFor } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
@@ -64,6 +66,7 @@ export async function recover(
   const { nodeId } = plan.identity
   const print = options.json === true ? () => {} : printLine
   print(planText(plan))
+  requireAllLogDirs(plan)
   if (options.force !== true) await requireNoLeader(plan.otherVoters, options)
   if (options.dryRun === true) {
     if (options.json === true) printJson({ ...toPlanJson(plan), isDone: false })
@@ -223,6 +226,7 @@ function toPlanJson(plan: RecoveryPlan) {
     problem,
     topics: [...image.topicsByName.keys()].toSorted(),
     rebuiltTopics,
+    missingLogDirs: plan.missingLogDirs,
     users: [...image.scramCredentials.keys()].toSorted(),
     aclCount: image.acls.size - lockdownAcls.filter(({ id }) => image.acls.has(id)).length,
     isLockedDown: isLockedDown(image),
@@ -257,6 +261,9 @@ function planText(plan: RecoveryPlan): string {
     ...(rest.isLockedDown ? lockdownLines : []),
     elsewhere.length > 0 &&
       `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
+    ...plan.missingLogDirs.map(
+      each => `Disk:   some replicas are offline. ${missingLogDirText(each)}`,
+    ),
     `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${nameList(otherVoters)} will rejoin after catching up` : ''}.`,
   ]
   return lines.filter(line => line !== false).join('\n')

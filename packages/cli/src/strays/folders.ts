@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { dataLossReportWindowMs } from '@trimaran/common'
+import { ClusterError, dataLossReportWindowMs, shellWord } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
   draftMetadataFileName,
@@ -16,6 +16,8 @@ import {
   strayMetadataFileName,
 } from '@trimaran/log/formats'
 import { attempt } from '@trimaran/dump/read-only-file'
+import { recordedSecondaryPaths } from '@trimaran/server/stored-log-dirs'
+import { printWarning } from '@trimaran/terminal/output'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
@@ -59,12 +61,30 @@ export async function findFolders(
           ...cluster.nodes.map(({ id }) => nodeDirectory(cluster.directory, id)),
           ...removedNodeDirectories(cluster.directory),
         ].flatMap(foldersOfNode)
+  warnOfOtherLogDirs(paths)
   const byPath = new Map(found.map(each => [resolve(each.path), each]))
   const { topic } = options
   const folders = [...byPath.values()].filter(
     ({ metadata }) => (topic ?? metadata.topic) === metadata.topic,
   )
   return { folders, cluster }
+}
+
+/** They are not searched, because `strays delete` must only affect the paths that it is given. */
+function warnOfOtherLogDirs(paths: readonly string[]): void {
+  const given = new Set(paths.map(path => resolve(path)))
+  for (const path of paths) {
+    try {
+      const others = recordedSecondaryPaths(path).filter(each => !given.has(each))
+      if (others.length > 0)
+        printWarning(
+          `The node has more log directories. To include them, add: ${others.map(shellWord).join(' ')}`,
+        )
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      printWarning(`The node may have more log directories: ${error.message}`)
+    }
+  }
 }
 
 export const removedNodePrefix = 'removed-node-'

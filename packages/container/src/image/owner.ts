@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
+import type { ConfigNotice } from '@trimaran/config/notices'
 
 export interface Owner {
   readonly uid: number
@@ -60,13 +61,35 @@ function chownIfRootOwned(directory: string, owner: Owner): void {
   chownSync(directory, owner.uid, owner.gid)
 }
 
+/**
+ * Chowns the log directories after the first, and returns warnings. A failed or read-only one must
+ * not prevent the start, because the node can serve the others.
+ */
+export function takeSecondaryOwnership(paths: readonly string[], owner: Owner): ConfigNotice[] {
+  return paths.flatMap(path => {
+    try {
+      chownIfRootOwned(path, owner)
+      return []
+    } catch (err) {
+      if ((err as NodeJS.ErrnoException).syscall === undefined) throw err
+      const fields = { path, reason: (err as Error).message }
+      return { level: 'warn', phrase: 'cannot take ownership of a log directory', fields } as const
+    }
+  })
+}
+
 /** Chowns the directories to the node's user and permanently drops root privileges. */
-export function dropPrivileges(directories: readonly string[]): void {
+export function dropPrivileges(
+  directories: readonly string[],
+  secondaryLogDirs: readonly string[] = [],
+): ConfigNotice[] {
   try {
     const { uid, gid } = takeOwnership(directories)
+    const notices = takeSecondaryOwnership(secondaryLogDirs, { uid, gid })
     process.setgroups?.([gid])
     process.setgid?.(gid)
     process.setuid?.(uid)
+    return notices
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error
     throw new CliError(

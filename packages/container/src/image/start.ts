@@ -36,15 +36,21 @@ export async function startContainer(
     { ...readArguments(args), ...translated },
     environment,
   )
-  const { rejectKafkaDataDirectory } = await import('@trimaran/config/data-directory')
+  const { checkPrimaryDirectory, rejectKafkaDataDirectory } =
+    await import('@trimaran/config/data-directory')
   rejectKafkaDataDirectory(config.dataDirectory)
+  // Reject wrong mounts before their owner changes or the init scripts run again.
+  if (config.logDirs.length > 1) checkPrimaryDirectory(config)
   const directories = [config.dataDirectory, config.metadataDirectory]
   const isRoot = process.getuid?.() === 0
   const jvmStore = config.jvmTrustStore?.get('ssl.truststore.location')
   const stores = new Map(config.properties)
   if (jvmStore !== undefined) stores.set(jvmStore.key, jvmStore.value)
+  const notices = [...config.notices]
   const storeNotices = isRoot
-    ? await withCachedStores(stores, () => dropPrivileges(directories))
+    ? await withCachedStores(stores, () => {
+        notices.push(...dropPrivileges(directories, config.logDirs.slice(1)))
+      })
     : []
   requireWriteAccess(directories)
   runInitScripts(environment, config.dataDirectory)
@@ -64,7 +70,7 @@ export async function startContainer(
   await runConfiguredNode(
     {
       ...config,
-      notices: [notice, ...(translated?.notices ?? []), ...storeNotices, ...config.notices],
+      notices: [notice, ...(translated?.notices ?? []), ...storeNotices, ...notices],
     },
     {
       startedBy: 'container',

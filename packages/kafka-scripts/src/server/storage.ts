@@ -1,8 +1,14 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { systemRandom } from '@trimaran/runtime/random'
-import { randomUuid } from '@trimaran/common'
-import { claimDirectory } from '@trimaran/config/data-directory'
+import { ClusterError, randomUuid } from '@trimaran/common'
+import {
+  checkPrimaryDirectory,
+  claimDirectory,
+  claimSecondaryDirectory,
+} from '@trimaran/config/data-directory'
+import { resolveLogDirs } from '@trimaran/config/log-dirs'
+import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { StaticResolver } from '@trimaran/config/provider-references'
@@ -11,7 +17,7 @@ import { atMostOneOf, selectSubcommand } from '../actions.ts'
 import { readText } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { resolveDataDirectory, saveFormatArguments } from '@trimaran/config/format-arguments'
+import { configuredLogDirs, saveFormatArguments } from '@trimaran/config/format-arguments'
 
 const release = '4.3-IV0'
 
@@ -65,7 +71,30 @@ export const storage: Script = {
 function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, string> {
   // An init container that formats the directory may not have the node's secrets.
   return new StaticResolver(parseProperties(readText(options.require('config')))).properties(key =>
-    /^(?:log\.dirs?|(?:node|broker)\.id)$/.test(key),
+    /^(?:log\.dirs?|metadata\.log\.dir|replaced\.log\.dir\.ids|(?:node|broker)\.id)$/.test(key),
+  )
+}
+
+/** `directories` are as the file spells them, for the output. */
+function readLogDirs(settings: ReadonlyMap<string, string>) {
+  const entries = configuredLogDirs(settings)
+  const [first] = entries
+  if (first === undefined) throw new CliError('log.dirs is empty. Set it to the data directory.')
+  const logDirs = resolveLogDirs(entries, settings.get('metadata.log.dir') ?? first)
+  const directories = logDirs.map(path => entries.find(entry => resolve(entry) === path) ?? path)
+  const replacedLogDirIds =
+    settings
+      .get('replaced.log.dir.ids')
+      ?.split(',')
+      .map(id => id.trim()) ?? []
+  return { first, directories, logDirs, replacedLogDirIds }
+}
+
+const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
+
+function printFormatting(kind: 'metadata' | 'data', directory: string): void {
+  process.stdout.write(
+    `Formatting ${kind} directory ${directory} with metadata.version ${release}.\n`,
   )
 }
 
@@ -77,12 +106,16 @@ function format(options: ScriptOptions): void {
   const credentials = options
     .all('add-scram')
     .map(text => parseCredential('--add-scram', resolver.credential('--add-scram', text)))
-  const directory = resolveDataDirectory(settings)
-  if (existsSync(join(directory, 'meta.properties'))) {
-    if (!options.has('ignore-formatted'))
-      throw new CliError(
-        `Log directory ${directory} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
-      )
+  const config = readLogDirs(settings)
+  const { first: directory, directories } = config
+  const formatted = directories.filter(isFormatted)
+  if (formatted.length > 0 && !options.has('ignore-formatted'))
+    throw new CliError(
+      `Log directory ${formatted[0]} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
+    )
+  const othersClusterId = checkPrimaryDirectory(config)
+  const nodeId = Number(settings.get('node.id') ?? settings.get('broker.id') ?? 1)
+  if (formatted.includes(directory)) {
     const stored = parseProperties(readText(join(directory, 'meta.properties'))).get('cluster.id')
     if (stored !== clusterId)
       printNotice(`--cluster-id has no effect. ${directory} belongs to the cluster ${stored}.`)
@@ -90,37 +123,67 @@ function format(options: ScriptOptions): void {
       printNotice(
         `--add-scram has no effect. ${directory} keeps the users that it was formatted with.`,
       )
-    process.stdout.write('All of the log directories are already formatted.\n')
-    return
+  } else {
+    if ((othersClusterId ?? clusterId) !== clusterId)
+      throw new CliError(
+        `${formatted[0]} belongs to the cluster ${othersClusterId}. Pass that as --cluster-id.`,
+      )
+    mkdirSync(directory, { recursive: true })
+    if (credentials.length > 0) saveCredentials(directory, credentials)
+    claimDirectory(directory, { clusterId, nodeId }, systemRandom())
+    const controllers = options.value('initial-controllers')
+    if (controllers !== undefined)
+      saveFormatArguments(directory, `--initial-controllers ${controllers}`)
+    printFormatting('metadata', directory)
   }
-  const nodeId = Number(settings.get('node.id') ?? settings.get('broker.id') ?? 1)
-  mkdirSync(directory, { recursive: true })
-  if (credentials.length > 0) saveCredentials(directory, credentials)
-  claimDirectory(directory, { clusterId, nodeId }, systemRandom())
-  const controllers = options.value('initial-controllers')
-  if (controllers !== undefined)
-    saveFormatArguments(directory, `--initial-controllers ${controllers}`)
-  process.stdout.write(
-    `Formatting metadata directory ${directory} with metadata.version ${release}.\n`,
-  )
+  if (formatted.length === directories.length)
+    process.stdout.write('All of the log directories are already formatted.\n')
+  else formatSecondaries(config, nodeId)
+}
+
+function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: number): void {
+  const [missing] = findSecondaryLogDirs(config).missing
+  const primary = claimDirectory(config.first, { clusterId: null, nodeId }, systemRandom())
+  for (const directory of config.directories.filter(each => !isFormatted(each))) {
+    // Any empty path may be the mount point of the missing directory. This is not an error, because
+    // scripts format before each start, and the node can serve its other directories.
+    if (missing !== undefined) {
+      printNotice(`${directory} was not formatted. ${missingLogDirText(missing)}`)
+      continue
+    }
+    claimSecondaryDirectory(directory, primary, systemRandom())
+    printFormatting('data', directory)
+  }
 }
 
 function info(options: ScriptOptions): number {
-  const directory = resolveDataDirectory(loadServerProperties(options))
-  if (!existsSync(directory)) {
-    process.stdout.write(`Found problem:\n  ${directory} does not exist\n\n`)
-    return 1
+  const config = readLogDirs(loadServerProperties(options))
+  const printList = (singular: string, plural: string, items: readonly string[]): void => {
+    if (items.length > 0)
+      process.stdout.write(
+        `Found ${items.length === 1 ? singular : plural}:\n  ${items.join('\n  ')}\n\n`,
+      )
   }
-  const file = join(directory, 'meta.properties')
-  process.stdout.write(`Found log directory:\n  ${directory}\n\n`)
-  if (!existsSync(file)) {
-    process.stdout.write(`Found problem:\n  ${directory} is not formatted.\n\n`)
-    return 1
+  const directories = config.directories.toSorted()
+  printList('log directory', 'log directories', directories.filter(existsSync))
+  const formatted = config.directories.find(isFormatted)
+  if (formatted !== undefined) {
+    const text = [...parseProperties(readFileSync(join(formatted, 'meta.properties'), 'utf8'))]
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, value]) => `${key}=${value}`)
+      .join(', ')
+    process.stdout.write(`Found metadata: {${text}}\n\n`)
   }
-  const stored = [...parseProperties(readFileSync(file, 'utf8'))].toSorted(([a], [b]) =>
-    a < b ? -1 : 1,
-  )
-  const text = stored.map(([key, value]) => `${key}=${value}`).join(', ')
-  process.stdout.write(`Found metadata: {${text}}\n\n`)
-  return 0
+  const problems = directories
+    .filter(each => !isFormatted(each))
+    .map(each => `${each} ${existsSync(each) ? 'is not formatted.' : 'does not exist'}`)
+  try {
+    checkPrimaryDirectory(config)
+    problems.push(...findSecondaryLogDirs(config).missing.map(missingLogDirText))
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    problems.push(error.message)
+  }
+  printList('problem', 'problems', problems)
+  return problems.length > 0 ? 1 : 0
 }

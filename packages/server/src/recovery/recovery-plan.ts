@@ -5,7 +5,11 @@ import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } fro
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { compareLogs, descendsFrom, takesPrecedence, unnamedHistory } from '@trimaran/raft'
-import { type DirectoryIdentity, storedIdentity } from '@trimaran/config/data-directory'
+import {
+  checkPrimaryDirectory,
+  type DirectoryIdentity,
+  storedIdentity,
+} from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
 import { newHistoryName } from '../node/raft-config.ts'
@@ -26,11 +30,17 @@ import {
 } from './recover-quorum.ts'
 import { mayBeSecured, withLockdown } from './recovery-lockdown.ts'
 import { beginLineage } from '../relocation/location-file.ts'
+import {
+  findSecondaryLogDirs,
+  type LogDirConfig,
+  type MissingLogDir,
+  missingLogDirText,
+  readPlacementFile,
+  recordedSecondaryPaths,
+} from '../stored-log-dirs.ts'
 
-export type RecoveryPlace = Pick<
-  ServerConfig,
-  'dataDirectory' | 'metadataDirectory' | 'nodeAdvertised' | 'properties'
->
+export type RecoveryPlace = LogDirConfig &
+  Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory' | 'nodeAdvertised' | 'properties'>
 
 export interface RecoveryPlan {
   readonly place: RecoveryPlace
@@ -46,6 +56,9 @@ export interface RecoveryPlan {
   readonly knownOffset: Offset
   /** Topics that are recreated or extended from the partition folders on this node. */
   readonly rebuiltTopics: readonly string[]
+  /** The metadata is incomplete, so partitions are rebuilt from their folders. */
+  readonly isBehind: boolean
+  readonly missingLogDirs: readonly MissingLogDir[]
   readonly otherVoters: readonly Voter[]
 }
 
@@ -61,6 +74,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
       `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
     )
   }
+  const { paths, missingLogDirs } = findLogDirs(place)
   const source = from === undefined ? place.metadataDirectory : findStore(from, identity)
   const { durable, problem } = await readStore(source)
   const read = readSurvivor(durable)
@@ -69,20 +83,14 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     logDirectory: '.',
   })
   const [recordedHistory, history] = [recorded?.history ?? null, read.history]
-  if (
-    recordedHistory !== null &&
-    history !== null &&
-    recordedHistory !== history &&
-    !descendsFrom(history, recordedHistory) &&
-    !descendsFrom(recordedHistory, history)
-  ) {
+  if (recordedHistory !== null && history !== null && !areRelated(history, recordedHistory)) {
     throw wrongDirectory(
       `the partitions in ${dataDirectory} belong to quorum history ${recordedHistory}, but ${source} belongs to ${history}; recover on a node with the same history`,
     )
   }
   const knownOffset = recorded?.committedOffset ?? 0
   const isBehind = problem !== null || read.lastEpoch === 0 || read.endOffset < knownOffset
-  const stored = isBehind ? storedPartitions(dataDirectory) : []
+  const stored = isBehind ? allStoredPartitions(paths) : []
   const image =
     stored.length === 0
       ? read.image
@@ -110,12 +118,52 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     },
     problem,
     knownOffset,
+    isBehind,
+    missingLogDirs,
     rebuiltTopics: [...image.topicsByName.values()]
       .filter(({ name, partitions }) => partitions.length > sizeBefore(name))
       .map(({ name }) => name)
       .toSorted(),
     otherVoters: [...voters, ...lost].filter(({ nodeId }) => nodeId !== identity.nodeId),
   }
+}
+
+const areRelated = (a: string, b: string): boolean =>
+  a === b || descendsFrom(a, b) || descendsFrom(b, a)
+
+/** If only the first directory is given, the others are looked up where the node last had them. */
+function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: RecoveryPlace) {
+  const logDirs = given.length > 1 ? given : [...given, ...recordedSecondaryPaths(dataDirectory)]
+  checkPrimaryDirectory({ logDirs, replacedLogDirIds })
+  const { present, missing } = findSecondaryLogDirs({ logDirs, replacedLogDirIds })
+  return {
+    paths: [dataDirectory, ...present.map(({ path }) => path)] as const,
+    missingLogDirs: missing.filter(({ replicaCount }) => replicaCount !== 0),
+  }
+}
+
+/**
+ * The order resolves duplicates. Of two topics with one name the first is used, so placed topics
+ * come first. Of two folders of one partition the last is used, so leader epochs ascend.
+ */
+function allStoredPartitions(paths: readonly [string, ...string[]]) {
+  const placed = new Set(readPlacementFile(paths[0])?.replicas.map(({ topicId }) => topicId))
+  return paths
+    .flatMap(storedPartitions)
+    .toSorted(
+      (a, b) =>
+        Number(placed.has(b.topicId)) - Number(placed.has(a.topicId)) ||
+        a.leaderEpoch - b.leaderEpoch,
+    )
+}
+
+/** @throws ClusterError DISK_FAILED if the recovery could omit partitions of a missing directory */
+export function requireAllLogDirs({ isBehind, missingLogDirs: [missing] }: RecoveryPlan): void {
+  if (!isBehind || missing === undefined) return
+  throw new ClusterError(
+    'DISK_FAILED',
+    `Nothing was changed, because topics must be rebuilt from the folders in all log directories. ${missingLogDirText(missing)}`,
+  )
 }
 
 /**
@@ -138,11 +186,9 @@ export function compareSurvivors(
  * Returns the folder to which the previous store was moved, or null if there was none.
  * @throws ClusterError WRONG_DIRECTORY if the node is running
  */
-export async function executeRecovery({
-  place,
-  identity,
-  survivor,
-}: RecoveryPlan): Promise<string | null> {
+export async function executeRecovery(plan: RecoveryPlan): Promise<string | null> {
+  requireAllLogDirs(plan)
+  const { place, identity, survivor } = plan
   const { nodeId, directoryId } = identity
   const broker = survivor.image.brokers.get(nodeId)
   const { host, port } =
