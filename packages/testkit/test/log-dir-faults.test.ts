@@ -71,6 +71,19 @@ test('reset repairs failed directories', async () => {
   expect(await errorsOf(cluster)).toEqual(bothOnline)
 })
 
+test('concurrent changes apply in order, and stop rejects those that are pending', async () => {
+  await using cluster = await startCluster({ nodes: 1, logDirs: 2 })
+  const { fail, replace } = cluster.logDirs
+  const failAndReplace = () =>
+    Promise.allSettled([fail, replace].map(each => each(1, '/memory/data-2')))
+  expect(await failAndReplace()).toMatchObject([{ status: 'fulfilled' }, { status: 'fulfilled' }])
+  expect(await errorsOf(cluster)).toEqual(bothOnline)
+  const pending = failAndReplace()
+  await cluster.stop()
+  expect((await pending).map(({ reason }) => reason.code)).toEqual(['STOPPING', 'STOPPING'])
+  expect(() => cluster.node(1)).toThrow('not running')
+})
+
 test('invalid directory counts and paths are rejected', async () => {
   for (const logDirs of [0, 33, ['/a']])
     await expect(startCluster({ logDirs })).rejects.toThrow(

@@ -1,15 +1,31 @@
 /** Loaded only by a cluster with several log directories per node. */
 import { rmSync } from 'node:fs'
-import { must, type Random, randomUuid, type Uuid } from '@trimaran/common'
+import { must, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
 import { injectedIoError, withIoErrors } from '@trimaran/server/failing-disk'
 import type { NodeStorage } from '@trimaran/server/node-host'
 import type { MemoryStorage } from '@trimaran/server/node-storage'
+import { formatValue } from '../warnings.ts'
+import type { Admin } from './admin.ts'
+import { badConfig } from './arguments.ts'
+import type { Member } from './member.ts'
+import { SerialQueue } from './serial-queue.ts'
+
+export type LogDirAction = 'fail' | 'repair' | 'replace'
+
+interface ChangeContext {
+  readonly admin: Admin
+  readonly member: Member
+  readonly restart: (nodeId: NodeId) => Promise<void>
+}
 
 /** The injected faults of a node's secondary log directories. They persist across restarts. */
 export class LogDirFaults {
   readonly failedPaths = new Set<string>()
   readonly replacedIds: Uuid[] = []
   readonly #idsByPath = new Map<string, Uuid>()
+  /** Each change waits to see its own effect, which a concurrent one could undo first. */
+  readonly #changes = new SerialQueue()
+  /** These are replaced at the next `open`, when no node uses the files. */
   readonly #pathsToReplace = new Set<string>()
   readonly #memory: MemoryStorage | null
   readonly #random: Random
@@ -20,9 +36,34 @@ export class LogDirFaults {
     for (const path of paths) memory?.formatLogDir(path, randomUuid(random))
   }
 
-  /** Takes effect at the next `open`, when no node uses the files. */
-  replace(path: string): void {
-    this.#pathsToReplace.add(path)
+  change(action: LogDirAction, path: string, context: ChangeContext): Promise<void> {
+    const paths = context.member.logDirs.slice(1)
+    if (!paths.includes(path))
+      throw badConfig(`logDirs.${action}`, [
+        `expected a directory after the first (${paths.join(', ')}), got ${formatValue(path)}`,
+      ])
+    return this.#changes.run(() => this.#apply(action, path, context))
+  }
+
+  async #apply(action: LogDirAction, path: string, context: ChangeContext): Promise<void> {
+    const { admin, member, restart } = context
+    const { nodeId } = member
+    const isOnline = action !== 'fail'
+    if (isOnline) await member.shutdown()
+    admin.waits.throwIfStopped()
+    if (isOnline) {
+      this.failedPaths.delete(path)
+      if (action === 'replace') this.#pathsToReplace.add(path)
+      await restart(nodeId)
+    } else this.failedPaths.add(path)
+    if (!admin.connected.some(node => node === member.node)) return
+    const propagated = admin.awaitPropagation(
+      ({ brokers }) =>
+        brokers.get(nodeId)?.logDirState?.directories.find(each => each.path === path)?.isOnline ===
+        isOnline,
+      `the state of ${path} on node ${nodeId} did not propagate to all nodes`,
+    )
+    await member.abortOnStop(propagated)
   }
 
   async open(openStorage: () => Promise<NodeStorage>): Promise<NodeStorage> {
