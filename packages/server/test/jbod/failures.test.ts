@@ -161,3 +161,12 @@ test('a duplicate folder is quarantined, or stops startup if the placement is un
   nodes.disk(1).removeFile('logs/replica-placement')
   await expect(nodes.boot(1)).rejects.toThrow('logs/orders-0 and second/orders-0')
 })
+
+test('DeleteRecords does not wait for a follower in an offline directory', async () => {
+  const nodes = await TwoDisks.start()
+  nodes.failSecond(2)
+  expect(await nodes.send('orders', 'd')).toBe(0)
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 2 }] }]
+  const response = await nodes.request(1, apis.deleteRecords, 1, { topics, timeoutMs: 5_000 })
+  expect(response.topics[0].partitions).toMatchObject([{ errorCode: 0, lowWatermark: 2 }])
+})

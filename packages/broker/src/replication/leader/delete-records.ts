@@ -1,5 +1,5 @@
 import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import { type Image, isInOfflineLogDir } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
@@ -92,7 +92,7 @@ export class RecordDeletions {
 }
 
 /**
- * Completes the parked deletions that every unfenced replica has applied, according to its last
+ * Completes the parked deletions that every online replica has applied, according to its last
  * fetch.
  */
 export function settleDeletions(partition: Partition, image: Image): void {
@@ -101,7 +101,8 @@ export function settleDeletions(partition: Partition, image: Image): void {
   let lowWatermark = partition.logStartOffset
   for (const { brokerId, logStartOffset } of partition.leading.progress) {
     const isAlive = image.brokers.get(brokerId)?.fenced === false
-    if (isAlive) lowWatermark = Math.min(lowWatermark, logStartOffset)
+    const isOffline = isInOfflineLogDir(image, brokerId, partition.topicId, partition.partition)
+    if (isAlive && !isOffline) lowWatermark = Math.min(lowWatermark, logStartOffset)
   }
   for (const { offset, settle } of deletions) {
     if (lowWatermark >= offset) settle({ errorCode: errorCodes.NONE, lowWatermark })

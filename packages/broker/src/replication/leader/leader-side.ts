@@ -31,13 +31,17 @@ class PartitionLeaderContext implements LeaderContext {
     return this.#context.config.replicaLagTimeMaxMs
   }
 
-  /** A replica in an offline log directory cannot join the ISR, as if its broker were gone. */
+  /**
+   * A replica in an offline log directory cannot join the ISR, as if its broker were fenced. It
+   * keeps its epoch, because a delayed request can still add it after a hung disk resumes.
+   */
   broker(brokerId: BrokerId): BrokerImage | undefined {
     const { image } = this.#context.table
     const { topicId, partition } = this.#partition
     const broker = image.brokers.get(brokerId)
     const offline = broker?.logDirState?.offlineReplicas
-    return includesPartition(offline, topicId, partition) ? undefined : broker
+    const isOffline = broker !== undefined && includesPartition(offline, topicId, partition)
+    return isOffline ? { ...broker, fenced: true } : broker
   }
 
   isDiskFull(brokerId: BrokerId): boolean {

@@ -65,7 +65,7 @@ export class CorruptReplicas {
         // The follower has stopped fetching for a repair that has since been deferred.
         else if (partition.role === 'offline' && partition.leader !== noLeader) resume(partition)
       },
-      hasSuccessor: partition => lost.hasSuccessor(partition.image),
+      hasSuccessor: partition => lost.hasSuccessor(partition.topicId, partition.image),
       failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
         lost.leaveIsr(topicId, partition, {
           isServing: true,

@@ -1,5 +1,5 @@
 import { noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import { isBrokerActive, type PartitionImage } from '@trimaran/metadata'
+import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { isInIsrOrElr } from '../isr.ts'
@@ -59,14 +59,22 @@ export class LostReplicas {
     // The controller handles an offline directory, whose replicas are down but not lost.
     if (this.#context.jbod?.isOffline(topicId, partition) === true) return null
     if (isStillNeeded?.(image) === false) return null
-    if (image.leader === brokerId) return isServing && !this.hasSuccessor(image) ? null : image
+    if (image.leader === brokerId)
+      return isServing && !this.hasSuccessor(topicId, image) ? null : image
     return isInIsrOrElr(image, brokerId) ? image : null
   }
 
   /** True if another replica has every committed record and could lead immediately. */
-  hasSuccessor({ isr, elr = [] }: PartitionImage): boolean {
-    const { brokers } = this.#context.table.image
-    return isr.length > 1 || elr.some(id => isBrokerActive(brokers.get(id)))
+  hasSuccessor(topicId: TopicId, { partition, isr, elr = [] }: PartitionImage): boolean {
+    const { image } = this.#context.table
+    return (
+      isr.length > 1 ||
+      elr.some(
+        id =>
+          isBrokerActive(image.brokers.get(id)) &&
+          !isInOfflineLogDir(image, id, topicId, partition),
+      )
+    )
   }
 
   #send(): Promise<NextRequest> | null {
