@@ -22,6 +22,8 @@ const noFlushes: readonly { end: Offset }[] = []
  * they are verified on use.
  */
 export class Flusher {
+  /** Until a move is committed, a restart uses the source, which is synced up to this offset. */
+  sourceRecoveryPoint: Offset = Infinity
   readonly #context: LogContext
   readonly #segments: Segments
   readonly #epochs: LeaderEpochs

@@ -152,6 +152,12 @@ export class PartitionLog {
     return this.#state.flusher?.recoveryPoint ?? 0
   }
 
+  /** The records below this offset survive a power loss. */
+  get syncedEndOffset(): Offset {
+    const sourceRecoveryPoint = this.#state.flusher?.sourceRecoveryPoint ?? 0
+    return Math.min(this.recoveryPoint, sourceRecoveryPoint, this.writtenEndOffset)
+  }
+
   /** −1 if the log has no leader epoch. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.epochs.latestEpoch

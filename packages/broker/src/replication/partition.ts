@@ -162,8 +162,7 @@ export class Partition implements HostedPartition {
    * with flush.messages=1.
    */
   get durableEndOffset(): Offset {
-    const { recoveryPoint, writtenEndOffset } = this.log
-    return this.fsyncsBeforeAck ? Math.min(recoveryPoint, writtenEndOffset) : writtenEndOffset
+    return this.fsyncsBeforeAck ? this.log.syncedEndOffset : this.log.writtenEndOffset
   }
   get isFullyDurable(): boolean {
     return this.durableEndOffset >= this.log.logEndOffset

@@ -353,7 +353,7 @@ export class LogDirectory {
     const corrupt = this.#corrupt.get(partitionKey(topicId, partition))
     if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed
-    if (this.#released.size > 0) this.removeReleased(this.#context.names.pathOf(log), 'replaced')
+    this.quarantineReleased(log)
     this.#checkpoints.forget(topicName, partition)
     return this.#add(log, null)
   }
@@ -366,9 +366,16 @@ export class LogDirectory {
     if (folder !== undefined) this.#released.set(folder, log)
   }
 
-  removeReleased(folder: string, reason: 'delete' | StrayReason): void {
-    const log = this.#released.get(folder)
-    if (log === undefined) return
+  /** Frees the folder name that an uncommitted move of an earlier replica may still hold. */
+  quarantineReleased(log: LogIdentity): void {
+    if (this.#released.size === 0) return
+    const folder = this.#context.names.pathOf(log)
+    const earlier = this.#released.get(folder)
+    if (earlier !== undefined) this.removeReleased(earlier, folder, 'replaced')
+  }
+
+  removeReleased(log: NewLog, folder: string, reason: 'delete' | StrayReason): void {
+    if (this.#released.get(folder) !== log) return
     this.#released.delete(folder)
     this.#checkpoints.removeDurably(log.topicName, log.partition)
     this.#removeFolder(log, folder, reason)

@@ -61,7 +61,7 @@ export class LogDirs implements BrokerLogs {
     if (first.logs === null) throw first.failure
     this.#primary = first.logs
     this.wasCleanShutdown = this.#primary.wasCleanShutdown
-    this.#placements = new Placements(this.#primary.context, this.dirs, stored?.replicas ?? [])
+    this.#placements = new Placements(this.#primary.context, this.dirs, stored?.replicas)
     reconcile(this.dirs, this.#placements, this.#primary.completeBrokerEpoch)
     // Without the file, a directory that is missing could have held any replica.
     const isFileLost =

@@ -137,6 +137,8 @@ export class LogMoves {
     if (log === undefined || placement.isDiskLost || hooks.highWatermarkOf(log) === null) return
     if (source.isHung() || target.isHung()) return
     const [from, to] = [source.logs, target.logs]
+    target.change(() => to.quarantineReleased(log))
+    if (target.failure !== null) return
     const move = { placement, log, source, target, from, to, hooks, future: null }
     if (log.fileState === null) return this.#moveEmpty(move)
     this.#running.set(placement, move)
@@ -177,7 +179,7 @@ export class LogMoves {
       if (this.#hooks === null) return
       logEvent('info', 'replica move completed', fields)
       this.onEnd(move, null)
-      source.change(() => from.removeReleased(sourcePath, 'delete'))
+      source.change(() => from.removeReleased(log, sourcePath, 'delete'))
       await from.context.dataDirectorySync.request().catch(rethrowUnlessOperational)
       if (source.failure === null) placement.copyId = null
       this.#placements.markChanged()
@@ -245,6 +247,7 @@ export class LogMoves {
       await this.#placements.save()
       throw failure
     }
+    state.flusher.sourceRecoveryPoint = Infinity
     committed.resolve()
   }
 

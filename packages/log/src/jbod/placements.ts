@@ -27,6 +27,8 @@ export interface Placement extends StoredPlacement {
  * until its placement is durable, so the node always knows what a missing directory held.
  */
 export class Placements {
+  /** False if the node started without a placement file. */
+  readonly wasStored: boolean
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
   readonly #placements = new ByPartition<Placement>()
@@ -35,10 +37,11 @@ export class Placements {
   #isDirty = true
   #pendingSave: Promise<void> | null = null
 
-  constructor(primary: LogContext, dirs: readonly LogDir[], stored: readonly StoredPlacement[]) {
+  constructor(primary: LogContext, dirs: readonly LogDir[], stored?: readonly StoredPlacement[]) {
+    this.wasStored = stored !== undefined
     this.#primary = primary
     this.#dirs = dirs
-    for (const each of stored)
+    for (const each of stored ?? [])
       this.#add(each, dirs.find(({ id }) => id === each.directoryId) ?? null)
   }
 

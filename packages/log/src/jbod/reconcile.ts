@@ -59,6 +59,13 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
     for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
     return
   }
+  if (copies.length > 1 && placement === undefined && placements.wasStored) {
+    // The replica was removed during a move, or while one of these directories was offline.
+    const unlisted = placements.add(topicId, partition, first.dir)
+    unlisted.isInDoubt = true
+    for (const copy of copies) removeDuplicate(copy, unlisted)
+    return
+  }
   if (copies.length > 1)
     throw new ClusterError(
       'WRONG_DIRECTORY',

@@ -34,5 +34,6 @@ export function relocate(state: LogState, target: LogContext, copyPath: string):
   for (const index of [offsets, times, aborted]) index?.relocate(path)
   const { recoveryPoint } = flusher
   state.flusher = new Flusher(segments, epochs, logEndOffset, { recoveryPoint, isNew: false })
+  state.flusher.sourceRecoveryPoint = recoveryPoint
   state.flusher.onAppend(logEndOffset)
 }

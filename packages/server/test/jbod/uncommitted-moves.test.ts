@@ -1,0 +1,81 @@
+import { randomUuid } from '@trimaran/common'
+import { SimDisk } from '@trimaran/log/testing'
+import { expect, test } from 'vitest'
+import { throttleKey, TwoDisks } from './two-disks.ts'
+
+/** Moves `kept` to a disk that fails after the switch-over, which leaves a folder on both disks. */
+async function failAfterSwitchOver(nodes) {
+  nodes.second(1).fault = (operation, path) =>
+    operation === 'syncDirectory' && path === 'second' ? 'DISK_FAILED' : null
+  await nodes.move(1, 'second', 'kept')
+  await nodes.until(() => nodes.partition('kept').leader !== 1)
+  expect(nodes.folders(1, 'kept')).toEqual(['logs/kept-0', 'second/kept-0'])
+}
+
+/** Moves `orders` to `logs`, and never completes the write that would commit the move. */
+async function stallCommit(nodes, duringCopy) {
+  await nodes.configure(1, throttleKey, '0')
+  await nodes.move(1, 'logs')
+  await nodes.run(100)
+  await duringCopy()
+  const disk = nodes.disk(1)
+  disk.writeFileAtomicAsync = (path, content) =>
+    path.endsWith('placement') && disk.exists('logs/orders-0')
+      ? new Promise(() => {})
+      : SimDisk.prototype.writeFileAtomicAsync.call(disk, path, content)
+  await nodes.configure(1, throttleKey, null)
+  await nodes.until(() => disk.exists('logs/orders-0'))
+  await nodes.run(100)
+}
+
+test('a record that only the target has synced is not acknowledged before the commit (S1)', async () => {
+  const nodes = await TwoDisks.start(1, { 'flush.messages': '1', 'segment.ms': '1000000000' })
+  await stallCommit(nodes, async () => {
+    nodes.second(1).afterSync = () => {}
+    void nodes.startSend('orders', 'd').catch(() => {})
+    await nodes.until(() => nodes.replica(1).log.writtenEndOffset === 4)
+  })
+  void nodes.startSend('orders', 'e').catch(() => {})
+  await nodes.run(100)
+  expect(nodes.replica(1).highWatermark).toBe(3)
+  expect(nodes.replica(1).durableEndOffset).toBe(3)
+})
+
+test('a node starts although a deleted replica has left two folders', async () => {
+  const nodes = await TwoDisks.start(1)
+  await failAfterSwitchOver(nodes)
+  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'kept', topicId: null }] })
+  await nodes.run(1_000)
+  nodes.crash(1)
+  await nodes.boot(1)
+  expect(await nodes.values()).toBe('abc')
+})
+
+test('a replica can return to the source of a move that was never committed', async () => {
+  const nodes = await TwoDisks.start(2, {}, { 'min.insync.replicas': '1' })
+  await nodes.stop(1)
+  const disk = new SimDisk({ random: nodes.random.fork(3) })
+  nodes.machine(1).secondaryLogDirs.push({ id: randomUuid(nodes.random), path: 'third', disk })
+  nodes.start(1, nodes.ids, { properties: nodes.properties })
+  const reassign = async replicas => {
+    const partitions = [{ topic: 'kept', partition: 0, replicas }]
+    await nodes.ask(1, 'alterPartitionReassignments', {
+      allowReplicationFactorChange: true,
+      partitions,
+    })
+    await nodes.until(() => nodes.partition('kept').isr.length === replicas.length)
+    await nodes.run(500)
+  }
+  await nodes.run(3_000)
+  await nodes.ask(1, 'electLeaders', { kind: 'preferred', partitions: null })
+  await failAfterSwitchOver(nodes)
+  for (const directory of ['third', 'logs']) {
+    await reassign([2])
+    await nodes.move(1, directory, 'kept')
+    await reassign([2, 1])
+    await nodes.move(1, 'logs', 'kept')
+    await nodes.run(500)
+    const { logDirectory, logEndOffset } = nodes.replica(1, 'kept').log
+    expect([logDirectory, logEndOffset]).toEqual(['logs', 3])
+  }
+})
