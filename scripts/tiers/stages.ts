@@ -320,6 +320,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'disk-seeds',
+    about: 'one to three disks per node, with disk faults and replica moves in every seed',
+    command: sim('--seeds', '2000', '--focus', 'logDirs', '--seconds', '2'),
+  },
+  {
+    tier: 'extended',
     name: 'acls',
     about: 'random ACLs checked against a reference implementation',
     command: sim('--seeds', '1000', '--focus', 'access'),

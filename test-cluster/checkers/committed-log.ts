@@ -213,6 +213,7 @@ export class Mirror {
   readonly nodeId: NodeId
   readonly log: CommittedLog
   incarnation = noIncarnation
+  logDirectory = ''
   batches: StoredBatch[] = []
   /** The surviving records of each batch that compaction changed, by base offset. */
   remains = new Map<Offset, Remains>()

@@ -10,6 +10,11 @@ export interface Files {
   content(path: string): Uint8Array
 }
 
+export interface LogDirFiles {
+  readonly path: string
+  readonly logs: Files
+}
+
 /**
  * Yields each batch with a valid CRC and its position, including batches after a corrupt region.
  */
@@ -26,6 +31,26 @@ export function* intactBatches(bytes: Uint8Array): Iterable<readonly [BatchHeade
 /** A segment has the `.swap` suffix during compaction. Segments pending deletion are excluded. */
 const isSegment = (name: string): boolean => /\.log(\.swap)?$/.test(name)
 
+/** Returns `lastOffset/leaderEpoch` of the batches in a folder, at least from offset `from` on. */
+export function batchEndsIn(disk: Files, folder: string, from: number): Set<string> {
+  const names = disk.list(folder).filter(isSegment)
+  const first = names.findLastIndex(name => Number.parseInt(name, 10) <= from)
+  const ends = new Set<string>()
+  for (const name of names.filter((each, at) => at >= first || each.endsWith('.swap'))) {
+    const bytes = disk.content(`${folder}/${name}`)
+    for (let at = 0; at < bytes.length;) {
+      const header = plausibleHeader(bytes, at, {
+        nextOffset: 0,
+        remainingBytes: bytes.length - at,
+      })
+      if (typeof header === 'string') break
+      if (header.lastOffset >= from) ends.add(`${header.lastOffset}/${header.partitionLeaderEpoch}`)
+      at += header.sizeBytes
+    }
+  }
+  return ends
+}
+
 /** The cluster cannot rely on an operator's backup. */
 const isOperatorCopy = (folder: string): boolean => folder.includes('backup')
 
@@ -37,12 +62,12 @@ export class Copies {
   /** The checksums of the batches, by their last offset and leader epoch. */
   readonly #crcs = new Map<string, number[]>()
 
-  constructor(disks: readonly Files[], counts: (folder: string) => boolean = () => true) {
-    for (const disk of disks) {
-      for (const folder of disk.list('logs')) {
+  constructor(disks: readonly LogDirFiles[], counts: (folder: string) => boolean = () => true) {
+    for (const { path, logs: disk } of disks) {
+      for (const folder of disk.list(path)) {
         if (folder.endsWith('-delete') || isOperatorCopy(folder) || !counts(folder)) continue
-        for (const name of disk.list(`logs/${folder}`)) {
-          if (isSegment(name)) this.#add(disk.content(`logs/${folder}/${name}`))
+        for (const name of disk.list(`${path}/${folder}`)) {
+          if (isSegment(name)) this.#add(disk.content(`${path}/${folder}/${name}`))
         }
       }
     }
@@ -67,10 +92,10 @@ export class Copies {
  * unclean election or the injected fault itself. Reads the disks directly, bypassing the nodes.
  */
 export class LastCopies {
-  readonly #disks: () => readonly Files[]
+  readonly #disks: () => readonly LogDirFiles[]
   readonly #destroyed = new Set<StoredBatch>()
 
-  constructor(disks: () => readonly Files[]) {
+  constructor(disks: () => readonly LogDirFiles[]) {
     this.#disks = disks
   }
 

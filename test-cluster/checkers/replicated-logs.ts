@@ -95,6 +95,7 @@ export class ReplicatedLogs {
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading
+      mirror.logDirectory = replica.log.logDirectory
     }
   }
 
@@ -112,6 +113,9 @@ export class ReplicatedLogs {
     const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
     if (isSame && !mirror.isCleaned) return
     if (replica.failure !== null) return
+    // A failed directory cannot be read. Its replicas stop serving in the next event.
+    const needsRead = mirror.isCleaned || logEndOffset > mirror.end
+    if (needsRead && replica.log.fileState?.context.failed) return
     if (logEndOffset < mirror.end) this.#truncated(mirror, replica)
     if (mirror.isCleaned) {
       mirror.forget()

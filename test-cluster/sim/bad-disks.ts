@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import type { IoKind } from './disk.ts'
+import type { IoKind } from './device.ts'
 import type { SimNode } from './node-host.ts'
 import type { Rot, RotOptions } from './rot.ts'
 
@@ -45,7 +45,7 @@ export class BadDisks {
     const { rot, trace, after } = this.#options
     const directory = victim.isUp ? rot.claimReplica(victim, random) : null
     if (directory === null) return false
-    const { logs } = victim.disks
+    const logs = victim.disks.diskAt(directory)
     const code = random.pick(['EIO', 'EIO', 'EIO', 'EMFILE'])
     const names = logs.list(directory).filter(() => random.chance(3, 4))
     trace(`reads on ${victim.id} fail with ${code} in ${directory}: ${names.join(' ')}`)
@@ -61,7 +61,7 @@ export class BadDisks {
     const { nodes } = this.#options
     const kept = nodes.find(({ disks }) => disks.isHung)
     for (const node of nodes) {
-      node.disks.logs.endReadErrors('EMFILE')
+      for (const { logs } of node.disks.all) logs.endReadErrors('EMFILE')
       node.disks.resume(node === kept ? ['metadata'] : undefined)
     }
   }

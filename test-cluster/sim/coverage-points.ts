@@ -70,6 +70,13 @@ const groupPhrases = [
   'records archived at delivery limit',
 ]
 
+const logDirPhrases = [
+  'log directory is offline',
+  'replica move completed',
+  'replica move interrupted',
+  'replica move failed',
+]
+
 /** The log messages to count, each with the fields whose values are counted separately. */
 const namesByPhrase = new Map<string, readonly string[]>([
   ['controller active', []],
@@ -107,7 +114,7 @@ const namesByPhrase = new Map<string, readonly string[]>([
   ['member fenced', ['reason']],
   ['target computed', ['assignor']],
   ['group converted', ['direction']],
-  ...groupPhrases.map(phrase => [phrase, []] as const),
+  ...[...groupPhrases, ...logDirPhrases].map(phrase => [phrase, []] as const),
 ])
 
 /** Transaction coverage points that are visible only in node logs, by log message. */
@@ -250,6 +257,19 @@ export const requiredCoveragePoints: readonly string[] = [
   'group: REBALANCE_IN_PROGRESS',
   'group: UNKNOWN_MEMBER_ID',
   'group: MEMBER_ID_REQUIRED',
+  ...logDirPhrases,
+  ...each('log directory', [
+    'missing',
+    'swapped',
+    'added',
+    'lost its page cache',
+    'replaced',
+    'restored',
+  ]),
+  ...each('strike-moving', ['copy', 'switch-over', 'commit']),
+  ...each('configured', ['cordoned.log.dirs', 'replica.alter.log.dirs.io.max.bytes.per.second']),
+  ...each('alterReplicaLogDirs', ['KAFKA_STORAGE_ERROR', 'INVALID_REPLICA_ASSIGNMENT']),
+  'describeLogDirs: future replica',
   ...ofNewGroups,
   ...transactionMarks.values(),
   'transaction coordinator loaded: PrepareCommit',

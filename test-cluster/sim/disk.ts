@@ -1,20 +1,10 @@
-import type { Prng } from '@trimaran/common'
-import { type CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { QuorumStore, QuorumWrite } from '@trimaran/raft'
 import { SimulatedStore } from '@trimaran/raft/testing'
+import { Device, type DeviceOptions } from './device.ts'
+import { SecondaryDevice } from './log-dirs/secondary-device.ts'
 import { SimClock } from './ports.ts'
 import { Owner, type World } from './world.ts'
-
-export interface DiskProfile {
-  readonly syncMinUs: number
-  readonly syncMaxUs: number
-  /** One in this many fsyncs stalls for up to `stallMaxUs`. 0 disables stalls. */
-  readonly stallOneIn: number
-  readonly stallMaxUs: number
-}
-
-/** The longest time that a write into the page cache takes. */
-const workMaxUs = 300
 
 /** Notifies the checkers of writes to the quorum store. */
 export interface StoreWatch {
@@ -25,60 +15,25 @@ export interface StoreWatch {
 /** The suffix of the file that a compacted segment is written to. */
 export const cleanedSuffix = '.cleaned'
 
-export const noFault: SimDisk['fault'] = () => null
-
-export type IoKind = 'write' | 'sync' | 'read' | 'metadata'
-
-/** A node's persistent state: the log disk and the quorum store. */
-export class NodeDisks {
-  readonly logs: SimDisk
+/** A node's persistent state: the primary disk with the quorum store, and any secondary disks. */
+export class NodeDisks extends Device {
   readonly quorum: SimulatedStore
-  /** Directories that the node itself renamed for deletion or quarantine. */
-  readonly renamedFolders = new Set<string>()
-  readonly #watch: StoreWatch
-  /**
-   * The disk calls this before every operation on the logs. An error code makes the operation fail.
-   */
-  fails: SimDisk['fault'] = noFault
+  readonly secondaries: SecondaryDevice[] = []
+  readonly all: Device[] = [this]
   hadReadErrors = false
-  wasHung = false
-  /** Pending completions for each kind of I/O that is hung. */
-  readonly #held = new Map<IoKind, (() => void)[]>()
-  readonly #inProcess: (run: () => void) => void
+  /** True if one of several disks has been replaced or restored. */
+  hasLostDirectory = false
+  readonly #watch: StoreWatch
+  readonly #options: DeviceOptions
 
-  constructor(options: {
-    readonly world: World
-    /** The process that uses the disk. Completions wait while it is paused. */
-    readonly owner: Owner
-    readonly random: Prng
-    readonly profile: DiskProfile
-    readonly ignoresCase: boolean
-    readonly watch: StoreWatch
-  }) {
-    const { world, owner, random, profile, watch } = options
+  constructor(
+    options: DeviceOptions & { readonly watch: StoreWatch; readonly count?: number | undefined },
+  ) {
+    super(options, 'logs')
+    const { world, owner, random, profile, watch, count = 1 } = options
     this.#watch = watch
-    this.#inProcess = run => world.after(0, owner, run)
-    const { syncMinUs, syncMaxUs, stallOneIn, stallMaxUs } = profile
-    const delays = random.fork(1)
-    const within = (kind: IoKind, minUs: number, maxUs: number) => (complete: () => void) => {
-      const isStalled = stallOneIn > 0 && delays.chance(1, stallOneIn)
-      const stallUs = isStalled ? delays.between(0, stallMaxUs) : 0
-      world.after(delays.between(minUs, maxUs) + stallUs, owner, () =>
-        this.#complete(kind, complete),
-      )
-    }
-    this.logs = new SimDisk({
-      random: random.fork(2),
-      afterSync: within('sync', syncMinUs, syncMaxUs),
-      afterRead: within('read', syncMinUs, syncMaxUs),
-      // Page cache writes are fast, unless the kernel throttles writers during writeback.
-      afterWork: within('write', 0, workMaxUs),
-    })
-    this.logs.ignoresCase = options.ignoresCase
-    this.logs.fault = (operation, path) => {
-      if (operation === 'rename' && /^logs\/[^/]+$/.test(path)) this.renamedFolders.add(path)
-      return this.fails(operation, path)
-    }
+    this.#options = options
+    const { syncMinUs, syncMaxUs } = profile
     this.quorum = new SimulatedStore({
       // The device keeps working while the process is paused or dead.
       clock: new SimClock(world, new Owner(owner.id)),
@@ -86,6 +41,41 @@ export class NodeDisks {
       delayMs: { min: Math.floor(syncMinUs / 1000), max: Math.ceil(syncMaxUs / 1000) },
     })
     this.quorum.onDurable = write => watch.durable(write)
+    while (this.all.length < count) this.addSecondary()
+  }
+
+  /** The node uses the disk from its next start. */
+  addSecondary(): SecondaryDevice {
+    const number = this.all.length + 1
+    const random = this.#options.random.fork(10 + number)
+    const device = new SecondaryDevice({ ...this.#options, random }, `disk${number}`)
+    this.secondaries.push(device)
+    this.all.push(device)
+    return device
+  }
+
+  get hasOfflineDirectory(): boolean {
+    return this.secondaries.some(({ state }) => state !== 'online')
+  }
+
+  /** The paths of the entries of all log directories. */
+  get folders(): string[] {
+    return this.all.flatMap(({ logs, path }) => logs.list(path).map(name => `${path}/${name}`))
+  }
+
+  secondaryAt(path: string): SecondaryDevice | undefined {
+    return this.secondaries.find(each => `${path}/`.startsWith(`${each.path}/`))
+  }
+
+  diskAt(path: string): SimDisk {
+    return (this.secondaryAt(path) ?? this).logs
+  }
+
+  /** Runs work that may block on any of the disks. */
+  offLoop(work: () => void, from = 0): void {
+    const device = this.all[from]
+    if (device === undefined) work()
+    else device.logs.offLoop(() => this.offLoop(work, from + 1))
   }
 
   /** Returns the quorum's store, for one incarnation of the process. */
@@ -99,7 +89,7 @@ export class NodeDisks {
           if (owner.incarnation !== incarnation) return
           // Writes complete in call order, even though simultaneous events are shuffled.
           lastUs = Math.max(lastUs + 1, world.nowUs)
-          world.at(lastUs, owner, () => this.#complete('metadata', done))
+          world.at(lastUs, owner, () => this.complete('metadata', done))
         })
       },
     }
@@ -111,42 +101,27 @@ export class NodeDisks {
     partition: number,
   ): string | null {
     const names = [`${topic.name}-${partition}`, `${topic.name}-${partition}.${topic.id}-alias`]
-    const name = this.logs.list('logs').find(one => names.includes(one))
-    return name === undefined ? null : `logs/${name}`
+    return this.folders.find(path => names.includes(nameOf(path))) ?? null
   }
 
-  get isHung(): boolean {
-    return this.#held.size > 0
+  /**
+   * Wipes the primary disk. Without its placement file, a node rejects two folders of one partition
+   * and does not know a missing directory, so in those cases the other disks are wiped too.
+   */
+  wipe(): void {
+    this.logs.wipe()
+    this.hasLostDirectory = this.secondaries.length > 0
+    const names = this.folders.map(nameOf).filter(name => /-\d+$/.test(name))
+    if (new Set(names).size < names.length || this.secondaries.some(each => !each.isMounted))
+      for (const device of this.secondaries) device.format()
+    for (const device of this.secondaries) device.backup = null
   }
 
-  get holdsIo(): boolean {
-    return [...this.#held.values()].some(held => held.length > 0)
-  }
-
-  /** I/O of these kinds does not complete until `resume` is called or the process ends. */
-  hang(kinds: readonly IoKind[]): void {
-    this.wasHung = true
-    for (const kind of kinds) this.#held.set(kind, [])
-  }
-
-  resume(kinds: readonly IoKind[] = [...this.#held.keys()]): void {
-    if (!this.isHung) return
-    this.#inProcess(() => {
-      const held = kinds.flatMap(kind => this.#held.get(kind) ?? [])
-      for (const kind of kinds) this.#held.delete(kind)
-      for (const complete of held) complete()
-    })
-  }
-
-  #complete(kind: IoKind, complete: () => void): void {
-    const held = this.#held.get(kind)
-    if (held === undefined) complete()
-    else held.push(complete)
-  }
-
-  crash(mode: CrashMode): void {
-    this.#held.clear()
+  override crash(mode: CrashMode): void {
     this.quorum.crash()
-    this.logs.crash(mode)
+    super.crash(mode)
+    for (const device of this.secondaries) device.crash(mode)
   }
 }
+
+const nameOf = (path: string): string => path.slice(path.indexOf('/') + 1)

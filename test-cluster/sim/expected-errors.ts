@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { Violation } from '../checkers/violation.ts'
 import type { SimNode } from './node-host.ts'
@@ -12,7 +13,7 @@ const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition o
 const isSelfRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
   phrase === 'directory of a replica is missing' &&
   node.lostWrites &&
-  node.disks.renamedFolders.has(String(directory))
+  node.disks.all.some(({ renamedFolders }) => renamedFolders.has(String(directory)))
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
@@ -78,6 +79,40 @@ const ofSecondQuorum: ReadonlySet<string> = new Set([
   'node withdrew from the quorum',
 ])
 
+/** S2 and S3: only a fault of its own disks explains an error about a directory or a move. */
+function isOfLogDir(
+  node: SimNode,
+  phrase: string,
+  { path, from, to, err }: Readonly<Record<string, unknown>>,
+): boolean {
+  const { disks, hasFailingDisk } = node
+  const hasFailed = (at: unknown): boolean => {
+    const device = disks.secondaryAt(String(at))
+    if ((device ?? disks).wasFull && gaveUpAtStop(node, err)) return true
+    return device === undefined ? hasFailingDisk : device.state !== 'online'
+  }
+  if (disks.secondaries.length === 0) return false
+  switch (phrase) {
+    case 'log directory failed':
+    case 'log directory is offline':
+      return hasFailed(path)
+    // The other directory of an interrupted move still lists the replica of the lost disk.
+    case 'directory of a replica is missing':
+      return disks.hasLostDirectory
+    case 'replica move failed': {
+      const { wasFull } = disks.secondaryAt(String(to)) ?? disks
+      const isFull = wasFull && err instanceof ClusterError && err.code === 'DISK_FULL'
+      return hasFailed(from) || hasFailed(to) || isFull || disks.hadReadErrors
+    }
+    default:
+      return (
+        phrase !== 'node halts' &&
+        ofFailingDisk.has(phrase) &&
+        disks.secondaries.some(each => hasFailed(each.path))
+      )
+  }
+}
+
 /** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
 export class ExpectedErrors {
   /** Logs that were legitimately found corrupt on restart. */
@@ -96,9 +131,9 @@ export class ExpectedErrors {
     { isBeyondBudget, histories }: Oracle,
   ): Error | null {
     const { directory, topic, partition, err } = fields
-    // A node logs the corruption on every start until it can quarantine the log.
-    const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
     const name = `${String(topic)}-${String(partition)}`
+    // A node logs the corruption on every start until it can quarantine the log.
+    const log = `${node.id} ${typeof directory === 'string' ? basename(directory) : name}`
     const erasedTo = this.#prefixErased.get(name) ?? -1
     if (node.wasHarmed && phrase === missingPrefix)
       this.#prefixErased.set(name, Math.max(erasedTo, Number(fields['logStartOffset'])))
@@ -111,7 +146,8 @@ export class ExpectedErrors {
       isQuarantinedBelow(erasedTo, phrase, fields) ||
       (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
       (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
-      (node.disks.wasHung && phrase === 'disk is hung') ||
+      isOfLogDir(node, phrase, fields) ||
+      (node.disks.all.some(({ wasHung }) => wasHung) && phrase === 'disk is hung') ||
       (node.disks.hadReadErrors && ofReadErrors.has(phrase)) ||
       (node.hasRot && ofRot.has(phrase)) ||
       (node.wasHarmed && ofHarm.has(phrase)) ||

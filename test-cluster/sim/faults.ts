@@ -3,13 +3,20 @@ import { type CrashMode, crashModes, type DiskOperation } from '@trimaran/log/te
 import { BadDisks } from './bad-disks.ts'
 import { cleanedSuffix } from './disk.ts'
 import { FaultBudget } from './fault-budget.ts'
+import { LogDirFaults } from './log-dirs/log-dir-faults.ts'
 import { networkFaults } from './network-faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import { OperatorFaults } from './operators/operator-faults.ts'
 import { derivedKinds, type FileKind, Rot, type RotOptions } from './rot.ts'
 import type { Decision } from './plan.ts'
-import { drawOtherSettings, type FaultKind, faultKinds, type Swarm } from './swarm.ts'
+import {
+  drawOtherSettings,
+  type FaultKind,
+  faultKinds,
+  isLogDirFault,
+  type Swarm,
+} from './swarm.ts'
 import { crowdVolume, growVolume, shrinkVolume } from './volumes.ts'
 import type { World } from './world.ts'
 
@@ -75,6 +82,7 @@ export class Nemesis {
   #isOver = false
   readonly #rot: Rot
   readonly #budget: FaultBudget
+  readonly #logDirs: LogDirFaults
   readonly #operators: OperatorFaults
   /** The crash mode for each node that is being killed during compaction. */
   readonly #endings = new Map<NodeId, CrashMode>()
@@ -91,6 +99,16 @@ export class Nemesis {
       rot: this.#rot,
       budget: this.#budget,
       isOver: () => this.#isOver,
+    })
+    this.#logDirs = new LogDirFaults({
+      ...options,
+      budget: this.#budget,
+      after: this.#after,
+      isOver: () => this.#isOver,
+      strike: (kind, victim, random) => {
+        this.#random = random
+        return this.#strike(kind, victim)
+      },
     })
     this.counts = Object.fromEntries(faultKinds.map(kind => [kind, 0])) as never
   }
@@ -115,12 +133,19 @@ export class Nemesis {
     const { network, nodes } = this.#options
     network.heal()
     this.badDisks.heal()
+    this.#logDirs.heal()
     for (const node of nodes) {
-      growVolume(node)
+      for (const device of node.disks.all) growVolume(device)
       // A failed log directory works again only in a new process.
       if (node.hasFailingDisk && node.isUp) node.crash('process')
       if (!node.isUp) node.start()
     }
+  }
+
+  /** Ends the disk faults that outlast `heal`. */
+  repairDisks(): void {
+    this.badDisks.endHangs()
+    this.#logDirs.repair(this.#random)
   }
 
   #execute({ kind, victim: id, stream }: Decision): void {
@@ -142,6 +167,7 @@ export class Nemesis {
     const { network, nodes, trace } = this.#options
     const all = nodes.map(({ id }) => id)
     const peer = this.#random.pick(all.filter(id => id !== victim.id))
+    if (isLogDirFault(kind)) return this.#logDirs.strike(kind, victim, this.#random)
     switch (kind) {
       case 'kill':
         return this.#kill(victim)

@@ -223,15 +223,23 @@ const focuses = {
    * Batches take seconds to cross rate-limited links. Timeouts, clients and faults are unchanged.
    */
   bandwidth: withNarrowLinks,
+
+  /** Nodes have several disks. The faults and checks are in `log-dirs/`. */
+  logDirs: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
 
 export type FocusName = keyof typeof focuses
 export const focusNames = Object.keys(focuses) as readonly FocusName[]
 export const isFocusName = (name: string): name is FocusName => Object.hasOwn(focuses, name)
 
-/** One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. */
-export const drawFocus = (streams: Streams): FocusName | undefined =>
-  streams.pauses.chance(1, 16) ? 'pauses' : undefined
+/**
+ * One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. One
+ * in 10 of the others gets `logDirs`.
+ */
+export function drawFocus(streams: Streams): FocusName | undefined {
+  if (streams.pauses.chance(1, 16)) return 'pauses'
+  return streams.logDirShare.chance(1, 10) ? 'logDirs' : undefined
+}
 
 export const focused = (swarm: Swarm, name: FocusName | undefined): Swarm =>
   name === undefined ? swarm : focuses[name](swarm)

@@ -8,7 +8,8 @@ import { ClusterNode, type ClusterNodeOptions } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, readSurvivor } from '@trimaran/server/recovery/recover-quorum'
 import { toQuorumWrites } from '../checkers/quorum.ts'
-import { type NodeDisks, noFault } from './disk.ts'
+import { noFault } from './device.ts'
+import type { NodeDisks } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
@@ -137,6 +138,10 @@ export class SimNode {
     return this.spec.nodeId
   }
 
+  get directoryId(): string {
+    return this.#directoryId
+  }
+
   get isUp(): boolean {
     return this.node !== null
   }
@@ -146,7 +151,9 @@ export class SimNode {
    * registering.
    */
   get isSound(): boolean {
-    return this.isUp && !this.diedUncleanly && !this.hasFailingDisk
+    return (
+      this.isUp && !this.diedUncleanly && !this.hasFailingDisk && !this.disks.hasOfflineDirectory
+    )
   }
 
   get isPaused(): boolean {
@@ -197,6 +204,7 @@ export class SimNode {
         random: this.#random.fork(this.owner.incarnation),
         threads: threads && simThreads(this.#world, this.owner, this.#random.fork(0), threads),
         disk: this.disks.logs,
+        secondaryLogDirs: this.#openSecondaries(),
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
         birthsPerTurn: 1,
@@ -217,6 +225,13 @@ export class SimNode {
     }
     this.#watch.started(this)
     this.node.start()
+  }
+
+  #openSecondaries(): ClusterNodeOptions['secondaryLogDirs'] {
+    const { secondaries, hasOfflineDirectory } = this.disks
+    // The replicas of a directory that was offline count as shut down uncleanly.
+    if (hasOfflineDirectory) this.diedUncleanly = true
+    return secondaries.length === 0 ? undefined : secondaries.map(device => device.open())
   }
 
   /**
@@ -280,14 +295,14 @@ export class SimNode {
    */
   wipe(): void {
     this.isWiped = true
-    this.disks.logs.wipe()
+    this.disks.wipe()
     if (!this.spec.roles.controller) this.#renewDirectory()
   }
 
   /** Wipes a stopped node's logs and quorum store. */
   loseDisk(): void {
     this.#losesLogs()
-    this.disks.logs.wipe()
+    this.disks.wipe()
     this.#backup = null
     this.loseStore()
     this.#renewDirectory()

@@ -19,8 +19,10 @@ import {
 import { parseRecordNumber } from './clients/values.ts'
 import { cleanedSuffix } from './disk.ts'
 import { HealthChecker } from './health-checker.ts'
+import { LogDirChecker } from './log-dirs/log-dir-checker.ts'
 import type { SimNode } from './node-host.ts'
 import { SimNodeView } from './node-view.ts'
+import type { Swarm } from './swarm.ts'
 import type { World } from './world.ts'
 
 /** Runs all checkers over one simulated cluster. It draws no random numbers and changes nothing. */
@@ -28,7 +30,7 @@ export class Oracle {
   readonly quorum: QuorumProperties
   readonly histories = new Histories()
   readonly journal = new JournalChecker()
-  readonly lastCopies = new LastCopies(() => this.#nodes.map(({ disks }) => disks.logs))
+  readonly lastCopies = new LastCopies(() => this.#nodes.flatMap(({ disks }) => disks.all))
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly health: HealthChecker
@@ -37,6 +39,8 @@ export class Oracle {
   readonly transactions: TransactionChecker | null
   /** This is null in a cluster without consumer groups and share groups. */
   readonly groups: GroupChecker | null
+  /** This is null if every node has one log directory. */
+  readonly logDirs: LogDirChecker | null
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #world: World
   readonly #nodes: readonly SimNode[]
@@ -54,14 +58,13 @@ export class Oracle {
   constructor(options: {
     readonly world: World
     readonly nodes: readonly SimNode[]
-    readonly fetchTimeoutMs: number
-    readonly properties: ReadonlyMap<string, string>
-    /** True if cleaners run in this cluster. */
-    readonly compacts: boolean
+    readonly swarm: Swarm
     readonly transactions: Omit<TransactionWatch, 'newProducerId'> | null
     readonly groups: GroupWatch | null
   }) {
-    const { world, nodes, fetchTimeoutMs, properties, compacts } = options
+    const { world, nodes, swarm } = options
+    const { fetchTimeoutMs, properties } = swarm
+    const compacts = swarm.compaction !== null
     this.#properties = properties
     this.#compacts = compacts
     this.logs = new ReplicatedLogs(parseRecordNumber, compacts)
@@ -70,6 +73,7 @@ export class Oracle {
       nodes: this.#views,
     }))
     this.health = new HealthChecker(nodes, this)
+    this.logDirs = swarm.logDirs ? new LogDirChecker(nodes, this, swarm) : null
     this.clients.onLeaderAck = (log, batch) => this.health.acknowledged(log, batch)
     this.transactions =
       options.transactions &&
@@ -116,6 +120,7 @@ export class Oracle {
   started(node: SimNode): void {
     if (node.node === null) return
     this.clients.started(node.id)
+    this.logDirs?.started(node)
     if (!this.quorum.isOutside(node.id)) this.#views.set(node.id, new SimNodeView(node))
     this.quorum.started(node.id, node.node.raft)
     this.journal.started(node.id, node.node.raft)
@@ -225,6 +230,7 @@ export class Oracle {
     if (this.logs.changed.size > 0) {
       checkIsrCompleteness({ image, logs: this.logs, nodes: this.#views })
     }
+    if (simNode !== undefined) this.logDirs?.look(simNode, view)
     this.#replicationQuorum.look(view, image, isNews)
     if (!isNews) return
     for (const other of this.#views.values()) this.#replicationQuorum.look(other, image, true)
@@ -244,11 +250,13 @@ export class Oracle {
 
   #isBeingCompacted(topicName: string): boolean {
     return this.#nodes.some(({ disks }) =>
-      disks.logs
-        .list('logs')
-        .filter(directory => directory.startsWith(`${topicName}-`))
-        .some(directory =>
-          disks.logs.list(`logs/${directory}`).some(file => file.endsWith(cleanedSuffix)),
+      disks.folders
+        .filter(path => path.includes(`/${topicName}-`))
+        .some(path =>
+          disks
+            .diskAt(path)
+            .list(path)
+            .some(file => file.endsWith(cleanedSuffix)),
         ),
     )
   }

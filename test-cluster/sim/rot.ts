@@ -80,11 +80,11 @@ export class Rot {
     const paths = this.#paths(victim, kind)
     if (paths.length === 0) return false
     const path = random.pick(paths)
-    const content = victim.disks.logs.content(path)
+    const content = victim.disks.diskAt(path).content(path)
     const bit = pickBitToFlip(kind, content, random)
     if (bit === null) return false
     if (kind === 'segment') this.#noteRecords(victim, path)
-    victim.disks.logs.flip(path, bit)
+    victim.disks.diskAt(path).flip(path, bit)
     victim.hasRot = true
     this.#options.trace(`rot on ${victim.id}: bit ${bit} of ${path}`)
     this.#options.mark(`rot: ${kind}`)
@@ -118,17 +118,12 @@ export class Rot {
   }
 
   #paths(victim: SimNode, kind: FileKind): string[] {
-    const { logs } = victim.disks
-    if (kind === 'checkpoint') {
-      return logs
-        .list('logs')
-        .filter(name => name.endsWith('-checkpoint'))
-        .map(name => `logs/${name}`)
-    }
+    const { disks } = victim
+    if (kind === 'checkpoint') return disks.folders.filter(path => path.endsWith('-checkpoint'))
     const paths: string[] = []
     for (const { directory, topicId, image } of this.#replicas(victim)) {
       if (kind === 'segment' && !this.#mayRot(victim, topicId, image)) continue
-      for (const name of logs.list(directory)) {
+      for (const name of disks.diskAt(directory).list(directory)) {
         if (isOfKind(kind, name)) paths.push(`${directory}/${name}`)
       }
     }

@@ -162,9 +162,7 @@ export class Simulation {
     this.#oracle = new Oracle({
       world,
       nodes: this.#nodes,
-      fetchTimeoutMs: this.#swarm.fetchTimeoutMs,
-      properties: this.#swarm.properties,
-      compacts: this.#swarm.compaction !== null,
+      swarm: this.#swarm,
       transactions: this.#swarm.transactions && watch,
       groups: rules && { ...watch, rules, nowMs: () => world.nowMs },
     })
@@ -250,15 +248,19 @@ export class Simulation {
     this.#workload.start()
     this.#runUntil('warm-up', warmUpMaxMs, () => this.#workload.isReady)
     this.#note(0, '== faults')
+    const { logDirs } = this.#oracle
+    logDirs?.setFaultsActive(true)
     this.#nemesis.start()
     this.#runFor(seconds * 1000)
     this.#note(0, '== heal')
     this.#network.profile = { ...calmNetwork, bytesPerMs: this.#swarm.network.bytesPerMs }
     this.#nemesis.heal()
+    this.#workload.ease(0)
     const { badDisks } = this.#nemesis
-    const { missingFailover } = badDisks
+    const missingFailover = () => badDisks.missingFailover() ?? logDirs?.missingFailover() ?? null
     this.#runUntil('P25: failover', recoveryMaxMs, () => !missingFailover(), missingFailover)
-    badDisks.endHangs()
+    logDirs?.setFaultsActive(false)
+    this.#nemesis.repairDisks()
     const picture = (): string | null =>
       livenessProblem(this.#nodes, this.#oracle.metadata.latest, this.#workload)
     const healedAtMs = this.#world.nowMs
@@ -277,6 +279,8 @@ export class Simulation {
     this.#runUntil('drain', recoveryMaxMs, () => this.#workload.isIdle, busy)
     this.#endTransactions()
     this.#settleGroups()
+    const moving = logDirs?.unfinishedMove
+    if (moving) this.#runUntil('S3: move completion', recoveryMaxMs, () => !moving(), moving)
     this.#note(0, '== final reads')
     // An abandoned batch may still be committed later, so check the history before any further
     // event.
@@ -375,6 +379,7 @@ export class Simulation {
         owner,
         random: random.fork(1),
         profile: disk,
+        count: this.#swarm.logDirs?.counts[id - 1],
         ignoresCase: this.#swarm.operators?.ignoresCase === true,
         watch: {
           writing: write => {
@@ -488,11 +493,11 @@ export class Simulation {
 
   /** Runs the checkers with disk faults suspended, so that they can see what is stored. */
   #look(nodeId: NodeId): void {
-    const disk = this.#nodes[nodeId - 1]?.disks.logs
+    const disks = this.#nodes[nodeId - 1]?.disks
     this.#isLooking = true
     try {
       // Checkers read logs synchronously, which the node itself must not do.
-      disk?.offLoop(() => this.#oracle.afterEvent(nodeId))
+      disks?.offLoop(() => this.#oracle.afterEvent(nodeId))
     } finally {
       this.#isLooking = false
     }

@@ -1,6 +1,7 @@
 /** Selects the optional features of a seed, and applies the run's focus and trims. */
 import { drawFocus, focused, type FocusName } from './focus.ts'
 import { withGroups } from './group-profile.ts'
+import { withLogDirs } from './log-dirs/profile.ts'
 import { withOperators } from './operators/profile.ts'
 import { withSmallBudgets } from './small-budgets.ts'
 import {
@@ -46,6 +47,8 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   const isSmall = focus === undefined && streams.budgets.chance(1, 5)
   const budgeted = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
   const swarm = drawSlicedLoads(budgeted, streams)
+  // Operator actions modify the files of only one directory.
+  if (focus === 'logDirs') return trimmed(withLogDirs(swarm, streams.logDirs), trims)
   const isDrawn = streams.operators.chance(1, 2)
   const isFocus = focus === 'operators'
   const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)

@@ -4,8 +4,9 @@
  */
 import { Prng } from '@trimaran/common'
 import type { KeyProfile } from './clients/values.ts'
-import type { DiskProfile } from './disk.ts'
+import type { DiskProfile } from './device.ts'
 import type { GroupProfile } from './group-profile.ts'
+import type { LogDirProfile } from './log-dirs/profile.ts'
 import type { NetworkProfile } from './network.ts'
 import type { OperatorProfile } from './operators/profile.ts'
 import type { ClusterNodeOptions } from '@trimaran/server'
@@ -49,6 +50,9 @@ export function createRandomStreams(seed: number) {
     threads: new Prng(seed, 800_041),
     snapshotLoads: new Prng(seed, 900_055),
     pauses: new Prng(seed, 900_051),
+    logDirShare: new Prng(seed, 1_000_857),
+    logDirs: new Prng(seed, 1_000_858),
+    logDirFaults: new Prng(seed, 1_000_859),
   }
 }
 
@@ -84,11 +88,22 @@ const faultGroups = {
   volumeFaults: ['shrink-volume', 'crowd-volume'],
   transactionFaults: ['strike-deciding'],
   operatorFaults: ['harm-files', 'remove-quorum', 'restore-quorum', 'outage'],
+  logDirFaults: [
+    'fail-log-dir',
+    'hang-log-dir',
+    'fill-log-dir',
+    'remount',
+    'lose-log-dir',
+    'strike-moving',
+  ],
 } as const
 
 type FaultGroup = keyof typeof faultGroups
 export const faultKinds = Object.values(faultGroups).flat()
 export type FaultKind = (typeof faultKinds)[number]
+
+export const isLogDirFault = (kind: FaultKind): kind is (typeof faultGroups.logDirFaults)[number] =>
+  faultGroups.logDirFaults.some(each => each === kind)
 
 /** A sequence of faults of these kinds, separated by random gaps. */
 export interface FaultSeries {
@@ -110,6 +125,8 @@ export interface Swarm {
   readonly downMaxMs: number
   readonly network: NetworkProfile
   readonly disk: DiskProfile
+  /** Without this every node has one log directory. */
+  readonly logDirs?: LogDirProfile
   readonly budgets?: SmallBudgets | undefined
   /** Without this every job runs on the event loop. */
   readonly threads?: ThreadProfile | undefined

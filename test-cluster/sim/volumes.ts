@@ -1,4 +1,5 @@
 import { ClusterError, type Prng } from '@trimaran/common'
+import type { Device } from './device.ts'
 import type { SimNode } from './node-host.ts'
 
 /**
@@ -34,30 +35,41 @@ export function crowdVolume({ victim, ...strike }: VolumeStrike): boolean {
   return leaveFree(victim, strike.random.between(0, 300), strike)
 }
 
+/** Does either of the above to a secondary disk. */
+export function fillSecondaryVolume(device: Device, { victim, ...strike }: VolumeStrike): boolean {
+  const { random } = strike
+  const freeBytes = random.pick([random.between(0, 300), reserveBytes + random.between(0, 3_000)])
+  return leaveFree(victim, freeBytes, strike, device)
+}
+
 function leaveFree(
   node: SimNode,
   freeBytes: number,
   { random, after, trace }: Omit<VolumeStrike, 'victim' | 'nodes'>,
+  device: Device = node.disks,
 ): boolean {
-  const { logs } = node.disks
+  const { logs } = device
   if (logs.capacityBytes !== Infinity || logs.usedBytes > capacityBytes / 2) return false
-  trace(`volume of ${node.id} has ${freeBytes} bytes free`)
+  trace(`${device.path} of ${node.id} has ${freeBytes} bytes free`)
   node.hadSmallVolume = true
+  device.wasFull = true
   logs.capacityBytes = capacityBytes
   logs.foreignBytes = capacityBytes - logs.usedBytes - freeBytes
-  after(random.between(300, 5_000), () => growVolume(node))
+  after(random.between(300, 5_000), () => growVolume(device))
   return true
 }
 
-export function growVolume({ disks: { logs } }: SimNode): void {
+export function growVolume({ logs }: Device): void {
   logs.capacityBytes = Infinity
   logs.foreignBytes = 0
 }
 
 /** Simulates releasing the ballast file, which lets a real node stop and start on a full volume. */
-export function freeBallast({ disks: { logs } }: SimNode): void {
-  const foreignBytesMax = Math.max(0, capacityBytes - logs.usedBytes - reserveBytes * 0.75)
-  logs.foreignBytes = Math.min(logs.foreignBytes, foreignBytesMax)
+export function freeBallast({ disks }: SimNode): void {
+  for (const { logs } of disks.all) {
+    const foreignBytesMax = Math.max(0, capacityBytes - logs.usedBytes - reserveBytes * 0.75)
+    logs.foreignBytes = Math.min(logs.foreignBytes, foreignBytesMax)
+  }
 }
 
 /**

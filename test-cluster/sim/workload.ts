@@ -9,6 +9,7 @@ import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Producer } from './clients/producer.ts'
 import { RecordDeleter } from './clients/record-deleter.ts'
 import { Reader } from './clients/reader.ts'
+import { ReplicaMover } from './clients/replica-mover.ts'
 import { copiesTopic } from './clients/transactions/copier.ts'
 import { Values } from './clients/values.ts'
 import { Witness } from './clients/witness.ts'
@@ -40,6 +41,7 @@ const streams = {
   reassigner: 97,
   reassignments: 98,
   admin: 99,
+  movers: 100,
 }
 
 export class Workload {
@@ -104,6 +106,7 @@ export class Workload {
    * replicate with small fetches, each of which waits for a slow read and a slow fsync.
    */
   ease(sinceHealMs: number): void {
+    this.#shared.isHealed = true
     this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(sinceHealMs / easeEveryMs))
   }
 
@@ -170,6 +173,7 @@ export class Workload {
     if (this.#swarm.deletesRecords) this.#spawn('deleter', this.#deleteRecords())
     if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
     if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
+    if (this.#swarm.logDirs) this.#moveReplicas(this.#swarm.logDirs.pauseMaxMs)
     // Two uncoordinated operators change the voters.
     for (let at = 0; at < (this.#swarm.hasVoterChanges ? 2 : 0); at++) {
       this.#spawn(`voters-${at}`, this.#changeVoters(at))
@@ -187,6 +191,7 @@ export class Workload {
         isByTopicId: topic === churnTopic,
         acks,
         isIdempotent,
+        initVersionMax: this.#swarm.logDirs ? 5 : Infinity,
         inFlightMax: this.#random.between(1, 5),
         pauseMinMs: 3,
         pauseMaxMs: this.#swarm.pauseMaxMs,
@@ -266,6 +271,13 @@ export class Workload {
         await this.admin.reassign(client, { topic, partition }, replicas)
         await client.sleep(random.pick([0, 0, 5, 60]))
       }
+    }
+  }
+
+  #moveReplicas(pauseMaxMs: number): void {
+    for (const id of this.#shared.nodes.keys()) {
+      const client = this.#client(`mover-${id}`, streams.movers + id)
+      this.#spawn(client.name, new ReplicaMover(client, id).run(pauseMaxMs))
     }
   }
 

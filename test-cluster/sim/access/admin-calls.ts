@@ -190,6 +190,12 @@ const cluster: readonly Call[] = [
       errorCode === errorCodes.NONE ? operationBits(scene, 'cluster') : -(2 ** 31),
     ],
   }),
+  call(apis.alterReplicaLogDirs, {
+    request: asked => ({
+      dirs: [{ path: 'logs', topics: toTopicNames(asked).map(name => ({ name, partitions })) }],
+    }),
+    denials: needsCluster('alter'),
+  }),
   call(apis.describeLogDirs, {
     request: () => ({ topics: null }),
     denials: scene => (scene.version >= 3 ? needsCluster('describe')(scene) : []),

@@ -42,6 +42,8 @@ export interface ClientWorld {
   askedToAddVoter(nodeId: NodeId): void
   readonly voterChanges: VoterChanges
   readonly marks: CoveragePoints
+  /** True once the fault phase has ended. */
+  isHealed?: boolean
   /** True once clients must stop starting new operations. */
   isDraining: boolean
   /** A multiplier for producers' pauses. */

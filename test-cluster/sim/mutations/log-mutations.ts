@@ -145,10 +145,7 @@ export const logMutations = {
     row: 'B72',
     rule: 'a new topic inherits the log of a deleted topic with the same name (KAFKA-12257)',
     edits: [
-      directory(
-        'const { directory, isOnDisk } = log',
-        'const { directory } = log\n    const isOnDisk = false',
-      ),
+      directory('log.isOnDisk ? log.directory : null', 'null'),
       directory(
         "if (this.#disk.exists(path)) renameForRemoval(this.#context, path, log, 'replaced')",
         '',

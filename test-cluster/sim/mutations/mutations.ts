@@ -5,6 +5,7 @@ import { diskMutations } from './disk-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
 import { journalMutations } from './journal-mutations.ts'
 import { leaseMutations } from './lease-mutations.ts'
+import { logDirMutations } from './log-dir-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { newGroupMutations } from './new-group-mutations.ts'
@@ -20,6 +21,7 @@ const all = {
   ...leaseMutations,
   ...logMutations,
   ...diskMutations,
+  ...logDirMutations,
   ...compactionMutations,
   ...controlMutations,
   ...groupMutations,

@@ -3,7 +3,7 @@ import { at, type Mutation, testIn } from './mutation.ts'
 const history = at('raft/src/history.ts')
 const raftConfig = at('server/src/node/raft-config.ts')
 const node = at('server/src/node.ts')
-const directory = at('log/src/directory/log-directory.ts')
+const losses = at('log/src/directory/losses.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')
 const sealedSegments = at('log/src/recovery/sealed-segments.ts')
 const missingRecords = at('broker/src/replication/repair/missing-records.ts')
@@ -16,7 +16,7 @@ export const operatorMutations = {
     row: null,
     rule: 'a node that lost directories or log tails while down reports its replicas as intact',
     edits: [
-      directory('if (endOffset >= previousEndOffset) return', 'return'),
+      losses('if (endOffset >= previousEndOffset) return null', 'return null'),
       comparedCopies("return 'behind'", 'continue'),
     ],
     focus: 'operators',

@@ -100,8 +100,8 @@ export const replicationMutations = {
     rule: 'a leader acknowledges records, and counts itself as having them, before they are written',
     edits: [
       partition(
-        'writtenEndOffset) : writtenEndOffset',
-        'writtenEndOffset) : this.leading ? this.log.logEndOffset : writtenEndOffset',
+        ': this.log.writtenEndOffset',
+        ': this.leading ? this.log.logEndOffset : this.log.writtenEndOffset',
       ),
     ],
   },
@@ -289,7 +289,9 @@ export const replicationMutations = {
   deletionNotAwaited: {
     row: null,
     rule: 'DeleteRecords is acknowledged without waiting for followers',
-    edits: [deleteRecords('if (isAlive) lowWatermark', 'if (brokerId < 0) lowWatermark')],
+    edits: [
+      deleteRecords('if (isAlive && !isOffline) lowWatermark', 'if (brokerId < 0) lowWatermark'),
+    ],
   },
   elrReturns: {
     row: null,

@@ -41,7 +41,7 @@ const recordsEnds = (file: string): boolean =>
 
 /** Returns a predicate for whether all these nodes have a batch in the live partition directory. */
 function isHeldBy(nodes: readonly SimNode[], log: CommittedLog): (batch: StoredBatch) => boolean {
-  const held = nodes.map(({ disks }) => new Copies([disks.logs], name => name === folderName))
+  const held = nodes.map(({ disks }) => new Copies(disks.all, name => name === folderName))
   return batch => held.every(copy => copy.has(log, batch))
 }
 

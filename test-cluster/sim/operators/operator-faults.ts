@@ -1,6 +1,6 @@
 import type { Prng } from '@trimaran/common'
 import type { PartitionImage, TopicImage } from '@trimaran/metadata'
-import { noFault } from '../disk.ts'
+import { noFault } from '../device.ts'
 import { agreedVoters, type FaultBudget } from '../fault-budget.ts'
 import type { SimNode } from '../node-host.ts'
 import type { Rot, RotOptions } from '../rot.ts'

@@ -346,8 +346,8 @@ export class SimDisk implements AsyncDisk {
     if (code !== undefined) throw failed('read', path, code, code)
   }
 
-  content(path: string): Uint8Array {
-    return this.#file(path).cache.slice()
+  content(path: string, side: 'cache' | 'durable' = 'cache'): Uint8Array {
+    return this.#file(path)[side].slice()
   }
 
   /**

@@ -58,6 +58,11 @@ export class SimInode {
     return this.#buffer.subarray(0, this.#sizeBytes)
   }
 
+  /** What a power loss leaves at least. Returns a view, not a copy. */
+  get durable(): Uint8Array {
+    return this.#durable.subarray(0, this.#durableBytes)
+  }
+
   write(data: Uint8Array): void {
     const at = this.#sizeBytes
     const end = at + data.length

@@ -1,0 +1,73 @@
+import type { Prng } from '@trimaran/common'
+import { calmNetwork, type FaultKind, type FaultSeries, type Swarm } from '../swarm.ts'
+
+export interface LogDirProfile {
+  /** The initial number of log directories of each node. */
+  readonly counts: readonly number[]
+  /** The longest pause between the operator's requests. */
+  readonly pauseMaxMs: number
+  /** True if only secondary disks have faults, so that nothing else explains a failover (S2). */
+  readonly checksIsolation: boolean
+}
+
+export const logDirsMax = 3
+
+const ofRunningNode: readonly FaultKind[] = ['fail-log-dir', 'hang-log-dir', 'fill-log-dir']
+
+const series = (
+  stream: FaultSeries['stream'],
+  kinds: readonly FaultKind[],
+  gapMaxMs: number,
+): FaultSeries => ({ stream, kinds, gapMinMs: 100, gapMaxMs })
+
+/** Gives nodes up to three disks. Moves and disk faults take the CPU time of some of the clients. */
+export function withLogDirs(swarm: Swarm, random: Prng): Swarm {
+  const logDirs = {
+    counts: Array.from({ length: swarm.nodeCount }, (_, at) =>
+      random.pick(at === 0 ? [2, 3] : [1, 2, 3, 3]),
+    ),
+    pauseMaxMs: random.pick([80, 250]),
+    checksIsolation: random.chance(1, 8),
+  }
+  const light: Swarm = {
+    ...swarm,
+    logDirs,
+    topics: swarm.topics.slice(0, 1),
+    producers: 1,
+    plainProducers: 0,
+    consumers: 1,
+    members: random.chance(1, 4) ? swarm.members : 0,
+    pauseMaxMs: random.pick([60, 150, 150]),
+    giantBytes: swarm.giantBytes > 6_000 ? 0 : swarm.giantBytes,
+  }
+  if (logDirs.checksIsolation) return isolated(light)
+  // A restored primary directory is not simulated.
+  const usual = swarm.faults.flatMap(({ kinds }) => kinds).filter(kind => kind !== 'restore')
+  return {
+    ...light,
+    hasAdmin: random.chance(1, 4),
+    hasReassignments: random.chance(1, 3),
+    faults: [
+      series('commonFaults', ['kill', 'cut', 'cut-power', ...usual], 2_000),
+      series('logDirFaults', [...ofRunningNode, 'remount', 'remount', 'lose-log-dir'], 1_200),
+      series('logDirFaults', ['strike-moving'], 800),
+    ],
+  }
+}
+
+const isolated = (swarm: Swarm): Swarm => ({
+  ...swarm,
+  properties: new Map([
+    ...swarm.properties,
+    ['replica.lag.time.max.ms', '1000'],
+    ['replica.fetch.max.bytes', '1048576'],
+    ['replica.fetch.response.max.bytes', '10485760'],
+    ['leader.imbalance.check.interval.seconds', '300'],
+  ]),
+  topics: swarm.topics.map(topic => ({ ...topic, partitionCount: 3 })),
+  pauseMaxMs: 150,
+  members: 0,
+  network: calmNetwork,
+  disk: { ...swarm.disk, syncMaxUs: Math.min(swarm.disk.syncMaxUs, 3_000), stallOneIn: 0 },
+  faults: [series('logDirFaults', ofRunningNode, 2_000)],
+})

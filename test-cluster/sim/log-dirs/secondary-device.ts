@@ -1,0 +1,57 @@
+import { ClusterError, emptyBytes, type Prng, type Uuid, uuidFromBytes } from '@trimaran/common'
+import type { CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { ClusterNodeOptions } from '@trimaran/server/node'
+import { Device, type DeviceOptions, noFault } from '../device.ts'
+
+/** The disk of a log directory after the first. */
+export class SecondaryDevice extends Device {
+  id: Uuid = ''
+  /** A change takes effect on the next start. */
+  isMounted = true
+  /** The state in the node's current or last process. A failing disk has returned no error yet. */
+  state: 'online' | 'failing' | 'failed' | 'missing' = 'online'
+  backup: { readonly logs: SimDisk; readonly path: string } | null = null
+  readonly #random: Prng
+
+  constructor(options: DeviceOptions, path: string) {
+    super(options, path)
+    this.#random = options.random.fork(3)
+    this.format()
+  }
+
+  get probePath(): string {
+    return `${this.path}/meta.properties`
+  }
+
+  /** The node is no longer given the former id, which is the effect of `replaced.log.dir.ids`. */
+  format(): void {
+    this.id = uuidFromBytes(this.#random.bytes(16))
+    this.backup = null
+    this.isMounted = true
+    this.logs.wipe()
+    this.logs.makeDirectory(this.path)
+    this.logs.writeBack()
+  }
+
+  /** Changes the mount point of a stopped node's disk. */
+  mountAt(path: string, from = this.path): void {
+    this.logs.rename(from, path)
+    this.logs.syncDirectory('')
+    this.path = path
+  }
+
+  /** Returns what `openSecondaryLogDirs` gives a starting node. */
+  open(): NonNullable<ClusterNodeOptions['secondaryLogDirs']>[number] {
+    const { id, path, logs: disk, probePath } = this
+    this.state = this.isMounted ? 'online' : 'missing'
+    if (!this.isMounted)
+      return { id, path, failure: new ClusterError('DISK_FAILED', `${path} is not mounted`) }
+    if (!disk.exists(probePath)) disk.writeFileAtomic(probePath, emptyBytes)
+    return { id, path, disk, probePath }
+  }
+
+  override crash(mode: CrashMode): void {
+    this.fails = noFault
+    super.crash(mode)
+  }
+}
