@@ -177,6 +177,11 @@ test('a full directory affects only its partitions, and freeing another does not
     nodes.dir(number).disk.foreignBytes = capacityBytes - mebibytes * 2 ** 20
     await nodes.run(3000)
   }
+  await leave(3, 400)
+  await leave(3, 300)
+  await nodes.run(3000)
+  await leave(3, 250)
+  expect(nodes.verdict().sentence).toMatch(/^At this rate, log directory disk3 of node 1 will be/)
   await leave(3, 100)
   expect(nodes.verdict()).toMatchObject({
     rule: 'diskFull',
