@@ -32,13 +32,16 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
   ],
   health: ['server/src/health/health-metrics.ts'],
+  inspection: ['server/src/node/node-facts.ts', 'broker/src/access/visible-events.ts'],
+  'log-dir-events': ['controller/src/stamps/log-dir-events.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/sentences.ts'],
   'test-security': ['testkit/src/in-process/security.ts'],
 }
 
 /** The packages that run in a node. Tools import the features' modules directly. */
-const lazyImporter = /packages[\\/](broker|coordinator|listener|server|testkit|transport)[\\/]src/
+const lazyImporter =
+  /packages[\\/](broker|controller|coordinator|listener|server|testkit|transport)[\\/]src/
 
 function findModules(globs: readonly string[]): string[] {
   const cwd = join(root, 'packages')

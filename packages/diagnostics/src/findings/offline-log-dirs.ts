@@ -46,7 +46,7 @@ function affectedPartitions(
   return history.conditions.partitionsIn([...outOfSync, ...leaderless])
 }
 
-/** Returns the offline directories of the nodes that have an offline replica of these partitions. */
+/** Returns the offline directories of the nodes with an offline replica of these partitions. */
 export const offlineLogDirsOf = (
   cluster: ClusterState,
   topics: readonly TopicPartitions[],
