@@ -90,6 +90,8 @@ export class LogDirRequests {
     const { jbod, table, brokerId } = this.#context
     const index = directoriesOf(this.#logs).findIndex(each => each.path === path)
     if (index < 0) return errorCodes.LOG_DIR_NOT_FOUND
+    const failure = jbod?.dirs[index]?.failure
+    if (failure) return this.#context.storageErrors.codeForFailedDirectory(failure)
     const topic = table.image.topicsByName.get(topicName)
     if (topic?.partitions[partition] === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     // Unlike in Kafka, a move out of a cordoned directory can be cancelled.
