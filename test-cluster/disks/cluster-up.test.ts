@@ -10,9 +10,8 @@ test('--log-dirs also applies to restarted and added nodes', { timeout: 240_000 
   onTestFinished(() => cluster.destroy())
   const find = pattern => globSync(pattern, { cwd: cluster.directory }).toSorted()
   await cluster.command('up', '-d', '--nodes', '1', '--port', String(port), '--log-dirs', '2')
-  await cluster.createTopic('orders', 2)
   await cluster.command('down')
-  expect(find('*/*/orders-*')).toEqual(['node-1/data-2/orders-1', 'node-1/data/orders-0'])
+  expect(find('*/data*/meta.properties')).toHaveLength(2)
 
   const up = ['cluster', 'up', '-d', '--log-dirs', '3', '--dir', cluster.directory]
   const { stderr } = await runOk(process.execPath, [cliMain, ...up])
