@@ -37,6 +37,7 @@ const sharedWithFeatures = {
     'broker/src/index.ts',
     'server/src/health/health-events.ts',
     'server/src/warning-lines.ts',
+    'storage/src/ballast-file.ts',
   ],
 }
 
