@@ -35,6 +35,7 @@ const sharedWithFeatures = {
   config: ['security/src/der-reader.ts'],
   cluster: [
     'broker/src/index.ts',
+    'log/src/jbod/placement-file.ts',
     'server/src/health/health-events.ts',
     'server/src/warning-lines.ts',
     'storage/src/ballast-file.ts',

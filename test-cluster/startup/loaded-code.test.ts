@@ -25,6 +25,7 @@ const unusedFeatures = {
   transactions: /coordinator\/src\/transaction\/transaction-shard/,
   'diagnostic text': /packages\/diagnostics\/src\//,
   'zero-copy fetch': /packages\/zero-copy\/src\//,
+  'multiple log directories': /log\/src\/jbod\/(?!placement-file)|secondary-(disk|storage)/,
   Jolokia: /http\/jolokia\//,
   'codecs of unused messages': /^(kafka\/(JoinGroup|DelegationToken)|rpc\/shareState)/,
   'lazy getters of built-in modules':

@@ -6,7 +6,6 @@ import {
   type DirectoryIdentity,
   storedSecondaryIds,
 } from '@trimaran/config/data-directory'
-import { openSecondaryLogDirs } from './secondary-storage.ts'
 import { JournalFiles } from './journal/journal-files.ts'
 import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
@@ -119,6 +118,7 @@ async function openSecondaries(
   const { logDirs = [], replacedLogDirIds: replacedIds = [], random, logEvent = () => {} } = options
   const [primaryPath, paths] = [resolve(options.dataDirectory), logDirs.slice(1)]
   if (paths.length === 0 && storedSecondaryIds(primaryPath).length === 0) return undefined
+  const { openSecondaryLogDirs } = await import('./secondary-storage.ts')
   const ports = { random, logEvent, lock, createDisk: (path: string) => createDisk(path, options) }
   return (
     (await openSecondaryLogDirs({ primaryPath, paths, primary, replacedIds, ...ports })) ??

@@ -94,6 +94,7 @@ const fetchFrom2 = () =>
     partitions: [],
     forgotten: [],
     diskState: 'hasRoom',
+    fullLogDirs: [],
   })
 
 let side: Side
