@@ -71,7 +71,7 @@ export function replicaUsage({ replicas }: LogDir): { replicaCount: number; size
 /** A broker waits up to 2 s for the size of a hung volume. */
 export const logDirsTimeoutMs = 5000
 
-/** Describes the live brokers among `ids`, or all if that is null, and reports unresponsive ones. */
+/** Describes the live brokers among `ids`, or all if null, and reports unresponsive ones. */
 export async function queryLogDirs(
   client: ClusterClient,
   ids: readonly number[] | null,
