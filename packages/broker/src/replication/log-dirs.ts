@@ -49,7 +49,7 @@ export class LogDirRequests {
     )
     const byDirectory = Map.groupBy(
       this.#currentReplicas(),
-      ({ topicId, partition }) => jbod?.dirOf(topicId, partition)?.index ?? 0,
+      ({ topicId, partition }) => jbod?.moves.committedDirOf(topicId, partition)?.index ?? 0,
     )
     return directoriesOf(this.#logs).map(({ path, logs, failure }, index) => ({
       path,

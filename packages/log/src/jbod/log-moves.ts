@@ -3,6 +3,7 @@ import {
   ClusterError,
   type LogEvent,
   type Offset,
+  type TopicId,
   pause,
   Slots,
 } from '@trimaran/common'
@@ -62,6 +63,8 @@ export class LogMoves {
   readonly #placements: Placements
   readonly #requested: Set<Placement>
   readonly #running = new Map<Placement, Move>()
+  /** Moves whose log uses the target, but that a restart would still undo. */
+  readonly #uncommitted = new Map<Placement, Move>()
   readonly #throttleSlot = new Slots(1)
   #throttledUntilMs = -Infinity
   #hooks: MoveHooks | null = null
@@ -101,12 +104,21 @@ export class LogMoves {
   /** Includes the moves that have not started. */
   progress(): MoveProgress[] {
     return [...this.#requested].flatMap(placement => {
+      const switched = this.#uncommitted.get(placement)
+      if (switched)
+        return { log: switched.log, target: switched.target, copiedBytes: switched.log.sizeBytes }
       const log = placement.dir?.logs?.log(placement.topicId, placement.partition)
       const target = this.#targetOf(placement)
       if (log === undefined || target === undefined || target === placement.dir) return []
       const move = this.#running.get(placement)
       return { log, target, copiedBytes: (move?.target === target && move.future?.sizeBytes) || 0 }
     })
+  }
+
+  /** Returns the directory that a restart would use, which an operator must not remove yet. */
+  committedDirOf(topicId: TopicId, partition: number): LogDir | null {
+    const placement = this.#placements.get(topicId, partition)
+    return placement ? (this.#uncommitted.get(placement)?.source ?? placement.dir) : null
   }
 
   #targetOf({ targetId }: Placement): LogDir | undefined {
@@ -175,7 +187,7 @@ export class LogMoves {
     logEvent('info', 'replica move started', { ...fields, sizeBytes: log.sizeBytes })
     try {
       const sourcePath = log.directory
-      await this.#copyAndCommit(move, state)
+      await this.#copyAndCommit(move, state).finally(() => this.#uncommitted.delete(placement))
       if (this.#hooks === null) return
       logEvent('info', 'replica move completed', fields)
       this.onEnd(move, null)
@@ -230,6 +242,7 @@ export class LogMoves {
       state.written.onAppend(log.logEndOffset, null)
       from.release(log, sourcePath)
       this.#placements.serveFrom(placement, target)
+      this.#uncommitted.set(placement, move)
       to.adopt(log, highWatermark)
       hooks.onRelocated(log)
     })

@@ -154,6 +154,19 @@ test('compaction resumes after a cancellation, an election and a move back (KAFK
   await expectCompaction('second')
 })
 
+test('a move is not described as complete before it is committed', async () => {
+  const nodes = await TwoDisks.start(1)
+  nodes.second(1).fault = operation => {
+    if (operation === 'rename') nodes.held.set(1, [])
+    return null
+  }
+  await nodes.move(1, 'second', 'kept')
+  await nodes.until(() => nodes.held.has(1))
+  const topics = [{ topic: 'kept', partitions: [0] }]
+  const { results } = await nodes.request(1, apis.describeLogDirs, 4, { topics })
+  expect(results.map(each => each.topics[0]?.partitions[0].isFutureKey)).toEqual([false, true])
+})
+
 test('deleting a topic during its move leaves no folder', async () => {
   const nodes = await TwoDisks.start(1)
   await startStalledMove(nodes)
