@@ -55,6 +55,11 @@ export class Client implements Disposable {
     for (const connection of this.#connections.values()) connection.close()
   }
 
+  /** Returns the connection to the bootstrap node. */
+  connection(): Promise<KafkaConnection> {
+    return this.#connect()
+  }
+
   async metadata() {
     return (await this.#connect()).requestVersion(apis.metadata, 9, { topics: null })
   }

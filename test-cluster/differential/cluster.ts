@@ -32,6 +32,7 @@ export interface ClusterOptions {
   readonly racks?: readonly string[]
   readonly hasDynamicQuorum?: boolean
   readonly hasDiskFaults?: boolean
+  readonly hasTwoLogDirs?: boolean
   readonly usesDeploymentSettings?: boolean
 }
 
@@ -44,22 +45,26 @@ export class Node {
   readonly id: number
   readonly host: Host
   readonly dataDirectory: string
+  /** Starts with `dataDirectory`. */
+  readonly logDirs: readonly string[]
   readonly configFile: string
   /** The control files of disk-faults.c. */
   readonly faultFiles
   readonly #logFile: string
   #process: ChildProcess | null = null
 
-  constructor(id: number, directory: string) {
+  constructor(id: number, directory: string, hasTwoLogDirs = false) {
     mkdirSync(directory, { recursive: true })
     this.id = id
     this.host = new Host(join(directory, 'boot-id'))
     this.dataDirectory = join(directory, 'data')
+    this.logDirs = [this.dataDirectory, ...(hasTwoLogDirs ? [join(directory, 'data-2')] : [])]
     this.configFile = join(directory, 'server.properties')
     this.#logFile = join(directory, 'server.log')
     this.faultFiles = {
       FAULT_UNREADABLE: join(directory, 'unreadable'),
       FAULT_HUNG: join(directory, 'hung'),
+      FAULT_UNWRITABLE: join(directory, 'unwritable'),
       FAULT_TRIGGERED: join(directory, 'triggered'),
     }
   }
@@ -106,7 +111,8 @@ export class Cluster {
     this.directory = directory
     this.options = options
     this.nodes = (options.racks ?? voterIds).map(
-      (_, index) => new Node(index + 1, join(directory, `node-${index + 1}`)),
+      (_, index) =>
+        new Node(index + 1, join(directory, `node-${index + 1}`), options.hasTwoLogDirs),
     )
   }
 
@@ -152,7 +158,7 @@ export class Cluster {
     return `${this.node(id).host.address}:${controllerPort}`
   }
 
-  #buildNodeSettings({ id, host, dataDirectory }: Node): Settings {
+  #buildNodeSettings({ id, host, logDirs }: Node): Settings {
     const isVoter = voterIds.includes(id)
     const listener = `PLAINTEXT://${host.address}:${brokerPort}`
     const rack = this.options.racks?.[id - 1]
@@ -168,7 +174,7 @@ export class Cluster {
         ? { 'controller.quorum.bootstrap.servers': addresses.join() }
         : { 'controller.quorum.voters': voters.join() }),
       ...(rack === undefined ? {} : { 'broker.rack': rack }),
-      'log.dirs': dataDirectory,
+      'log.dirs': logDirs.join(),
       'min.insync.replicas': 2,
       'offsets.topic.replication.factor': 3,
       // These only make the scenarios shorter and the processes smaller.

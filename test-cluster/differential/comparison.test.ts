@@ -3,6 +3,7 @@ import { compare, healthViolations } from './comparison.ts'
 
 const serving = (lost = 0) => ({ version: '', notes: [], acknowledged: 1000, lost, outage: null })
 const offline = { ...serving(), lost: null, outage: 'no leader' }
+const responding = move => ({ ...serving(), responses: { move } })
 const offlineUntil = afterCommand => ({ ...offline, afterCommand })
 
 test.each([
@@ -21,6 +22,7 @@ test.each([
   ['loses one record more', serving(6), serving(5), /loses more/],
   ['loses records where Kafka stays offline', serving(1), offline, /loses more/],
   ['is offline where Kafka loses nothing', offlineUntil(serving(5)), serving(), /every record/],
+  ['responds differently', responding('A'), responding('B'), /"move" with A, not B/],
   ['is offline without advice', offline, serving(5), /names no command/],
   ['recommends an ineffective command', offlineUntil(offline), serving(5), /does not end/],
   ['is offline with every record', offlineUntil(serving()), serving(5), /loses nothing/],

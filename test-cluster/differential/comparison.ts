@@ -31,6 +31,7 @@ export interface Health {
 export interface Result extends Observation {
   readonly version: string
   readonly notes: readonly string[]
+  readonly responses?: Readonly<Record<string, string>>
   readonly health?: Health
   /** The state after the recommended command was run during an outage. */
   readonly afterCommand?: Observation
@@ -50,6 +51,7 @@ export function compare(trimaran: Result, kafka: Result): Comparison {
   const isOnlyKafkaAvailable = trimaran.outage !== null && kafka.outage === null
   const violations = [
     ...lossViolations(trimaran, kafka),
+    ...responseViolations(trimaran, kafka),
     ...(isOnlyKafkaAvailable ? outageViolations(trimaran, kafka) : []),
   ]
   if (violations.length > 0) return { verdict: 'worse', violations }
@@ -61,6 +63,11 @@ export function compare(trimaran: Result, kafka: Result): Comparison {
 
 const lossViolations = (trimaran: Observation, kafka: Observation): string[] =>
   knownLoss(trimaran) > knownLoss(kafka) ? ['loses more acknowledged records than Kafka'] : []
+
+const responseViolations = ({ responses = {} }: Result, kafka: Result): string[] =>
+  Object.entries(kafka.responses ?? {})
+    .filter(([name, expected]) => responses[name] !== expected)
+    .map(([name, expected]) => `responds to "${name}" with ${responses[name]}, not ${expected}`)
 
 function outageViolations({ afterCommand }: Result, kafka: Result): string[] {
   if (knownLoss(kafka) === 0) return ['is unavailable where Kafka serves every record']

@@ -1,9 +1,10 @@
 /*
- * Injects disk faults into Node and the JVM alike, through LD_PRELOAD. Three variables name paths:
+ * Injects disk faults into Node and the JVM alike, through LD_PRELOAD. Four variables name paths:
  *
  *   FAULT_UNREADABLE  a hard link to the file whose reads fail with EIO. Like a bad sector, the
  *                     fault follows a renamed file and does not affect its replacement.
  *   FAULT_HUNG        a symbolic link to the directory in which writes and syncs never return.
+ *   FAULT_UNWRITABLE  a symbolic link to the directory in which writes and syncs fail with EIO.
  *   FAULT_TRIGGERED   created when a call is affected, as evidence for the test.
  */
 #define _GNU_SOURCE
@@ -28,13 +29,18 @@ static int before_read(int fd) {
   return EIO;
 }
 
-static int before_write(int fd) {
+static int triggers(const char *variable, int fd) {
   char directory[PATH_MAX] = "", file[PATH_MAX] = "", descriptor[32];
-  if (readlink(getenv("FAULT_HUNG"), directory, PATH_MAX - 1) < 0) return 0;
+  if (readlink(getenv(variable), directory, PATH_MAX - 1) < 0) return 0;
   snprintf(descriptor, sizeof descriptor, "/proc/self/fd/%d", fd);
   if (readlink(descriptor, file, PATH_MAX - 1) < 0 || strstr(file, directory) != file) return 0;
   record_trigger();
-  for (;;) pause();
+  return 1;
+}
+
+static int before_write(int fd) {
+  while (triggers("FAULT_HUNG", fd)) pause();
+  return triggers("FAULT_UNWRITABLE", fd) ? EIO : 0;
 }
 
 #define FORWARD(check, function, ...)                  \

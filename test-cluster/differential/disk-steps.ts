@@ -6,7 +6,8 @@ import { must } from '@trimaran/common'
 import { runOk, until } from '../support/run.ts'
 import { Client, recordsIn } from './client.ts'
 import type { Node } from './cluster.ts'
-import { perNode } from './steps.ts'
+import { LogDirProbe } from './log-dir-probe.ts'
+import { expectIsr, perNode, type Step, underLoad, wait } from './steps.ts'
 import { topic } from './workload.ts'
 
 const folder = `${topic}-0`
@@ -73,3 +74,23 @@ export const hangDisk = perNode(async node => {
   fs.symlinkSync(fs.realpathSync(node.dataDirectory), node.faultFiles.FAULT_HUNG)
   await until('a write hangs', () => isTriggered(node))
 })
+
+/** Fails the leader's second log directory under load, and records its API responses. */
+export const failLogDir: Step = async context => {
+  const { leader, follower } = context.nodes
+  const { id: nodeId, logDirs, host, faultFiles } = leader
+  const second = must(logDirs[1], 'a second log directory')
+  using client = new Client(host.address)
+  const broker = await client.connection()
+  const probe = new LogDirProbe({ broker, nodeId, otherNodeId: follower.id, logDirs })
+  await probe.createTopics()
+  await probe.place(topic, second)
+  Object.assign(context.responses, await probe.whileOnline())
+  const failWrites: Step = async () => {
+    fs.symlinkSync(fs.realpathSync(second), faultFiles.FAULT_UNWRITABLE)
+    await until('a write fails with EIO', () => isTriggered(leader))
+  }
+  // Kafka reports the directories of new replicas to the controller in the background.
+  await underLoad('all', wait(3), failWrites, expectIsr('follower', 'controller'))(context)
+  Object.assign(context.responses, await probe.afterFailure())
+}

@@ -54,14 +54,17 @@ export async function kafkaProduct(jars: string, cacheDirectory: string): Promis
   if (!existsSync(classArchive)) await fillCache()
   return {
     version,
-    async format({ id, dataDirectory }) {
+    async format({ id, dataDirectory, logDirs }) {
       await runOk('cp', ['-a', formatted, dataDirectory])
-      writeProperties(join(dataDirectory, 'meta.properties'), {
-        version: 1,
-        'cluster.id': clusterId,
-        'node.id': id,
-        'directory.id': randomBytes(16).toString('base64url'),
-      })
+      for (const directory of logDirs) {
+        mkdirSync(directory, { recursive: true })
+        writeProperties(join(directory, 'meta.properties'), {
+          version: 1,
+          'cluster.id': clusterId,
+          'node.id': id,
+          'directory.id': randomBytes(16).toString('base64url'),
+        })
+      }
     },
     serverCommand: file => ['java', `-XX:SharedArchiveFile=${classArchive}`, ...server, file],
     tool: async (name, args) => (await apache(name, args)).stdout,

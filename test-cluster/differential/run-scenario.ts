@@ -34,7 +34,7 @@ async function setUp(cluster: Cluster, scenario: Scenario): Promise<Context> {
   const next = (distance: number) =>
     cluster.node(((controller.id - 1 + distance) % voterIds.length) + 1)
   const nodes = { controller, leader: next(1), follower: next(2) }
-  const context = { cluster, workload, nodes, notes: [] }
+  const context = { cluster, workload, nodes, notes: [], responses: {} }
   console.log(all.map(role => `${role}: node ${nodes[role].id}`).join(', '))
 
   const { replicas = all, topicSettings } = scenario
@@ -70,12 +70,12 @@ async function runScenario(job: Job): Promise<Result> {
     await step(context)
   }
 
-  const { workload, notes } = context
+  const { workload, notes, responses } = context
   console.log(`${new Date().toISOString()} measuring`)
   const observation = await workload.observe()
   const exited = cluster.nodes.filter(node => node.hasExitedByItself).length
   if (exited > 0) notes.push(`${exited} of ${cluster.nodes.length} nodes exited`)
-  const result = { version: product.version, ...observation, notes }
+  const result = { version: product.version, ...observation, notes, responses }
   if (job.side === 'kafka') return result
 
   let health = await checkHealth(cluster)

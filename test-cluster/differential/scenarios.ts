@@ -6,6 +6,7 @@ import {
   deleteIndexes,
   deleteOldestSegment,
   deletePartitionFolder,
+  failLogDir,
   failSegmentReads,
   hangDisk,
   replaceDisk,
@@ -183,6 +184,13 @@ export const scenarios: readonly Scenario[] = [
     description: "The leader's disk hangs",
     hasDiskFaults: true,
     steps: [underLoad('all', hangDisk('leader'), detection)],
+  },
+  {
+    name: 'log-dir-failure',
+    description: "Writes to one of the leader's two log directories fail with EIO",
+    hasDiskFaults: true,
+    hasTwoLogDirs: true,
+    steps: [failLogDir],
   },
   {
     name: 'corrupt-segment',

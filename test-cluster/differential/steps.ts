@@ -20,6 +20,8 @@ export interface Context {
   readonly nodes: Readonly<Record<Role, Node>>
   /** Further observations for the published table. */
   readonly notes: string[]
+  /** API responses by case, which must be the same for both products. */
+  readonly responses: Record<string, string>
 }
 
 export type Step = (context: Context) => Promise<void>
