@@ -20,6 +20,7 @@ export class LogDirChecker {
   readonly #swarm: Swarm
   /** Caches each node's placement file until it is written or the node restarts. */
   readonly #placements = new Map<SimNode, Placements | null>()
+  readonly #missingAtStart = new Map<SimNode, readonly StoredPlacement[]>()
   readonly #observed = new Set<SimNode>()
   /** The disk on which each replica's records were found, and up to which offset. */
   readonly #verified = new WeakMap<ReplicaView, { device: Device; end: Offset }>()
@@ -40,6 +41,11 @@ export class LogDirChecker {
 
   started(node: SimNode): void {
     this.#placements.delete(node)
+    const missing = node.disks.secondaries.filter(({ state }) => state === 'missing')
+    const stored = [...(this.#placementsOf(node)?.values() ?? [])]
+    const offline = stored.filter(({ directoryId }) => missing.some(({ id }) => id === directoryId))
+    // A replica that is reassigned away and back is a new one.
+    if (!this.#swarm.hasReassignments) this.#missingAtStart.set(node, offline)
     if (this.#observed.has(node)) return
     this.#observed.add(node)
     node.disks.observers.add((_, path) => {
@@ -54,17 +60,16 @@ export class LogDirChecker {
 
   look(node: SimNode, view: NodeView): void {
     if (this.#checksIsolation) this.#checkIsolation()
+    for (const { topicId, partition } of this.#missingAtStart.get(node) ?? []) {
+      const folder = view.replica(topicId, partition)?.log.directory
+      if (folder !== undefined)
+        violated('S1', `node ${node.id} serves ${folder}, but the replica's directory is missing`)
+    }
     const placements = this.#placementsOf(node)
     if (placements === null) return
     for (const replica of view.replicas()) {
       const id = placements.get(replica.topicId, replica.partition)?.directoryId
       const secondary = node.disks.secondaries.find(each => each.id === id)
-      // A replica that was reassigned away and back is a new one.
-      if (secondary?.state === 'missing' && !this.#swarm.hasReassignments)
-        violated(
-          'S1',
-          `node ${node.id} serves ${replica.log.directory}, but the replica is in the missing ${secondary.path}`,
-        )
       this.#checkAssignedFolder(view, replica, secondary ?? node.disks)
     }
   }

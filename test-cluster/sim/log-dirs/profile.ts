@@ -34,10 +34,11 @@ export function withLogDirs(swarm: Swarm, random: Prng): Swarm {
     logDirs,
     topics: swarm.topics.slice(0, 1),
     producers: 1,
-    plainProducers: 0,
-    consumers: 1,
+    // This producer does not wait for retries, so it keeps appending between dense faults.
+    plainProducers: swarm.transactions === null ? 1 : 0,
+    consumers: random.pick([0, 1]),
     members: random.chance(1, 4) ? swarm.members : 0,
-    pauseMaxMs: random.pick([60, 150, 150]),
+    pauseMaxMs: random.pick([100, 200]),
     giantBytes: swarm.giantBytes > 6_000 ? 0 : swarm.giantBytes,
   }
   if (logDirs.checksIsolation) return isolated(light)
