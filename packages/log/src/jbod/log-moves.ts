@@ -253,7 +253,8 @@ export class LogMoves {
     this.#placements.commit(placement)
     await this.#placements.save()
     const { failure } = target as LogDir
-    if (failure !== null && !log.isClosed) {
+    // A failure closes the log, so `isClosed` cannot tell whether the replica was removed.
+    if (failure !== null && to.log(log.topicId, log.partition) === log) {
       // Nothing was acknowledged on the target, so the source is still complete.
       Object.assign(placement, { directoryId: move.source.id, copyId: target.id })
       this.#placements.markChanged()

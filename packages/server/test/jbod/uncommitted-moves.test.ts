@@ -79,3 +79,24 @@ test('a replica can return to the source of a move that was never committed', as
     expect([logDirectory, logEndOffset]).toEqual(['logs', 3])
   }
 })
+
+test('the source is kept if the target fails during a slow commit', async () => {
+  const nodes = await TwoDisks.start(1)
+  const disk = nodes.disk(1)
+  const resumed = Promise.withResolvers()
+  disk.writeFileAtomicAsync = async (path, content) => {
+    if (nodes.second(1).exists('second/kept-0')) await resumed.promise
+    return SimDisk.prototype.writeFileAtomicAsync.call(disk, path, content)
+  }
+  await nodes.move(1, 'second', 'kept')
+  await nodes.run(100)
+  nodes.failSecond(1)
+  await nodes.send('orders', 'x')
+  await nodes.run(100)
+  resumed.resolve()
+  await nodes.run(1_000)
+  await nodes.stop(1)
+  nodes.replaceSecond(1)
+  await nodes.boot(1)
+  expect(await nodes.values('kept')).toBe('abc')
+})
