@@ -10,6 +10,8 @@ export const logDirs: Scenario = {
   nodesMin: 3,
   logDirs: 2,
   compacts: true,
+  // A move syncs every file, so with a segment per second the rounds would soon take minutes.
+  topicConfigs: { 'segment.ms': '10000' },
   async round(scene) {
     for (const fault of shuffled(scene.random, needs)) {
       await injectIntoLeader(fault, ({ wait }) => wait(500, 3000))(scene)

@@ -16,8 +16,9 @@ import { until, type PendingCondition } from '@trimaran/local-cluster/processes/
 import { apis, errorCodes } from '@trimaran/protocol'
 import { routes } from '../faults.ts'
 
-/** Moves copy all of a node's data, which is slow on a busy machine. */
-const stepTimeoutMs = 120_000
+const stepTimeoutMs = 60_000
+/** Late in a long run, half of the moves can take minutes. */
+const crashDelayMaxMs = 20_000
 /** A small replica moves within a few fsyncs. */
 const movePollIntervalMs = 5
 
@@ -94,7 +95,9 @@ export class NodeLogDirs {
       for (const { errorCode } of results.flatMap(({ partitions }) => partitions))
         if (errorCode !== errorCodes.NONE)
           throw new CliError(`Node ${node} rejected a move: ${outcomeText(errorCode, null)}`)
+      const deadlineMs = performance.now() + crashDelayMaxMs
       const isDue = async (): Promise<boolean> =>
+        performance.now() > deadlineMs ||
         (await countMoves(broker)) <= Math.ceil(replicas.length * remainingShare)
       await until(`node ${node} moves replicas`, isDue, stepTimeoutMs, movePollIntervalMs)
       await crash()
