@@ -9,7 +9,7 @@ import {
 import { messageText } from './message-text.ts'
 import { groupMessages } from './messages/group-messages.ts'
 import type { KeyedMessages } from './messages/keyed-messages.ts'
-import { metadataMessages } from './messages/metadata-messages.ts'
+import { readMetadataFrame } from './messages/metadata-messages.ts'
 import { shareMessages } from './messages/share-messages.ts'
 import { transactionMessages } from './messages/transaction-messages.ts'
 import { part, type RecordDecoder, type RecordText } from './record-decoders.ts'
@@ -86,12 +86,7 @@ const scramKeys = /(,"(?:salt|storedKey|serverKey)":)"[^"]*"/g
 
 function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {
   const reader = new Reader(part(bytes, valueAt, Math.max(0, valueLength)))
-  const frameVersion = reader.uvarint()
-  if (frameVersion !== 1) throw new ProtocolError(`there is no frame version ${frameVersion}`)
-  const type = reader.uvarint()
-  const version = reader.uvarint()
-  const definition = metadataMessages.get(type)
-  if (definition === undefined) throw new ProtocolError(`there is no metadata record ${type}`)
+  const { definition, version } = readMetadataFrame(reader)
   const name = definition.name.replaceAll(/(?<=.)(?=[A-Z])/g, '_').toUpperCase()
   const data = messageText(definition, version, reader).replaceAll(scramKeys, '$1"[hidden]"')
   return `{"type":"${name}","version":${version},"data":${data}}`

@@ -36,7 +36,7 @@ export const kRaftVersionRecord: Message = valueMessage('KRaftVersionRecord', {
   version: int16,
   kRaftVersion: int16,
 })
-export const votersRecord: Message = valueMessage('VotersRecord', {
+export const votersRecord = valueMessage('VotersRecord', {
   version: int16,
   voters: array(
     struct({

@@ -13,12 +13,12 @@ export const keyMessage = (name: string, fields: Struct): Message => ({
   fields,
 })
 
-export const valueMessage = (
-  name: string,
-  fields: Struct,
+export const valueMessage = <N extends string, S extends Struct>(
+  name: N,
+  fields: S,
   versions: Message['versions'] = '0',
   flexible: Message['flexible'] = '0+',
-): Message => ({ name, versions, flexible, fields })
+): Message<S> & { readonly name: N } => ({ name, versions, flexible, fields })
 
 /** Defines the `<name>Key` and `<name>Value` schemas of a record type that has only version 0. */
 export const keyed = (

@@ -2,18 +2,24 @@ import {
   array,
   boolean,
   bytes,
+  codecOf,
   float64,
   int16,
   int32,
   int64,
   int8,
+  inVersions,
   nullable,
+  ProtocolError,
+  Reader,
+  saturatedInt64,
   since,
   string,
   struct,
   tagged,
   uint16,
   uuid,
+  type Decoded,
   type Message,
 } from '@trimaran/protocol'
 import { valueMessage } from './keyed-messages.ts'
@@ -28,7 +34,7 @@ const features = array(
 /**
  * The record schemas of `__cluster_metadata` by record type, with the field order of Kafka 4.3.1.
  */
-export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Message>([
+const schemas = [
   [
     0,
     valueMessage(
@@ -112,8 +118,8 @@ export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Me
       requester: string,
       renewers: array(string),
       issueTimestamp: int64,
-      maxTimestamp: int64,
-      expirationTimestamp: int64,
+      maxTimestamp: saturatedInt64,
+      expirationTimestamp: saturatedInt64,
       tokenId: string,
     }),
   ],
@@ -193,4 +199,32 @@ export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Me
     }),
   ],
   [28, valueMessage('ClearElrRecord', { topicName: string })],
-])
+] as const
+
+export const metadataMessages: ReadonlyMap<number, Message> = new Map<number, Message>(schemas)
+
+type RecordOf<M> = M extends Message ? { readonly kind: M['name'] } & Decoded<M['fields']> : never
+
+/** A decoded record of Kafka's metadata log. `kind` is the name of its schema. */
+export type KafkaRecord = RecordOf<(typeof schemas)[number][1]>
+export type KafkaRecordOf<K extends KafkaRecord['kind']> = Extract<KafkaRecord, { kind: K }>
+
+/** Reads the header of a record's value. @throws ProtocolError for an unknown type or version */
+export function readMetadataFrame(reader: Reader): { definition: Message; version: number } {
+  const frameVersion = reader.uvarint()
+  if (frameVersion !== 1) throw new ProtocolError(`there is no frame version ${frameVersion}`)
+  const type = reader.uvarint()
+  const version = reader.uvarint()
+  const definition = metadataMessages.get(type)
+  if (definition === undefined) throw new ProtocolError(`there is no metadata record ${type}`)
+  if (!inVersions(definition.versions, version))
+    throw new ProtocolError(`there is no version ${version} of ${definition.name}`)
+  return { definition, version }
+}
+
+/** Byte fields are views of `value`. @throws ProtocolError */
+export function decodeMetadataRecord(value: Uint8Array): KafkaRecord {
+  const reader = new Reader(value)
+  const { definition, version } = readMetadataFrame(reader)
+  return { ...codecOf(definition, version).decode(reader), kind: definition.name } as KafkaRecord
+}
