@@ -11,6 +11,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { count } from '@trimaran/common/tool'
 import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
 import { printNotice, table } from '@trimaran/terminal/output'
+import { ProgressLine } from './progress-line.ts'
 
 export interface ThrottleOptions {
   readonly throttle: number
@@ -23,7 +24,6 @@ export interface BrokerLoad {
   bytes: number
 }
 
-const logEveryMs = 10_000
 const stalledMs = 60_000
 const signals = { SIGINT: 130, SIGTERM: 143 } as const
 
@@ -92,26 +92,16 @@ export async function withProgress(
   { throttle, unthrottled }: ThrottleOptions,
   execute: (options: MoveOptions) => Promise<void>,
 ): Promise<void> {
-  const isLive = process.stderr.isTTY === true
   const describe = progressFormatter(performance.now())
-  let loggedMs = performance.now()
-  const draw = (text: string): void => {
-    if (isLive)
-      process.stderr.write(`\r\u001b[K${text.slice(0, (process.stderr.columns || 80) - 1)}`)
-  }
-  const onProgress = (progress: MoveProgress): void => {
-    const text = describe(progress, performance.now())
-    draw(text)
-    if (isLive || performance.now() - loggedMs < logEveryMs) return
-    loggedMs = performance.now()
-    printNotice(text)
-  }
+  const line = new ProgressLine()
+  const onProgress = (progress: MoveProgress): void =>
+    line.update(describe(progress, performance.now()))
   for (const signal of Object.keys(signals)) process.once(signal, exitOnSignal)
   try {
     await execute({ throttle: unthrottled ? null : throttle, onProgress })
   } finally {
     for (const signal of Object.keys(signals)) process.off(signal, exitOnSignal)
-    draw('')
+    line.clear()
   }
 }
 
