@@ -300,6 +300,9 @@ importers:
       '@trimaran/journal':
         specifier: workspace:*
         version: link:../journal
+      '@trimaran/kafka-import':
+        specifier: workspace:*
+        version: link:../kafka-import
       '@trimaran/kafka-scripts':
         specifier: workspace:*
         version: link:../kafka-scripts
@@ -527,6 +530,33 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+
+  packages/kafka-import:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/config':
+        specifier: workspace:*
+        version: link:../config
+      '@trimaran/dump':
+        specifier: workspace:*
+        version: link:../dump
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
 
   packages/kafka-scripts:
     dependencies:

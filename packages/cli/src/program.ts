@@ -9,6 +9,7 @@ import { consume, produce } from './program/data.ts'
 import { dumpLog } from './program/dump-log.ts'
 import { topLevelHelp } from './program/top-level-help.ts'
 import { groups } from './program/groups.ts'
+import { importCommand } from './program/import.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
 import { logDirs, reassign, rebalance } from './program/reassign.ts'
@@ -52,6 +53,7 @@ const commands: readonly CommandDefinition[] = [
   rebalance,
   reassign,
   strays,
+  importCommand,
   dumpLog,
   completion,
 ]

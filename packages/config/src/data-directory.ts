@@ -24,7 +24,7 @@ const roleKey = 'zookeeper.role'
 /** The file has the format of Kafka's meta.properties, version 1. */
 export const identityFile = 'meta.properties'
 /** Marks a secondary log directory, and names the primary directory that lists its replicas. */
-const primaryKey = 'primary.directory.id'
+export const primaryKey = 'primary.directory.id'
 /**
  * Lists a primary directory's secondaries. The file then has version 2, so that earlier releases
  * reject it instead of recreating the replicas of those directories empty.
@@ -168,7 +168,7 @@ export function rejectKafkaDataDirectory(directory: string): void {
   throw new ClusterError(
     'WRONG_DIRECTORY',
     `${directory} holds data of Apache Kafka, which Trimaran cannot open and has not modified; ` +
-      'use an empty directory, and copy the topics while both clusters run (docs/deploy/migration.md)',
+      'copy it to an empty directory with trimaran import, or run that again if this is the target of an unfinished import (docs/deploy/migration.md)',
   )
 }
 
@@ -230,7 +230,7 @@ function checkOwner(
   }
 }
 
-function writeIdentity(
+export function writeIdentity(
   directory: string,
   { clusterId, nodeId, directoryId }: DirectoryIdentity,
   extraLines: readonly string[],

@@ -7,7 +7,7 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 const logDirCountMax = 32
 
 /** Resolves the symbolic links in the part of the path that can be read. */
-function canonicalPath(path: string): string {
+export function canonicalPath(path: string): string {
   try {
     return realpathSync(path)
   } catch {

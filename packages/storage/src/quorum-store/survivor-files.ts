@@ -73,7 +73,7 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
   })
 }
 
-const storeNames = ['level', 'last-durable']
+export const storeNames = ['level', 'last-durable']
 
 /**
  * Replaces the store with one that contains only this write, and moves the old one to a subfolder.

@@ -1,0 +1,100 @@
+import { printable } from '@trimaran/common/printable'
+import { CliError, count, parseOverrides } from '@trimaran/common/tool'
+import { splitList } from '@trimaran/config/listeners'
+import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
+import { executeImport, type ImportPlan, planImport } from '@trimaran/kafka-import'
+import { loadNodeConfig } from '@trimaran/server/run-node'
+import { bold, printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
+import { countedNames } from './name-lists.ts'
+import { ProgressLine } from './progress-line.ts'
+
+interface ImportOptions {
+  readonly config?: string
+  readonly override: readonly string[]
+  readonly dryRun?: boolean
+  readonly json?: boolean
+}
+
+/** Converts the directories of a stopped Kafka node into those of a Trimaran node. */
+export async function importNode(directories: string[], options: ImportOptions): Promise<void> {
+  const config = loadNodeConfig({
+    configFile: options.config ?? null,
+    overrides: Object.fromEntries(parseOverrides(options.override)),
+    environment: process.env,
+  })
+  const paths = directories.flatMap(list => splitList(list))
+  const plan = await planImport(paths, config)
+  const summary = summarize(plan)
+  if (options.json !== true) printLine(summaryText(summary))
+  for (const message of plan.warnings) printWarning(printable(message))
+  const isDone = options.dryRun !== true && plan.errors.length === 0
+  if (isDone) await executeWithProgress(plan)
+  if (options.json === true) printJson({ ...summary, isDone })
+  const node = `Node ${summary.nodeId}`
+  if (plan.errors.length > 0) {
+    const reasons = plan.errors.map(message => `\n  - ${printable(message)}`).join('')
+    throw new CliError(`${node} cannot be imported, and nothing was written:${reasons}`)
+  }
+  if (options.json === true) return
+  printLine(
+    isDone
+      ? `${bold(`${node} is imported.`)} When all nodes are, run trimaran start with the same settings.`
+      : `${node} can be imported. Nothing was written.`,
+  )
+}
+
+async function executeWithProgress(plan: ImportPlan): Promise<void> {
+  const totalBytes = plan.placements.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+  const line = new ProgressLine()
+  const startMs = performance.now()
+  const show = (copiedBytes: number): void => {
+    const leftMs = ((totalBytes - copiedBytes) * (performance.now() - startMs)) / copiedBytes
+    // The small files finish first, and say nothing about the throughput.
+    const estimate = copiedBytes > totalBytes / 100 ? ` · about ${roughDuration(leftMs)} left` : ''
+    line.update(`${sizeText(copiedBytes)} of ${sizeText(totalBytes)}${estimate}`)
+  }
+  try {
+    await executeImport(plan, show).finally(() => line.clear())
+  } catch (error) {
+    printNotice('The import has not finished. Fix the following error, and run the command again.')
+    throw error
+  }
+}
+
+function summarize({ source, image, placements, targets, errors, warnings }: ImportPlan) {
+  return {
+    clusterId: source.clusterId,
+    nodeId: source.nodeId,
+    topics: [...image.topicsByName.keys()].toSorted(),
+    users: [...image.scramCredentials.keys()].toSorted(),
+    aclCount: image.acls.size,
+    quotaCount: image.clientQuotas.size,
+    delegationTokenCount: image.delegationTokens.size,
+    logDirs: placements.map(({ path, folders, sizeBytes }) => ({
+      path,
+      partitions: folders.map(({ name }) => name).toSorted(),
+      sizeBytes,
+    })),
+    metadataDirectory: targets.metadataDirectory,
+    errors,
+    warnings,
+  }
+}
+
+function summaryText(summary: ReturnType<typeof summarize>): string {
+  const metadata = [
+    countedNames(summary.topics, 'topic'),
+    countedNames(summary.users, 'user'),
+    count(summary.aclCount, 'ACL'),
+    count(summary.quotaCount, 'quota'),
+    count(summary.delegationTokenCount, 'delegation token'),
+  ]
+  return [
+    bold(`Node ${summary.nodeId} of Kafka cluster ${printable(summary.clusterId)}`),
+    `Metadata: ${metadata.join(', ')}`,
+    ...summary.logDirs.map(
+      ({ path, partitions, sizeBytes }) =>
+        `Records:  ${sizeText(sizeBytes)} in ${count(partitions.length, 'partition')}, to ${printable(path)}`,
+    ),
+  ].join('\n')
+}

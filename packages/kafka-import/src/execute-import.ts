@@ -1,0 +1,175 @@
+import { randomBytes } from 'node:crypto'
+import { constants, mkdirSync, rmSync } from 'node:fs'
+import { chmod, copyFile, mkdir, open, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { assert, must, uuidFromBytes } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { primaryKey, storeSecondaryIds, writeIdentity } from '@trimaran/config/data-directory'
+import { formatOffsets } from '@trimaran/log/directory/checkpoints'
+import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
+import { formatPlacementFile } from '@trimaran/log/placement-file'
+import { NodeDisk } from '@trimaran/storage/node-disk'
+import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'
+import { copyOwnership } from '@trimaran/storage/quorum-store/survivor-files'
+import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from '@trimaran/storage/sync-directory'
+import type { ImportPlan } from './import-plan.ts'
+import { checkpointFileNames, filesToCopy } from './partition-folders.ts'
+import { importedDirectoryId } from './quorum-log.ts'
+import { fingerprintOf } from './source.ts'
+import { findLeftovers, lockFolderName, rootsOf, unfinishedMarker } from './targets.ts'
+import type { Placement } from './targets.ts'
+
+/** Twice Node's default thread pool, so that a thread never waits for the event loop. */
+const concurrentCopies = 8
+
+/**
+ * Writes the node's directories, which stay marked as unfinished until everything is durable.
+ * `onProgress` receives the number of bytes copied so far.
+ */
+export async function executeImport(
+  plan: ImportPlan,
+  onProgress: (copiedBytes: number) => void,
+): Promise<void> {
+  assert(plan.errors.length === 0, 'cannot execute a plan with errors')
+  const { source, targets } = plan
+  const roots = rootsOf(targets)
+  const first = must(roots[0], 'there is no log directory')
+  for (const root of roots) createDurably(root)
+  // Excludes a concurrent import. The kernel releases LevelDB's lock if the process is killed.
+  const lockFolder = join(first, lockFolderName)
+  const lock = await LevelQuorumStore.open({ directory: lockFolder, onFailure: () => {} })
+  try {
+    for (const path of findLeftovers(targets)) await rm(path, { recursive: true })
+    const marker = Buffer.from(unfinishedMarker.content)
+    for (const root of roots) new NodeDisk(root).writeFileAtomic(unfinishedMarker.name, marker)
+    await writeQuorumStore(plan)
+    await copyFolders(plan.placements, onProgress)
+    for (const placement of plan.placements) writeCheckpoints(placement, plan.cleanShutdownMarker)
+    if (fingerprintOf(source) !== plan.fingerprint)
+      throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
+    formatDirectories(plan)
+    for (const root of roots) copyOwnership(root, root)
+    // A node cannot start without its first directory, so that one is released last.
+    for (const root of roots.toReversed()) {
+      rmSync(join(root, unfinishedMarker.name))
+      syncDirectoryAt(root)
+    }
+  } finally {
+    await lock.close()
+  }
+}
+
+function createDurably(directory: string): void {
+  const outermost = mkdirSync(directory, { recursive: true })
+  if (outermost === undefined) return
+  for (let path = directory; path.length >= outermost.length; path = dirname(path))
+    syncDirectoryAt(dirname(path))
+}
+
+async function writeQuorumStore({ targets, quorumWrites }: ImportPlan): Promise<void> {
+  const directory = targets.metadataDirectory
+  createDurably(directory)
+  const failure = Promise.withResolvers<never>()
+  const store = await LevelQuorumStore.open({ directory, onFailure: failure.reject })
+  const writes = quorumWrites.map(write => new Promise<void>(done => store.write(write, done)))
+  await Promise.race([Promise.all(writes), failure.promise]).finally(() => store.close())
+  syncDirectoryAt(directory)
+}
+
+async function copyFolders(
+  placements: readonly Placement[],
+  onProgress: (copiedBytes: number) => void,
+): Promise<void> {
+  // Placement follows the same order, so consecutive folders are on different disks.
+  const folders = placements
+    .flatMap(target => target.folders.map(each => ({ ...each, to: join(target.path, each.name) })))
+    .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
+  await forEachConcurrently(folders.values(), ({ to }) => mkdir(to))
+  function* files(): Generator<[from: string, to: string]> {
+    for (const { path, to } of folders)
+      for (const name of filesToCopy(path)) yield [join(path, name), join(to, name)]
+  }
+  let copiedBytes = 0
+  await forEachConcurrently(files(), async ([from, to]) => {
+    const sizeBytes = await copyDurably(from, to)
+    onProgress((copiedBytes += sizeBytes))
+  })
+  await forEachConcurrently(folders.values(), ({ to }) => syncDirectoryAsyncAt(to))
+}
+
+/** After a failure it waits for the running actions, which must not outlive the lock. */
+async function forEachConcurrently<T>(
+  items: IterableIterator<T>,
+  action: (item: T) => Promise<void>,
+): Promise<void> {
+  const failures: unknown[] = []
+  const work = async (): Promise<void> => {
+    for (const item of items) {
+      if (failures.length > 0) return
+      await action(item)
+    }
+  }
+  await Promise.all(
+    Array.from({ length: concurrentCopies }, () => work().catch(error => failures.push(error))),
+  )
+  if (failures.length > 0) throw failures[0]
+}
+
+/** Returns the file's size. Unlike a hard link, a clone never passes writes on to the source. */
+async function copyDurably(from: string, to: string): Promise<number> {
+  await copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE)
+  const { mode, size } = await stat(to)
+  // The copy has the mode of the source, which may have been write-protected.
+  if ((mode & constants.S_IWUSR) === 0) await chmod(to, mode | constants.S_IWUSR)
+  const handle = await open(to, 'r+')
+  await syncHandle(handle).finally(() => handle.close())
+  return size
+}
+
+/** Each write also syncs the directory, and with it the entries of the partition folders. */
+function writeCheckpoints({ path, folders }: Placement, cleanShutdown: Uint8Array | null): void {
+  const disk = new NodeDisk(path)
+  for (const file of checkpointFileNames) {
+    const entries = folders.flatMap(({ topicName, partition, checkpoints }) => {
+      const offset = checkpoints.get(file)
+      return offset === undefined ? [] : [{ topicName, partition, offset }]
+    })
+    disk.writeFileAtomic(file, formatOffsets(entries))
+  }
+  if (cleanShutdown !== null) disk.writeFileAtomic(cleanShutdownFileName, cleanShutdown)
+}
+
+/** The placement file keeps the first start from mistaking an unmounted volume for a new one. */
+function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan): void {
+  const primary = { ...source, directoryId: importedDirectoryId(source.clusterId, source.nodeId) }
+  const all = placements.map((placement, at) => ({
+    ...placement,
+    id: at === 0 ? primary.directoryId : uuidFromBytes(randomBytes(16)),
+  }))
+  const [first, secondaries] = [must(all[0], 'there is no log directory').path, all.slice(1)]
+  if (secondaries.length === 0) return writeIdentity(first, primary, [])
+  for (const { path, id } of secondaries)
+    writeIdentity(path, { ...primary, directoryId: id }, [`${primaryKey}=${primary.directoryId}`])
+  const content = formatPlacementFile({
+    directories: all.map(({ id, path }, at) => ({
+      id,
+      path: configuredLogDirs[at] ?? path,
+      hasFailed: false,
+    })),
+    replicas: all.flatMap(({ id, folders }) =>
+      folders.map(({ topicId, partition }) => ({
+        topicId: must(topicId, 'an imported folder has no topic ID'),
+        partition,
+        directoryId: id,
+        targetId: null,
+        copyId: null,
+      })),
+    ),
+  })
+  new NodeDisk(first).writeFileAtomic(placementFileName, content)
+  storeSecondaryIds(
+    first,
+    primary,
+    secondaries.map(({ id }) => id),
+  )
+}

@@ -1,0 +1,156 @@
+/** Finds the partition folders of a Kafka node, and selects the files to copy. */
+import { closeSync, openSync, readSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Offset, TopicId } from '@trimaran/common'
+import { attempt } from '@trimaran/dump/read-only-file'
+import * as names from '@trimaran/log/directory/file-names'
+import { parseOffsets } from '@trimaran/log/formats'
+import { batchSizeBytes, MAGIC, MAGIC_AT } from '@trimaran/protocol'
+import { type Finding, rejection, warning } from './findings.ts'
+import { listNames, metadataFolderName, readIfPresent, type Source, statOf } from './source.ts'
+
+export const checkpointFileNames = [
+  names.recoveryPointsFileName,
+  names.highWatermarksFileName,
+  names.logStartOffsetsFileName,
+  names.firstDirtyOffsetsFileName,
+]
+
+export interface PartitionFolder {
+  readonly path: string
+  readonly name: string
+  readonly topicName: string
+  readonly partition: number
+  readonly topicId: TopicId | null
+  /** The log never had a record, so it needs no folder. */
+  readonly isUnused: boolean
+  readonly sizeBytes: number
+  /** The partition's entry in each checkpoint file that has one. */
+  readonly checkpoints: ReadonlyMap<string, Offset>
+}
+
+const isSegment = (name: string): boolean => names.parseSegmentFileName(name)?.kind === 'log'
+
+/**
+ * Omits the indexes, which a node rebuilds anyway because Kafka's have no checksums. A `.swap`
+ * segment is the result of an interrupted compaction. As in Kafka, it replaces its sources only if
+ * no `.cleaned` file is left.
+ */
+export function filesToCopy(folder: string): string[] {
+  const all = listNames(folder)
+  const isSwapComplete = !all.some(name => name.endsWith(names.cleanedSuffix))
+  return all.filter(
+    name =>
+      isSegment(name) ||
+      names.parseSegmentFileName(name)?.kind === 'snapshot' ||
+      name === names.epochsFileName ||
+      name === names.metadataFileName ||
+      (isSwapComplete && name.endsWith(`.log${names.swapSuffix}`)),
+  )
+}
+
+export const segmentPaths = (folder: string): string[] =>
+  listNames(folder)
+    .filter(isSegment)
+    .map(name => join(folder, name))
+
+/** Returns the folders by name, and adds to `findings`. */
+export function findPartitionFolders(
+  { directories }: Source,
+  findings: Finding[],
+): Map<string, PartitionFolder> {
+  const folders = new Map<string, PartitionFolder>()
+  const others: { path: string; name: string }[] = []
+  for (const directory of directories) {
+    const checkpoints = readCheckpoints(directory.path, findings)
+    for (const name of listNames(directory.path)) {
+      const path = join(directory.path, name)
+      if (name === metadataFolderName || statOf(path)?.isDirectory() !== true) continue
+      const parsed = names.parsePartitionDirectoryName(name)
+      const duplicate = folders.get(name)
+      if (parsed === null) others.push({ path, name })
+      else if (duplicate === undefined) {
+        const offsets = { checkpoints: checkpoints.get(name) ?? new Map() }
+        folders.set(name, { path, name, ...parsed, ...offsets, ...inspectFolder(path, findings) })
+      } else {
+        const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated folder out of Kafka's directories.`
+        findings.push(rejection(message))
+      }
+    }
+  }
+  for (const { path, name } of others) {
+    if (name === 'lost+found' || names.isRetiredForDeletion(name)) continue
+    findings.push(skippedFolderFinding(path, name, folders))
+  }
+  return folders
+}
+
+function skippedFolderFinding(
+  path: string,
+  name: string,
+  folders: ReadonlyMap<string, PartitionFolder>,
+): Finding {
+  const moved = /^(.+-\d+)\.[^.]+-future$/.exec(name)?.[1]
+  if (moved === undefined) return warning(`${path} is not an active partition and is not imported.`)
+  const subject = `${path} belongs to an unfinished move between log directories`
+  return folders.has(moved)
+    ? warning(`${subject}. The current replica is imported instead.`)
+    : rejection(`${subject}, and ${moved} is missing. Start Kafka to finish the move.`)
+}
+
+/** Returns the offsets by folder name and then by checkpoint file. */
+function readCheckpoints(directory: string, findings: Finding[]): Map<string, Map<string, Offset>> {
+  const byFolder = new Map<string, Map<string, Offset>>()
+  for (const file of checkpointFileNames) {
+    const path = join(directory, file)
+    const content = readIfPresent(path)
+    // Kafka creates the files empty.
+    const entries = content === null || content.length === 0 ? [] : parseOffsets(content)
+    if (entries === null)
+      findings.push(rejection(`${path} is corrupt. Remove it, and let Kafka write it again.`))
+    for (const { topicName, partition, offset } of entries ?? []) {
+      const name = names.partitionDirectoryName(topicName, partition)
+      byFolder.set(name, (byFolder.get(name) ?? new Map()).set(file, offset))
+    }
+  }
+  return byFolder
+}
+
+function inspectFolder(
+  folder: string,
+  findings: Finding[],
+): Pick<PartitionFolder, 'topicId' | 'isUnused' | 'sizeBytes'> {
+  let sizeBytes = 0
+  let isUnused = true
+  for (const name of filesToCopy(folder)) {
+    const size = statOf(join(folder, name))?.size ?? 0
+    sizeBytes += size
+    const isInitialSegment = size === 0 && name === names.segmentFileName(0, 'log')
+    isUnused &&= isInitialSegment || [names.epochsFileName, names.metadataFileName].includes(name)
+  }
+  const legacy = segmentPaths(folder).find(hasLegacyFormat)
+  if (legacy !== undefined) {
+    const message = `${legacy} has message format v0 or v1, from before Kafka 0.11. Delete those records, or copy the topic with MirrorMaker 2.`
+    findings.push(rejection(message))
+  }
+  const metadataFile = join(folder, names.metadataFileName)
+  const topicId = names.parsePartitionMetadata(readIfPresent(metadataFile)?.toString() ?? '')
+  if (topicId === null && !isUnused) {
+    const message = `${metadataFile} is missing or corrupt. Copy it from another replica of the topic.`
+    findings.push(rejection(message))
+  }
+  return { topicId, isUnused, sizeBytes }
+}
+
+/** Checks only the first batch, because a topic's message format was only ever upgraded. */
+function hasLegacyFormat(path: string): boolean {
+  const header = Buffer.alloc(MAGIC_AT + 1)
+  const descriptor = attempt(path, () => openSync(path, 'r'))
+  try {
+    if (attempt(path, () => readSync(descriptor, header)) < header.length) return false
+  } finally {
+    closeSync(descriptor)
+  }
+  // A preallocated segment is filled with zeros.
+  return batchSizeBytes(header, 0) > header.length && header.readUInt8(MAGIC_AT) < MAGIC
+}

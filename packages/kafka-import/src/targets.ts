@@ -1,0 +1,180 @@
+/** Checks the directories that an import writes to, and assigns the partitions to them. */
+import * as fs from 'node:fs'
+import { dirname, join, resolve, sep } from 'node:path'
+import { must } from '@trimaran/common'
+import { formatBytes } from '@trimaran/common/format'
+import { CliError } from '@trimaran/common/tool'
+import { identityFile } from '@trimaran/config/data-directory'
+import { canonicalPath } from '@trimaran/config/log-dirs'
+import { attempt } from '@trimaran/dump/read-only-file'
+import * as names from '@trimaran/log/directory/file-names'
+import { storeNames } from '@trimaran/storage/quorum-store/survivor-files'
+import { type Finding, rejection } from './findings.ts'
+import { checkpointFileNames, type PartitionFolder } from './partition-folders.ts'
+import { listNames, readIfPresent, type Source, statOf } from './source.ts'
+
+/**
+ * Marks a directory while an import writes to it. It has the name of one of Kafka's files, so that
+ * nodes of every release refuse to start on the directory.
+ */
+export const unfinishedMarker = {
+  name: 'bootstrap.checkpoint',
+  content: 'An import into this directory has not finished. Run trimaran import again.\n',
+}
+export const lockFolderName = '.lock'
+
+export interface Targets {
+  readonly logDirs: readonly string[]
+  readonly metadataDirectory: string
+}
+
+const existingAncestor = (path: string): string =>
+  fs.existsSync(path) ? path : existingAncestor(dirname(path))
+
+const contains = (outer: string, inner: string): boolean =>
+  join(inner, sep).startsWith(join(outer, sep))
+
+/** Returns the log directories, and the metadata directory unless it is inside one of them. */
+export const rootsOf = ({ logDirs, metadataDirectory }: Targets): readonly string[] =>
+  logDirs.some(path => contains(path, metadataDirectory))
+    ? logDirs
+    : [...logDirs, metadataDirectory]
+
+/** @throws CliError if a directory overlaps the source or another target, or is not writable */
+export function resolveTargets(given: Targets, source: Source): Targets {
+  const targets = {
+    logDirs: given.logDirs.map(path => canonicalPath(resolve(path))),
+    metadataDirectory: canonicalPath(resolve(given.metadataDirectory)),
+  }
+  const roots = rootsOf(targets)
+  for (const [at, path] of roots.entries()) {
+    const overlaps = (other: string): boolean => contains(other, path) || contains(path, other)
+    const key = at < targets.logDirs.length ? 'log.dirs' : 'metadata.log.dir'
+    const ofKafka = source.directories.find(directory => overlaps(directory.path))
+    if (ofKafka !== undefined) {
+      throw new CliError(
+        `The target ${path} overlaps Kafka's directory ${ofKafka.path}, which must stay unchanged. Set ${key} to a new directory, in the file or with -o ${key}=PATH.`,
+      )
+    }
+    const earlier = roots.slice(0, at).find(overlaps)
+    if (earlier !== undefined)
+      throw new CliError(`The targets ${earlier} and ${path} overlap. Change ${key}.`)
+    requireWritable(path, key)
+  }
+  return targets
+}
+
+function requireWritable(path: string, key: string): void {
+  const existing = existingAncestor(path)
+  const unusable = (problem: string): CliError =>
+    new CliError(`The target ${path} cannot be used: ${existing} ${problem}. Change it or ${key}.`)
+  if (statOf(existing)?.isDirectory() !== true) throw unusable('is not a directory')
+  try {
+    fs.accessSync(existing, fs.constants.W_OK | fs.constants.X_OK)
+  } catch (error) {
+    throw unusable(`is not writable (${(error as NodeJS.ErrnoException).code})`)
+  }
+}
+
+const ignoredNames = ['lost+found', lockFolderName, `${unfinishedMarker.name}.tmp`]
+const writtenNames = [
+  ...checkpointFileNames,
+  ...storeNames,
+  names.cleanShutdownFileName,
+  names.placementFileName,
+  identityFile,
+]
+
+const isWrittenByImport = (name: string): boolean =>
+  writtenNames.includes(name.replace(/\.tmp$/, '')) ||
+  names.parsePartitionDirectoryName(name) !== null
+
+/**
+ * Returns the paths that an interrupted import has left in the targets.
+ * @throws CliError if a target has any other content
+ */
+export function findLeftovers(targets: Targets): string[] {
+  const visit = (directory: string, isMarked: boolean): string[] =>
+    (statOf(directory) === undefined ? [] : listNames(directory)).flatMap(name => {
+      const path = join(directory, name)
+      if (ignoredNames.includes(name) || (isMarked && name === unfinishedMarker.name)) return []
+      if (contains(path, targets.metadataDirectory)) return visit(path, isMarked)
+      if (isMarked && isWrittenByImport(name)) return [path]
+      throw new CliError(
+        `The target ${directory} is not empty: it contains ${name}. Import into empty directories.`,
+      )
+    })
+  return rootsOf(targets).flatMap(root => {
+    const marker = readIfPresent(join(root, unfinishedMarker.name))
+    return visit(root, marker?.toString() === unfinishedMarker.content)
+  })
+}
+
+/** Targets on the same file system share one of these. */
+interface Volume {
+  freeBytes: number
+}
+
+export interface Placement {
+  readonly path: string
+  readonly folders: PartitionFolder[]
+  sizeBytes: number
+}
+
+/** For the metadata (a snapshot and about 20 MiB of log) and the node's first start. */
+const headroomBytes = 64 * 2 ** 20
+/** Indexes take 20 bytes per 4 KiB of records, and a folder's small files about eight blocks. */
+const spaceFor = ({ sizeBytes }: PartitionFolder): number => sizeBytes * 1.005 + 32 * 1024
+
+function sizeOfTree(path: string): number {
+  const stats = attempt(path, () => fs.lstatSync(path))
+  if (!stats.isDirectory()) return stats.size
+  return listNames(path).reduce((sum, name) => sum + sizeOfTree(join(path, name)), 0)
+}
+
+/** Returns the volume of each log directory. Leftovers count as free, since they are removed. */
+export function measureVolumes(
+  logDirs: readonly string[],
+  leftovers: readonly string[],
+): Map<string, Volume> {
+  const byDevice = new Map<number, Volume>()
+  const volumeOf = (path: string): Volume => {
+    const existing = existingAncestor(path)
+    const { dev } = fs.statSync(existing)
+    const { bavail, bsize } = fs.statfsSync(existing)
+    const volume = byDevice.get(dev) ?? { freeBytes: bavail * bsize - headroomBytes }
+    byDevice.set(dev, volume)
+    return volume
+  }
+  for (const path of leftovers) volumeOf(path).freeBytes += sizeOfTree(path)
+  return new Map(logDirs.map(path => [path, volumeOf(path)]))
+}
+
+/** Places the largest folders first, each in the least used directory that has space for it. */
+export function placeFolders(
+  folders: readonly PartitionFolder[],
+  volumes: ReadonlyMap<string, Volume>,
+  findings: Finding[],
+): Placement[] {
+  const placements = Array.from(volumes.keys(), (path): Placement => ({
+    path,
+    folders: [],
+    sizeBytes: 0,
+  }))
+  const volumeOf = ({ path }: Placement): Volume => must(volumes.get(path), 'unknown directory')
+  for (const folder of folders.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
+    const ranked = placements.toSorted((a, b) => a.sizeBytes - b.sizeBytes)
+    const fitting = ranked.find(each => volumeOf(each).freeBytes >= spaceFor(folder))
+    const target = must(fitting ?? ranked[0], 'there is no log directory')
+    target.folders.push(folder)
+    target.sizeBytes += folder.sizeBytes
+    volumeOf(target).freeBytes -= spaceFor(folder)
+  }
+  for (const [{ freeBytes }, sharing] of Map.groupBy(placements, volumeOf)) {
+    if (freeBytes >= 0) continue
+    const paths = sharing.map(({ path }) => path).join(', ')
+    const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
+    findings.push(rejection(message))
+  }
+  return placements
+}

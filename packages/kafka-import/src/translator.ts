@@ -1,0 +1,274 @@
+import { type BrokerId, type HostPort, must, noLeader, unreachable } from '@trimaran/common'
+import type { TopicId, Uuid } from '@trimaran/common'
+import type { KafkaRecord, KafkaRecordOf } from '@trimaran/dump/messages/metadata-messages'
+import {
+  aclProblem,
+  Delta,
+  emptyImage,
+  type Image,
+  type MetadataRecord,
+  scramMechanismOf,
+  securityFormatVersion,
+  toQuotaEntity,
+} from '@trimaran/metadata'
+import { configFinding, configResourceTypes } from './config-rules.ts'
+import { type Finding, rejection } from './findings.ts'
+import { applyChange, offlineState } from './partition-state.ts'
+import type { KafkaChange, KafkaPartition } from './partition-state.ts'
+
+/** Returns what a broker's registration needs and Kafka's does not have. */
+export type DescribeNode = (id: BrokerId) => { directoryId: Uuid; address: HostPort | undefined }
+
+const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
+/** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
+const statesWithoutZookeeper = [0, 3]
+
+const unfinishedMigration = rejection(
+  'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
+)
+
+/**
+ * Translates Kafka's metadata records to ours, with every broker fenced and every partition
+ * offline. The resulting image depends only on Kafka's state, not on the records that led to it,
+ * because each node starts from a different snapshot.
+ */
+export class Translator {
+  readonly featureLevels = new Map<string, number>()
+  /** The IDs of each broker's online log directories in Kafka. */
+  readonly kafkaDirectoryIds = new Map<BrokerId, readonly Uuid[]>()
+  readonly #describeNode: DescribeNode
+  readonly #delta = new Delta(emptyImage)
+  readonly #partitions = new Map<TopicId, KafkaPartition[]>()
+  /** By resource and key, so that a later record can resolve a finding. */
+  readonly #findings = new Map<string, Map<string, Finding>>()
+  #output: MetadataRecord[] = []
+  /** The records of an open metadata transaction (KIP-868). */
+  #transaction: KafkaRecord[] | null = null
+
+  constructor(describeNode: DescribeNode) {
+    this.#describeNode = describeNode
+    this.#emit({ kind: 'formatVersion', version: securityFormatVersion })
+    // Kafka has applied `--add-scram` already. Applying it again could restore a deleted user.
+    this.#emit({ kind: 'initialized', subject: 'scramCredentials' })
+  }
+
+  get image(): Image {
+    return this.#delta.view
+  }
+
+  get findings(): Finding[] {
+    return [...this.#findings.values()].flatMap(byKey => [...byKey.values()])
+  }
+
+  translate(records: readonly KafkaRecord[]): MetadataRecord[] {
+    for (const record of records) {
+      const transaction = this.#transaction
+      if (record.kind === 'BeginTransactionRecord') this.#transaction = []
+      else if (record.kind === 'AbortTransactionRecord') this.#transaction = null
+      else if (record.kind === 'EndTransactionRecord') {
+        this.#transaction = null
+        for (const each of transaction ?? []) this.#replay(each)
+      } else if (transaction === null) this.#replay(record)
+      else transaction.push(record)
+    }
+    const output = this.#output
+    this.#output = []
+    return output
+  }
+
+  #emit(record: MetadataRecord): void {
+    this.#delta.replay(record)
+    this.#output.push(record)
+  }
+
+  #report(resource: string, key: string, finding: Finding | null): void {
+    const byKey = this.#findings.get(resource) ?? new Map<string, Finding>()
+    if (finding === null) byKey.delete(key)
+    else this.#findings.set(resource, byKey.set(key, finding))
+  }
+
+  #replay(record: KafkaRecord): void {
+    switch (record.kind) {
+      case 'RegisterBrokerRecord':
+        return this.#register(record)
+      case 'UnregisterBrokerRecord':
+        return this.#unregister(record.brokerId)
+      case 'BrokerRegistrationChangeRecord':
+        if (record.logDirs.length > 0) this.kafkaDirectoryIds.set(record.brokerId, record.logDirs)
+        return
+      case 'TopicRecord':
+        this.#partitions.set(record.topicId, [])
+        return this.#emit({ kind: 'topic', topicId: record.topicId, name: record.name })
+      case 'RemoveTopicRecord':
+        return this.#removeTopic(record.topicId)
+      case 'PartitionRecord':
+        return this.#createPartition(record)
+      case 'PartitionChangeRecord':
+        return this.#changePartition(record.topicId, record.partitionId, record)
+      case 'ClearElrRecord':
+        return this.#clearElr(record.topicName)
+      case 'ConfigRecord':
+        return this.#changeConfig(record)
+      case 'ProducerIdsRecord':
+        if (record.nextProducerId <= this.image.nextProducerId) return
+        return this.#emit({ ...record, kind: 'producerIds' })
+      case 'FeatureLevelRecord':
+        return void this.featureLevels.set(record.name, record.featureLevel)
+      case 'ZkMigrationStateRecord': {
+        const isFinished = statesWithoutZookeeper.includes(record.zkMigrationState)
+        return this.#report('zookeeper', '', isFinished ? null : unfinishedMigration)
+      }
+      case 'AccessControlEntryRecord':
+        return this.#addAcl(record)
+      case 'RemoveAccessControlEntryRecord':
+        if (this.image.acls.has(record.id)) this.#emit({ kind: 'removeAcl', id: record.id })
+        return this.#report('acls', record.id, null)
+      case 'UserScramCredentialRecord':
+      case 'RemoveUserScramCredentialRecord':
+        return this.#changeCredential(record)
+      case 'ClientQuotaRecord':
+        return this.#changeQuota(record)
+      case 'DelegationTokenRecord':
+        return this.#emit(tokenRecord(record))
+      case 'RemoveDelegationTokenRecord':
+        if (!this.image.delegationTokens.has(record.tokenId)) return
+        return this.#emit({ kind: 'removeDelegationToken', tokenId: record.tokenId })
+      case 'FenceBrokerRecord':
+      case 'UnfenceBrokerRecord':
+      case 'RegisterControllerRecord':
+      case 'NoOpRecord':
+      case 'BeginTransactionRecord':
+      case 'EndTransactionRecord':
+      case 'AbortTransactionRecord':
+        return
+      default:
+        unreachable(record)
+    }
+  }
+
+  /** Keeps the epoch, which the controller compares with that of the clean shutdown marker. */
+  #register(record: KafkaRecordOf<'RegisterBrokerRecord'>): void {
+    const { brokerId, brokerEpoch, incarnationId, rack, endPoints } = record
+    // Kafka may amend a registration without a new epoch.
+    if (this.image.brokers.get(brokerId)?.epoch === brokerEpoch) this.#unregister(brokerId)
+    this.kafkaDirectoryIds.set(brokerId, record.logDirs)
+    const { directoryId, address } = this.#describeNode(brokerId)
+    this.#emit({
+      kind: 'registerBroker',
+      brokerId,
+      brokerEpoch,
+      incarnationId,
+      endpoints: endPoints.map(({ name, host, port, securityProtocol: code }) => ({
+        listener: name,
+        host,
+        port,
+        securityProtocol: must(securityProtocols[code], `unknown security protocol ${code}`),
+      })),
+      // The inter-node port of a broker-only node is unknown until it registers again.
+      nodeHost: (address ?? endPoints[0])?.host ?? '',
+      nodePort: address?.port ?? 0,
+      rack,
+      logDirs: [directoryId],
+    })
+  }
+
+  #unregister(brokerId: BrokerId): void {
+    const brokerEpoch = this.image.brokers.get(brokerId)?.epoch
+    if (brokerEpoch !== undefined) this.#emit({ kind: 'unregisterBroker', brokerId, brokerEpoch })
+    this.kafkaDirectoryIds.delete(brokerId)
+  }
+
+  /** Completes the deletion immediately, because Kafka's snapshots do not track deletions. */
+  #removeTopic(topicId: TopicId): void {
+    const topic = must(this.image.topicsById.get(topicId), `topic ${topicId} does not exist`)
+    this.#emit({ kind: 'removeTopic', topicId })
+    for (const brokerId of new Set(topic.partitions.flatMap(({ replicas }) => replicas))) {
+      const partitions = topic.partitions
+        .filter(({ replicas }) => replicas.includes(brokerId))
+        .map(({ partition }) => partition)
+      const deletion = { topicId, topicName: topic.name, brokerId, partitions }
+      for (const state of ['started', 'successful', 'nonExistent'] as const)
+        this.#emit({ kind: 'replicaDeletion', ...deletion, state })
+    }
+    this.#partitions.delete(topicId)
+    this.#findings.delete(`topic:${topic.name}`)
+  }
+
+  #partitionsOf(topicId: TopicId): KafkaPartition[] {
+    return must(this.#partitions.get(topicId), `topic ${topicId} does not exist`)
+  }
+
+  #createPartition(record: KafkaPartition): void {
+    const { leaderEpoch, partitionEpoch } = record
+    const state = { ...offlineState(record), leader: noLeader, leaderEpoch, partitionEpoch }
+    this.#emit({ kind: 'partition', ...state })
+    this.#partitionsOf(record.topicId).push(record)
+  }
+
+  #changePartition(topicId: TopicId, partition: number, change: KafkaChange): void {
+    const partitions = this.#partitionsOf(topicId)
+    const before = must(partitions[partition], `topic ${topicId} has no partition ${partition}`)
+    const after = applyChange(before, change)
+    partitions[partition] = after
+    const epochBump = after.leaderEpoch > before.leaderEpoch && { leader: noLeader }
+    this.#emit({ kind: 'partitionChange', ...offlineState(after), ...epochBump })
+  }
+
+  /** An empty name stands for all topics. */
+  #clearElr(topicName: string): void {
+    const topic = this.image.topicsByName.get(topicName)
+    const topicIds = topicName === '' ? [...this.#partitions.keys()] : topic ? [topic.id] : []
+    for (const partition of topicIds.flatMap(id => this.#partitionsOf(id))) {
+      const { topicId, partitionId, eligibleLeaderReplicas, lastKnownElr } = partition
+      if ((eligibleLeaderReplicas?.length ?? 0) + (lastKnownElr?.length ?? 0) === 0) continue
+      this.#changePartition(topicId, partitionId, { eligibleLeaderReplicas: [], lastKnownElr: [] })
+    }
+  }
+
+  #changeConfig(record: KafkaRecordOf<'ConfigRecord'>): void {
+    const { resourceName, name: key, value } = record
+    const resourceType = configResourceTypes.get(record.resourceType)
+    // A migration from ZooKeeper can leave the configs of deleted topics behind.
+    if (resourceType === 'topic' && !this.image.topicsByName.has(resourceName)) return
+    const finding = value === null ? null : configFinding(resourceType, resourceName, key, value)
+    this.#report(`${resourceType ?? record.resourceType}:${resourceName}`, key, finding)
+    if (resourceType === undefined) return
+    this.#emit({ kind: 'config', resourceType, resourceName, key, value: finding ? null : value })
+  }
+
+  #addAcl(record: KafkaRecordOf<'AccessControlEntryRecord'>): void {
+    const problem = aclProblem(record)
+    if (problem === null) return this.#emit({ ...record, kind: 'acl' })
+    const message = `The ACL of ${record.principal} on ${record.resourceName} is not supported (${problem}). Delete it in Kafka first.`
+    this.#report('acls', record.id, rejection(message))
+  }
+
+  #changeCredential(
+    record: KafkaRecordOf<'UserScramCredentialRecord' | 'RemoveUserScramCredentialRecord'>,
+  ): void {
+    const { name: user } = record
+    const mechanism = must(scramMechanismOf(record.mechanism), `${user} has an unknown mechanism`)
+    if (record.kind === 'UserScramCredentialRecord') {
+      const { salt, storedKey, serverKey, iterations } = record
+      const credential = { salt, storedKey, serverKey, iterations }
+      this.#emit({ kind: 'scramCredential', user, mechanism, ...credential })
+    } else if (this.image.scramCredentials.get(user)?.has(mechanism) === true)
+      this.#emit({ kind: 'removeScramCredential', user, mechanism })
+  }
+
+  #changeQuota({ entity: parts, key, value, remove }: KafkaRecordOf<'ClientQuotaRecord'>): void {
+    const entity = must(toQuotaEntity(parts), `unknown quota entity ${JSON.stringify(parts)}`)
+    this.#emit({ kind: 'clientQuota', entity, key, value: remove ? null : value })
+  }
+}
+
+const tokenRecord = (record: KafkaRecordOf<'DelegationTokenRecord'>): MetadataRecord => ({
+  kind: 'delegationToken',
+  tokenId: record.tokenId,
+  owner: record.owner,
+  requester: record.requester,
+  renewers: record.renewers,
+  issueTimestampMs: record.issueTimestamp,
+  expiryTimestampMs: record.expirationTimestamp,
+  maxTimestampMs: record.maxTimestamp,
+})
