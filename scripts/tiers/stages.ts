@@ -364,6 +364,13 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'import',
+    about: 'trimaran import of real Kafka 4.3 and 3.9 clusters',
+    files: ['test-cluster/import/*'],
+    workers: 1,
+  },
+  {
+    tier: 'extended',
     name: 'bench-tests',
     about: "the benchmark's own tests",
     files: ['test-cluster/bench/test/*'],

@@ -67,10 +67,16 @@ export class NodeProcess {
     return this.#exited
   }
 
-  start(overrides: Settings = {}): void {
+  /** Returns the path of the file. */
+  writeConfig(overrides: Settings = {}): string {
     const config = join(this.directory, 'server.properties')
     const settings = { 'log.dirs': this.dataDirectory, ...this.#settings, ...overrides }
     writeFileSync(config, propertiesText(Object.entries(settings)))
+    return config
+  }
+
+  start(overrides: Settings = {}): void {
+    const config = this.writeConfig(overrides)
     const log = openSync(this.#logPath, 'a')
     const child = spawn(process.execPath, [this.#main, 'start', '--config', config], {
       stdio: ['ignore', log, log],
