@@ -20,7 +20,7 @@ const series = (
   gapMaxMs: number,
 ): FaultSeries => ({ stream, kinds, gapMinMs: 100, gapMaxMs })
 
-/** Gives nodes up to three disks. Moves and disk faults take the CPU time of some of the clients. */
+/** Gives nodes up to three disks. Moves and disk faults take the CPU time of some clients. */
 export function withLogDirs(swarm: Swarm, random: Prng): Swarm {
   const logDirs = {
     counts: Array.from({ length: swarm.nodeCount }, (_, at) =>
