@@ -12,7 +12,7 @@ export interface Layout {
   readonly hasDynamicQuorum: boolean
 }
 
-export const brokerIds = [1, 2, 3]
+const brokerIds = [1, 2, 3]
 const uuid = (fill: number): string => uuidFromBytes(new Uint8Array(16).fill(fill))
 const listenerOffsets = { INTERNAL: 0, CLIENT: 10, CONTROLLER: 20, node: 30 }
 
