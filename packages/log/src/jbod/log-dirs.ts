@@ -136,7 +136,12 @@ export class LogDirs implements BrokerLogs {
     const placement = this.#placements.get(topicId, partition)
     if (placement === undefined) return
     placement.isInDoubt = false
-    if (placement.isDiskLost) this.#placements.commit(placement)
+    if (!placement.isDiskLost) return
+    this.#placements.commit(placement)
+    // A folder that was found in another directory has no first append to wait for the placement.
+    const state = this.log(topicId, partition)?.fileState
+    const saved = state && this.#placements.save()
+    if (saved) state.written.holdUntil(saved)
   }
 
   /** The replica is no longer assigned to this broker, and its log was deleted or quarantined. */

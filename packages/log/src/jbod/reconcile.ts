@@ -41,6 +41,9 @@ export function reconcile(
     dir.change(logs => {
       resolveLosses(dir, logs, placements, topicIds)
       removeFutureFolders(logs, placements)
+      // Once `copyId` is cleared, a copy that a power loss brings back would not be recognized.
+      if (placements.all().some(({ copyId }) => copyId === dir.id))
+        logs.context.disk.queueDirectorySync(dir.path)
     })
   for (const placement of placements.all()) {
     const logs = placement.dir?.logs

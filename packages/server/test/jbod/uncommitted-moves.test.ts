@@ -100,3 +100,24 @@ test('the source is kept if the target fails during a slow commit', async () => 
   await nodes.boot(1)
   expect(await nodes.values('kept')).toBe('abc')
 })
+
+test("a folder found after a disk's replacement is placed before it acknowledges (S1)", async () => {
+  const nodes = await TwoDisks.start(1, { 'unclean.leader.election.enable': 'true' })
+  await nodes.stop(1)
+  nodes.copyFolder(1, 'orders-0')
+  const { id } = nodes.machine(1).second
+  nodes.replaceSecond(1)
+  await nodes.boot(1)
+  await nodes.until(() => nodes.partition().leader === 1)
+  expect(await nodes.send('orders', 'd')).toBe(0)
+  expect(Buffer.from(nodes.disk(1).content('logs/replica-placement')).toString()).not.toContain(id)
+})
+
+test('a power loss does not bring back a copy that startup has deleted', async () => {
+  const nodes = await TwoDisks.start(1)
+  await failAfterSwitchOver(nodes)
+  nodes.crash(1)
+  nodes.start(1, nodes.ids, { properties: nodes.properties })
+  nodes.crash(1, 'lose-all')
+  expect(nodes.folders(1, 'kept')).not.toContain('second/kept-0')
+})
