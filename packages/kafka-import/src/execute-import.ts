@@ -9,6 +9,7 @@ import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
 import { NodeDisk } from '@trimaran/storage/node-disk'
+import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'
 import { copyOwnership } from '@trimaran/storage/quorum-store/survivor-files'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from '@trimaran/storage/sync-directory'
@@ -16,8 +17,9 @@ import type { ImportPlan } from './import-plan.ts'
 import { checkpointFileNames, filesToCopy } from './partition-folders.ts'
 import { importedDirectoryId } from './quorum-log.ts'
 import { fingerprintOf } from './source.ts'
-import { findLeftovers, lockFolderName, rootsOf, unfinishedMarker } from './targets.ts'
+import { findLeftovers, lockFolderName, rootsOf } from './targets.ts'
 import type { Placement } from './targets.ts'
+import { markerFileName, ownDirectory, writeMarker } from './unfinished-marker.ts'
 
 /** Twice Node's default thread pool, so that a thread never waits for the event loop. */
 const concurrentCopies = 8
@@ -39,24 +41,38 @@ export async function executeImport(
   const lockFolder = join(first, lockFolderName)
   const lock = await LevelQuorumStore.open({ directory: lockFolder, onFailure: () => {} })
   try {
-    for (const path of findLeftovers(targets)) await rm(path, { recursive: true })
-    const marker = Buffer.from(unfinishedMarker.content)
-    for (const root of roots) new NodeDisk(root).writeFileAtomic(unfinishedMarker.name, marker)
+    await removeDurably(findLeftovers(targets))
+    for (const root of roots) writeMarker(root, new Map([[ownDirectory, folderNames(plan, root)]]))
     await writeQuorumStore(plan)
+    writeQuorumCheckpoint(first, plan)
     await copyFolders(plan.placements, onProgress)
     for (const placement of plan.placements) writeCheckpoints(placement, plan.cleanShutdownMarker)
     if (fingerprintOf(source) !== plan.fingerprint)
       throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
     formatDirectories(plan)
+    // The other directories are about to lose their markers, so this one must cover them.
+    writeMarker(
+      first,
+      new Map(roots.map(root => [root === first ? ownDirectory : root, folderNames(plan, root)])),
+    )
     for (const root of roots) copyOwnership(root, root)
     // A node cannot start without its first directory, so that one is released last.
     for (const root of roots.toReversed()) {
-      rmSync(join(root, unfinishedMarker.name))
+      rmSync(join(root, markerFileName))
       syncDirectoryAt(root)
     }
   } finally {
     await lock.close()
   }
+}
+
+const folderNames = ({ placements }: ImportPlan, root: string): string[] =>
+  placements.find(({ path }) => path === root)?.folders.map(({ name }) => name) ?? []
+
+/** Leftovers must not reappear after a crash, because the new markers may not list them. */
+async function removeDurably(paths: readonly string[]): Promise<void> {
+  for (const path of paths) await rm(path, { recursive: true })
+  for (const parent of new Set(paths.map(path => dirname(path)))) syncDirectoryAt(parent)
 }
 
 function createDurably(directory: string): void {
@@ -74,6 +90,13 @@ async function writeQuorumStore({ targets, quorumWrites }: ImportPlan): Promise<
   const writes = quorumWrites.map(write => new Promise<void>(done => store.write(write, done)))
   await Promise.race([Promise.all(writes), failure.promise]).finally(() => store.close())
   syncDirectoryAt(directory)
+}
+
+/** Lets the node detect the loss of its quorum store, even before its first start. */
+function writeQuorumCheckpoint(root: string, { source, quorumCheckpoint }: ImportPlan): void {
+  const directoryId = importedDirectoryId(source.clusterId, source.nodeId)
+  const text = `${JSON.stringify({ version: 0, directoryId, ...quorumCheckpoint })}\n`
+  new NodeDisk(root).writeFileAtomic(quorumCheckpointFileName, Buffer.from(text))
 }
 
 async function copyFolders(

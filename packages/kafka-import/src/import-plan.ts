@@ -3,12 +3,13 @@ import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
-import { cleanShutdownFileName, partitionDirectoryName } from '@trimaran/log/directory/file-names'
+import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
-import type { QuorumWrite } from '@trimaran/raft'
+import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import { type Finding, rejection, warning } from './findings.ts'
 import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
-import { findPartitionFolders, type PartitionFolder } from './partition-folders.ts'
+import { findPartitionFolders, type PartitionFolder, segmentPaths } from './partition-folders.ts'
+import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
 import { fingerprintOf, isKafkaRunning, openSource, readIfPresent, type Source } from './source.ts'
 import { findStreamsGroups } from './streams-groups.ts'
@@ -33,6 +34,7 @@ export interface ImportPlan {
   /** The metadata as this node last knew it. */
   readonly image: Image
   readonly quorumWrites: readonly QuorumWrite[]
+  readonly quorumCheckpoint: QuorumCheckpoint
   /** Kafka's clean shutdown marker, or null if the node may have lost records. */
   readonly cleanShutdownMarker: Uint8Array | null
   /** The reasons why the plan cannot be executed. */
@@ -52,7 +54,7 @@ export async function planImport(
   const fingerprint = fingerprintOf(source)
   const isRunning = await isKafkaRunning(source)
   const log = readKafkaLog(source.metadataFolder)
-  const { writes, translator } = convertLog(log, source.clusterId, config)
+  const { writes, checkpoint, translator } = convertLog(log, source.clusterId, config)
   const { image } = translator
   const findings = [...translator.findings, ...checkVoters(log, config)]
   if (isRunning)
@@ -63,7 +65,7 @@ export async function planImport(
     findings.push(rejection(`${used[0].path} has records. Add broker to process.roles.`))
   const placements = placeFolders(used, measureVolumes(targets.logDirs, leftovers), findings)
   const unlisted = checkDirectories(source, translator)
-  const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, image, folders)
+  const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, translator, folders)
   const marker = readCleanShutdownMarker(source, folders)
   if (marker === null && config.roles.broker && !isRunning) findings.push(uncleanShutdown)
   const all = findings.concat(missing, checkElections(image, config), checkGroups(translator, used))
@@ -78,6 +80,7 @@ export async function planImport(
     placements,
     image,
     quorumWrites: writes,
+    quorumCheckpoint: checkpoint,
     cleanShutdownMarker: missing.length === 0 ? marker : null,
     errors: messages('error'),
     warnings: messages('warning'),
@@ -128,23 +131,29 @@ function checkDirectories({ nodeId, directories }: Source, translator: Translato
     )
 }
 
+/** Any finding makes the shutdown count as unclean, so that the replica is not trusted to lead. */
 function checkReplicas(
   { nodeId }: Source,
-  image: Image,
+  translator: Translator,
   folders: ReadonlyMap<string, PartitionFolder>,
 ): Finding[] {
-  const findings: Finding[] = []
-  for (const topic of image.topicsById.values()) {
-    for (const { partition, replicas } of topic.partitions) {
-      const name = partitionDirectoryName(topic.name, partition)
-      const folder = folders.get(name)
-      const isPresent = folder !== undefined && (folder.topicId ?? topic.id) === topic.id
-      if (isPresent || !replicas.includes(nodeId)) continue
-      const outcome = replicas.length > 1 ? 'It is replicated from other nodes' : 'It will be empty'
-      findings.push(warning(`Partition ${name} has no folder on this node. ${outcome}.`))
+  return [...translator.kafkaPartitions()].flatMap(([name, state]) => {
+    if (!state.replicas.includes(nodeId)) return []
+    const folder = folders.get(name)
+    if (folder !== undefined && (folder.topicId ?? state.topicId) === state.topicId) {
+      const isEmpty = folder.isUnused && segmentPaths(folder.path).length === 0
+      return isEmpty ? [warning(`${folder.path} has no segments. The replica starts empty.`)] : []
     }
-  }
-  return findings
+    const problem = `Partition ${name} has no folder on this node`
+    if (completeReplicas(state).some(id => id !== nodeId))
+      return [warning(`${problem}. It is replicated from other nodes.`)]
+    const override =
+      folder === undefined
+        ? `create the empty folder ${name} in one of Kafka's log directories`
+        : `replace ${folder.path}, which has another topic ID, with an empty folder`
+    const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the folder. To accept the loss of its records, ${override}.`
+    return [rejection(message)]
+  })
 }
 
 function checkElections(image: Image, { properties }: ImportConfig): Finding[] {

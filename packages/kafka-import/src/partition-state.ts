@@ -23,6 +23,10 @@ export function applyChange(before: KafkaPartition, change: KafkaChange): KafkaP
   }
 }
 
+/** Returns the replicas that have every committed record: the ISR and the ELR. */
+export const completeReplicas = ({ isr, eligibleLeaderReplicas }: KafkaPartition): BrokerId[] =>
+  isr.concat(eligibleLeaderReplicas ?? [])
+
 type OfflineState = Omit<PartitionRecord, 'kind' | 'leader' | 'leaderEpoch' | 'partitionEpoch'>
 
 /**
@@ -35,7 +39,7 @@ export function offlineState(kafka: KafkaPartition): OfflineState {
   const { topicId, partitionId, replicas, addingReplicas, removingReplicas, leader } = kafka
   const assigned = (ids: readonly BrokerId[]): BrokerId[] =>
     [...new Set(ids)].filter(id => replicas.includes(id))
-  const complete = assigned([...kafka.isr, ...(kafka.eligibleLeaderReplicas ?? [])])
+  const complete = assigned(completeReplicas(kafka))
   // Kafka 4 empties the ISR of an offline partition, and keeps its last leader in this list.
   const lastLeaders = leader === noLeader ? assigned(kafka.lastKnownElr ?? []) : [leader]
   const trusted = lastLeaders.find(id => complete.includes(id)) ?? complete[0]

@@ -5,7 +5,7 @@ import { controllerNames } from '@trimaran/config/quorum-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { KafkaRecord } from '@trimaran/dump/messages/metadata-messages'
 import { encodeRecords } from '@trimaran/metadata'
-import { encodeVoters, type Entry, type QuorumWrite } from '@trimaran/raft'
+import { encodeVoters, type Entry, type QuorumCheckpoint, type QuorumWrite } from '@trimaran/raft'
 import { type KafkaLog, type KafkaVoters, latestVoters } from './kafka-log.ts'
 import { Translator } from './translator.ts'
 
@@ -34,6 +34,7 @@ type QuorumSettings = Pick<ServerConfig, 'roles' | 'voters' | 'properties'>
 
 export interface ConvertedLog {
   readonly writes: readonly QuorumWrite[]
+  readonly checkpoint: QuorumCheckpoint
   /** Has the state at the end of the log. */
   readonly translator: Translator
 }
@@ -61,9 +62,11 @@ export function convertLog(log: KafkaLog, clusterId: string, config: QuorumSetti
     if (voters === null) entries.push({ epoch, kind: 'data', payload })
     else entries.push({ epoch, kind: 'voters', payload: encodeVoterSet(voters) })
   }
-  const vote = { epoch: 0, votedFor: null, led: false, history: importedHistory(clusterId) }
+  const history = importedHistory(clusterId)
+  const vote = { epoch: 0, votedFor: null, led: false, history }
   // A broker-only node may not know the voters. It fetches the metadata from them instead.
-  if (!config.roles.controller) return { writes: [{ vote }], translator }
+  if (!config.roles.controller)
+    return { writes: [{ vote }], checkpoint: { history, epoch: 0, committedOffset: 0 }, translator }
   const id = { epoch: snapshot.epoch, endOffset: snapshot.endOffset + offsetShift }
   const write = {
     // The node may have voted in Kafka's latest epoch, and must not vote in it again.
@@ -71,7 +74,12 @@ export function convertLog(log: KafkaLog, clusterId: string, config: QuorumSetti
     truncateTo: id.endOffset,
     snapshot: { id, voters: encodeVoterSet(snapshot.voters), state },
   }
-  return { writes: [write, { append: { baseOffset: id.endOffset, entries } }], translator }
+  return {
+    writes: [write, { append: { baseOffset: id.endOffset, entries } }],
+    // The entries after the snapshot may be uncommitted.
+    checkpoint: { history, epoch: write.vote.epoch, committedOffset: id.endOffset },
+    translator,
+  }
 }
 
 function toVoters(stored: KafkaVoters | null, clusterId: string, config: QuorumSettings): Voter[] {

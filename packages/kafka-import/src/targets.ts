@@ -8,19 +8,13 @@ import { identityFile } from '@trimaran/config/data-directory'
 import { canonicalPath } from '@trimaran/config/log-dirs'
 import { attempt } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
+import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { storeNames } from '@trimaran/storage/quorum-store/survivor-files'
 import { type Finding, rejection } from './findings.ts'
 import { checkpointFileNames, type PartitionFolder } from './partition-folders.ts'
-import { listNames, readIfPresent, type Source, statOf } from './source.ts'
+import { listNames, type Source, statOf } from './source.ts'
+import { markerFileName, ownDirectory, readMarker } from './unfinished-marker.ts'
 
-/**
- * Marks a directory while an import writes to it. It has the name of one of Kafka's files, so that
- * nodes of every release refuse to start on the directory.
- */
-export const unfinishedMarker = {
-  name: 'bootstrap.checkpoint',
-  content: 'An import into this directory has not finished. Run trimaran import again.\n',
-}
 export const lockFolderName = '.lock'
 
 export interface Targets {
@@ -76,37 +70,39 @@ function requireWritable(path: string, key: string): void {
   }
 }
 
-const ignoredNames = ['lost+found', lockFolderName, `${unfinishedMarker.name}.tmp`]
+const ignoredNames = ['lost+found', lockFolderName, `${markerFileName}.tmp`]
 const writtenNames = [
   ...checkpointFileNames,
   ...storeNames,
   names.cleanShutdownFileName,
   names.placementFileName,
   identityFile,
+  quorumCheckpointFileName,
 ]
-
-const isWrittenByImport = (name: string): boolean =>
-  writtenNames.includes(name.replace(/\.tmp$/, '')) ||
-  names.parsePartitionDirectoryName(name) !== null
 
 /**
  * Returns the paths that an interrupted import has left in the targets.
  * @throws CliError if a target has any other content
  */
 export function findLeftovers(targets: Targets): string[] {
-  const visit = (directory: string, isMarked: boolean): string[] =>
-    (statOf(directory) === undefined ? [] : listNames(directory)).flatMap(name => {
-      const path = join(directory, name)
-      if (ignoredNames.includes(name) || (isMarked && name === unfinishedMarker.name)) return []
-      if (contains(path, targets.metadataDirectory)) return visit(path, isMarked)
-      if (isMarked && isWrittenByImport(name)) return [path]
-      throw new CliError(
-        `The target ${directory} is not empty: it contains ${name}. Import into empty directories.`,
-      )
-    })
-  return rootsOf(targets).flatMap(root => {
-    const marker = readIfPresent(join(root, unfinishedMarker.name))
-    return visit(root, marker?.toString() === unfinishedMarker.content)
+  const roots = rootsOf(targets)
+  const primaryMarker = readMarker(must(roots[0], 'there is no log directory'))
+  return roots.flatMap(root => {
+    const own = readMarker(root).get(ownDirectory)
+    const planned = own ?? primaryMarker.get(root)
+    const folders = new Set(planned?.map(name => join(root, name)))
+    const visit = (directory: string): string[] =>
+      (statOf(directory) === undefined ? [] : listNames(directory)).flatMap(name => {
+        const path = join(directory, name)
+        if (ignoredNames.includes(name) || (own !== undefined && name === markerFileName)) return []
+        if (contains(path, targets.metadataDirectory)) return visit(path)
+        const isWritten = folders.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
+        if (planned !== undefined && isWritten) return [path]
+        throw new CliError(
+          `The target ${directory} is not empty: it contains ${name}. Import into empty directories.`,
+        )
+      })
+    return visit(root)
   })
 }
 

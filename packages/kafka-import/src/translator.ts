@@ -1,6 +1,7 @@
 import { type BrokerId, type HostPort, must, noLeader, unreachable } from '@trimaran/common'
 import type { TopicId, Uuid } from '@trimaran/common'
 import type { KafkaRecord, KafkaRecordOf } from '@trimaran/dump/messages/metadata-messages'
+import { partitionDirectoryName } from '@trimaran/log/directory/file-names'
 import {
   aclProblem,
   Delta,
@@ -58,6 +59,13 @@ export class Translator {
 
   get findings(): Finding[] {
     return [...this.#findings.values()].flatMap(byKey => [...byKey.values()])
+  }
+
+  /** Kafka's own partition states, by folder name. Those in `image` have a reduced ISR. */
+  *kafkaPartitions(): Generator<[name: string, state: KafkaPartition]> {
+    for (const { id, name } of this.image.topicsById.values())
+      for (const state of this.#partitionsOf(id))
+        yield [partitionDirectoryName(name, state.partitionId), state]
   }
 
   translate(records: readonly KafkaRecord[]): MetadataRecord[] {

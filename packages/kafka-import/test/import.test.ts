@@ -1,11 +1,16 @@
-import * as fs from 'node:fs'
-import { join } from 'node:path'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { basename, join } from 'node:path'
 import { Prng } from '@trimaran/common'
 import { claimDirectory, readSecondaryIdentity } from '@trimaran/config/data-directory'
 import { loadConfig } from '@trimaran/config/server-config'
 import { parsePlacementFile } from '@trimaran/log/placement-file'
 import { encodeBatch } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { NodeDisk } from '@trimaran/storage/node-disk'
+import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { importNode } from '../../cli/src/commands/import.ts'
+import { verifiedCheckpoint } from '../../server/src/node/quorum-checkpoint.ts'
 import { executeImport, planImport } from '../src/index.ts'
 import { placeFolders } from '../src/targets.ts'
 import * as kafka from './support/kafka-node.ts'
@@ -102,9 +107,13 @@ test('a node rejects an interrupted import, and a rerun replaces only its own fi
   }
   await expect(executeImport(await plan(), interrupt)).rejects.toThrow('interrupted')
   expect(claim).toThrow(/trimaran import.*unfinished import/)
-  writeFiles(target, { 'notes.txt': '' })
-  await expect(plan()).rejects.toThrow('it contains notes.txt')
-  fs.rmSync(join(target, 'notes.txt'))
+  for (const name of ['notes.txt', 'backup-2024', 'quorum/orders-0']) {
+    writeFiles(target, { [name]: '' })
+    await expect(plan()).rejects.toThrow(`it contains ${basename(name)}`)
+    fs.rmSync(join(target, name))
+  }
+  // The previous plan determines what is deleted, even if the source has changed since.
+  fs.rmSync(join(a, 'orders-0', firstSegment))
   await executeImport(await plan(), ignoreProgress)
   expect(claim().clusterId).toBe(kafka.clusterId)
   await expect(plan()).rejects.toThrow(`${target} is not empty`)
@@ -184,16 +193,30 @@ test.each([
   expect((await plan()).errors).toEqual([expect.stringMatching(error)])
 })
 
-test.each([
-  ['.kafka_cleanshutdown', 'did not shut down cleanly'],
-  ['prices-0', 'prices-0 has no folder'],
-])('without %s, the shutdown counts as unclean', async (name, text) => {
+test('without a clean shutdown marker, the shutdown counts as unclean', async () => {
   const { b, plan } = createNode()
-  fs.rmSync(join(b, name), { recursive: true })
+  fs.rmSync(join(b, '.kafka_cleanshutdown'))
   expect(await plan()).toMatchObject({
     cleanShutdownMarker: null,
-    warnings: [expect.stringContaining(text)],
+    warnings: [expect.stringContaining('did not shut down cleanly')],
   })
+})
+
+test.each([
+  [{ replicas: [1], isr: [1] }, 'errors'],
+  [{ isr: [1] }, 'errors'],
+  [{ isr: [], leader: -1, lastKnownElr: [2] }, 'errors'],
+  [{ isr: [1, 2] }, 'warnings'],
+  [{ isr: [1], eligibleLeaderReplicas: [2] }, 'warnings'],
+])('a missing replica with %j is reported in the %s', async (state, level) => {
+  const { a, plan } = createNode(kafka.topic('lost', [1, 2], state))
+  expect(await plan()).toMatchObject({
+    cleanShutdownMarker: null,
+    errors: [],
+    [level]: [expect.stringContaining('lost-0 has no folder')],
+  })
+  fs.mkdirSync(join(a, 'lost-0'))
+  expect(await plan()).toMatchObject({ cleanShutdownMarker: null, errors: [] })
 })
 
 test('a running Kafka whose lock is not visible is detected by its metadata log', async () => {
@@ -241,4 +264,44 @@ test('placement skips a full volume, and counts a shared volume once', () => {
   expect(findings).toEqual([
     { level: 'error', message: expect.stringContaining('in a, b. Free another 3 GB') },
   ])
+})
+
+test('the quorum checkpoint matches the store, and only the snapshot counts as committed', async () => {
+  const { root, target, plan, claim } = createNode()
+  await executeImport(await plan(), ignoreProgress)
+  const { durable } = await readStore(join(target, 'quorum'))
+  const location = { logDirectory: basename(target), directoryId: claim().directoryId }
+  expect(verifiedCheckpoint(durable, new NodeDisk(root), location)).toEqual({
+    history: durable.vote.history,
+    epoch: durable.vote.epoch,
+    committedOffset: durable.snapshot.id.endOffset,
+  })
+})
+
+test('an import that is interrupted while removing its markers can be rerun', async () => {
+  const { root, target, plan, claim } = createNode()
+  const targets = { logDirs: [target, join(root, 'second')], metadataDirectory: join(root, 'raft') }
+  const remove = vi.spyOn(fs, 'rmSync')
+  const restore = (): void => {
+    remove.mockRestore()
+    syncBuiltinESMExports()
+  }
+  syncBuiltinESMExports()
+  onTestFinished(restore)
+  remove.mockImplementation(path => {
+    if (path === join(target, 'bootstrap.checkpoint')) throw new Error('interrupted')
+    fs.unlinkSync(path)
+  })
+  await expect(executeImport(await plan(targets), ignoreProgress)).rejects.toThrow('interrupted')
+  restore()
+  await executeImport(await plan(targets), ignoreProgress)
+  expect(claim().clusterId).toBe(kafka.clusterId)
+})
+
+test('the command explains when an import becomes stale', async () => {
+  const { a, b, metadata, target } = createNode()
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  onTestFinished(() => write.mockRestore())
+  await importNode([a, b, metadata], { override: [`log.dirs=${target}`] })
+  expect(write.mock.calls.join()).toMatch(/import all nodes again.*Never import a node after/s)
 })

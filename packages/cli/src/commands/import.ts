@@ -15,6 +15,11 @@ interface ImportOptions {
   readonly json?: boolean
 }
 
+/** Nodes are imported independently, so the command cannot detect either mistake. */
+const staleImportAdvice =
+  'If Kafka is restarted on any node, empty the new directories and import all nodes again.\n' +
+  'Never import a node after the Trimaran cluster has first started; start it empty instead.'
+
 /** Converts the directories of a stopped Kafka node into those of a Trimaran node. */
 export async function importNode(directories: string[], options: ImportOptions): Promise<void> {
   const config = loadNodeConfig({
@@ -38,7 +43,7 @@ export async function importNode(directories: string[], options: ImportOptions):
   if (options.json === true) return
   printLine(
     isDone
-      ? `${bold(`${node} is imported.`)} When all nodes are, run trimaran start with the same settings.`
+      ? `${bold(`${node} is imported.`)} When all nodes are, run trimaran start with the same settings.\n${staleImportAdvice}`
       : `${node} can be imported. Nothing was written.`,
   )
 }
