@@ -161,7 +161,8 @@ export class ReplicatedLog implements OffsetsLog {
       },
       internalRequester,
     )
-    return result === undefined || result.errorCode !== errorCodes.NONE ? null : result.records
+    // The loader takes an empty read for the end of the log.
+    return result?.errorCode === errorCodes.NONE && !result.isStalled ? result.records : null
   }
 
   async deleteBefore(partition: number, leaderEpoch: LeaderEpoch, offset: Offset): Promise<void> {

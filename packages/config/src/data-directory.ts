@@ -211,9 +211,10 @@ function checkOwner(
       `${path}: ${problem}; give this node its own log.dirs`,
     )
   }
-  if (stored.get('version') !== (stored.has(secondariesKey) ? '2' : '1')) {
+  const version = stored.has(secondariesKey) ? '2' : '1'
+  if (stored.get('version') !== version) {
     reject(
-      `expected version 1, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
+      `expected version ${version}, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
     )
   }
   if (stored.get('node.id') !== String(expected.nodeId)) {

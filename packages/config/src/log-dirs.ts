@@ -4,7 +4,7 @@ import { splitList } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Each directory needs threads, and a useful share of the node's memory and file descriptors. */
-const logDirCountMax = 32
+export const logDirCountMax = 32
 
 /** Resolves the symbolic links in the part of the path that can be read. */
 export function canonicalPath(path: string): string {

@@ -1,4 +1,4 @@
-import { type ClusterError, partitionKey, within } from '@trimaran/common'
+import { ClusterError, must, partitionKey, within } from '@trimaran/common'
 import { LogDirectory, type LogDirs } from '@trimaran/log'
 import { isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
@@ -41,7 +41,7 @@ export class LogDirRequests {
   }
 
   async describe(): Promise<LogDirDescription[]> {
-    const { clock, jbod, storageErrors, table, brokerId } = this.#context
+    const { clock, jbod, table, brokerId } = this.#context
     const volumes = await Promise.all(
       directoriesOf(this.#logs).map(async ({ logs }) =>
         logs === null ? null : within(clock, volumeTimeoutMs, logs.volume()),
@@ -51,13 +51,28 @@ export class LogDirRequests {
       this.#currentReplicas(),
       ({ topicId, partition }) => jbod?.moves.committedDirOf(topicId, partition)?.index ?? 0,
     )
-    return directoriesOf(this.#logs).map(({ path, logs, failure }, index) => ({
+    return directoriesOf(this.#logs).map(({ path, logs }, index) => ({
       path,
-      errorCode: failure ? storageErrors.codeForFailedDirectory(failure) : errorCodes.NONE,
-      replicas: logs ? [...(byDirectory.get(index) ?? []), ...this.#futureReplicas(index)] : [],
+      errorCode: this.#errorCodeOf(index),
+      replicas:
+        logs && !this.#isHung(index)
+          ? [...(byDirectory.get(index) ?? []), ...this.#futureReplicas(index)]
+          : [],
       volume: volumes[index] ?? null,
       isCordoned: isLogDirCordoned(table.image, brokerId, path),
     }))
+  }
+
+  /** A hung primary directory fences the whole broker instead. */
+  #isHung(index: number): boolean {
+    return index > 0 && this.#context.jbod?.dirs[index]?.isHung() === true
+  }
+
+  #errorCodeOf(index: number): number {
+    const { path, failure } = must(directoriesOf(this.#logs)[index], 'no such log directory')
+    if (failure === null && !this.#isHung(index)) return errorCodes.NONE
+    const error = failure ?? new ClusterError('DISK_FAILED', `${path} does not respond`)
+    return this.#context.storageErrors.codeForFailedDirectory(error)
   }
 
   /** Missing records are reported as offset lag. */
@@ -90,8 +105,8 @@ export class LogDirRequests {
     const { jbod, table, brokerId } = this.#context
     const index = directoriesOf(this.#logs).findIndex(each => each.path === path)
     if (index < 0) return errorCodes.LOG_DIR_NOT_FOUND
-    const failure = jbod?.dirs[index]?.failure
-    if (failure) return this.#context.storageErrors.codeForFailedDirectory(failure)
+    const errorCode = this.#errorCodeOf(index)
+    if (errorCode !== errorCodes.NONE) return errorCode
     const topic = table.image.topicsByName.get(topicName)
     if (topic?.partitions[partition] === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     // Unlike in Kafka, a move out of a cordoned directory can be cancelled.

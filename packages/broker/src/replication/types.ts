@@ -278,6 +278,8 @@ export interface FetchResult {
   readonly region?: Fetched['region']
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
+  /** The result is empty because the disk is slow, although the log may have more records. */
+  readonly isStalled?: true
 }
 
 /**

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { randomUuid } from '@trimaran/common'
+import { logDirCountMax } from '@trimaran/config/log-dirs'
 import type { NodeStatus } from '@trimaran/server'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
@@ -20,10 +21,9 @@ import {
 /** How long after spawning the nodes the cluster may take to accept writes. */
 const readyTimeoutMs = 30_000
 const readyPollIntervalMs = 25
-/** A node's limit for `log.dirs`. A cluster that was saved with more could never start. */
-const logDirCountMax = 32
 
 export function newCluster(nodes: number, port: number, logDirCount = 1): LocalCluster {
+  // A cluster that was saved with more could never start.
   if (logDirCount > logDirCountMax)
     throw new UsageError(`--log-dirs must be at most ${logDirCountMax}, not ${logDirCount}.`)
   return {

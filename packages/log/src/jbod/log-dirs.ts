@@ -23,6 +23,8 @@ export interface LogDirsOptions {
   /** A directory that holds replicas and is not listed here counts as replaced. */
   readonly secondaries: readonly LogDirOptions[]
   readonly isCordoned: (path: string) => boolean
+  /** False while a controller of an earlier release could ignore the failure of one. */
+  readonly mayUseSecondaries: () => boolean
 }
 
 type ReplicaId = Pick<LogIdentity, 'topicId' | 'partition'>
@@ -61,7 +63,7 @@ export class LogDirs implements BrokerLogs {
     if (first.logs === null) throw first.failure
     this.#primary = first.logs
     this.wasCleanShutdown = this.#primary.wasCleanShutdown
-    this.#placements = new Placements(this.#primary.context, this.dirs, stored?.replicas)
+    this.#placements = new Placements(this.#primary.context, this.dirs, stored)
     reconcile(this.dirs, this.#placements, this.#primary.completeBrokerEpoch)
     // Without the file, a directory that is missing could have held any replica.
     const isFileLost =
@@ -183,6 +185,7 @@ export class LogDirs implements BrokerLogs {
     const preferred = this.#preferredDirs.get(key)
     this.#preferredDirs.delete(key)
     const penalty = (dir: LogDir): number => {
+      if (dir.index > 0 && !this.#options.mayUseSecondaries()) return 5
       if (!dir.isAvailable) return dir.index === 0 ? 4 : 5
       if (dir.logs?.room.state !== 'hasRoom') return 3
       if (this.#options.isCordoned(dir.path)) return 2

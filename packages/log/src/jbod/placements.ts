@@ -2,7 +2,7 @@ import { ByPartition, type TopicId, type Uuid } from '@trimaran/common'
 import type { LogContext } from '../directory/context.ts'
 import { placementFileName } from '../directory/file-names.ts'
 import type { LogDir } from './log-dir.ts'
-import { formatPlacementFile, type StoredPlacement } from './placement-file.ts'
+import { formatPlacementFile, type PlacementFile, type StoredPlacement } from './placement-file.ts'
 
 /** Changes that nothing waits for are collected for this long, and share one write. */
 const saveDelayMs = 500
@@ -27,8 +27,8 @@ export interface Placement extends StoredPlacement {
  * until its placement is durable, so the node always knows what a missing directory held.
  */
 export class Placements {
-  /** False if the node started without a placement file. */
-  readonly wasStored: boolean
+  /** The directories that the placement file covered when the node started. */
+  readonly storedDirectoryIds: ReadonlySet<string>
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
   readonly #placements = new ByPartition<Placement>()
@@ -37,11 +37,11 @@ export class Placements {
   #isDirty = true
   #pendingSave: Promise<void> | null = null
 
-  constructor(primary: LogContext, dirs: readonly LogDir[], stored?: readonly StoredPlacement[]) {
-    this.wasStored = stored !== undefined
+  constructor(primary: LogContext, dirs: readonly LogDir[], stored: PlacementFile | null) {
+    this.storedDirectoryIds = new Set(stored?.directories.map(({ id }) => id))
     this.#primary = primary
     this.#dirs = dirs
-    for (const each of stored ?? [])
+    for (const each of stored?.replicas ?? [])
       this.#add(each, dirs.find(({ id }) => id === each.directoryId) ?? null)
   }
 

@@ -62,7 +62,8 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
     for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
     return
   }
-  if (copies.length > 1 && placement === undefined && placements.wasStored) {
+  const wasCovered = ({ dir }: Copy): boolean => placements.storedDirectoryIds.has(dir.id)
+  if (copies.length > 1 && placement === undefined && copies.every(wasCovered)) {
     // The replica was removed during a move, or while one of these directories was offline.
     const unlisted = placements.add(topicId, partition, first.dir)
     unlisted.isInDoubt = true

@@ -32,10 +32,8 @@ export function openLogDirs(
       if ('failure' in each) return { id, path, logs: each.failure, isHung: () => false }
       return { id, ...onDisk(path, must(disks.secondaries.get(path), 'the disk is missing').stack) }
     }),
-    isCordoned: path =>
-      supportsMultipleLogDirs(image())
-        ? isLogDirCordoned(image(), config.nodeId, path)
-        : path !== config.logDirectory,
+    isCordoned: path => isLogDirCordoned(image(), config.nodeId, path),
+    mayUseSecondaries: () => supportsMultipleLogDirs(image()),
   })
   const onFailure = ({ index, path, id, failure: err }: LogDirs['dirs'][number]): void => {
     if (err === null) return

@@ -1,5 +1,6 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
+import { formatPlacementFile } from '../../../log/src/jbod/placement-file.ts'
 import { timeoutMs } from '../support/bad-disks.ts'
 import { TwoDisks } from './two-disks.ts'
 
@@ -160,6 +161,11 @@ test('a duplicate folder is quarantined, or stops startup if the placement is un
   nodes.copyFolder(1, 'orders-0')
   nodes.disk(1).removeFile('logs/replica-placement')
   await expect(nodes.boot(1)).rejects.toThrow('logs/orders-0 and second/orders-0')
+  // A replaced first directory starts with a file that lists nothing else.
+  const directories = [{ id: nodes.machine(1).directoryId, path: 'logs', hasFailed: false }]
+  const file = formatPlacementFile({ directories, replicas: [] })
+  nodes.disk(1).writeFileAtomic('logs/replica-placement', file)
+  await expect(nodes.boot(1)).rejects.toThrow('logs/orders-0 and second/orders-0')
 })
 
 test('DeleteRecords does not wait for a follower in an offline directory', async () => {
@@ -169,4 +175,56 @@ test('DeleteRecords does not wait for a follower in an offline directory', async
   const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 2 }] }]
   const response = await nodes.request(1, apis.deleteRecords, 1, { topics, timeoutMs: 5_000 })
   expect(response.topics[0].partitions).toMatchObject([{ errorCode: 0, lowWatermark: 2 }])
+})
+
+test('a coordinator does not take a stalled read for the end of its log', async () => {
+  const settings = { 'offsets.topic.num.partitions': '1', 'offsets.topic.replication.factor': '1' }
+  const nodes = await TwoDisks.start(1, {}, { ...settings, 'replica.lag.time.max.ms': '30000' })
+  await nodes.configure(1, 'cordoned.log.dirs', 'logs')
+  await nodes.request(1, apis.findCoordinator, 1, { key: 'g', keyType: 0 })
+  await nodes.run(1_000)
+  const partitions = [{ partitionIndex: 0, committedOffset: 2, committedMetadata: '' }]
+  const commit = { groupId: 'g', memberId: '', topics: [{ name: 'orders', partitions }] }
+  await nodes.request(1, apis.offsetCommit, 5, { ...commit, generationIdOrMemberEpoch: -1 })
+  await nodes.stop(1)
+  nodes.second(1).fault = (operation, path) => {
+    if (operation === 'read' && /offsets.*log$/.test(path) && !nodes.held.has(1))
+      nodes.held.set(1, [])
+    return null
+  }
+  await nodes.boot(1)
+  await nodes.run(3_000)
+  const fetchOffsets = () => nodes.request(1, apis.offsetFetch, 5, { groupId: 'g', topics: null })
+  expect((await fetchOffsets()).errorCode).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+  nodes.second(1).fault = () => null
+  nodes.resumeSecond(1)
+  await nodes.run(3_000)
+  expect((await fetchOffsets()).topics).toMatchObject([{ partitions: [{ committedOffset: 2 }] }])
+})
+
+test('a waiting fetch completes when its stalled read does', async () => {
+  const nodes = await TwoDisks.start(1, {}, { 'replica.lag.time.max.ms': '30000' })
+  await nodes.stop(1)
+  await nodes.boot(1)
+  nodes.held.set(1, [])
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  const limits = { replicaId: -1, maxWaitMs: 20_000, minBytes: 1, maxBytes: 10_000 }
+  const topics = [{ topic: 'orders', partitions }]
+  const fetching = nodes.client(1).request(apis.fetch, 4, { ...limits, topics })
+  await nodes.run(3_000)
+  nodes.resumeSecond(1)
+  const startMs = nodes.clock.monotonicMs()
+  const { responses } = await nodes.settle(fetching)
+  expect(responses[0].partitions[0].records.length).toBeGreaterThan(0)
+  expect(nodes.clock.monotonicMs() - startMs).toBeLessThan(500)
+})
+
+test('a hung directory is described as offline, and is no target for a move', async () => {
+  const nodes = await TwoDisks.start()
+  nodes.held.set(2, [])
+  await nodes.send('orders', 'd')
+  await nodes.run(2 * timeoutMs)
+  const { results } = await nodes.request(2, apis.describeLogDirs, 2, { topics: null })
+  expect(results.map(each => each.errorCode)).toEqual([0, errorCodes.KAFKA_STORAGE_ERROR])
+  expect(await nodes.move(2, 'second', 'kept')).toBe(errorCodes.KAFKA_STORAGE_ERROR)
 })

@@ -298,6 +298,11 @@ export class ConsumerReads {
     try {
       const { records, region, abortedTransactions } = fetchFrom(log, part, limits, files)
       if (region !== undefined) return { ...emptyResult(partition), abortedTransactions, region }
+      const { stalledDirs } = this.#context
+      if (records.length === 0 && stalledDirs?.hasStalledRead(log) === true) {
+        stalledDirs.onResume(log, partition, () => this.purgatory.wake(partition))
+        return { ...emptyResult(partition), abortedTransactions, isStalled: true }
+      }
       return { ...emptyResult(partition), abortedTransactions, records: copyIfSparse(records) }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error

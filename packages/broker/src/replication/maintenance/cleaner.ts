@@ -59,7 +59,8 @@ export class Cleaner {
       const pass = this.#runOrFail(partition, () => this.#startPass(partition))
       if (pass === null) continue
       if (pass instanceof Promise) {
-        void this.#runOrFailAsync(partition, () => pass.then(() => at)).then(next =>
+        const prepared = this.#runOrFailAsync(partition, () => pass.then(() => at))
+        void this.#untilHung(partition, prepared).then(next =>
           this.#after(0, () => this.#clean(partitions, next ?? at + 1)),
         )
         return
@@ -114,12 +115,20 @@ export class Cleaner {
       return this.#after(0, next)
     }
     const { movedBytes } = pass
-    void this.#runOrFailAsync(partition, () => pass.stepAsync()).then(hasMore =>
+    const step = this.#runOrFailAsync(partition, () => pass.stepAsync())
+    void this.#untilHung(partition, step).then(hasMore => {
+      // If the directory is hung, the step ends later, and the pass still holds its key table.
+      if (hasMore === null)
+        void step.then(isOpen => isOpen && this.#runOrFail(partition, () => pass.abandon()))
       this.#afterThrottle(
         pass.movedBytes - movedBytes,
         hasMore === true ? () => this.#step(pass, partition, next) : next,
-      ),
-    )
+      )
+    })
+  }
+
+  #untilHung<T>({ log }: Partition, work: Promise<T>): Promise<T | null> {
+    return this.#context.stalledDirs?.untilHung(log, work) ?? work
   }
 
   /**
@@ -143,9 +152,7 @@ export class Cleaner {
 
   async #runOrFailAsync<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
     try {
-      if (partition.failure) return null
-      const running = work()
-      return await (this.#context.stalledDirs?.untilHung(partition.log, running) ?? running)
+      return partition.failure ? null : await work()
     } catch (error) {
       return this.#handleError(partition, error)
     }
