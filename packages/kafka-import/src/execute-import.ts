@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { constants, mkdirSync, rmSync } from 'node:fs'
+import { chmodSync, constants, mkdirSync, rmSync } from 'node:fs'
 import { chmod, copyFile, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { assert, must, uuidFromBytes } from '@trimaran/common'
@@ -75,9 +75,11 @@ async function removeDurably(paths: readonly string[]): Promise<void> {
   for (const parent of new Set(paths.map(path => dirname(path)))) syncDirectoryAt(parent)
 }
 
+/** A new directory is private, because it will hold records or SCRAM credentials. */
 function createDurably(directory: string): void {
   const outermost = mkdirSync(directory, { recursive: true })
   if (outermost === undefined) return
+  chmodSync(directory, 0o700)
   for (let path = directory; path.length >= outermost.length; path = dirname(path))
     syncDirectoryAt(dirname(path))
 }

@@ -11,6 +11,7 @@ import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
 import { findPartitionFolders, type PartitionFolder, segmentPaths } from './partition-folders.ts'
 import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
+import { checkSegmentGaps } from './segment-gaps.ts'
 import { fingerprintOf, isKafkaRunning, openSource, readIfPresent, type Source } from './source.ts'
 import { findStreamsGroups } from './streams-groups.ts'
 import { findLeftovers, measureVolumes, placeFolders, resolveTargets } from './targets.ts'
@@ -20,7 +21,7 @@ import type { Translator } from './translator.ts'
 export type ImportConfig = Targets &
   Pick<
     ServerConfig,
-    'nodeId' | 'roles' | 'voters' | 'clusterId' | 'isClusterIdGiven' | 'properties'
+    'nodeId' | 'roles' | 'voters' | 'clusterId' | 'isClusterIdGiven' | 'properties' | 'links'
   >
 
 export interface ImportPlan {
@@ -68,7 +69,14 @@ export async function planImport(
   const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, translator, folders)
   const marker = readCleanShutdownMarker(source, folders)
   if (marker === null && config.roles.broker && !isRunning) findings.push(uncleanShutdown)
-  const all = findings.concat(missing, checkElections(image, config), checkGroups(translator, used))
+  const all = findings.concat(
+    missing,
+    checkSegments(image, config, used),
+    checkLeaderCandidates(translator),
+    checkElections(image, config),
+    checkAuthorizer(image, config),
+    checkGroups(translator, used),
+  )
   const messages = (level: Finding['level']): string[] => [
     ...new Set(all.filter(each => each.level === level).map(({ message }) => message)),
   ]
@@ -154,6 +162,37 @@ function checkReplicas(
     const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the folder. To accept the loss of its records, ${override}.`
     return [rejection(message)]
   })
+}
+
+function checkSegments(
+  image: Image,
+  { properties }: ImportConfig,
+  folders: readonly PartitionFolder[],
+): Finding[] {
+  return folders.flatMap(folder => {
+    if (image.topicsByName.get(folder.topicName)?.id !== folder.topicId) return []
+    const { cleanupPolicy } = effectiveTopicConfig(image, properties, folder.topicName)
+    return cleanupPolicy.includes('compact') ? [] : checkSegmentGaps(folder)
+  })
+}
+
+function checkLeaderCandidates(translator: Translator): Finding[] {
+  return [...translator.kafkaPartitions()]
+    .filter(([, state]) => completeReplicas(state).length === 0)
+    .map(([name]) =>
+      warning(
+        `Partition ${name} has an empty ISR and ELR, so its next leader may lack committed records.`,
+      ),
+    )
+}
+
+function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): Finding[] {
+  if (acls.size === 0 || !roles.broker || links.authorizer !== null) return []
+  return [
+    warning(
+      'The imported ACLs will not be enforced. Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.',
+    ),
+  ]
 }
 
 function checkElections(image: Image, { properties }: ImportConfig): Finding[] {

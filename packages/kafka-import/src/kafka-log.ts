@@ -58,6 +58,10 @@ export function readKafkaLog(folder: string): KafkaLog {
   const batches: KafkaBatch[] = []
   for (const segment of segments.slice(Math.max(0, first))) {
     const { path } = segment
+    // An empty segment has no batch that would reveal a gap before it.
+    const { endOffset } = batches.at(-1) ?? snapshot
+    if (segment.baseOffset > endOffset)
+      throw corruption(path, `expected offset ${endOffset}, but found ${segment.baseOffset}`)
     for (const batch of readBatches(path, { mayBeTorn: segment === segments.at(-1) })) {
       const { baseOffset, lastOffset, partitionLeaderEpoch: epoch } = batch.header
       if (lastOffset < snapshot.endOffset && batches.length === 0) continue

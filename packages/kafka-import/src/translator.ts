@@ -42,6 +42,11 @@ export class Translator {
   readonly #partitions = new Map<TopicId, KafkaPartition[]>()
   /** By resource and key, so that a later record can resolve a finding. */
   readonly #findings = new Map<string, Map<string, Finding>>()
+  /**
+   * Configs without a topic, which a migration from ZooKeeper can leave behind. Kafka applies them
+   * to the next topic of that name, and its later snapshots show them as that topic's configs.
+   */
+  readonly #orphanedConfigs = new Map<string, KafkaRecordOf<'ConfigRecord'>[]>()
   #output: MetadataRecord[] = []
   /** The records of an open metadata transaction (KIP-868). */
   #transaction: KafkaRecord[] | null = null
@@ -105,8 +110,7 @@ export class Translator {
         if (record.logDirs.length > 0) this.kafkaDirectoryIds.set(record.brokerId, record.logDirs)
         return
       case 'TopicRecord':
-        this.#partitions.set(record.topicId, [])
-        return this.#emit({ kind: 'topic', topicId: record.topicId, name: record.name })
+        return this.#createTopic(record)
       case 'RemoveTopicRecord':
         return this.#removeTopic(record.topicId)
       case 'PartitionRecord':
@@ -186,6 +190,13 @@ export class Translator {
     this.kafkaDirectoryIds.delete(brokerId)
   }
 
+  #createTopic({ topicId, name }: KafkaRecordOf<'TopicRecord'>): void {
+    this.#partitions.set(topicId, [])
+    this.#emit({ kind: 'topic', topicId, name })
+    for (const record of this.#orphanedConfigs.get(name) ?? []) this.#changeConfig(record)
+    this.#orphanedConfigs.delete(name)
+  }
+
   /** Completes the deletion immediately, because Kafka's snapshots do not track deletions. */
   #removeTopic(topicId: TopicId): void {
     const topic = must(this.image.topicsById.get(topicId), `topic ${topicId} does not exist`)
@@ -236,8 +247,12 @@ export class Translator {
   #changeConfig(record: KafkaRecordOf<'ConfigRecord'>): void {
     const { resourceName, name: key, value } = record
     const resourceType = configResourceTypes.get(record.resourceType)
-    // A migration from ZooKeeper can leave the configs of deleted topics behind.
-    if (resourceType === 'topic' && !this.image.topicsByName.has(resourceName)) return
+    if (resourceType === 'topic' && !this.image.topicsByName.has(resourceName)) {
+      const others =
+        this.#orphanedConfigs.get(resourceName)?.filter(({ name }) => name !== key) ?? []
+      this.#orphanedConfigs.set(resourceName, value === null ? others : [...others, record])
+      return
+    }
     const finding = value === null ? null : configFinding(resourceType, resourceName, key, value)
     this.#report(`${resourceType ?? record.resourceType}:${resourceName}`, key, finding)
     if (resourceType === undefined) return

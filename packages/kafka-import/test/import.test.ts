@@ -4,12 +4,14 @@ import { basename, join } from 'node:path'
 import { Prng } from '@trimaran/common'
 import { claimDirectory, readSecondaryIdentity } from '@trimaran/config/data-directory'
 import { loadConfig } from '@trimaran/config/server-config'
+import { segmentFileName } from '@trimaran/log/directory/file-names'
 import { parsePlacementFile } from '@trimaran/log/placement-file'
 import { encodeBatch } from '@trimaran/protocol'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { importNode } from '../../cli/src/commands/import.ts'
+import { openDiskStorage } from '../../server/src/node-storage.ts'
 import { verifiedCheckpoint } from '../../server/src/node/quorum-checkpoint.ts'
 import { executeImport, planImport } from '../src/index.ts'
 import { placeFolders } from '../src/targets.ts'
@@ -304,4 +306,70 @@ test('the command explains when an import becomes stale', async () => {
   onTestFinished(() => write.mockRestore())
   await importNode([a, b, metadata], { override: [`log.dirs=${target}`] })
   expect(write.mock.calls.join()).toMatch(/import all nodes again.*Never import a node after/s)
+})
+
+test("a node rejects Kafka's metadata directory, unless it already has a store there", async () => {
+  const { root, metadata, target } = createNode()
+  const options = { dataDirectory: target, clusterId: null, nodeId: 1, random: new Prng(1) }
+  const start = async (metadataDirectory: string) =>
+    (await openDiskStorage({ ...options, metadataDirectory, onFailure: () => {} })).close()
+  const before = kafka.describeTree(root)
+  await expect(start(metadata)).rejects.toThrow(`${metadata} holds data of Apache Kafka`)
+  expect(kafka.describeTree(root)).toEqual(before)
+  const shared = join(root, 'shared')
+  await start(shared)
+  kafka.writeMetadataLog(shared, [])
+  await start(shared)
+})
+
+test('created directories are private, and existing ones keep their mode', async () => {
+  const { root, target, plan } = createNode()
+  const second = join(root, 'disk', 'second')
+  fs.mkdirSync(target)
+  fs.chmodSync(target, 0o755)
+  await executeImport(await plan({ logDirs: [target, second] }), ignoreProgress)
+  const modes = [target, join(target, 'quorum'), second].map(path => fs.statSync(path).mode & 0o777)
+  expect(modes).toEqual([0o755, 0o700, 0o700])
+})
+
+test.each([
+  ['a gap', 'delete', 5, {}, true],
+  [
+    'a gap and a corrupt index',
+    'delete',
+    5,
+    { [`orders-0/${segmentFileName(0, 'index')}`]: 'x'.repeat(8) },
+    true,
+  ],
+  ['no gap', 'delete', 3, {}, false],
+  ['compaction', 'compact', 5, {}, false],
+  [
+    'a gap before its start',
+    'delete',
+    5,
+    { 'log-start-offset-checkpoint': '0\n1\norders 0 5\n' },
+    false,
+  ],
+])('a partition with %s is checked for missing segments', async (_, policy, next, files, warns) => {
+  const { a, plan } = createNode([config(2, 'orders', 'cleanup.policy', policy)])
+  writeFiles(a, { ...files, [`orders-0/${segmentFileName(next, 'log')}`]: '' })
+  const message = expect.stringContaining('orders-0 has no segment for offsets 3 to 4')
+  expect((await plan()).warnings).toEqual(warns ? [message] : [])
+})
+
+test('warnings name partitions without an ISR or ELR, and ACLs without an authorizer', async () => {
+  const acl = {
+    resourceType: 2,
+    resourceName: 'a',
+    patternType: 3,
+    operation: 3,
+    permissionType: 3,
+  }
+  const { plan } = createNode([
+    ...kafka.topic('offline', [2, 3], { isr: [], leader: -1 }),
+    record('AccessControlEntryRecord', { ...acl, principal: 'User:a', host: '*' }),
+  ])
+  const offline = expect.stringContaining('offline-0 has an empty ISR and ELR')
+  expect((await plan()).warnings).toEqual([offline, expect.stringContaining('not be enforced')])
+  expect((await plan({ links: { authorizer: {} } })).warnings).toEqual([offline])
 })

@@ -2,6 +2,7 @@ import { Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { loadConfig } from '@trimaran/config/server-config'
 import { decodeMetadataRecord } from '@trimaran/dump/messages/metadata-messages'
+import { segmentFileName } from '@trimaran/log/directory/file-names'
 import { decodeRecords, decodeSnapshot, Delta, snapshotRecords } from '@trimaran/metadata'
 import { ProtocolError } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -187,4 +188,20 @@ test('security metadata and producer IDs are imported, and revocations stay in e
     { entity: { user: 'alice' }, value: 5 },
     { tokenId: 'alice', expiryTimestampMs: 7, maxTimestampMs: 9 },
   ])
+})
+
+test('a topic inherits configs that precede it, from the log as from a snapshot', () => {
+  const log = [kafka.config(2, 'a', 'retention.ms', '5'), ...kafka.topic('a')]
+  const folder = writeLog(log)
+  const replayed = [...snapshotRecords(load(folder))]
+  kafka.writeFiles(folder, { [kafka.snapshotName(log.length)]: kafka.encodeKafkaSnapshot(log) })
+  expect([...snapshotRecords(load(folder))]).toEqual(replayed)
+  const removal = record('RemoveTopicRecord', { topicId: idOf('a') })
+  expect(load(writeLog([...log, removal, ...kafka.topic('a')])).configs.size).toBe(0)
+})
+
+test('a missing segment is rejected even if the next one is empty', () => {
+  const folder = writeLog(kafka.topic('a'))
+  kafka.writeFiles(folder, { [segmentFileName(5, 'log')]: '' })
+  expect(() => readKafkaLog(folder)).toThrow('expected offset 2, but found 5')
 })

@@ -1,9 +1,10 @@
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import {
   claimDirectory,
   type DirectoryIdentity,
+  rejectKafkaDataDirectory,
   storedSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { JournalFiles } from './journal/journal-files.ts'
@@ -47,6 +48,8 @@ export interface DiskStorageOptions {
 export async function openDiskStorage(options: DiskStorageOptions): Promise<StorageOnDisk> {
   const dataDirectory = resolve(options.dataDirectory)
   const metadataDirectory = resolve(options.metadataDirectory)
+  // Earlier releases created their store next to Kafka's files, and those nodes must still start.
+  if (!existsSync(join(metadataDirectory, 'level'))) rejectKafkaDataDirectory(metadataDirectory)
   mkdirSync(dataDirectory, { recursive: true })
   const locks: (() => Promise<void>)[] = []
   const lock = async (path: string): Promise<void> => void locks.push(await lockDirectory(path))

@@ -1,0 +1,58 @@
+/** Detects missing segments in a partition that is not compacted. */
+import { join } from 'node:path'
+import type { Offset } from '@trimaran/common'
+import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
+import * as names from '@trimaran/log/directory/file-names'
+import { plausibleHeader } from '@trimaran/log/formats'
+import { BATCH_OVERHEAD } from '@trimaran/protocol'
+import { type Finding, warning } from './findings.ts'
+import { filesToCopy, type PartitionFolder } from './partition-folders.ts'
+import { readIfPresent } from './source.ts'
+
+/** Reports the first gap. It is only a warning, because the topic may once have been compacted. */
+export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Finding[] {
+  const logStartOffset = checkpoints.get(names.logStartOffsetsFileName) ?? 0
+  const baseOffsets = filesToCopy(path).flatMap(name => {
+    const parsed = names.parseSegmentFileName(name)
+    return parsed?.kind === 'log' ? [parsed.baseOffset] : []
+  })
+  for (const [at, baseOffset] of baseOffsets.entries()) {
+    const next = baseOffsets[at + 1]
+    if (next === undefined || next <= logStartOffset) continue
+    const endOffset = readEndOffset(path, baseOffset)
+    if (endOffset === null || endOffset >= next) continue
+    const message = `${path} has no segment for offsets ${endOffset} to ${next - 1}. Unless the topic was compacted earlier, records are missing: restore the folder from another replica, and import again.`
+    return [warning(message)]
+  }
+  return []
+}
+
+/** An entry of the offset index has a relative offset and a file position, both int32. */
+const indexEntryBytes = 8
+
+/** Starts at the last index entry if it is valid, to avoid reading the whole segment. */
+function readEndOffset(folder: string, baseOffset: Offset): Offset | null {
+  const index = readIfPresent(join(folder, names.segmentFileName(baseOffset, 'index')))
+  const hasEntry = index !== null && index.length >= indexEntryBytes
+  const position = hasEntry ? index.readUInt32BE(index.length - 4) : 0
+  const file = new ReadOnlyFile(join(folder, names.segmentFileName(baseOffset, 'log')))
+  try {
+    const fromIndex = position < file.sizeBytes ? scanHeaders(file, position, baseOffset) : null
+    return fromIndex ?? scanHeaders(file, 0, baseOffset)
+  } finally {
+    file.close()
+  }
+}
+
+/** Returns the end offset, or null for corruption, which the node handles on its first start. */
+function scanHeaders(file: ReadOnlyFile, start: number, baseOffset: Offset): Offset | null {
+  let nextOffset = baseOffset
+  for (let position = start; position < file.sizeBytes;) {
+    const expected = { nextOffset, remainingBytes: file.sizeBytes - position }
+    const header = plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, expected)
+    if (typeof header === 'string') return null
+    position += header.sizeBytes
+    nextOffset = header.lastOffset + 1
+  }
+  return nextOffset
+}
