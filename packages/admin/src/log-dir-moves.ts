@@ -1,9 +1,11 @@
 /** Starts, tracks and cancels moves between the log directories of a broker (KIP-113). */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type AssignedPartition, type ClusterClient, outcomeText } from '@trimaran/client'
+import { isDenial } from '@trimaran/client/outcome'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
+import { ResponseError } from './client.ts'
 import { describeLogDirs, isOnline, type LogDirsByNode, queryLogDirs } from './log-dirs.ts'
 import { byPartition, byTopic } from './partitions.ts'
 import { anyLogDir, type Move } from './reassign-plan.ts'
@@ -46,6 +48,64 @@ export const logDirTargets = (plan: readonly Move[]): LogDirTarget[] =>
     )
     .filter(({ to }) => to !== anyLogDir)
     .toSorted((a, b) => a.nodeId - b.nodeId || byPartition(a, b))
+
+/** Warns and returns null if DescribeLogDirs is denied, or unsupported as on a controller. */
+export async function tryLogDirQuery<T>(
+  client: ClusterClient,
+  query: () => Promise<T>,
+  warn: (message: string) => void,
+): Promise<T | null> {
+  if ((await client.anyBroker()).versionOf(apis.describeLogDirs) === null) {
+    warn('Ignoring log directories, because this endpoint does not support DescribeLogDirs.')
+    return null
+  }
+  try {
+    return await query()
+  } catch (error) {
+    if (!(error instanceof ResponseError && isDenial(error.status.errorCode))) throw error
+    warn(`Ignoring log directories, because they cannot be described: ${error.message}`)
+    return null
+  }
+}
+
+/**
+ * Replaces a plan file's directories with `any` for brokers that have only one. Earlier releases
+ * ignored `log_dirs`, and their plans must keep working. Even a correct path is replaced, because
+ * it would be rejected if the broker is cordoned. An unreachable broker is assumed to have one
+ * directory unless another broker has several.
+ */
+export async function resolvePlanLogDirs(
+  client: ClusterClient,
+  plan: readonly Move[],
+  warn: (message: string) => void,
+): Promise<readonly Move[]> {
+  const targets = logDirTargets(plan)
+  if (targets.length === 0) return plan
+  const described = await tryLogDirQuery(client, () => queryLogDirs(client, null, []), warn)
+  if (described === null) return plan.map(move => withoutLogDirs(move, move.replicas))
+  const hasMultipleLogDirs = [...described.answers.values()].some(({ length }) => length > 1)
+  const ignored: number[] = []
+  for (const [nodeId, onNode] of Map.groupBy(targets, each => each.nodeId)) {
+    const [first, second] = described.answers.get(nodeId) ?? []
+    if (second !== undefined) continue
+    if (first === undefined && hasMultipleLogDirs) {
+      warn(`Node ${nodeId} is not available. Its log directory moves resume when it returns.`)
+      continue
+    }
+    ignored.push(nodeId)
+    const reason = first ? `its only log directory is ${first.path}` : 'it is not available'
+    if (onNode.some(({ to }) => to !== first?.path))
+      warn(`Treating the log_dirs entries for node ${nodeId} as "any", because ${reason}.`)
+  }
+  return plan.map(move => withoutLogDirs(move, ignored))
+}
+
+function withoutLogDirs({ logDirs, ...move }: Move, nodeIds: readonly number[]): Move {
+  const paths = move.replicas.map((id, at) =>
+    nodeIds.includes(id) ? anyLogDir : (logDirs?.[at] ?? anyLogDir),
+  )
+  return paths.every(path => path === anyLogDir) ? move : { ...move, logDirs: paths }
+}
 
 /** Pairs each current replica with its future replica. The keys are from `replicaName`. */
 export function locateReplicas(nodes: LogDirsByNode): ReadonlyMap<string, ReplicaLocation> {

@@ -40,7 +40,11 @@ export function parseBrokers(option: string, text: string): readonly number[] {
 }
 
 /** `file` is only used in error messages. */
-export function parsePlan(text: string, file: string): readonly Move[] {
+export function parsePlan(
+  text: string,
+  file: string,
+  warn: (message: string) => void,
+): readonly Move[] {
   const invalidFile = (reason: string): CliError =>
     new UsageError(
       `${file} is not a reassignment file: ${reason}. Expected format: ` +
@@ -59,8 +63,9 @@ export function parsePlan(text: string, file: string): readonly Move[] {
       throw invalidFile(`the replicas of ${where} are not a list of broker ids`)
     }
     const move = { topic, partition, replicas: replicas as number[] }
+    // Earlier releases ignored log_dirs, so an invalid value must not fail the plan.
     return withLogDirs(move, (item as { log_dirs?: unknown }).log_dirs ?? [], problem =>
-      invalidFile(`the log_dirs of ${where} ${problem}`),
+      warn(`Ignoring the log_dirs of ${where} in ${file}: it ${problem}.`),
     )
   })
   const names = moves.map(toPartitionName)
@@ -69,14 +74,19 @@ export function parsePlan(text: string, file: string): readonly Move[] {
   return moves
 }
 
-/** Validates the directories of a partition's replicas, and adds them unless all are `any`. */
-export function withLogDirs(move: Move, value: unknown, invalid: (problem: string) => Error): Move {
+/** Adds the directories of a partition's replicas, unless they are invalid or all are `any`. */
+export function withLogDirs(
+  move: Move,
+  value: unknown,
+  onInvalid: (problem: string) => void,
+): Move {
   if ([value].flat().every(each => each === anyLogDir)) return move
   if (!Array.isArray(value) || value.some(each => typeof each !== 'string' || each === ''))
-    throw invalid('must be a list in which each entry is an absolute path or "any"')
-  if (value.length !== move.replicas.length)
-    throw invalid(`must have one entry per replica: ${move.replicas.length}, not ${value.length}`)
-  return { ...move, logDirs: (value as string[]).map(path => path.replace(/(?<=.)\/$/, '')) }
+    onInvalid('must be a list in which each entry is an absolute path or "any"')
+  else if (value.length !== move.replicas.length)
+    onInvalid(`must have one entry per replica: ${move.replicas.length}, not ${value.length}`)
+  else return { ...move, logDirs: (value as string[]).map(path => path.replace(/(?<=.)\/$/, '')) }
+  return move
 }
 
 /** Parses a topics-to-move file. `file` is only used in error messages. */

@@ -98,13 +98,6 @@ test.each([
   expect(await isThrottled()).toBe(false)
 })
 
-test.each([['/a'], [[7]], [['']], [['/a', 'any']]])('log_dirs of %j is rejected', async value => {
-  expect(await run(`${script(value)} --execute`)).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('the log_dirs of partitions[0] must'),
-  })
-})
-
 test('a drain empties and cordons a directory, and a rebalance refills it', async () => {
   await cluster.createTopic({ name: 'empty', partitions: 7 })
   const before = await column('replicaCount')

@@ -12,7 +12,7 @@ import {
 import { readText } from '@trimaran/terminal/read-text'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
-const readPlan = file => parsePlan(readText(file), file)
+const readPlan = file => parsePlan(readText(file), file, expect.unreachable)
 
 const directory = scratchDirectory()
 const { cluster } = await sharedCluster(4)

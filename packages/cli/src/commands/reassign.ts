@@ -4,7 +4,14 @@ import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/c
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
-import { printJson, printLine, printNotice, red, table } from '@trimaran/terminal/output'
+import {
+  printJson,
+  printLine,
+  printNotice,
+  printWarning,
+  red,
+  table,
+} from '@trimaran/terminal/output'
 import {
   currentAssignments,
   parseBrokers,
@@ -37,7 +44,9 @@ import {
   distinctNodes,
   logDirTargets,
   requestLogDirMoves,
+  resolvePlanLogDirs,
   toCancellation,
+  tryLogDirQuery,
   withCurrentLogDirs,
 } from '@trimaran/admin/log-dir-moves'
 import { fetchLogDirMoves, logDirMovesTable } from './log-dirs.ts'
@@ -83,7 +92,7 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
       case 'execute':
         if (hasThrottle(options) && !hasPlanArguments(topics, options))
           return changeThrottle(client, options)
-        return execute(client, parseMoves(topics, options), options)
+        return execute(client, await loadMoves(client, topics, options), options)
       case 'unthrottle':
         if (topics.length > 0)
           throw new UsageError('--unthrottle applies to all topics and takes no topic arguments.')
@@ -92,7 +101,7 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
           ? printJson({ throttle: null })
           : printLine('The throttle was removed.')
       case 'verify':
-        return verify(client, parseMoves(topics, options), options)
+        return verify(client, await loadMoves(client, topics, options), options)
       case 'cancel':
         return cancel(client, topics, options)
       case 'list':
@@ -108,7 +117,17 @@ const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): 
   (topics[0] ?? options.file ?? options.partition ?? options.replicas ?? options.logDirs) !==
   undefined
 
-function parseMoves(topics: readonly string[], options: ReassignOptions): readonly Move[] {
+const loadPlan = (client: ClusterClient, file: string): Promise<readonly Move[]> =>
+  resolvePlanLogDirs(client, parsePlan(readText(file), file, printWarning), printWarning)
+
+const visibleLogDirMoves = async (client: ClusterClient) =>
+  (await tryLogDirQuery(client, () => fetchLogDirMoves(client), printWarning)) ?? []
+
+async function loadMoves(
+  client: ClusterClient,
+  topics: readonly string[],
+  options: ReassignOptions,
+): Promise<readonly Move[]> {
   const { file, partition, replicas } = options
   const [topic] = topics
   if (file !== undefined) {
@@ -117,7 +136,7 @@ function parseMoves(topics: readonly string[], options: ReassignOptions): readon
     }
     if (options.logDirs !== undefined)
       throw new UsageError('--file cannot be combined with --log-dirs. Use log_dirs in the file.')
-    return parsePlan(readText(file), file)
+    return loadPlan(client, file)
   }
   if (
     topic === undefined ||
@@ -132,7 +151,11 @@ function parseMoves(topics: readonly string[], options: ReassignOptions): readon
   }
   const move = { topic, partition, replicas: parseBrokers('--replicas', replicas) }
   const paths = options.logDirs?.split(',').map(path => path.trim()) ?? []
-  return [withLogDirs(move, paths, problem => new UsageError(`--log-dirs ${problem}.`))]
+  return [
+    withLogDirs(move, paths, problem => {
+      throw new UsageError(`--log-dirs ${problem}.`)
+    }),
+  ]
 }
 
 async function topicsNamed(
@@ -372,7 +395,7 @@ async function list(
     .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
     .toSorted((a, b) => (toPartitionName(a) < toPartitionName(b) ? -1 : 1))
   if (options.json === true) return printJson(moving)
-  const logDirMoves = (await fetchLogDirMoves(client)).filter(
+  const logDirMoves = (await visibleLogDirMoves(client)).filter(
     ({ topic }) => topics.length === 0 || topics.includes(topic),
   )
   if (logDirMoves.length > 0) printLine(logDirMovesTable(logDirMoves))
@@ -405,14 +428,14 @@ async function cancel(
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition requires exactly one topic.')
   const named =
-    file === undefined ? null : new Set(parsePlan(readText(file), file).map(toPartitionName))
+    file === undefined ? null : new Set((await loadPlan(client, file)).map(toPartitionName))
   const isSelected = (each: Pick<Move, 'topic' | 'partition'>): boolean =>
     (named?.has(toPartitionName(each)) ?? true) &&
     (topics.length === 0 || topics.includes(each.topic)) &&
     (partition === undefined || each.partition === partition)
   const moving = [...(await listReassignments(client, null)).values()].filter(isSelected)
   const outcomes = await cancelReassignments(client, moving)
-  const logDirMoves = (await fetchLogDirMoves(client)).filter(isSelected)
+  const logDirMoves = (await visibleLogDirMoves(client)).filter(isSelected)
   await requestLogDirMoves(client, logDirMoves.map(toCancellation))
   const items = [
     ...outcomes.map(each => ({ ...each, name: toPartitionName(each) })),

@@ -12,7 +12,7 @@ import {
   planJson,
   type Move,
 } from '@trimaran/admin/reassign-plan'
-import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
+import { printLine, printWarning, formatErrorMessage } from '@trimaran/terminal/output'
 import { selectAction } from '../actions.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { KafkaApiError } from '../errors.ts'
@@ -28,6 +28,7 @@ import {
   logDirMoveStatus,
   logDirTargets,
   replicaName,
+  resolvePlanLogDirs,
   startLogDirMoves,
   toCancellation,
   withCurrentLogDirs,
@@ -97,7 +98,7 @@ export const reassignPartitions: Script = {
   },
 }
 
-function executeAction(
+async function executeAction(
   action: Action,
   client: ClusterClient,
   options: ScriptOptions,
@@ -105,7 +106,8 @@ function executeAction(
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const file = options.require(planOption)
-  const plan = parsePlan(readText(file), file).toSorted(byPartition)
+  const parsed = parsePlan(readText(file), file, printWarning).toSorted(byPartition)
+  const plan = await resolvePlanLogDirs(client, parsed, printWarning)
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
@@ -307,8 +309,10 @@ async function cancel(
       `Successfully cancelled partition reassignment${plural(active)} for: ${names(active)}`,
     )
   }
-  printUnusedLogDirOptions(logDirTargets(plan), options)
-  const cancellations = (await fetchMoveStatus(client, plan)).flatMap(({ location }) =>
+  const targets = logDirTargets(plan)
+  printUnusedLogDirOptions(targets, options)
+  // An unavailable broker must not prevent the removal of the throttles.
+  const cancellations = (await logDirMoveStatus(client, targets)).flatMap(({ location }) =>
     location && location.from !== location.to ? toCancellation(location) : [],
   )
   if (cancellations.length === 0) printLine('None of the specified partition moves are active.')
