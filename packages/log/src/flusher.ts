@@ -110,6 +110,9 @@ export class Flusher {
       if (this.#isAbandoned) return
       if (this.writeEpochs()) await this.#context.disk.settled(this.#segments.directory)
       if (this.#isAbandoned) return
+      // `settled` also resolves after a failure, which a secondary directory's node outlives.
+      const { failed } = this.#segments.context
+      if (failed !== null) throw failed
       this.#recoveryPoint = Math.max(this.#recoveryPoint, flush.end)
       this.#unflushedSinceMs = this.#recoveryPoint < this.#logEndOffset ? startedMs : null
     } catch (error) {
