@@ -99,7 +99,7 @@ export function findLeftovers(targets: Targets): string[] {
         const isWritten = folders.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
         if (planned !== undefined && isWritten) return [path]
         throw new CliError(
-          `The target ${directory} is not empty: it contains ${name}. Import into empty directories.`,
+          `The target ${directory} is not empty: it contains ${name}. Unless this node is already imported, use empty directories.`,
         )
       })
     return visit(root)

@@ -373,3 +373,8 @@ test('warnings name partitions without an ISR or ELR, and ACLs without an author
   expect((await plan()).warnings).toEqual([offline, expect.stringContaining('not be enforced')])
   expect((await plan({ links: { authorizer: {} } })).warnings).toEqual([offline])
 })
+
+test('the default data directory is not a target', async () => {
+  const options = { override: [], dryRun: true }
+  await expect(importNode(createNode().sources, options)).rejects.toThrow('-o log.dirs=')
+})

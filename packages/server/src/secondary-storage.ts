@@ -58,6 +58,12 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
       .filter(({ id }) => !found.includes(id) && !replacedIds.includes(id))
       .map(({ id, path }) => ({ id, path: path.replace(`#${id}`, '') })),
   )
+  for (const { id, path } of directories.slice(1)) {
+    if (!replacedIds.includes(id) || found.includes(id) || !usedIds.has(id)) continue
+    const replicaCount = replicas.filter(({ directoryId }) => directoryId === id).length
+    const hint = 'partitions without another replica start again at offset 0'
+    options.logEvent('warn', 'log directory was replaced', { path, replicaCount, hint })
+  }
   const opened: SecondaryLogDir[] = []
   for (const [at, path] of paths.entries()) {
     const id = found[at] ?? null

@@ -1,5 +1,5 @@
 import { printable } from '@trimaran/common/printable'
-import { CliError, count, parseOverrides } from '@trimaran/common/tool'
+import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { splitList } from '@trimaran/config/listeners'
 import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
 import { executeImport, type ImportPlan, planImport } from '@trimaran/kafka-import'
@@ -27,6 +27,9 @@ export async function importNode(directories: string[], options: ImportOptions):
     overrides: Object.fromEntries(parseOverrides(options.override)),
     environment: process.env,
   })
+  // The default is in the working directory, where a broker's data could fill the root volume.
+  if (!['log.dirs', 'log.dir'].some(key => config.properties.has(key)))
+    throw new UsageError('Name the target directories with --config or -o log.dirs=DIRECTORY.')
   const paths = directories.flatMap(list => splitList(list))
   const plan = await planImport(paths, config)
   const summary = summarize(plan)

@@ -191,6 +191,6 @@ export async function cancelDrain(
   if (options.json === true) printJson({ cancelledPartitions: 0, cancelledMoves: moves.length })
   else
     printLine(
-      `Cancelled ${count(moves.length, 'move')}. ${path} on node ${nodeId} is not cordoned.`,
+      `Cancelled ${count(moves.length, 'move')}. ${path} on node ${nodeId} is now uncordoned.`,
     )
 }
