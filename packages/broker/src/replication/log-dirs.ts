@@ -54,10 +54,8 @@ export class LogDirRequests {
     return directoriesOf(this.#logs).map(({ path, logs }, index) => ({
       path,
       errorCode: this.#errorCodeOf(index),
-      replicas:
-        logs && !this.#isHung(index)
-          ? [...(byDirectory.get(index) ?? []), ...this.#futureReplicas(index)]
-          : [],
+      // A hung directory lists its replicas, so that tools can find and cancel its moves.
+      replicas: logs ? [...(byDirectory.get(index) ?? []), ...this.#futureReplicas(index)] : [],
       volume: volumes[index] ?? null,
       isCordoned: isLogDirCordoned(table.image, brokerId, path),
     }))
@@ -105,12 +103,13 @@ export class LogDirRequests {
     const { jbod, table, brokerId } = this.#context
     const index = directoriesOf(this.#logs).findIndex(each => each.path === path)
     if (index < 0) return errorCodes.LOG_DIR_NOT_FOUND
-    const errorCode = this.#errorCodeOf(index)
-    if (errorCode !== errorCodes.NONE) return errorCode
     const topic = table.image.topicsByName.get(topicName)
+    const isThere = topic !== undefined && table.get(topic.id, partition)?.log.logDirectory === path
+    // Unlike in Kafka, a move out of a hung or cordoned directory can be cancelled.
+    const mayCancel = isThere && !jbod?.dirs[index]?.failure
+    const errorCode = mayCancel ? errorCodes.NONE : this.#errorCodeOf(index)
+    if (errorCode !== errorCodes.NONE) return errorCode
     if (topic?.partitions[partition] === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    // Unlike in Kafka, a move out of a cordoned directory can be cancelled.
-    const isThere = table.get(topic.id, partition)?.log.logDirectory === path
     if (!isThere && isLogDirCordoned(table.image, brokerId, path))
       return errorCodes.INVALID_REPLICA_ASSIGNMENT
     if (index > 0 && !isThere && !supportsMultipleLogDirs(table.image))

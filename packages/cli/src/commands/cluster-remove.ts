@@ -299,7 +299,7 @@ async function deleteLocal(
   const staying = { bootstrapServer: formatBootstrapServers(others), security: client.security }
   await withClient(staying, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
-  const wasUp = new Set(brokers.filter(({ isUp }) => isUp).map(({ id }) => id))
+  const wasUp = new Set(brokers.filter(isFullyOnline).map(({ id }) => id))
   const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
   const left = others.map(({ id }) => id).join(', ')
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`

@@ -9,7 +9,7 @@ import {
 } from '@trimaran/admin/balance/layout'
 import { cancelMoves, electPreferred } from '@trimaran/admin/balance/plan-executor'
 import { planRebalance } from '@trimaran/admin/balance/planner'
-import { requestLogDirMoves, toCancellation } from '@trimaran/admin/log-dir-moves'
+import { requestLogDirMoves, toCancellation, tryLogDirQuery } from '@trimaran/admin/log-dir-moves'
 import { releaseLogDirThrottle } from '@trimaran/admin/replication-throttles'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
@@ -51,9 +51,10 @@ export async function rebalance(options: RebalanceOptions): Promise<void> {
 
 async function cancel(client: ClusterClient, options: RebalanceOptions): Promise<void> {
   const cancelledPartitions = options.logDirsOnly ? 0 : await cancelMoves(client, null)
-  const moves = await fetchLogDirMoves(client)
+  const found = await tryLogDirQuery(client, () => fetchLogDirMoves(client), printWarning)
+  const moves = found ?? []
   await requestLogDirMoves(client, moves.map(toCancellation))
-  await releaseLogDirThrottle(client)
+  if (found !== null) await releaseLogDirThrottle(client)
   if (options.json === true) return printJson({ cancelledPartitions, cancelledMoves: moves.length })
   const movesText = moves.length === 0 ? '' : ` and ${count(moves.length, 'log directory move')},`
   printLine(

@@ -1,6 +1,8 @@
 /** Keeps the directory of a removed local node if it may hold the only copy of any record. */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
+import type { Layout } from '@trimaran/admin/balance/layout'
+import { isOnline } from '@trimaran/admin/log-dirs'
 import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   formatStrayMetadata,
@@ -16,6 +18,10 @@ import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
 
 export const listUnrestoredFolders = (nodePath: string): Folder[] =>
   foldersOfNode(nodePath).filter(({ metadata }) => metadata.restoredAtMs === null)
+
+/** The replicas in an offline directory are as unreconciled as those of a node that is down. */
+export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boolean =>
+  isUp && logDirs.every(isOnline)
 
 /**
  * Deletes the directory of a stopped node, or returns the path where it is kept. A node that was

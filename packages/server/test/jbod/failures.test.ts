@@ -227,4 +227,7 @@ test('a hung directory is described as offline, and is no target for a move', as
   const { results } = await nodes.request(2, apis.describeLogDirs, 2, { topics: null })
   expect(results.map(each => each.errorCode)).toEqual([0, errorCodes.KAFKA_STORAGE_ERROR])
   expect(await nodes.move(2, 'second', 'kept')).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  // Cancelling a move needs the replica's current directory.
+  expect(results[1].topics).toMatchObject([{ name: 'orders' }])
+  expect(await nodes.move(2, 'second')).toBe(0)
 })
