@@ -27,7 +27,7 @@ import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/out
 import { withClient } from '@trimaran/terminal/with-client'
 import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
-import { retireNode, listUnrestoredFolders } from '../strays/removed-nodes.ts'
+import { isFullyOnline, retireNode, listUnrestoredFolders } from '../strays/removed-nodes.ts'
 import {
   reassignWithProgress,
   planText,
