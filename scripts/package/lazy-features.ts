@@ -33,6 +33,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   ],
   health: ['server/src/health/health-metrics.ts'],
   inspection: ['server/src/node/node-facts.ts', 'broker/src/access/visible-events.ts'],
+  'log-dir-requests': ['broker/src/replication/log-dir-requests.ts'],
   'log-dir-events': ['controller/src/stamps/log-dir-events.ts'],
   reassignments: ['controller/src/{reassignments,raft-voters}.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],

@@ -49,7 +49,7 @@ class Cluster extends BadDisks {
   events = () => [...this.running.values()].flatMap(node => node.journal.events())
   metrics = () => this.node(1).metrics.prometheusText()
   write = () => void this.client(1).produce('orders', 0, 'value', this.clock.wallMs())
-  move = path => this.node(1).broker.replicas.logDirs.requestMove('orders', 0, path)
+  move = path => this.node(1).broker.replicas.logDirs().requestMove('orders', 0, path)
 
   verdict(events = this.events()) {
     const observed = this.ids.map(id => ({

@@ -14,7 +14,8 @@ export const alterReplicaLogDirs = handler({
   api: apis.alterReplicaLogDirs,
   versions: { min: 1, max: 2 },
   access: (_request, { caller }) => caller.check('alter', 'cluster'),
-  handle: async (request, { replicas: { logDirs } }) => {
+  handle: async (request, { replicas }) => {
+    const logDirs = replicas.logDirs()
     const response = respond(request, (...replica) => logDirs.requestMove(...replica))
     await logDirs.saveRequests()
     return response

@@ -23,7 +23,7 @@ export const describeLogDirs = handler({
   },
   handle: async (request, context) => {
     const isRequested = partitionFilter(request)
-    const directories = await context.replicas.logDirs.describe()
+    const directories = await context.replicas.logDirs().describe()
     const results = directories.map(({ errorCode, path, replicas, volume, isCordoned }) => ({
       errorCode,
       logDir: path,

@@ -33,7 +33,7 @@ import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
 import { ReplicaFetches } from './leader/replica-fetch.ts'
-import { LogDirRequests } from './log-dirs.ts'
+import { LogDirRequests } from './log-dir-requests.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
@@ -79,7 +79,8 @@ export class ReplicaManager {
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
-  readonly logDirs: LogDirRequests
+  /** A function, so that the package loads this code on first use. */
+  readonly logDirs: () => LogDirRequests
   readonly #options: ReplicaManagerOptions
   readonly #context: ReplicationContext
   readonly #table = new PartitionTable()
@@ -141,7 +142,7 @@ export class ReplicaManager {
       this.#corruption.has(topicId, partition),
     )
     logs.onCorruption((topicId, number, error) => this.#onReadFailure(topicId, number, error))
-    this.logDirs = new LogDirRequests(context, logs, () => this.incompleteReplicas())
+    this.logDirs = () => new LogDirRequests(context, logs, () => this.incompleteReplicas())
     if (context.jbod === null) return
     connectLogDirs(context, context.jbod, {
       flusher,

@@ -522,7 +522,7 @@ test('listeners are notified of elections, with the epoch, and of resignations',
 test('the description of the log directory has every replica', async () => {
   const cluster = await clusterWithRecord()
   const log = cluster.log(2)
-  expect(await cluster.node(2).manager.logDirs.describe()).toEqual([
+  expect(await cluster.node(2).manager.logDirs().describe()).toEqual([
     {
       path: 'data',
       isCordoned: false,

@@ -59,7 +59,7 @@ test.each(['process', 'lose-all'])(
         // A crashed process completes no further operation.
         return hasCrashed ? 'STOPPING' : null
       }
-      nodes.node(1).broker.replicas.logDirs.requestMove('orders', 0, target)
+      nodes.node(1).broker.replicas.logDirs().requestMove('orders', 0, target)
       await nodes.until(() => {
         const sent = nodes.startSend('orders', 'x').catch(() => -1)
         void sent.then(errorCode => (acknowledged += errorCode === 0 ? 'x' : ''))
