@@ -1,14 +1,13 @@
 /** Earlier releases ignored `log_dirs`, so their plan files must work with any value in it. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorCodes } from '@trimaran/protocol'
+import { KafkaConnection } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { scratchDirectory } from '../../cli/test/support/fixtures.ts'
 import { command } from '../../cli/test/support/in-process-cli.ts'
 import { start } from '../../testkit/test/support/clusters.ts'
-import { ResponseError } from '../src/client.ts'
 import { resolvePlanLogDirs } from '../src/log-dir-moves.ts'
-import * as logDirQueries from '../src/log-dirs.ts'
 
 const file = join(scratchDirectory(), 'plan.json')
 const cli = `reassign --file ${file}`
@@ -51,13 +50,12 @@ test('--log-dirs rejects an unknown directory', async () => {
 test('log_dirs is ignored if DescribeLogDirs is denied', async () => {
   const { run } = await setUp({ nodes: 1 })
   // An ACL would also deny ListPartitionReassignments.
-  const query = logDirQueries.queryLogDirs
-  const denial = new ResponseError({ errorCode: errorCodes.CLUSTER_AUTHORIZATION_FAILED })
-  const spy = vi
-    .spyOn(logDirQueries, 'queryLogDirs')
-    .mockImplementation((client, ids, wanted) =>
-      ids?.length === 0 ? query(client, ids, wanted) : Promise.reject(denial),
-    )
+  const request = Reflect.get(KafkaConnection.prototype, 'request')
+  const denial = { errorCode: errorCodes.CLUSTER_AUTHORIZATION_FAILED, results: [] }
+  const spy = vi.spyOn(KafkaConnection.prototype, 'request')
+  spy.mockImplementation(function (this: KafkaConnection, api, ...rest) {
+    return api === apis.describeLogDirs ? Promise.resolve(denial) : request.call(this, api, ...rest)
+  })
   onTestFinished(() => spy.mockRestore())
   writePlan([1], ['/other'])
   for (const line of [...allActions, 'reassign --list'])

@@ -78,7 +78,7 @@ test.each([
   [`--command-config ${fileOf('admin', `bootstrap.servers=${brokers}`)} topics list`, 'orders'],
   [`consume orders @b -n 1 --from-beginning --group g --command-config ${admin}`, 'first'],
   [
-    `perf produce orders @b -n 10 ${typed.replaceAll('-X', '--producer-property')}`,
+    `perf produce orders @b -n 10 ${typed.replaceAll('-X ', '--producer-property ')}`,
     '10 records sent',
   ],
   [`perf consume orders @b -n 1 -g p --from-beginning --command-config ${admin}`, 'records read'],
@@ -88,7 +88,10 @@ test.each([
     `kafka-leader-election @b --election-type preferred --all-topic-partitions --admin.config ${admin}`,
     '',
   ],
-  [`kafka-console-producer @b --topic orders ${typed.replaceAll('-X', '--producer-property')}`, ''],
+  [
+    `kafka-console-producer @b --topic orders ${typed.replaceAll('-X ', '--producer-property ')}`,
+    '',
+  ],
   [
     `kafka-verifiable-producer @b --topic orders --max-messages 1 --producer.config ${admin}`,
     '"acked":1',
@@ -163,7 +166,7 @@ describe.each(['topics list @b', 'kafka-console-producer @b --topic orders'])('%
     [`${typed.slice(3)} -X sasl.mechanism=PLAIN`, 'does not support PLAIN'],
   ])('fails immediately with one line (%#)', async (properties, text) => {
     const { code, stderr } = await run(
-      `${line} ${`-X ${properties}`.replaceAll('-X', '--command-property')}`,
+      `${line} ${`-X ${properties}`.replaceAll('-X ', '--command-property ')}`,
     )
     expect([code, stderr.trim().split('\n')]).toEqual([1, [expect.stringContaining(text)]])
   })

@@ -34,8 +34,8 @@ export const logDirMutations = {
   recreatesOffline: inLogDirs(
     'the replicas of a missing directory start empty in another one (KAFKA-16234)',
     placements(
-      'of stored ?? [])',
-      'of stored ?? []) if (dirs.find(({ id }) => id === each.directoryId)?.logs !== null)',
+      'of stored?.replicas ?? [])',
+      'of stored?.replicas ?? []) if (dirs.find(({ id }) => id === each.directoryId)?.logs !== null)',
     ),
   ),
   failureSpreads: inLogDirs(
