@@ -118,8 +118,11 @@ function resolveLosses(
     if (topicId === undefined) continue
     const placement = placements.get(topicId, partition) ?? placements.add(topicId, partition, dir)
     if (placement.dir === dir) continue
-    const endOffset = placement.dir?.logs?.log(topicId, partition)?.logEndOffset ?? 0
-    if (!placement.isInDoubt || endOffset >= loss.previousEndOffset) logs.acceptLoss(loss)
+    const log = placement.dir?.logs?.log(topicId, partition)
+    // The target of an uncommitted move lists offsets that it never acknowledged.
+    const wasTarget = placement.copyId === dir.id && !placement.isDiskLost && log !== undefined
+    const isComplete = (log?.logEndOffset ?? 0) >= loss.previousEndOffset
+    if (!placement.isInDoubt || wasTarget || isComplete) logs.acceptLoss(loss)
   }
 }
 
