@@ -17,7 +17,7 @@ const withServer = (line: string) =>
 const ours = async (line: string, input = '') => (await command(withServer(line), input)).stdout
 const theirs = async (tool: string, line: string) => (await apache(tool, withServer(line))).stdout
 const moves = async () => JSON.parse(await ours('log-dirs --json')).moves
-const patience = { timeout: 60_000 }
+const eventually = { timeout: 60_000 }
 
 const records = `${'x'.repeat(1000)}\n`.repeat(3000)
 await cluster.createTopic({ name: 'orders', partitions: 1 })
@@ -50,7 +50,7 @@ test.skipIf(!hasApacheKafka)(
 async function startSlowDrain() {
   const { child, ended } = startTrimaran(withServer(`rebalance --drain 1:${a} --throttle 1`))
   onTestFinished(() => void child.kill())
-  await expect.poll(moves, patience).toHaveLength(1)
+  await expect.poll(moves, eventually).toHaveLength(1)
   return { ended }
 }
 
@@ -64,7 +64,7 @@ test('a drain continues after its node is killed', async () => {
   const { ended } = await startSlowDrain()
   await cluster.kill(1)
   await cluster.restart(1)
-  await expect.poll(moves, patience).toHaveLength(1)
+  await expect.poll(moves, eventually).toHaveLength(1)
   await ours('reassign --unthrottle')
   expect(await ended).toMatchObject({ code: 0, stdout: expect.stringContaining('is drained') })
   expect(await ours('consume orders --from-beginning --exit-at-end')).toBe(records)

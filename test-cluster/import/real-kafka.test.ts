@@ -16,7 +16,7 @@ import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 import { MigratingCluster } from './migrating-cluster.ts'
 
-const patience = { timeout: 120_000, interval: 500 }
+const eventually = { timeout: 120_000, interval: 500 }
 const topics = {
   orders: { 'retention.ms': '-1', 'min.insync.replicas': '2' },
   prices: { 'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' },
@@ -73,7 +73,7 @@ const listMetadata = async ({ bootstrap }: MigratingCluster) =>
   JSON.parse((await runOk('kcat', ['-L', '-J', '-b', bootstrap])).stdout)
 
 const untilBrokers = (cluster: MigratingCluster, count: number): Promise<void> =>
-  expect.poll(async () => (await listMetadata(cluster)).brokers, patience).toHaveLength(count)
+  expect.poll(async () => (await listMetadata(cluster)).brokers, eventually).toHaveLength(count)
 
 async function untilInSync(cluster: MigratingCluster): Promise<void> {
   await untilBrokers(cluster, 3)
@@ -81,7 +81,7 @@ async function untilInSync(cluster: MigratingCluster): Promise<void> {
     (await listMetadata(cluster)).topics.filter(({ partitions }) =>
       partitions.some(({ isrs, replicas }) => isrs.length < replicas.length),
     )
-  await expect.poll(underReplicated, patience).toEqual([])
+  await expect.poll(underReplicated, eventually).toEqual([])
 }
 
 async function createMetadata(cluster: MigratingCluster, admin: Admin): Promise<void> {
@@ -120,7 +120,7 @@ async function writeRecords(cluster: MigratingCluster, admin: Admin) {
     await producer.send(batch('prices', 'latest', 1))
     return (await read(cluster, 'prices', 'read_uncommitted')).join()
   }
-  await expect.poll(compact, patience).not.toContain('commit4-0')
+  await expect.poll(compact, eventually).not.toContain('commit4-0')
   // Either broker could compact further, which would change what a consumer reads.
   await cluster.tool(
     'kafka-configs --alter --topic prices --add-config min.compaction.lag.ms=86400000',
@@ -220,7 +220,7 @@ test.runIf(hasApacheKafka && hasKcat).each([
     const admin = await connected(cluster.client().admin())
     await createMetadata(cluster, admin)
     // Kafka creates the internal topics only while three brokers are up.
-    await expect.poll(() => admin.fetchOffsets({ groupId: 'classic' }), patience).toEqual([])
+    await expect.poll(() => admin.fetchOffsets({ groupId: 'classic' }), eventually).toEqual([])
     const isKafka4 = layout.version.startsWith('4.')
     if (isKafka4) {
       await (await createProducer(cluster, 'alice')).send(batch('single', 'shared', 1))
@@ -272,7 +272,7 @@ test.runIf(hasApacheKafka && hasKcat).each([
     if (isKafka4) await expectSharedRecord(cluster, 'early-0')
     expect(await producer.send(batch('orders', 'new'))).toMatchObject([{ baseOffset: '20' }])
     await open.commit()
-    await expect.poll(() => read(cluster, 'pending'), patience).toHaveLength(10)
+    await expect.poll(() => read(cluster, 'pending'), eventually).toHaveLength(10)
     const bob = await createProducer(cluster, 'bob')
     expect(await bob.send(batch('empty', 'new'))).toMatchObject([{ baseOffset: '0' }])
     await expect(bob.send(batch('orders', 'denied'))).rejects.toThrow(/Not authorized/)
