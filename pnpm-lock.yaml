@@ -321,9 +321,15 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../schema
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
@@ -409,6 +415,12 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../schema
       '@trimaran/security':
         specifier: workspace:*
         version: link:../security
@@ -707,6 +719,28 @@ importers:
         specifier: workspace:*
         version: link:../common
 
+  packages/registry:
+    dependencies:
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../schema
+      '@trimaran/security':
+        specifier: workspace:*
+        version: link:../security
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
   packages/runtime:
     dependencies:
       '@trimaran/common':
@@ -727,6 +761,22 @@ importers:
       pino:
         specifier: 'catalog:'
         version: 10.4.0
+
+  packages/schema:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+    devDependencies:
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   packages/security:
     dependencies:
@@ -785,6 +835,9 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../raft
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../registry
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../runtime
@@ -1101,9 +1154,15 @@ importers:
       '@trimaran/raft':
         specifier: workspace:*
         version: link:../packages/raft
+      '@trimaran/registry':
+        specifier: workspace:*
+        version: link:../packages/registry
       '@trimaran/runtime':
         specifier: workspace:*
         version: link:../packages/runtime
+      '@trimaran/schema':
+        specifier: workspace:*
+        version: link:../packages/schema
       '@trimaran/security':
         specifier: workspace:*
         version: link:../packages/security

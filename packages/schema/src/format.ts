@@ -1,0 +1,70 @@
+/** What the registry, the console and the CLI need from each schema format. */
+
+export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const
+export type SchemaType = (typeof schemaTypes)[number]
+
+/** Parsers and printers are recursive. Handwritten schemas rarely exceed a depth of 10. */
+export const schemaDepthMax = 100
+
+/**
+ * A schema is invalid or exceeds a limit, or data does not match it. The message is a lowercase
+ * clause for use in a sentence.
+ */
+export class SchemaError extends Error {
+  override readonly name = 'SchemaError'
+}
+
+export interface SchemaSource {
+  readonly text: string
+  /**
+   * All transitive references, each after its own dependencies. `name` is an Avro full name, an
+   * import path or the target of a `$ref`.
+   */
+  readonly references: readonly { readonly name: string; readonly text: string }[]
+  /**
+   * The schema is already registered, possibly by a less strict registry, so only errors that make
+   * it unusable are reported. References are always parsed in this way.
+   */
+  readonly isRegistered?: boolean
+}
+
+export interface Incompatibility {
+  /** The field or type, such as `Order.buyer.city`. */
+  readonly path: string
+  /** A lowercase clause that calls the two sides "the new schema" and "the old schema". */
+  readonly problem: string
+  /** A lowercase imperative clause that says how to change the new schema. */
+  readonly fix: string
+}
+
+export interface CompatibilityOptions {
+  /** With `backward` the new schema must read old data, and with `forward` the reverse. */
+  readonly direction: 'backward' | 'forward'
+  /** `compatibilityPolicy: LENIENT`, which affects only JSON Schema. */
+  readonly isLenient?: boolean
+}
+
+/** Every method throws only `SchemaError`, and takes bounded time and memory. */
+export interface ParsedSchema {
+  readonly type: SchemaType
+  /** The text that the registry stores. Parsing it gives the same canonical text. */
+  canonical(): string
+  /** The text that the registry stores with `normalize=true`. */
+  normalized(): string
+  /**
+   * Equal for two spellings of the same schema. For Avro, it includes the referenced types, so a
+   * schema with inlined references has the same key.
+   */
+  equivalenceKey(): string
+  /** The text for the `format` query parameter, or null if this type has no such format. */
+  formatted(format: string): string | null
+  /** Compares this new schema with an old one of the same type. */
+  incompatibilities(old: ParsedSchema, options: CompatibilityOptions): Incompatibility[]
+  /**
+   * Encodes JSON text as the bytes that follow the schema ID in a record. For Protobuf, they start
+   * with the index of `messageName`, which defaults to the first message.
+   */
+  encode(json: string, messageName?: string): Uint8Array
+  /** The inverse of `encode`. */
+  decode(payload: Buffer): string
+}
