@@ -1,0 +1,148 @@
+/** The imports that Confluent's registry has built in, and omits from a schema's references. */
+import { clone, create } from '@bufbuild/protobuf'
+import * as known from '@bufbuild/protobuf/wkt'
+
+const wellKnown = [
+  known.file_google_protobuf_any,
+  known.file_google_protobuf_api,
+  known.file_google_protobuf_descriptor,
+  known.file_google_protobuf_duration,
+  known.file_google_protobuf_empty,
+  known.file_google_protobuf_field_mask,
+  known.file_google_protobuf_source_context,
+  known.file_google_protobuf_struct,
+  known.file_google_protobuf_timestamp,
+  known.file_google_protobuf_type,
+  known.file_google_protobuf_wrappers,
+].map(file => file.proto)
+
+const { BYTES, DOUBLE, FLOAT, INT32, INT64, STRING, UINT32 } = known.FieldDescriptorProto_Type
+const { REPEATED } = known.FieldDescriptorProto_Label
+
+/** Declares fields of one type. `names` are separated by spaces. */
+const fields = (type: known.FieldDescriptorProto_Type | string, names: string, more = {}) =>
+  names
+    .split(' ')
+    .map(name => ({ name, ...(typeof type === 'string' ? { typeName: type } : { type }), ...more }))
+
+/** All of these types number their fields consecutively. */
+const message = (name: string, ...groups: readonly ReturnType<typeof fields>[]) => ({
+  name,
+  field: groups.flat().map((field, index) => ({ ...field, number: index + 1 })),
+})
+
+const messageFile = (...declaration: Parameters<typeof message>) => ({
+  messageType: [message(...declaration)],
+})
+
+const enumFile = (name: string, values: string) => ({
+  enumType: [{ name, value: values.split(' ').map((each, number) => ({ name: each, number })) }],
+})
+
+const inOneof = { oneofIndex: 0 }
+
+const commonTypes = new Map(
+  Object.entries({
+    'confluent/type/decimal.proto': messageFile(
+      'Decimal',
+      fields(BYTES, 'value'),
+      fields(UINT32, 'precision'),
+      fields(INT32, 'scale'),
+    ),
+    'google/type/calendar_period.proto': enumFile(
+      'CalendarPeriod',
+      'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR',
+    ),
+    'google/type/color.proto': {
+      dependency: ['google/protobuf/wrappers.proto'],
+      ...messageFile(
+        'Color',
+        fields(FLOAT, 'red green blue'),
+        fields('.google.protobuf.FloatValue', 'alpha'),
+      ),
+    },
+    'google/type/date.proto': messageFile('Date', fields(INT32, 'year month day')),
+    'google/type/datetime.proto': {
+      dependency: ['google/protobuf/duration.proto'],
+      messageType: [
+        {
+          ...message(
+            'DateTime',
+            fields(INT32, 'year month day hours minutes seconds nanos'),
+            fields('.google.protobuf.Duration', 'utc_offset', inOneof),
+            fields('TimeZone', 'time_zone', inOneof),
+          ),
+          oneofDecl: [{ name: 'time_offset' }],
+        },
+        message('TimeZone', fields(STRING, 'id version')),
+      ],
+    },
+    'google/type/dayofweek.proto': enumFile(
+      'DayOfWeek',
+      'DAY_OF_WEEK_UNSPECIFIED MONDAY TUESDAY WEDNESDAY THURSDAY FRIDAY SATURDAY SUNDAY',
+    ),
+    'google/type/decimal.proto': messageFile('Decimal', fields(STRING, 'value')),
+    'google/type/expr.proto': messageFile(
+      'Expr',
+      fields(STRING, 'expression title description location'),
+    ),
+    'google/type/fraction.proto': messageFile('Fraction', fields(INT64, 'numerator denominator')),
+    'google/type/interval.proto': {
+      dependency: ['google/protobuf/timestamp.proto'],
+      ...messageFile('Interval', fields('.google.protobuf.Timestamp', 'start_time end_time')),
+    },
+    'google/type/latlng.proto': messageFile('LatLng', fields(DOUBLE, 'latitude longitude')),
+    'google/type/localized_text.proto': messageFile(
+      'LocalizedText',
+      fields(STRING, 'text language_code'),
+    ),
+    'google/type/money.proto': messageFile(
+      'Money',
+      fields(STRING, 'currency_code'),
+      fields(INT64, 'units'),
+      fields(INT32, 'nanos'),
+    ),
+    'google/type/month.proto': enumFile(
+      'Month',
+      'MONTH_UNSPECIFIED JANUARY FEBRUARY MARCH APRIL MAY JUNE ' +
+        'JULY AUGUST SEPTEMBER OCTOBER NOVEMBER DECEMBER',
+    ),
+    'google/type/phone_number.proto': {
+      messageType: [
+        {
+          ...message(
+            'PhoneNumber',
+            fields(STRING, 'e164_number', inOneof),
+            fields('ShortCode', 'short_code', inOneof),
+            fields(STRING, 'extension'),
+          ),
+          oneofDecl: [{ name: 'kind' }],
+          nestedType: [message('ShortCode', fields(STRING, 'region_code number'))],
+        },
+      ],
+    },
+    'google/type/postal_address.proto': messageFile(
+      'PostalAddress',
+      fields(INT32, 'revision'),
+      fields(STRING, 'region_code language_code postal_code sorting_code'),
+      fields(STRING, 'administrative_area locality sublocality'),
+      fields(STRING, 'address_lines recipients', { label: REPEATED }),
+      fields(STRING, 'organization'),
+    ),
+    'google/type/quaternion.proto': messageFile('Quaternion', fields(DOUBLE, 'x y z w')),
+    'google/type/timeofday.proto': messageFile(
+      'TimeOfDay',
+      fields(INT32, 'hours minutes seconds nanos'),
+    ),
+  }),
+)
+
+/** Returns a descriptor that the caller may modify. */
+export function builtInFile(name: string): known.FileDescriptorProto | undefined {
+  const standard = wellKnown.find(file => file.name === name)
+  if (standard !== undefined) return clone(known.FileDescriptorProtoSchema, standard)
+  const types = commonTypes.get(name)
+  if (types === undefined) return undefined
+  const header = { name, package: name.split('/', 2).join('.'), syntax: 'proto3' }
+  return create(known.FileDescriptorProtoSchema, { ...header, ...types })
+}

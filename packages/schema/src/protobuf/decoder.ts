@@ -1,0 +1,176 @@
+/**
+ * Decodes Protobuf to JSON, with or without descriptors. The library interprets descriptors and
+ * generates no code.
+ */
+import { isUtf8 } from 'node:buffer'
+import {
+  createFileRegistry,
+  fromBinary,
+  toJsonString,
+  type DescFile,
+  type DescMessage,
+  type FileRegistry,
+} from '@bufbuild/protobuf'
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
+import * as known from '@bufbuild/protobuf/wkt'
+import { SchemaError } from '../format.ts'
+import { linkFiles } from './linker.ts'
+
+/** A file and all its imports. A record's message indexes are relative to `file`. */
+export interface ProtobufSchema {
+  readonly registry: FileRegistry
+  readonly file: DescFile
+}
+
+/**
+ * Two bytes can encode a message with a thousand default fields, each of which is allocated and
+ * printed.
+ */
+const fieldsMax = 200_000
+const depthMax = 100
+
+function orSchemaError<T>(work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    throw new SchemaError((error as Error).message.slice(0, 200) || 'it is malformed')
+  }
+}
+
+/** Parses the output of `protoc --descriptor_set_out`. The last file in it is the main file. */
+export const parseDescriptorSet = (bytes: Uint8Array): ProtobufSchema =>
+  orSchemaError(() => buildProtobufSchema(fromBinary(known.FileDescriptorSetSchema, bytes).file))
+
+/**
+ * Parses individual file descriptors, as returned by a schema registry. The last is the main file.
+ */
+export const parseDescriptors = (
+  files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
+): ProtobufSchema =>
+  orSchemaError(() =>
+    buildProtobufSchema(
+      // Spreading would lose the defaults of unset fields, which are on the prototype.
+      files.map(({ name, bytes }) =>
+        Object.assign(fromBinary(known.FileDescriptorProtoSchema, bytes), { name }),
+      ),
+    ),
+  )
+
+function buildProtobufSchema(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
+  const registry = createFileRegistry({
+    $typeName: 'google.protobuf.FileDescriptorSet',
+    file: linkFiles(files),
+  })
+  const file = registry.getFile(files.at(-1)?.name ?? '')
+  if (file === undefined) throw new Error('the descriptor set is empty')
+  return { registry, file }
+}
+
+/**
+ * Reads the message indexes of the registry's framing: a count and that many indexes, all zigzag
+ * varints. A count of 0 stands for the first message.
+ */
+export function readMessageIndexes(bytes: Buffer): { indexes: number[]; rest: Buffer } {
+  return orSchemaError(() => {
+    const reader = new BinaryReader(bytes)
+    const count = reader.sint32()
+    if (count < 0 || count > depthMax) throw new Error('it does not start with message indexes')
+    const indexes = count === 0 ? [0] : Array.from({ length: count }, () => reader.sint32())
+    return { indexes, rest: bytes.subarray(reader.pos) }
+  })
+}
+
+export function messageAt(
+  { registry, file }: ProtobufSchema,
+  indexes: readonly number[],
+): DescMessage {
+  // The indexes also count map entry types, which the library's message lists omit.
+  let siblings = file.proto.messageType
+  let name = file.proto.package
+  for (const index of indexes) {
+    const message = siblings[index]
+    name = `${name}${name === '' ? '' : '.'}${message?.name ?? '?'}`
+    siblings = message?.nestedType ?? []
+  }
+  const message = registry.getMessage(name)
+  if (message === undefined)
+    throw new SchemaError(`there is no message at the indexes ${indexes.join(', ')}`)
+  return message
+}
+
+/**
+ * Uses Protobuf's canonical JSON mapping, in which 64-bit integers are strings, with the schema's
+ * field names.
+ */
+export const protobufToJson = (
+  { registry }: ProtobufSchema,
+  type: DescMessage,
+  bytes: Buffer,
+): string =>
+  orSchemaError(() => {
+    if (fieldCount(type, bytes, 0) > fieldsMax)
+      throw new Error(`it has more than ${fieldsMax} fields`)
+    const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true }
+    return toJsonString(type, fromBinary(type, bytes), options)
+  })
+
+function fieldCount(type: DescMessage, bytes: Uint8Array, depth: number): number {
+  if (depth > depthMax) throw new Error(`it is nested more than ${depthMax} deep`)
+  const reader = new BinaryReader(bytes)
+  let count = type.fields.length
+  while (reader.pos < reader.len && count <= fieldsMax) {
+    const [number, wireType] = reader.tag()
+    const field = type.fields.find(each => each.number === number)
+    const inner = field?.message
+    if (
+      inner !== undefined &&
+      field?.fieldKind !== 'map' &&
+      wireType === WireType.LengthDelimited
+    ) {
+      count += 1 + fieldCount(inner, reader.bytes(), depth + 1)
+    } else {
+      reader.skip(wireType, number)
+      count += 1 + (inner?.fields.length ?? 0)
+    }
+  }
+  return count
+}
+
+const rawDepthMax = 8
+/** Schemaless decoding attempts every nesting level, so it is limited to small messages. */
+const rawBytesMax = 64 * 1024
+
+/** Returns a message's fields by number as JSON, or null if the bytes are not valid Protobuf. */
+export function rawFields(bytes: Uint8Array, depth = 0): string | null {
+  if (bytes.length === 0 || bytes.length > rawBytesMax || depth > rawDepthMax) return null
+  const reader = new BinaryReader(bytes)
+  const fields = new Map<number, string[]>()
+  try {
+    while (reader.pos < reader.len) {
+      const [number, wireType] = reader.tag()
+      const values = fields.get(number) ?? []
+      values.push(rawValue(reader, wireType, depth))
+      fields.set(number, values)
+    }
+  } catch {
+    return null
+  }
+  const entries = [...fields].map(
+    ([number, values]) =>
+      `"${number}":${values.length === 1 ? values[0] : `[${values.join(',')}]`}`,
+  )
+  return `{${entries.join(',')}}`
+}
+
+function rawValue(reader: BinaryReader, wireType: WireType, depth: number): string {
+  if (wireType === WireType.Varint) return String(reader.int64())
+  if (wireType === WireType.Bit64) return `"0x${reader.fixed64().toString(16).padStart(16, '0')}"`
+  if (wireType === WireType.Bit32) return `"0x${reader.fixed32().toString(16).padStart(8, '0')}"`
+  if (wireType !== WireType.LengthDelimited)
+    throw new Error('Protobuf groups cannot be decoded without a schema')
+  const bytes = Buffer.from(reader.bytes())
+  if (isUtf8(bytes) && !/\p{Cc}/u.test(bytes.toString())) return JSON.stringify(bytes.toString())
+  return (
+    rawFields(bytes, depth + 1) ?? JSON.stringify(bytes.toString(isUtf8(bytes) ? 'utf8' : 'base64'))
+  )
+}
