@@ -4,6 +4,10 @@ import { withEdits } from '@trimaran/local-cluster/processes/node-config'
 import { fetchStatus, isInternal } from '@trimaran/local-cluster/processes/node-status'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
+  withRegistry,
+  type RegistryOptions,
+} from '@trimaran/local-cluster/processes/registry-ports'
+import {
   mergeNodeSettings,
   shownSettings,
   withOverrides,
@@ -17,6 +21,7 @@ import {
   defaultDirectory,
   readPid,
   readState,
+  registryUrlsOf,
   requireNode,
   requireState,
   secretsIn,
@@ -48,7 +53,7 @@ import type { Command } from 'commander'
 import type { ClusterCommandOptions, LocalCommandOptions } from '../program/options.ts'
 import { type ConsoleLink, localLink } from './console-link.ts'
 
-interface UpOptions extends LocalCommandOptions {
+interface UpOptions extends LocalCommandOptions, RegistryOptions {
   readonly nodes: number
   readonly port: number
   readonly logDirs: number
@@ -66,14 +71,21 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   }
   if (existing !== null) warnOfIgnoredOptions(existing, options, command)
   const {
-    state: before,
+    state: edited,
     edits,
     warnings,
   } = existing === null
     ? { state: await createLocalCluster(options), edits: [], warnings: [] }
     : await withEdits(options.dir, existing)
+  const before = withRegistry(edited, options)
   const state = withOverrides(before, options.override)
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
+  const changesRegistry = registryUrlsOf(edited).join() !== registryUrlsOf(state).join()
+  if (changesRegistry && toStart.length < state.nodes.length) {
+    throw new CliError(
+      `To change the schema registry, stop the cluster first: trimaran cluster down${dirOption(options.dir)}`,
+    )
+  }
   if (toStart.length === 0) {
     throw new CliError(
       `The cluster in ${options.dir} is already running. See: trimaran cluster status --dir ${options.dir}`,
@@ -215,11 +227,13 @@ function printStartupSummary(
   },
 ): void {
   const bootstrapServers = formatBootstrapServers(state.nodes)
+  const registryUrls = registryUrlsOf(state)
   if (options.json === true) {
     printJson({
       clusterId: state.clusterId,
       bootstrapServers,
       ...(page !== null && { consoleUrl: page.url }),
+      ...(registryUrls.length > 0 && { registryUrls }),
       directory: options.dir,
       readyAfterMs: Math.round(tookMs),
       settings,
@@ -241,6 +255,7 @@ function printStartupSummary(
   )
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
+  if (registryUrls.length > 0) printLine(`  schema registry    ${bold(registryUrls.join(','))}`)
   if (page !== null) printLine(`  console            ${page.link}`)
   for (const [key, value] of Object.entries(settings)) {
     printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(reset with: up -o ${key})`)}`)

@@ -65,6 +65,12 @@ export const cluster = commandGroup(
           wholeNumber('log directories per node in a new cluster', 1),
         ),
         '--secure': 'create the cluster with TLS, ACLs, and the users admin, alice and bob',
+        '--registry': 'serve the schema registry on every node, kept across restarts',
+        '--no-registry': 'turn the schema registry off again',
+        '--registry-port <port>': wholeNumber(
+          'registry port of the first node; implies --registry (default: 8081, shifted with --port)',
+          1,
+        ),
         '-d, --detach': 'run the nodes in the background',
         '-o, --override <key=value>': repeatable(
           'a setting for every node, kept across restarts; a key without a value resets it',
@@ -74,6 +80,7 @@ export const cluster = commandGroup(
       examples: [
         'trimaran cluster up',
         'trimaran cluster up --secure',
+        'trimaran cluster up --registry',
         'trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach',
         'trimaran cluster up --override num.io.threads=4    # kept across restarts',
         'trimaran cluster up --override num.io.threads      # reset to the default',

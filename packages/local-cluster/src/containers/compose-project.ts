@@ -20,7 +20,9 @@ const composeLabels = {
   oneOff: 'com.docker.compose.oneoff',
 } as const
 const clientPort = '9092/tcp'
+const registryPort = '8081/tcp'
 const defaultPorts = [9092, 9093, 9094]
+const defaultRegistryPorts = [19_081, 19_082, 19_083]
 /** Matches the health check's start period in the compose file. */
 const startTimeoutMs = 20_000
 const startPollIntervalMs = 300
@@ -58,6 +60,8 @@ export interface NodeContainer extends NodeProcessState {
   readonly directory: string | null
   /** The published client port. */
   readonly port: number
+  /** The published schema registry, or null if there is none. */
+  readonly registryUrl: string | null
   /**
    * The host path of the client properties that commands authenticate with, or null if none are
    * needed.
@@ -113,7 +117,11 @@ export async function findNodeContainers(
 export async function findComposeBrokers(
   directory: string,
   timeoutMs: number,
-): Promise<{ readonly addresses: string; readonly clientProperties: string | null } | null> {
+): Promise<{
+  readonly addresses: string
+  readonly clientProperties: string | null
+  readonly registryUrls: readonly string[]
+} | null> {
   try {
     const nodes = await findNodeContainers(directory, timeoutMs)
     if (nodes.every(({ state }) => state === 'down')) return null
@@ -121,6 +129,9 @@ export async function findComposeBrokers(
     return {
       addresses: formatAddresses(nodes),
       clientProperties: nodes[0]?.clientProperties ?? null,
+      registryUrls: nodes
+        .filter(({ state }) => state === 'running')
+        .flatMap(({ registryUrl }) => registryUrl ?? []),
     }
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
@@ -131,7 +142,10 @@ export async function findComposeBrokers(
     const fallbackAddresses = formatAddresses(ports.map(port => ({ port })))
     if (error.reason === 'timeout')
       process.stderr.write(`${error.message} Trying ${fallbackAddresses}.\n`)
-    return { addresses: fallbackAddresses, clientProperties: null }
+    const registryUrls = defaultRegistryPorts.map(
+      (port, at) => `http://localhost:${process.env[`TRIMARAN_REGISTRY_PORT_${at + 1}`] || port}`,
+    )
+    return { addresses: fallbackAddresses, clientProperties: null, registryUrls }
   }
 }
 
@@ -186,6 +200,7 @@ function toNodeContainer(inspection: Inspection): NodeContainer {
     state: State.Paused ? 'paused' : State.Running ? 'running' : 'down',
     pid: State.Running ? State.Pid : null,
     port: Number(HostConfig.PortBindings?.[clientPort]?.[0]?.HostPort ?? 0),
+    registryUrl: publishedRegistryUrl(inspection),
     clientProperties: properties === undefined ? null : resolve(directory, properties),
     network: HostConfig.NetworkMode,
     isStarting: State.Running && State.Health?.Status === 'starting',
@@ -197,6 +212,14 @@ function toNodeContainer(inspection: Inspection): NodeContainer {
       ]),
     ),
   }
+}
+
+function publishedRegistryUrl({ Config, HostConfig }: Inspection): string | null {
+  const port = Number(HostConfig.PortBindings?.[registryPort]?.[0]?.HostPort)
+  const scheme = /^KAFKA_SCHEMA_REGISTRY_LISTENER=(https?):/m.exec(
+    Config.Env?.join('\n') ?? '',
+  )?.[1]
+  return port > 0 && scheme !== undefined ? `${scheme}://localhost:${port}` : null
 }
 
 /** Compose records the directory as the shell reports it, which may include symbolic links. */

@@ -4,7 +4,13 @@ import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { mergeNodeSettings } from './settings.ts'
 import { shellEnvironment } from './shell-environment.ts'
-import { logDirsOf, nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
+import {
+  logDirsOf,
+  nodeDirectory,
+  registryUrlsOf,
+  type LocalCluster,
+  type LocalNode,
+} from './state.ts'
 
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
@@ -33,6 +39,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['listeners', `${listener},CONTROLLER://127.0.0.1:${node.nodePort}`],
     ['advertised.listeners', listener],
     ['http.listener', `127.0.0.1:${node.httpPort}`],
+    ...registryUrlsOf(state, [node]).map(url => ['schema.registry.listener', url] as const),
     ['default.replication.factor', replicas],
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
@@ -130,8 +137,12 @@ function removalProblem(state: LocalCluster, node: LocalNode, key: string): stri
 /** The other nodes and the cluster commands connect to the assigned ports on 127.0.0.1. */
 function changeProblem(node: LocalNode, key: string, value: string): string | null {
   if (managedKeys.has(key)) return 'the cluster manages this key'
-  if (key !== 'listeners' && key !== 'http.listener') return null
-  const ports = key === 'listeners' ? [node.port, node.nodePort] : [node.httpPort]
+  const ports = new Map([
+    ['listeners', [node.port, node.nodePort]],
+    ['http.listener', [node.httpPort]],
+    ['schema.registry.listener', node.registryPort === undefined ? [] : [node.registryPort]],
+  ]).get(key)
+  if (ports === undefined) return null
   const loopback = /(?:^|\/\/)(?:127\.0\.0\.1|localhost|0\.0\.0\.0|\[::\])?:(\d+)\s*(?:,|$)/g
   const bound = new Set([...value.matchAll(loopback)].map(([, port]) => Number(port)))
   const missing = ports.find(port => !bound.has(port))

@@ -73,6 +73,7 @@ export async function joinNode(
     port: last.port + 1,
     nodePort: last.nodePort + 1,
     httpPort: last.httpPort + 1,
+    ...(last.registryPort !== undefined && { registryPort: last.registryPort + 1 }),
     joined: true,
     settings,
   }
@@ -100,11 +101,13 @@ async function securitySettings(
 }
 
 async function requireFreePorts(node: LocalNode): Promise<void> {
-  for (const port of [node.port, node.nodePort, node.httpPort]) {
+  for (const port of [node.port, node.nodePort, node.httpPort, node.registryPort]) {
+    if (port === undefined) continue
     const bindError = await probePort(port)
     if (bindError !== null) {
+      const option = port === node.registryPort ? '--registry-port' : '--port'
       throw new CliError(
-        `Port ${port} for node ${node.id} cannot be used (${bindError}). Choose other ports with --port, or stop the process that is using it.`,
+        `Port ${port} for node ${node.id} cannot be used (${bindError}). Choose other ports with ${option}, or stop the process that is using it.`,
       )
     }
   }

@@ -33,6 +33,8 @@ export interface LocalNode {
   readonly nodePort: number
   /** This port serves /healthz, /metrics and /status. */
   readonly httpPort: number
+  /** The schema registry's port, if the cluster was started with `cluster up --registry`. */
+  readonly registryPort?: number
   /**
    * True if the node joined an existing cluster. It is a quorum observer until it is added as a
    * voter.
@@ -126,6 +128,12 @@ export function requireNode<Node extends { readonly id: number }>(
 
 export const formatBootstrapServers = (nodes: readonly Pick<LocalNode, 'port'>[]): string =>
   nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
+
+/** Returns the schema registry URLs of the nodes. Empty if the registry is off. */
+export const registryUrlsOf = (state: LocalCluster, nodes = state.nodes): string[] =>
+  nodes
+    .filter(node => node.registryPort !== undefined)
+    .map(node => `${state.isSecured === true ? 'https' : 'http'}://127.0.0.1:${node.registryPort}`)
 
 export function writePid(directory: string, id: number, pid: number): void {
   writeFileSync(pidFile(directory, id), `${pid}\n`)
