@@ -1,0 +1,137 @@
+/**
+ * Decodes binary Avro into readable JSON: unions are unwrapped, bytes are base64, and numbers keep
+ * their full precision.
+ */
+import { formatBytes } from '@trimaran/common/format'
+import { SchemaError } from '../format.ts'
+import { outputBytesMax, valueDepthMax } from './avro-limits.ts'
+import { bytesToJson, doubleToJson, floatToJson, integerToJson } from './avro-scalars.ts'
+import type { Annotated, AvroType } from './avro-types.ts'
+
+const sizeText = (bytes: number): string => formatBytes(bytes, 'prose')
+
+/** @throws SchemaError if the bytes are not exactly one value of the type */
+export function decodeAvro(
+  type: AvroType,
+  bytes: Buffer,
+  { isFramed }: { readonly isFramed: boolean },
+): string {
+  const reader = new AvroReader(bytes)
+  // Confluent's serializers write a top-level `bytes` value without Avro's length prefix.
+  if (isFramed && type.kind === 'bytes') reader.remainingBytes(type)
+  else reader.value(type, 0)
+  return reader.end()
+}
+
+class AvroReader {
+  readonly #bytes: Buffer
+  #at = 0
+  #json = ''
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes
+  }
+
+  end(): string {
+    const remaining = this.#bytes.length - this.#at
+    if (remaining > 0) throw new SchemaError(`${sizeText(remaining)} remain after its last field`)
+    return this.#json
+  }
+
+  /**
+   * Every value produces output, so the output limit also stops a huge array of nulls, which
+   * consumes no input.
+   */
+  #write(text: string): void {
+    this.#json += text
+    if (this.#json.length > outputBytesMax)
+      throw new SchemaError(`it decodes to more than ${sizeText(outputBytesMax)} of JSON`)
+  }
+
+  remainingBytes(type: AvroType & Annotated): void {
+    this.#write(bytesToJson(this.#take(this.#bytes.length - this.#at), type))
+  }
+
+  value(type: AvroType, depth: number): void {
+    if (depth > valueDepthMax) throw new SchemaError(`it is nested more than ${valueDepthMax} deep`)
+    switch (type.kind) {
+      case 'null':
+        return this.#write('null')
+      case 'boolean':
+        return this.#write(this.#select(['false', 'true'], this.#take(1).readUInt8()))
+      case 'int':
+      case 'long':
+        return this.#write(integerToJson(this.#long(), type))
+      case 'float':
+        return this.#write(floatToJson(this.#take(4).readFloatLE()))
+      case 'double':
+        return this.#write(doubleToJson(this.#take(8).readDoubleLE()))
+      case 'string':
+        return this.#write(this.#string())
+      case 'bytes':
+        return this.#write(bytesToJson(this.#take(Number(this.#long())), type))
+      case 'fixed':
+        return this.#write(bytesToJson(this.#take(type.size), type))
+      case 'enum':
+        return this.#write(JSON.stringify(this.#select(type.symbols, Number(this.#long()))))
+      case 'union':
+        return this.value(this.#select(type.branches, Number(this.#long())), depth + 1)
+      case 'record':
+        this.#write('{')
+        type.fields.forEach((field, index) => {
+          this.#write(`${index === 0 ? '' : ','}${JSON.stringify(field.name)}:`)
+          this.value(field.type, depth + 1)
+        })
+        return this.#write('}')
+      case 'array':
+      case 'map':
+        return this.#blocks(type.items, type.kind === 'map', depth)
+    }
+  }
+
+  #blocks(items: AvroType, isMap: boolean, depth: number): void {
+    this.#write(isMap ? '{' : '[')
+    let separator = ''
+    for (let count; (count = Number(this.#long())) !== 0;) {
+      // A negative count is followed by the size of the block, for readers that skip it.
+      if (count < 0) this.#long()
+      for (let remaining = Math.abs(count); remaining > 0; remaining--) {
+        this.#write(isMap ? `${separator}${this.#string()}:` : separator)
+        this.value(items, depth + 1)
+        separator = ','
+      }
+    }
+    this.#write(isMap ? '}' : ']')
+  }
+
+  #select<T>(choices: readonly T[], index: number): T {
+    const choice = choices[index]
+    if (choice !== undefined) return choice
+    throw new SchemaError(
+      `index ${index} before byte ${this.#at} is out of range for ${choices.length} alternatives`,
+    )
+  }
+
+  #string(): string {
+    return JSON.stringify(this.#take(Number(this.#long())).toString())
+  }
+
+  #take(length: number): Buffer {
+    if (length < 0 || length > this.#bytes.length - this.#at) this.#throwTruncated()
+    return this.#bytes.subarray(this.#at, (this.#at += length))
+  }
+
+  #long(): bigint {
+    let raw = 0n
+    for (let shift = 0n; shift < 70n; shift += 7n) {
+      const byte = this.#bytes[this.#at++] ?? this.#throwTruncated()
+      raw |= BigInt(byte & 0x7f) << shift
+      if (byte < 0x80) return BigInt.asIntN(64, (raw >> 1n) ^ -(raw & 1n))
+    }
+    throw new SchemaError(`the number before byte ${this.#at} has more than 64 bits`)
+  }
+
+  #throwTruncated(): never {
+    throw new SchemaError('it ends in the middle of a field')
+  }
+}

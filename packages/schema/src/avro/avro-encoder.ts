@@ -1,0 +1,276 @@
+/** Encodes the JSON that the decoder prints as binary Avro. */
+import { formatBytes } from '@trimaran/common/format'
+import { SchemaError } from '../format.ts'
+import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
+import { outputBytesMax, StepBudget, valueDepthMax } from './avro-limits.ts'
+import { describeList, describePath, describeValue, type Path, rootPath } from './avro-messages.ts'
+import { bytesFromJson, describeInput, floatFromJson, integerFromJson } from './avro-scalars.ts'
+import {
+  type AvroType,
+  branchName,
+  isNamed,
+  type RecordType,
+  type UnionType,
+} from './avro-types.ts'
+
+/** JSON of 2 MB has at most a million values, and each may be tried on a few union branches. */
+const stepsMax = 4_000_000
+/** Backtracking can convert the same long string many times. */
+const charactersPerStep = 32
+
+/** Branches that keep a value exact come first, and text is a string before it is base64. */
+const branchPreference: readonly AvroType['kind'][] = [
+  'null',
+  'boolean',
+  'int',
+  'long',
+  'enum',
+  'string',
+  'fixed',
+  'bytes',
+  'double',
+  'float',
+  'array',
+  'record',
+  'map',
+]
+
+interface Position extends Path {
+  readonly depth: number
+  /** Defaults have one character per byte, and use the first union branch that matches. */
+  readonly isDefault: boolean
+}
+
+/** Returned instead of thrown, because mismatches are routine while a union branch is chosen. */
+interface Mismatch {
+  readonly position: Position
+  readonly describe: () => string
+}
+
+const descend = (parent: Position, segment: string, isDefault = parent.isDefault): Position => ({
+  parent,
+  segment,
+  isDefault,
+  depth: parent.depth + 1,
+})
+
+function describeExpected(type: AvroType): string {
+  if (type.kind === 'enum') return `one of ${describeList(type.symbols, describeValue)}`
+  if (type.kind !== 'union') return describeInput(type)
+  const describeBranch = (branch: AvroType): string =>
+    branch.kind === 'union' ? 'a union' : describeExpected(branch)
+  return `a value of the union [${describeList(type.branches, describeBranch)}]`
+}
+
+const wrongValue = (type: AvroType, value: JsonValue, position: Position): Mismatch => ({
+  position,
+  describe: () =>
+    position.isDefault
+      ? `is missing, and its default (${describeValue(value)}) is invalid`
+      : `must be ${describeExpected(type)}, but is ${describeValue(value)}`,
+})
+
+/** Like Confluent's serializers, writes a top-level `bytes` value without a length prefix. */
+export function encodeAvro(type: AvroType, json: string): Buffer {
+  const value = parseJson(json, { depthMax: valueDepthMax + 1 })
+  const writer = new AvroWriter()
+  const mismatch = writer.value(type, value, { ...rootPath(type), depth: 0, isDefault: false })
+  if (mismatch === null) return writer.end()
+  const { position, describe } = mismatch
+  throw new SchemaError(
+    `${position.parent === null ? 'the value' : `field ${describePath(position)}`} ${describe()}`,
+  )
+}
+
+class AvroWriter {
+  readonly #budget = new StepBudget(stepsMax, 'encoding the value')
+  readonly #preferredBranches = new Map<UnionType, [number, AvroType][]>()
+  #bytes = Buffer.alloc(256)
+  #length = 0
+
+  end(): Buffer {
+    return this.#bytes.subarray(0, this.#length)
+  }
+
+  value(type: AvroType, value: JsonValue, position: Position): Mismatch | null {
+    this.#budget.spend()
+    if (position.depth > valueDepthMax)
+      throw new SchemaError(`it is nested more than ${valueDepthMax} deep`)
+    if (type.kind === 'union') return this.#union(type, value, position)
+    if (type.kind === 'record' && value instanceof Map) return this.#record(type, value, position)
+    if (type.kind === 'map' && value instanceof Map) return this.#block(type.items, value, position)
+    if (type.kind === 'array' && Array.isArray(value))
+      return this.#block(type.items, value, position)
+    return this.#scalar(type, value, position) ? null : wrongValue(type, value, position)
+  }
+
+  /** Returns whether the value matched the type and was written. */
+  #scalar(type: AvroType, value: JsonValue, { isDefault, depth }: Position): boolean {
+    const text = value instanceof JsonNumber ? value.text : value
+    if (typeof text === 'string') this.#budget.spend(text.length / charactersPerStep)
+    switch (type.kind) {
+      case 'null':
+        return value === null
+      case 'boolean':
+        if (typeof value !== 'boolean') return false
+        this.#byte(Number(value))
+        return true
+      case 'int':
+      case 'long': {
+        const integer = isDefault && typeof value === 'string' ? null : integerFromJson(value, type)
+        if (integer === null) return false
+        this.#long(integer)
+        return true
+      }
+      case 'float':
+      case 'double': {
+        const number = floatFromJson(value, type)
+        if (number === null) return false
+        const offset = this.#reserve(type.kind === 'float' ? 4 : 8)
+        if (type.kind === 'float') this.#bytes.writeFloatLE(number, offset)
+        else this.#bytes.writeDoubleLE(number, offset)
+        return true
+      }
+      case 'string':
+        if (typeof value !== 'string') return false
+        this.#string(value)
+        return true
+      case 'bytes':
+      case 'fixed': {
+        const bytes = isDefault ? defaultBytes(value) : bytesFromJson(value, type)
+        if (bytes === null || (type.kind === 'fixed' && bytes.length !== type.size)) return false
+        if (type.kind === 'bytes' && depth > 0) this.#long(bytes.length)
+        const offset = this.#reserve(bytes.length)
+        this.#bytes.set(bytes, offset)
+        return true
+      }
+      case 'enum': {
+        const index = typeof value === 'string' ? type.indexes.get(value) : undefined
+        if (index === undefined) return false
+        this.#long(index)
+        return true
+      }
+      case 'record':
+      case 'array':
+      case 'map':
+      case 'union':
+        return false
+    }
+  }
+
+  #record(type: RecordType, value: JsonObject, position: Position): Mismatch | null {
+    // Otherwise a misspelled field would silently get its default.
+    for (const key of position.isDefault ? [] : value.keys()) {
+      this.#budget.spend()
+      if (type.fieldsByName.has(key)) continue
+      return {
+        position: descend(position, `.${key}`),
+        describe: () =>
+          `is not in the schema, which has [${describeList(type.fields, field => field.name)}]`,
+      }
+    }
+    for (const field of type.fields) {
+      const isMissing = !value.has(field.name)
+      const item = isMissing ? field.default : value.get(field.name)
+      const inner = descend(position, `.${field.name}`, position.isDefault || isMissing)
+      if (item === undefined)
+        return { position: inner, describe: () => 'is missing and has no default' }
+      const mismatch = this.value(field.type, item, inner)
+      if (mismatch !== null) return mismatch
+    }
+    return null
+  }
+
+  #block(type: AvroType, items: JsonValue[] | JsonObject, position: Position): Mismatch | null {
+    const count = Array.isArray(items) ? items.length : items.size
+    if (count > 0) this.#long(count)
+    for (const [key, item] of items.entries()) {
+      if (typeof key === 'string') this.#string(key)
+      const mismatch = this.value(type, item, descend(position, `[${key}]`))
+      if (mismatch !== null) return mismatch
+    }
+    this.#long(0)
+    return null
+  }
+
+  /** Tries the plain value first, so that decoder output is never mistaken for a wrapped union. */
+  #union(type: UnionType, value: JsonValue, position: Position): Mismatch | null {
+    const start = this.#length
+    const inner = { ...position, depth: position.depth + 1 }
+    const attempt = (index: number, branch: AvroType, item: JsonValue): Mismatch | null => {
+      this.#length = start
+      this.#long(index)
+      return this.value(branch, item, inner)
+    }
+    // The branch that took the most steps to fail is probably the intended one.
+    let closest = { mismatch: wrongValue(type, value, position), steps: 0 }
+    for (const [index, branch] of position.isDefault
+      ? type.branches.entries()
+      : this.#preferred(type)) {
+      const stepsBefore = this.#budget.spent
+      const mismatch = attempt(index, branch, value)
+      if (mismatch === null) return null
+      const steps = this.#budget.spent - stepsBefore
+      if (mismatch.position !== inner && steps > closest.steps) closest = { mismatch, steps }
+    }
+    const wrapped = position.isDefault ? null : unwrap(type, value)
+    return wrapped === null ? closest.mismatch : attempt(...wrapped)
+  }
+
+  #preferred(type: UnionType): readonly [number, AvroType][] {
+    const known = this.#preferredBranches.get(type)
+    if (known !== undefined) return known
+    const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
+    const branches = [...type.branches.entries()].sort(([, a], [, b]) => rank(a) - rank(b))
+    this.#preferredBranches.set(type, branches)
+    return branches
+  }
+
+  #string(text: string): void {
+    const size = Buffer.byteLength(text)
+    this.#long(size)
+    const offset = this.#reserve(size)
+    this.#bytes.write(text, offset)
+  }
+
+  #long(value: bigint | number): void {
+    const signed = BigInt(value)
+    let rest = (signed << 1n) ^ (signed >> 63n)
+    for (; rest > 0x7fn; rest >>= 7n) this.#byte(Number(rest & 0x7fn) | 0x80)
+    this.#byte(Number(rest))
+  }
+
+  #byte(byte: number): void {
+    const offset = this.#reserve(1)
+    this.#bytes[offset] = byte
+  }
+
+  /** Returns the offset to write at. It may replace the buffer, so call it before using that. */
+  #reserve(size: number): number {
+    this.#budget.spend(size / charactersPerStep)
+    const offset = this.#length
+    this.#length += size
+    if (this.#length > outputBytesMax)
+      throw new SchemaError(`it encodes to more than ${formatBytes(outputBytesMax, 'prose')}`)
+    if (this.#length > this.#bytes.length)
+      this.#bytes = Buffer.concat([this.#bytes], 2 * this.#length)
+    return offset
+  }
+}
+
+const defaultBytes = (value: JsonValue): Buffer | null =>
+  typeof value === 'string' && !/[\u0100-\uffff]/.test(value) ? Buffer.from(value, 'latin1') : null
+
+/** Avro's JSON encoding names the branch, as in `{"string": "a"}`. The namespace is optional here. */
+function unwrap(
+  { branches }: UnionType,
+  value: JsonValue,
+): [index: number, branch: AvroType, item: JsonValue] | null {
+  const [entry] = value instanceof Map && value.size === 1 ? value : []
+  if (entry === undefined) return null
+  const [name, item] = entry
+  const branch =
+    branches.find(each => branchName(each) === name) ??
+    branches.find(each => isNamed(each) && each.name === name)
+  return branch === undefined ? null : [branches.indexOf(branch), branch, item]
+}

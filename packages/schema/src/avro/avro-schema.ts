@@ -1,0 +1,82 @@
+import {
+  type CompatibilityOptions,
+  type Incompatibility,
+  type ParsedSchema,
+  SchemaError,
+  type SchemaSource,
+} from '../format.ts'
+import { findIncompatibilities } from './avro-compatibility.ts'
+import { decodeAvro } from './avro-decoder.ts'
+import { encodeAvro } from './avro-encoder.ts'
+import { describeValue } from './avro-messages.ts'
+import { type AvroDocument, parseDocument } from './avro-parser.ts'
+import { printFlattened, printSchema } from './avro-printer.ts'
+import type { AvroType, NamedType } from './avro-types.ts'
+
+interface ParsedAvro extends ParsedSchema {
+  /** Decodes data without Confluent's framing, where top-level `bytes` have a length prefix. */
+  decodeUnframed(bytes: Buffer): string
+}
+
+/** @throws SchemaError */
+export function parseAvro({ text, references, isRegistered = false }: SchemaSource): ParsedAvro {
+  const defined = new Map<string, NamedType>()
+  for (const reference of references) {
+    try {
+      parseDocument(reference.text, defined, { isStrict: false })
+    } catch (error) {
+      if (!(error instanceof SchemaError)) throw error
+      const message = `the reference ${describeValue(reference.name)} is invalid: ${error.message}`
+      throw new SchemaError(message, { cause: error })
+    }
+  }
+  return new AvroSchema(parseDocument(text, defined, { isStrict: !isRegistered }))
+}
+
+class AvroSchema implements ParsedAvro {
+  readonly type = 'AVRO'
+  readonly #root: AvroType
+  readonly #isLocal: (type: NamedType) => boolean
+
+  constructor({ root, localNames }: AvroDocument) {
+    this.#root = root
+    this.#isLocal = type => localNames.has(type.fullName)
+  }
+
+  canonical(): string {
+    return printSchema(this.#root, { isNormalized: false, isInlined: this.#isLocal })
+  }
+
+  normalized(): string {
+    return printSchema(this.#root, { isNormalized: true, isInlined: this.#isLocal })
+  }
+
+  equivalenceKey(): string {
+    return printFlattened(this.#root)
+  }
+
+  formatted(format: string): string | null {
+    if (format !== 'resolved') return null
+    return printSchema(this.#root, { isNormalized: false, isInlined: () => true })
+  }
+
+  incompatibilities(old: ParsedSchema, { direction }: CompatibilityOptions): Incompatibility[] {
+    if (!(old instanceof AvroSchema))
+      throw new SchemaError(`an AVRO schema cannot be compared with a ${old.type} schema`)
+    return findIncompatibilities(this.#root, old.#root, direction === 'backward')
+  }
+
+  encode(json: string, messageName?: string): Uint8Array {
+    if (messageName !== undefined)
+      throw new SchemaError('a message name applies only to Protobuf schemas')
+    return encodeAvro(this.#root, json)
+  }
+
+  decode(payload: Buffer): string {
+    return decodeAvro(this.#root, payload, { isFramed: true })
+  }
+
+  decodeUnframed(bytes: Buffer): string {
+    return decodeAvro(this.#root, bytes, { isFramed: false })
+  }
+}
