@@ -5,6 +5,7 @@ import {
   encodeMarkerBatch,
   type ErrorCode,
   errorCodes,
+  mayAppendAt,
   readBatchHeader,
   stampAppendTime,
   stampBatch,
@@ -69,6 +70,10 @@ export function appendAsLeader(
       const logAppendTimeMs = state.log.config.timestampType === 'LogAppendTime' ? timestampMs : -1
       const baseOffset = lastOffset - offsetDelta
       return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
+    }
+    if (!mayAppendAt(unstamped, state.logEndOffset)) {
+      const errorMessage = `conditional append failed: the log end offset is ${state.logEndOffset}`
+      return { kind: 'rejected', errorCode: errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER, errorMessage }
     }
     if (unstamped.isTransactional && marker === null)
       abortOlderTransaction(state, unstamped, leaderEpoch)
