@@ -730,6 +730,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@trimaran/schema':
         specifier: workspace:*
         version: link:../schema

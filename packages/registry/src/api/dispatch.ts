@@ -1,0 +1,98 @@
+import { SchemaError } from '@trimaran/schema/format'
+import { RegistryError } from '../core/errors.ts'
+import {
+  errorResponse,
+  pathSegments,
+  type RegistryRequest,
+  type RegistryResponse,
+} from '../exchange.ts'
+import type { SchemaStore } from '../store/schema-store.ts'
+import { Input } from './input.ts'
+import { type Route, routes } from './routes.ts'
+
+type Store = Pick<SchemaStore, 'catalog' | 'catchUp' | 'write'>
+
+const patterns = Object.entries(routes).map(([signature, route]) => {
+  const [method, ...parts] = signature.split(/[ /]+/).filter(part => part !== '')
+  return { method, parts, route }
+})
+
+const restProxy = 'the Kafka REST Proxy API'
+/** By the first segment of the path. */
+const unsupportedFeatures = new Map([
+  ['associations', 'associations'],
+  ['brokers', restProxy],
+  ['catalog', 'the stream catalog'],
+  ['consumers', restProxy],
+  ['contexts', 'contexts'],
+  ['dek-registry', 'encryption keys'],
+  ['exporters', 'exporters'],
+  ['topics', restProxy],
+  ['v3', restProxy],
+])
+
+function matchPath(
+  parts: readonly string[],
+  segments: readonly string[],
+): Map<string, string> | null {
+  const requiredCount = parts.length - (parts.at(-1)?.endsWith('?') ? 1 : 0)
+  if (segments.length < requiredCount) return null
+  const parameters = new Map<string, string>()
+  for (const [at, segment] of segments.entries()) {
+    const part = parts[at]
+    if (part?.startsWith(':')) parameters.set(part.replaceAll(/[:?]/g, ''), segment)
+    else if (part !== segment) return null
+  }
+  return parameters
+}
+
+function findRoute(request: RegistryRequest): { route: Route; input: Input } {
+  const segments = pathSegments(request.url)
+  const wanted = request.method === 'HEAD' ? 'GET' : request.method
+  const allowed = []
+  for (const { method, parts, route } of patterns) {
+    const parameters = matchPath(parts, segments)
+    if (parameters === null) continue
+    if (method === wanted) return { route, input: new Input(request, parameters) }
+    allowed.push(method)
+  }
+  const feature = unsupportedFeatures.get(segments[0] ?? '')
+  const path = `/${segments.join('/')}`
+  if (feature !== undefined)
+    throw new RegistryError('routeNotFound', `This schema registry does not support ${feature}.`)
+  if (allowed.length > 0)
+    throw new RegistryError('methodNotAllowed', `${path} allows only ${allowed.join(', ')}.`)
+  throw new RegistryError('routeNotFound', `The schema registry has no route ${path}.`)
+}
+
+function toErrorResponse(error: unknown): RegistryResponse {
+  if (error instanceof RegistryError) return errorResponse(error.code, error.message)
+  if (!(error instanceof SchemaError)) throw error
+  return toErrorResponse(new RegistryError('invalidSchema', `Invalid schema: ${error.message}.`))
+}
+
+/** Rejects only if the registry has a bug. */
+export async function dispatch(store: Store, request: RegistryRequest): Promise<RegistryResponse> {
+  try {
+    const { route, input } = findRoute(request)
+    const respond = (result: unknown): RegistryResponse => ({
+      status: 200,
+      body: typeof result === 'string' ? result : JSON.stringify(result),
+      isCacheable: route.kind === 'immutable',
+    })
+    if (route.kind === 'write')
+      return respond(await store.write(catalog => route.handle(catalog, input)))
+    if (route.kind === 'immutable') {
+      try {
+        return respond(route.handle(store.catalog, input))
+      } catch (error) {
+        // Another node may have just registered the schema.
+        if (toErrorResponse(error).status !== 404) throw error
+      }
+    }
+    await store.catchUp()
+    return respond(route.handle(store.catalog, input))
+  } catch (error) {
+    return toErrorResponse(error)
+  }
+}

@@ -1,0 +1,237 @@
+/** Confluent's REST API. A handler returns the response as a JSON value, or as the body's text. */
+import { schemaTypes } from '@trimaran/schema/format'
+import { findConflicts } from '../core/compatibility.ts'
+import { contentJson, type JsonObject, type Version } from '../core/content.ts'
+import { deleteSubject, deleteVersion } from '../core/deletes.ts'
+import { RegistryError } from '../core/errors.ts'
+import { lookUpSchema, metadataProperties, pinReferences } from '../core/lookup.ts'
+import type { Catalog } from '../core/parser.ts'
+import { type Decision, versionKey } from '../core/records.ts'
+import { register } from '../core/register.ts'
+import {
+  deleteConfig,
+  deleteMode,
+  effectiveConfig,
+  effectiveMode,
+  updateConfig,
+  updateMode,
+} from '../core/settings.ts'
+import { requireVersions, selectVersion } from '../core/versions.ts'
+import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
+import { type Input, requireValidSubject, withoutContext } from './input.ts'
+
+type Handler<T = unknown> = (catalog: Catalog, input: Input) => T
+
+export type Route =
+  /** A successful response never changes, so it is served from memory even without a leader. */
+  | { readonly kind: 'immutable'; readonly handle: Handler }
+  /** Runs after catching up with the topic. */
+  | { readonly kind: 'read'; readonly handle: Handler }
+  | { readonly kind: 'write'; readonly handle: Handler<Decision<unknown>> }
+
+const immutable = (handle: Handler): Route => ({ kind: 'immutable', handle })
+const read = (handle: Handler): Route => ({ kind: 'read', handle })
+const write = (handle: Handler<Decision<unknown>>): Route => ({ kind: 'write', handle })
+
+/** Confluent's default page size for `GET /schemas`. */
+const schemasPerPage = 1000
+
+/** Clients send `format=serialized` for every schema type, so an unknown format is not an error. */
+function schemaText({ parser }: Catalog, input: Input, version: Version): string {
+  const format = input.query.get('format')?.toLowerCase()
+  return (format ? parser.parseStored(version).formatted(format) : null) ?? version.schema
+}
+
+const schemaJson = (catalog: Catalog, input: Input, version: Version): JsonObject => ({
+  guid: version.guid,
+  ...contentJson(version),
+  schema: schemaText(catalog, input, version),
+})
+
+function versionJson(catalog: Catalog, input: Input, found: Version): JsonObject {
+  const { subject, version, id, isDeleted } = found
+  return {
+    subject,
+    version,
+    id,
+    ...schemaJson(catalog, input, found),
+    deleted: isDeleted || undefined,
+  }
+}
+
+/** Combines a function that finds a version with one that formats it. */
+const show =
+  (
+    find: Handler<Version>,
+    format: (catalog: Catalog, input: Input, version: Version) => unknown,
+  ): Handler =>
+  (catalog, input) =>
+    format(catalog, input, find(catalog, input))
+
+const includesDeleted = (input: Input): boolean =>
+  input.flag('deleted') || input.flag('deletedOnly')
+const unique = <T>(items: readonly T[]): T[] => [...new Set(items)]
+
+function requireSchema(version: Version | undefined, name: string): Version {
+  if (version === undefined) throw new RegistryError('schemaNotFound', `Schema ${name} not found`)
+  return version
+}
+
+const byId: Handler<Version> = ({ state }, input) => {
+  // The subject only selects a context, in which the ID would mean another schema.
+  withoutContext(input.query.get('subject') ?? '')
+  const id = input.parameter('id')
+  return requireSchema(/^\d+$/.test(id) ? state.byId.first(Number(id)) : undefined, id)
+}
+
+const byGuid: Handler<Version> = ({ state }, input) =>
+  requireSchema(state.byGuid.first(input.parameter('guid').toLowerCase()), input.parameter('guid'))
+
+const byVersion: Handler<Version> = ({ state }, input) => {
+  const { subject, version } = input
+  return selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
+}
+
+const byContent: Handler<Version> = (catalog, input) =>
+  lookUpSchema(catalog, input.subject, readContent(input.json()), includesDeleted(input))
+
+const byMetadata: Handler<Version> = ({ state }, input) => {
+  const values = input.query.getAll('value')
+  const found = requireVersions(state, input.subject, includesDeleted(input)).findLast(each =>
+    input.query.getAll('key').every((key, at) => metadataProperties(each)[key] === values[at]),
+  )
+  return requireSchema(found, 'with this metadata')
+}
+
+const versionsWithId: Handler<Version[]> = (catalog, input) =>
+  catalog.state.byId
+    .all(byId(catalog, input).id)
+    .filter(each => includesDeleted(input) || !each.isDeleted)
+
+const listSubjects: Handler<string[]> = ({ state }, input) => {
+  const prefix = withoutContext(input.query.get('subjectPrefix') ?? '')
+  const subjects = state.subjects().filter(subject => subject.startsWith(prefix))
+  const isLive = (subject: string): boolean => state.versions(subject).length > 0
+  if (input.flag('deletedOnly')) return subjects.filter(subject => !isLive(subject))
+  return input.flag('deleted') ? subjects : subjects.filter(isLive)
+}
+
+const listVersions: Handler = ({ state }, input) => {
+  const versions = requireVersions(state, input.subject, includesDeleted(input))
+    .filter(each => each.isDeleted || !input.flag('deletedOnly'))
+    .map(each => (each.isDeleted && input.flag('deletedAsNegative') ? -each.version : each.version))
+  return input.page(versions)
+}
+
+const listSchemas: Handler = (catalog, input) => {
+  const versions = listSubjects(catalog, input).flatMap(subject =>
+    catalog.state
+      .versions(subject, includesDeleted(input))
+      .slice(input.flag('latestOnly') ? -1 : 0),
+  )
+  return input.page(versions, schemasPerPage).map(each => versionJson(catalog, input, each))
+}
+
+const listReferrers: Handler = ({ state }, input) => {
+  const target = selectVersion(requireVersions(state, input.subject, true), input.version)
+  const referrers = state.referrers.all(versionKey(target)).filter(each => !each.isDeleted)
+  return input.page(unique(referrers.map(each => each.id)).sort((a, b) => a - b))
+}
+
+const registerSchema: Handler<Decision<unknown>> = (catalog, input) => {
+  const { records, result } = register(catalog, readRegistration(input))
+  const { id, version } = result
+  return { records, result: { id, version, ...schemaJson(catalog, input, result) } }
+}
+
+const checkCompatibility: Handler = (catalog, input) => {
+  let versions = catalog.state.versions(input.subject)
+  if (input.parameter('version') !== '')
+    versions =
+      input.version === 'latest' ? versions.slice(-1) : [selectVersion(versions, input.version)]
+  const content = pinReferences(catalog.state, readContent(input.json()))
+  const parsed = catalog.parser.parseSubmitted(content, false)
+  const messages = findConflicts(catalog, input.subject, parsed, versions)
+  return {
+    is_compatible: messages.length === 0,
+    messages: input.flag('verbose') ? messages : undefined,
+  }
+}
+
+const getConfig: Handler = ({ state }, input) => {
+  const { scope } = input
+  if (scope === null || state.configs.has(scope) || input.flag('defaultToGlobal'))
+    return effectiveConfig(state, scope)
+  throw new RegistryError(
+    'configNotFound',
+    `Subject '${scope}' does not have subject-level compatibility configured`,
+  )
+}
+
+const getMode: Handler = ({ state }, input) => {
+  const { scope } = input
+  if (scope === null || state.modes.has(scope) || input.flag('defaultToGlobal'))
+    return { mode: effectiveMode(state, scope) }
+  throw new RegistryError(
+    'modeNotFound',
+    `Subject '${scope}' does not have subject-level mode configured`,
+  )
+}
+
+/** `:name` is a path parameter, and `:name?` an optional one. */
+export const routes: Readonly<Record<string, Route>> = {
+  'GET /': immutable(() => ({})),
+  'POST /': read(() => ({})),
+  'GET /contexts': immutable(() => ['.']),
+  // Serializers ask for a topic's associated subjects before they fall back to the topic name.
+  'GET /associations/resources/:namespace/:name?': immutable(() => []),
+
+  'GET /schemas': read(listSchemas),
+  'GET /schemas/types': immutable(() => schemaTypes),
+  'GET /schemas/ids/:id': immutable(show(byId, schemaJson)),
+  'GET /schemas/ids/:id/schema': immutable(show(byId, schemaText)),
+  'GET /schemas/ids/:id/subjects': read((catalog, input) =>
+    input.page(unique(versionsWithId(catalog, input).map(each => each.subject))),
+  ),
+  'GET /schemas/ids/:id/versions': read((catalog, input) =>
+    input.page(
+      versionsWithId(catalog, input).map(({ subject, version }) => ({ subject, version })),
+    ),
+  ),
+  'GET /schemas/guids/:guid': immutable(show(byGuid, schemaJson)),
+  'GET /schemas/guids/:guid/ids': read((catalog, input) => [
+    { context: '.', id: byGuid(catalog, input).id },
+  ]),
+
+  'GET /subjects': read((catalog, input) => input.page(listSubjects(catalog, input))),
+  'POST /subjects/:subject': read(show(byContent, versionJson)),
+  'DELETE /subjects/:subject': write(({ state }, input) =>
+    deleteSubject(state, input.subject, input.flag('permanent')),
+  ),
+  'GET /subjects/:subject/metadata': read(show(byMetadata, versionJson)),
+  'GET /subjects/:subject/versions': read(listVersions),
+  'POST /subjects/:subject/versions': write(registerSchema),
+  'GET /subjects/:subject/versions/:version': read(show(byVersion, versionJson)),
+  'DELETE /subjects/:subject/versions/:version': write(({ state }, input) =>
+    deleteVersion(state, input.subject, input.version, input.flag('permanent')),
+  ),
+  'GET /subjects/:subject/versions/:version/schema': read(show(byVersion, schemaText)),
+  'GET /subjects/:subject/versions/:version/referencedby': read(listReferrers),
+  'POST /compatibility/subjects/:subject/versions/:version?': read(checkCompatibility),
+
+  'GET /config/:subject?': read(getConfig),
+  'PUT /config/:subject?': write(({ state }, input) =>
+    updateConfig(state, requireValidSubject(input.scope), readConfigChanges(input.json())),
+  ),
+  'DELETE /config/:subject?': write(({ state }, input) => deleteConfig(state, input.scope)),
+  'GET /mode/:subject?': read(getMode),
+  'PUT /mode/:subject?': write(({ state }, input) =>
+    updateMode(
+      state,
+      requireValidSubject(input.scope),
+      readMode(input.json()),
+      input.flag('force'),
+    ),
+  ),
+  'DELETE /mode/:subject?': write(({ state }, input) => deleteMode(state, input.scope)),
+}

@@ -1,0 +1,48 @@
+import { type ParsedSchema, SchemaError } from '@trimaran/schema/format'
+import type { Version } from './content.ts'
+import type { Catalog } from './parser.ts'
+import { effectiveConfig } from './settings.ts'
+
+const messagesMax = 10
+const skipCheck = 'use a new subject, or set the compatibility level of this subject to NONE'
+
+/**
+ * Checks a schema at the subject's level, and explains its conflicts with the newest version that
+ * has any. `versions` lists the oldest first.
+ */
+export function findConflicts(
+  { state, parser }: Catalog,
+  subject: string,
+  parsed: ParsedSchema,
+  versions: readonly Version[],
+): string[] {
+  const { compatibilityLevel: level, compatibilityPolicy } = effectiveConfig(state, subject)
+  if (level === 'NONE') return []
+  const isLenient = compatibilityPolicy === 'LENIENT'
+  const directions = (['backward', 'forward'] as const).filter(
+    direction => level.startsWith('FULL') || level.startsWith(direction.toUpperCase()),
+  )
+  const compareWith = (old: Version): string[] => {
+    const conflict = `Not ${level} compatible with version ${old.version}`
+    if (old.schemaType !== parsed.type)
+      return [
+        `${conflict}: the schema type changed from ${old.schemaType} to ${parsed.type}. Fix: ${skipCheck}.`,
+      ]
+    try {
+      const oldSchema = parser.parseStored(old)
+      return directions
+        .flatMap(direction => parsed.incompatibilities(oldSchema, { direction, isLenient }))
+        .map(({ path, problem, fix }) => `${conflict} at ${path}: ${problem}. Fix: ${fix}.`)
+    } catch (error) {
+      if (!(error instanceof SchemaError)) throw error
+      return [`Cannot compare with version ${old.version}: ${error.message}. Fix: ${skipCheck}.`]
+    }
+  }
+  for (const old of level.endsWith('_TRANSITIVE') ? versions.toReversed() : versions.slice(-1)) {
+    const messages = [...new Set(compareWith(old))]
+    if (messages.length > messagesMax)
+      return [...messages.slice(0, messagesMax), 'Further conflicts are not shown.']
+    if (messages.length > 0) return messages
+  }
+  return []
+}

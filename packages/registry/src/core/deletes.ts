@@ -1,0 +1,118 @@
+import type { Version } from './content.ts'
+import { RegistryError } from './errors.ts'
+import {
+  type Decision,
+  highestIdRecord,
+  scopeKey,
+  scopeRecord,
+  versionKey,
+  versionRecord,
+} from './records.ts'
+import { requireWritable } from './settings.ts'
+import type { RegistryState } from './state.ts'
+import {
+  describeVersion,
+  requireVersions,
+  selectVersion,
+  type VersionSelector,
+} from './versions.ts'
+
+/** With the longest subject and two spellings of each key, their tombstones still fit in a batch. */
+const keysPerBatchMax = 200
+
+/** A soft-deleted schema still decodes records, so its references must not be removed. */
+function requireUnreferenced(
+  state: RegistryState,
+  versions: readonly Version[],
+  isPermanent: boolean,
+): void {
+  const deleted = new Set(versions)
+  for (const version of versions) {
+    const referrer = state.referrers
+      .all(versionKey(version))
+      .find(each => !deleted.has(each) && (isPermanent || !each.isDeleted))
+    if (referrer === undefined) continue
+    throw new RegistryError(
+      'referenced',
+      `Cannot delete ${describeVersion(version)}, because ${describeVersion(referrer)} references it. ${isPermanent ? 'Permanently delete' : 'Delete'} that version first.`,
+    )
+  }
+}
+
+function removeKeys<T>(
+  state: RegistryState,
+  keys: readonly string[],
+  result: T,
+  lastKeys: readonly string[] = [],
+): Decision<T> {
+  const hasMore = keys.length > keysPerBatchMax
+  const batch = hasMore ? keys.slice(0, keysPerBatchMax) : [...keys, ...lastKeys]
+  const tombstones = batch.flatMap(key => state.tombstones(key))
+  return { records: [highestIdRecord(state.highestId), ...tombstones], result, hasMore }
+}
+
+/** The keys to remove together with a subject's last version. */
+const subjectKeys = (subject: string): string[] =>
+  (['DELETE_SUBJECT', 'CONFIG', 'MODE'] as const).map(type => scopeKey(type, subject))
+
+export function deleteVersion(
+  state: RegistryState,
+  subject: string,
+  selector: VersionSelector,
+  isPermanent: boolean,
+): Decision<number> {
+  const versions = requireVersions(state, subject, isPermanent || selector !== 'latest')
+  const target = selectVersion(
+    isPermanent && selector === 'latest' ? versions.slice(-1) : versions,
+    selector,
+  )
+  requireWritable(state, subject)
+  const name = `Subject '${subject}' Version ${target.version}`
+  if (isPermanent && !target.isDeleted)
+    throw new RegistryError('versionNotSoftDeleted', `${name} ${notSoftDeleted}`)
+  if (!isPermanent && target.isDeleted)
+    throw new RegistryError('versionSoftDeleted', `${name} ${alreadySoftDeleted}`)
+  requireUnreferenced(state, [target], isPermanent)
+  const result = target.version
+  if (!isPermanent) return { records: [versionRecord({ ...target, isDeleted: true })], result }
+  const keys = [...state.clearedKeys.all(subject), versionKey(target)]
+  return removeKeys(state, keys, result, versions.length === 1 ? subjectKeys(subject) : [])
+}
+
+const notSoftDeleted = 'was not deleted first. Delete it without ?permanent=true, then retry.'
+const alreadySoftDeleted = 'was soft deleted. Add ?permanent=true to delete it permanently.'
+
+export function deleteSubject(
+  state: RegistryState,
+  subject: string,
+  isPermanent: boolean,
+): Decision<number[]> {
+  const all = requireVersions(state, subject, true)
+  const live = all.filter(each => !each.isDeleted)
+  requireWritable(state, subject)
+  if (isPermanent && live.length > 0)
+    throw new RegistryError('subjectNotSoftDeleted', `Subject '${subject}' ${notSoftDeleted}`)
+  if (!isPermanent && live.length === 0)
+    throw new RegistryError('subjectSoftDeleted', `Subject '${subject}' ${alreadySoftDeleted}`)
+  const targets = isPermanent ? all : live
+  requireUnreferenced(state, targets, isPermanent)
+  const result = targets.map(each => each.version)
+  // Only the previous DELETE_SUBJECT record keeps cleared versions from reappearing.
+  const cleared = state.clearedKeys.all(subject)
+  if (cleared.length > 0) return { ...removeKeys(state, cleared, result), hasMore: true }
+  if (isPermanent)
+    return removeKeys(state, all.map(versionKey).reverse(), result, subjectKeys(subject))
+  // This record replaces the previous one, so it must also cover the soft-deleted versions.
+  const version = all.at(-1)?.version
+  return { records: [scopeRecord('DELETE_SUBJECT', subject, { version })], result }
+}
+
+/** Removes all versions and settings, regardless of modes and references. */
+export function deleteEverything(state: RegistryState): Decision<void> {
+  const keys = [
+    ...state.subjects().flatMap(subject => state.versions(subject, true).map(versionKey)),
+    ...[...state.configs.keys()].map(scope => scopeKey('CONFIG', scope)),
+    ...[...state.modes.keys()].map(scope => scopeKey('MODE', scope)),
+  ]
+  return keys.length === 0 ? { records: [], result: undefined } : removeKeys(state, keys, undefined)
+}

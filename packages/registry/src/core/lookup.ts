@@ -1,0 +1,98 @@
+/** Finds the version of a subject that matches a submitted schema. */
+import { isDeepStrictEqual } from 'node:util'
+import {
+  type Content,
+  isObject,
+  isSameSchema,
+  type JsonObject,
+  type Reference,
+  type Version,
+} from './content.ts'
+import { RegistryError } from './errors.ts'
+import { type Catalog, computeFingerprint } from './parser.ts'
+import type { RegistryState } from './state.ts'
+import { requireVersions } from './versions.ts'
+
+/** Clients add this property to register an earlier schema again as the latest version. */
+export const versionProperty = 'confluent:version'
+
+export const metadataProperties = ({ metadata }: Content): JsonObject =>
+  isObject(metadata?.['properties']) ? metadata['properties'] : {}
+
+const comparableMetadata = (content: Content): JsonObject => ({
+  ...content.metadata,
+  properties: { ...metadataProperties(content), [versionProperty]: undefined },
+})
+
+export const hasSameMetadata = (a: Content, b: Content): boolean =>
+  isDeepStrictEqual(comparableMetadata(a), comparableMetadata(b)) &&
+  isDeepStrictEqual(a.ruleSet ?? {}, b.ruleSet ?? {})
+
+export const inheritMetadata = (content: Content, previous: Content | undefined): Content => ({
+  ...content,
+  metadata: content.metadata ?? previous?.metadata,
+  ruleSet: content.ruleSet ?? previous?.ruleSet,
+})
+
+/** Replaces version −1 in references with the latest version, so that their meaning is fixed. */
+export function pinReferences(state: RegistryState, content: Content): Content {
+  const references = content.references.map(reference => {
+    if (reference.version !== -1) return reference
+    return { ...reference, version: state.versions(reference.subject).at(-1)?.version ?? -1 }
+  })
+  return { ...content, references }
+}
+
+export const sortReferences = (references: readonly Reference[]): Reference[] =>
+  references.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name))
+
+/**
+ * Yields the versions with the same schema, ignoring metadata: exact matches first, then other
+ * spellings, each newest first. Comparing text is not enough, because another registry may have
+ * printed the stored schema differently.
+ */
+export function* matchingVersions(
+  { state, parser }: Catalog,
+  content: Content,
+  versions: readonly Version[],
+  isNormalized: boolean,
+): Generator<Version> {
+  const candidates = versions
+    .filter(each => each.schemaType === content.schemaType && state.ownsId(each))
+    .reverse()
+  if (candidates.length === 0) return
+  yield* candidates.filter(each => isSameSchema(each, content))
+  const wanted = computeFingerprint(parser.parseSubmitted(content, true))
+  const references = sortReferences(content.references)
+  const hasSameReferences = (each: Version): boolean =>
+    isDeepStrictEqual(sortReferences(each.references), references)
+  for (const each of candidates)
+    if (hasSameReferences(each) && parser.fingerprint(each)?.canonical === wanted.canonical)
+      yield each
+  for (const each of candidates) {
+    // Generated Avro classes inline the types that the registered schema references.
+    const mayBeInlined = references.length === 0 && each.references.length > 0
+    const mayMatch = mayBeInlined || (isNormalized && hasSameReferences(each))
+    if (mayMatch && parser.fingerprint(each)?.equivalent === wanted.equivalent) yield each
+  }
+}
+
+export function lookUpSchema(
+  catalog: Catalog,
+  subject: string,
+  submitted: Content,
+  includesDeleted: boolean,
+): Version {
+  const versions = requireVersions(catalog.state, subject, includesDeleted)
+  const content = pinReferences(catalog.state, submitted)
+  // Serializers send no metadata, and should still find a version that has some.
+  let withMetadata: Version | undefined
+  for (const each of matchingVersions(catalog, content, versions, true)) {
+    if (hasSameMetadata(each, content)) return each
+    if (hasSameMetadata(each, inheritMetadata(content, each))) withMetadata ??= each
+  }
+  if (withMetadata !== undefined) return withMetadata
+  // An invalid schema gets its own error.
+  catalog.parser.parseSubmitted(content, true)
+  throw new RegistryError('schemaNotFound', 'Schema not found')
+}

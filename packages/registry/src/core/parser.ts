@@ -1,0 +1,128 @@
+/** Parses schemas together with their references, and caches the results for stored versions. */
+import { hash } from 'node:crypto'
+import {
+  type ParsedSchema,
+  SchemaError,
+  type SchemaSource,
+  schemaTypes,
+} from '@trimaran/schema/format'
+import { parseSchema } from '@trimaran/schema/parse'
+import type { Content, Version } from './content.ts'
+import { referenceCountMax, referencedBytesMax } from './limits.ts'
+import { versionKey } from './records.ts'
+import type { RegistryState } from './state.ts'
+import { describeVersion } from './versions.ts'
+
+/** The total source size of cached schemas, which take about 30 times as much memory. */
+const cachedBytesMax = 2_000_000
+const cacheEntryOverheadBytes = 500
+
+/** Hashes that identify a schema's spellings, and are small enough to keep for every version. */
+export interface Fingerprint {
+  readonly canonical: string
+  readonly equivalent: string
+}
+
+export const computeFingerprint = (parsed: ParsedSchema): Fingerprint => ({
+  canonical: hash('sha256', parsed.canonical(), 'base64'),
+  equivalent: hash('sha256', parsed.equivalenceKey(), 'base64'),
+})
+
+/** Returns the transitive references in dependency order. */
+function collectReferences(state: RegistryState, root: Content): SchemaSource['references'] {
+  const collected = new Map<string, { name: string; text: string }>()
+  const ancestors = new Set<Content>()
+  let sizeBytes = 0
+  const visit = (content: Content): void => {
+    ancestors.add(content)
+    for (const reference of content.references) {
+      const key = versionKey(reference) + reference.name
+      if (collected.has(key)) continue
+      const target = state.version(reference.subject, reference.version)
+      const clause = `it references ${describeVersion(reference)}`
+      if (target === undefined)
+        throw new SchemaError(`${clause}, which does not exist; register it first`)
+      if (target.schemaType !== root.schemaType)
+        throw new SchemaError(
+          `${clause}, whose type is ${target.schemaType} instead of ${root.schemaType}`,
+        )
+      if (ancestors.has(target)) throw new SchemaError(`${clause}, whose references form a cycle`)
+      if (collected.size + ancestors.size > referenceCountMax)
+        throw new SchemaError(
+          `it has more than ${referenceCountMax} direct and transitive references`,
+        )
+      sizeBytes += Buffer.byteLength(target.schema)
+      if (sizeBytes > referencedBytesMax)
+        throw new SchemaError(
+          `the schemas that it references exceed ${referencedBytesMax} bytes in total`,
+        )
+      visit(target)
+      collected.set(key, { name: reference.name, text: target.schema })
+    }
+    ancestors.delete(content)
+  }
+  visit(root)
+  return [...collected.values()]
+}
+
+function parseWithReferences(state: RegistryState, content: Content, isRegistered: boolean) {
+  const type = schemaTypes.find(each => each === content.schemaType)
+  if (type === undefined)
+    throw new SchemaError(`the schema type must be one of ${schemaTypes.join(', ')}`)
+  const references = collectReferences(state, content)
+  const ownBytes = content.schema.length + cacheEntryOverheadBytes
+  return {
+    parsed: parseSchema(type, { text: content.schema, references, isRegistered }),
+    sizeBytes: references.reduce((sum, { text }) => sum + text.length, ownBytes),
+  }
+}
+
+/** A referenced version cannot be removed, so a cached result stays valid for its version. */
+export class SchemaParser {
+  readonly #state: RegistryState
+  /** The least recently used entry is first. */
+  readonly #cache = new Map<Version, ReturnType<typeof parseWithReferences>>()
+  readonly #fingerprints = new WeakMap<Version, Fingerprint>()
+  #cachedBytes = 0
+
+  constructor(state: RegistryState) {
+    this.#state = state
+  }
+
+  /** @throws SchemaError */
+  parseSubmitted(content: Content, isRegistered: boolean): ParsedSchema {
+    return parseWithReferences(this.#state, content, isRegistered).parsed
+  }
+
+  /** @throws SchemaError */
+  parseStored(version: Version): ParsedSchema {
+    const entry = this.#cache.get(version) ?? parseWithReferences(this.#state, version, true)
+    if (!this.#cache.delete(version)) this.#cachedBytes += entry.sizeBytes
+    this.#cache.set(version, entry)
+    for (const [oldest, { sizeBytes }] of this.#cache) {
+      if (this.#cachedBytes <= cachedBytesMax) break
+      this.#cache.delete(oldest)
+      this.#cachedBytes -= sizeBytes
+    }
+    return entry.parsed
+  }
+
+  /** Returns null for a version that cannot be parsed, which matches only its exact text. */
+  fingerprint(version: Version): Fingerprint | null {
+    try {
+      const fingerprint =
+        this.#fingerprints.get(version) ?? computeFingerprint(this.parseStored(version))
+      this.#fingerprints.set(version, fingerprint)
+      return fingerprint
+    } catch (error) {
+      if (error instanceof SchemaError) return null
+      throw error
+    }
+  }
+}
+
+/** What a request reads: the state, and the parser for that state. */
+export interface Catalog {
+  readonly state: RegistryState
+  readonly parser: SchemaParser
+}

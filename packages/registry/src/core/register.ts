@@ -1,0 +1,177 @@
+import { SchemaError } from '@trimaran/schema/format'
+import { findConflicts } from './compatibility.ts'
+import { computeGuid, type Content, isSameContent, type Version } from './content.ts'
+import { RegistryError } from './errors.ts'
+import { int32Max, storedBytesMax, versionBytesMax } from './limits.ts'
+import {
+  hasSameMetadata,
+  inheritMetadata,
+  matchingVersions,
+  metadataProperties,
+  pinReferences,
+  sortReferences,
+  versionProperty,
+} from './lookup.ts'
+import type { Catalog } from './parser.ts'
+import { type Decision, versionRecord } from './records.ts'
+import { effectiveConfig, effectiveMode, requireWritable } from './settings.ts'
+import type { RegistryState } from './state.ts'
+import { describeVersion, type VersionSelector } from './versions.ts'
+
+export interface Registration {
+  readonly subject: string
+  /** Without schema text, it changes the metadata or rules of the latest version. */
+  readonly content: Content
+  readonly id: number | null
+  /** The version that the schema must have afterwards. */
+  readonly version: VersionSelector | null
+  readonly isNormalized: boolean
+}
+
+/** @throws RegistryError, SchemaError */
+export function register(catalog: Catalog, request: Registration): Decision<Version> {
+  const { state } = catalog
+  const { subject, id } = request
+  const registration = {
+    ...request,
+    content: pinReferences(state, withSchemaText(state, request)),
+    isNormalized: request.isNormalized || effectiveConfig(state, subject)['normalize'] === true,
+  }
+  const isImport = effectiveMode(state, subject) === 'IMPORT'
+  if (isImport && id !== null) return importVersion(catalog, registration, id)
+  // Producers register their schema whenever they start, so this succeeds in every mode.
+  const existing = findExisting(catalog, registration)
+  if (existing !== undefined) return { records: [], result: existing }
+  requireWritable(state, subject)
+  if (isImport)
+    throw new RegistryError(
+      'notPermitted',
+      `Subject '${subject}' is in import mode. Specify the schema's id, or set the mode to READWRITE.`,
+    )
+  if (id !== null)
+    throw new RegistryError(
+      'notPermitted',
+      `Subject '${subject}' is not in import mode. Omit the id, or set the mode to IMPORT.`,
+    )
+  return addVersion(catalog, registration)
+}
+
+function withSchemaText(state: RegistryState, { subject, content }: Registration): Content {
+  if (content.schema.trim() !== '') return content
+  const latest = state.versions(subject).at(-1)
+  if (latest === undefined || (content.metadata ?? content.ruleSet) === undefined)
+    throw new SchemaError('the "schema" field is missing or empty')
+  const { schemaType, references, schema } = latest
+  return { ...content, schemaType, references, schema }
+}
+
+function findExisting(catalog: Catalog, registration: Registration): Version | undefined {
+  const { subject, content, id, version, isNormalized } = registration
+  const live = catalog.state.versions(subject)
+  const wanted = version === 'latest' ? live.at(-1)?.version : version
+  const candidates = live.filter(
+    each => (wanted ?? each.version) === each.version && (id ?? each.id) === each.id,
+  )
+  const inherited = inheritMetadata(content, live.at(-1))
+  for (const each of matchingVersions(catalog, content, candidates, isNormalized))
+    if (hasSameMetadata(each, content) || hasSameMetadata(each, inherited)) return each
+  return undefined
+}
+
+const nextVersion = (state: RegistryState, subject: string): number =>
+  (state.versions(subject, true).at(-1)?.version ?? 0) + 1
+
+function addVersion(catalog: Catalog, registration: Registration): Decision<Version> {
+  const { state, parser } = catalog
+  const { subject, content: submitted, version: requested, isNormalized } = registration
+  const version = nextVersion(state, subject)
+  if (typeof requested === 'number' && requested !== version)
+    throw new SchemaError(`version ${requested} was requested, but the next version is ${version}`)
+  const deleted = submitted.references.find(
+    each => state.version(each.subject, each.version)?.isDeleted,
+  )
+  if (deleted !== undefined)
+    throw new SchemaError(`it references ${describeVersion(deleted)}, which is deleted`)
+  const parsed = parser.parseSubmitted(submitted, false)
+  const live = state.versions(subject)
+  const conflicts = findConflicts(catalog, subject, parsed, live)
+  if (conflicts.length > 0)
+    throw new RegistryError(
+      'incompatible',
+      `Schema being registered is incompatible with an earlier schema for subject "${subject}". ${conflicts.join(' ')}`,
+    )
+  const content = {
+    ...inheritMetadata(submitted, live.at(-1)),
+    schema: isNormalized ? parsed.normalized() : parsed.canonical(),
+    references: isNormalized ? sortReferences(submitted.references) : submitted.references,
+  }
+  const properties = metadataProperties(content)
+  if (requested !== null || versionProperty in properties)
+    content.metadata = {
+      ...content.metadata,
+      properties: { ...properties, [versionProperty]: String(version) },
+    }
+  const guid = computeGuid(content)
+  const same = state.byGuid
+    .all(guid)
+    .find(each => isSameContent(each, content) && state.ownsId(each))
+  const id = same?.id ?? state.highestId + 1
+  return storeVersion(state, { ...content, subject, version, id, guid, isDeleted: false })
+}
+
+/** Stores the text unchanged, so that the schema keeps its GUID. */
+function importVersion(
+  { state, parser }: Catalog,
+  registration: Registration,
+  id: number,
+): Decision<Version> {
+  const { subject, content, version: requested } = registration
+  parser.parseSubmitted(content, true)
+  const owner = state.byId.first(id)
+  if (owner !== undefined && !isSameContent(owner, content))
+    throw new RegistryError(
+      'notPermitted',
+      `ID ${id} already belongs to a different schema, ${describeVersion(owner)}. Import this schema with another ID.`,
+    )
+  const version =
+    typeof requested === 'number'
+      ? requested
+      : (state.versions(subject).find(each => each.id === id)?.version ??
+        nextVersion(state, subject))
+  const existing = state.version(subject, version)
+  if (existing !== undefined && (existing.id !== id || !state.ownsId(existing)))
+    throw new RegistryError(
+      'notPermitted',
+      `Cannot overwrite ${describeVersion(existing)}, which has ID ${existing.id}. Delete it permanently first, or import another version.`,
+    )
+  if (existing?.isDeleted === false) return { records: [], result: existing }
+  return storeVersion(state, {
+    ...content,
+    subject,
+    version,
+    id,
+    guid: computeGuid(content),
+    isDeleted: false,
+  })
+}
+
+function storeVersion(state: RegistryState, version: Version): Decision<Version> {
+  if (version.id > int32Max || version.version > int32Max)
+    throw new RegistryError(
+      'notPermitted',
+      `The next ID or version would exceed ${int32Max}. Register the schema in IMPORT mode, with an unused ID and version.`,
+    )
+  const record = versionRecord(version)
+  const sizeBytes = Buffer.byteLength(record.value ?? '')
+  if (sizeBytes > versionBytesMax)
+    throw new RegistryError(
+      'tooLarge',
+      `The schema takes ${sizeBytes} bytes when stored, and the limit is ${versionBytesMax}. Move some of its types to referenced schemas.`,
+    )
+  if (state.storedBytes + sizeBytes > storedBytesMax)
+    throw new RegistryError(
+      'tooLarge',
+      `The registry has reached its limit of ${storedBytesMax} bytes of schemas. Permanently delete versions that no record uses.`,
+    )
+  return { records: [record], result: version }
+}

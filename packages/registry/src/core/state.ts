@@ -1,0 +1,173 @@
+import { isSameContent, type JsonObject, type Version } from './content.ts'
+import { MultiMap } from './multi-map.ts'
+import { decodeRecord, salvageId, UnreadableRecordError, versionKey } from './records.ts'
+import type { Change, Scope, StoredRecord } from './records.ts'
+
+/** Confluent qualifies a subject with its context, as in `:.staging:orders`. */
+export const hasContext = (subject: string): boolean => subject.startsWith(':.')
+
+/** Settings that change Confluent's behavior, and that this registry does not implement. */
+export const unsupportedSettings = (config: JsonObject): string[] =>
+  [
+    'alias',
+    'compatibilityGroup',
+    'defaultMetadata',
+    'defaultRuleSet',
+    'overrideMetadata',
+    'overrideRuleSet',
+    'validateFields',
+    'validateRules',
+  ].filter(name => Boolean(config[name]))
+
+/**
+ * The result of replaying the schemas topic. Replay parses no schema and enforces no rule, so that
+ * it accepts whatever another registry or release has stored.
+ */
+export class RegistryState {
+  readonly configs = new Map<Scope, JsonObject>()
+  readonly modes = new Map<Scope, string>()
+  /** If another registry gave one ID to two schemas, the ID resolves to the first. */
+  readonly byId = new MultiMap<number, Version>()
+  readonly byGuid = new MultiMap<string, Version>()
+  /** The versions that reference a version, by its `versionKey`. */
+  readonly referrers = new MultiMap<string, Version>()
+  /** Other spellings of each canonical key. Compaction needs a tombstone for every one. */
+  readonly #keySpellings = new MultiMap<string, string>()
+  /** By subject, the keys of versions that CLEAR_SUBJECT removed without a tombstone. */
+  readonly clearedKeys = new MultiMap<string, string>()
+  highestId = 0
+  /** The total record size of all versions. */
+  storedBytes = 0
+  /** Incremented when a version is removed or replaced, which invalidates caches. */
+  removalCount = 0
+  readonly #subjects = new Map<string, Map<number, Version>>()
+  readonly #recordBytes = new Map<Version, number>()
+  #lastSequence = -1
+
+  /** Includes soft-deleted subjects. */
+  subjects(): string[] {
+    return [...this.#subjects.keys()].sort()
+  }
+
+  version(subject: string, version: number): Version | undefined {
+    return this.#subjects.get(subject)?.get(version)
+  }
+
+  /** Returns the oldest version first. */
+  versions(subject: string, includesDeleted = false): Version[] {
+    return [...(this.#subjects.get(subject)?.values() ?? [])]
+      .filter(each => includesDeleted || !each.isDeleted)
+      .sort((a, b) => a.version - b.version)
+  }
+
+  /** Whether a consumer that looks up the version's ID gets this version's schema. */
+  ownsId(version: Version): boolean {
+    return isSameContent(version, this.byId.first(version.id) ?? version)
+  }
+
+  /** Applies one record. Returns a warning for the operator if it has no or only partial effect. */
+  replay(record: StoredRecord, offset: number): string | null {
+    let decoded
+    try {
+      decoded = decodeRecord(record)
+    } catch (error) {
+      if (!(error instanceof UnreadableRecordError)) throw error
+      this.highestId = Math.max(this.highestId, salvageId(record))
+      return `it was skipped because ${error.message}`
+    }
+    if (decoded === null) return null
+    const { canonicalKey, sequence, change } = decoded
+    if (record.value === null) this.#keySpellings.delete(canonicalKey, record.key)
+    else if (record.key !== canonicalKey) this.#keySpellings.add(canonicalKey, record.key)
+    if (record.value !== null && sequence !== null) {
+      // Redpanda leaves the loser of a write conflict in the log. Mirroring shifts offsets, so a
+      // loser is recognized by its repeated sequence number.
+      if (sequence !== offset && sequence <= this.#lastSequence) return null
+      this.#lastSequence = sequence
+    }
+    return change && this.#apply(change, Buffer.byteLength(record.value ?? ''))
+  }
+
+  #apply(change: Change, recordBytes: number): string | null {
+    switch (change.kind) {
+      case 'putVersion':
+        return this.#put(change.version, recordBytes)
+      case 'removeVersion':
+        this.#remove(change.subject, change.version)
+        return null
+      case 'softDeleteUpTo':
+        for (const each of this.versions(change.subject))
+          each.isDeleted = each.version <= change.version
+        return null
+      case 'clearDeleted':
+        for (const subject of change.scope === null ? this.subjects() : [change.scope])
+          this.#clearDeleted(subject)
+        return null
+      case 'config': {
+        if (change.config === null) this.configs.delete(change.scope)
+        else this.configs.set(change.scope, change.config)
+        const ignored = unsupportedSettings(change.config ?? {})
+        return ignored.length === 0 ? null : `these settings have no effect: ${ignored.join(', ')}`
+      }
+      case 'mode':
+        if (change.mode === null) this.modes.delete(change.scope)
+        else this.modes.set(change.scope, change.mode)
+        return null
+      case 'highestId':
+        this.highestId = Math.max(this.highestId, change.id)
+        return null
+    }
+  }
+
+  #put(added: Version, recordBytes: number): string | null {
+    const { subject, version, id } = added
+    // Each context has its own IDs, which would collide with those of the default context.
+    if (hasContext(subject)) return 'it was skipped because contexts are not supported'
+    const previous = this.version(subject, version)
+    if (previous?.id === id && isSameContent(previous, added)) {
+      previous.isDeleted = added.isDeleted
+      return null
+    }
+    this.#remove(subject, version)
+    const versions = this.#subjects.get(subject) ?? new Map<number, Version>()
+    this.#subjects.set(subject, versions.set(version, added))
+    this.byId.add(id, added)
+    this.byGuid.add(added.guid, added)
+    for (const reference of added.references) this.referrers.add(versionKey(reference), added)
+    this.#recordBytes.set(added, recordBytes)
+    this.storedBytes += recordBytes
+    this.highestId = Math.max(this.highestId, id)
+    return this.ownsId(added) ? null : `its ID ${id} resolves to an earlier, different schema`
+  }
+
+  #remove(subject: string, version: number): void {
+    this.clearedKeys.delete(subject, versionKey({ subject, version }))
+    const versions = this.#subjects.get(subject)
+    const removed = versions?.get(version)
+    if (versions === undefined || removed === undefined) return
+    versions.delete(version)
+    if (versions.size === 0) this.#subjects.delete(subject)
+    this.byId.delete(removed.id, removed)
+    this.byGuid.delete(removed.guid, removed)
+    for (const reference of removed.references)
+      this.referrers.delete(versionKey(reference), removed)
+    this.storedBytes -= this.#recordBytes.get(removed) ?? 0
+    this.#recordBytes.delete(removed)
+    this.removalCount += 1
+  }
+
+  #clearDeleted(subject: string): void {
+    for (const each of this.versions(subject, true).filter(({ isDeleted }) => isDeleted)) {
+      this.#remove(subject, each.version)
+      this.clearedKeys.add(subject, versionKey(each))
+    }
+  }
+
+  /** Returns the tombstones that remove a canonical key from the topic. */
+  tombstones(canonicalKey: string): StoredRecord[] {
+    return [canonicalKey, ...this.#keySpellings.all(canonicalKey)].map(key => ({
+      key,
+      value: null,
+    }))
+  }
+}

@@ -1,0 +1,111 @@
+/** Connects the registry to a cluster. */
+import {
+  ClientError,
+  type ClientOptions,
+  ClusterClient,
+  ConnectionError,
+  RetriableError,
+} from '@trimaran/client'
+import type { LogEvent } from '@trimaran/common'
+import { systemClock } from '@trimaran/runtime/clock'
+import { systemRandom } from '@trimaran/runtime/random'
+import { dispatch } from './api/dispatch.ts'
+import { deleteEverything } from './core/deletes.ts'
+import { RegistryError } from './core/errors.ts'
+import { errorResponse, type RegistryRequest, type RegistryResponse } from './exchange.ts'
+import { brokerTimeoutMs, type StorePorts, TransientError } from './store/ports.ts'
+import { SchemaStore } from './store/schema-store.ts'
+
+interface RegistryOptions {
+  readonly client: ClientOptions
+  readonly topic: string
+  readonly logEvent: LogEvent
+  /** Called when responses with `isCacheable` must be discarded. */
+  readonly onInvalidate: () => void
+}
+
+/**
+ * Polling keeps recent IDs available during an outage, and bounds how long this node serves an ID
+ * that was permanently deleted through another node.
+ */
+const pollIntervalMs = 1000
+
+const createRequestPort =
+  (client: ClusterClient): StorePorts['request'] =>
+  async (broker, api, body) => {
+    if (client.isClosed)
+      throw new RegistryError('storeFailed', 'The schema registry is shutting down.')
+    try {
+      if (broker === 'any') return await client.request(api, body)
+      return await (await client.broker(broker)).request(api, body)
+    } catch (error) {
+      const isClusterError = [ConnectionError, RetriableError, ClientError].some(
+        type => error instanceof type,
+      )
+      throw isClusterError ? new TransientError((error as Error).message) : error
+    }
+  }
+
+export class Registry {
+  readonly #client: ClusterClient
+  readonly #store: SchemaStore
+  readonly #logEvent: LogEvent
+  readonly #pollTimer: NodeJS.Timeout
+  #isAvailable = true
+
+  constructor({ client, topic, logEvent, onInvalidate }: RegistryOptions) {
+    this.#logEvent = logEvent
+    this.#client = new ClusterClient({
+      clientId: 'trimaran-schema-registry',
+      ...client,
+      // The store retries, within each request's deadline.
+      retryTimeoutMs: 0,
+      requestTimeoutMs: 2 * brokerTimeoutMs,
+    })
+    const request = createRequestPort(this.#client)
+    this.#store = new SchemaStore(
+      topic,
+      { clock: systemClock, random: systemRandom(), logEvent, request },
+      onInvalidate,
+    )
+    this.#pollTimer = setTimeout(() => void this.#poll(), pollIntervalMs).unref()
+  }
+
+  /** Never rejects. The caller must have authorized the request. */
+  async handle(request: RegistryRequest): Promise<RegistryResponse> {
+    try {
+      return await dispatch(this.#store, request)
+    } catch (error) {
+      const { method, url } = request
+      this.#logEvent('error', 'schema registry request failed', {
+        method,
+        url,
+        stack: (error as Error).stack,
+      })
+      return errorResponse(500, "Internal error. The node's log has the details.")
+    }
+  }
+
+  /** Permanently deletes all subjects and settings. Their IDs are not reused. */
+  clear(): Promise<void> {
+    return this.#store.write(({ state }) => deleteEverything(state))
+  }
+
+  close(): Promise<void> {
+    clearTimeout(this.#pollTimer)
+    return this.#client.close()
+  }
+
+  async #poll(): Promise<void> {
+    const reason = await this.#store.catchUp().then(
+      () => null,
+      (error: Error) => error.message,
+    )
+    if (this.#client.isClosed) return
+    if (reason !== null && this.#isAvailable)
+      this.#logEvent('warn', 'schema registry cannot read its topic', { reason })
+    if (reason === null && !this.#isAvailable) this.#logEvent('info', 'schema registry recovered')
+    this.#isAvailable = reason === null
+    this.#pollTimer.refresh()
+  }
+}

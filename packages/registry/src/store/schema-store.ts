@@ -1,0 +1,178 @@
+/**
+ * Optimistic concurrency over the schemas topic. A writer reads to the end of the log, decides, and
+ * appends on the condition that the log still ends there. Every change is therefore decided on all
+ * earlier changes, without a leader among the registries.
+ */
+import { backoffMs, pause, within } from '@trimaran/common'
+import { RegistryError } from '../core/errors.ts'
+import type { Catalog } from '../core/parser.ts'
+import type { Decision } from '../core/records.ts'
+import { type StorePorts, TransientError } from './ports.ts'
+import { MisplacedBatchError, SchemaTopic } from './schema-topic.ts'
+import { TopicReader } from './topic-reader.ts'
+
+/** Long enough for a failover after Kafka's default session timeout of 9 s. */
+const requestTimeoutMs = 15_000
+const backoffMsMax = 200
+/** The node that leads the partition wins most conflicts, so every writer yields periodically. */
+const writesBetweenYields = 8
+const yieldMsMax = 100
+/** A random value by which a writer recognizes its own batch in the log. */
+const writeIdHeader = 'trimaran.write.id'
+
+type Decide<T> = (catalog: Catalog) => Decision<T>
+
+export class SchemaStore {
+  readonly #ports: StorePorts
+  readonly #topic: SchemaTopic
+  readonly #reader: TopicReader
+  /** Writes from one node run in order, so that they do not conflict with each other. */
+  #writeQueue: Promise<unknown> = Promise.resolve()
+  #pending: { readonly id: Buffer; isCommitted: boolean } | null = null
+  #writeCount = 0
+  #misplaced: MisplacedBatchError | null = null
+
+  constructor(topic: string, ports: StorePorts, onInvalidate: () => void) {
+    this.#ports = ports
+    this.#topic = new SchemaTopic(topic, ports)
+    this.#reader = new TopicReader(this.#topic, {
+      logEvent: ports.logEvent,
+      onInvalidate,
+      onRecord: ({ headers: [header] }) => {
+        if (header?.value && this.#pending?.id.equals(header.value))
+          this.#pending.isCommitted = true
+      },
+    })
+  }
+
+  /** Contains only committed changes, but lacks recent ones unless `catchUp` was called. */
+  get catalog(): Catalog {
+    return this.#reader.view
+  }
+
+  async catchUp(): Promise<void> {
+    const deadlineMs = this.#ports.clock.monotonicMs() + requestTimeoutMs
+    await this.#retry(deadlineMs, () => this.#readToEnd(deadlineMs)).catch((error: unknown) => {
+      throw error instanceof TransientError ? this.#unavailable(error) : error
+    })
+  }
+
+  /** Calls `decide` again after each conflict. Resolves when its records are committed. */
+  async write<T>(decide: Decide<T>): Promise<T> {
+    // Most registrations change nothing, and must not wait behind writes that cannot replicate.
+    await this.catchUp()
+    const decideOnce = this.#memoize(decide)
+    const preview = decideOnce(this.catalog)
+    if (preview.records.length === 0) return preview.result
+    const first = await this.#enqueue(decideOnce)
+    for (let last = first; last.hasMore === true;) last = await this.#enqueue(decideOnce)
+    return first.result
+  }
+
+  /** Avoids repeating a compatibility check while the state is unchanged. */
+  #memoize<T>(decide: Decide<T>): Decide<T> {
+    let last: { catalog: Catalog; offset: number; decision: Decision<T> } | undefined
+    return catalog => {
+      const offset = this.#reader.view.nextOffset
+      if (last?.catalog !== catalog || last.offset !== offset)
+        last = { catalog, offset, decision: decide(catalog) }
+      return last.decision
+    }
+  }
+
+  #enqueue<T>(decide: Decide<T>): Promise<Decision<T>> {
+    const { clock } = this.#ports
+    const deadlineMs = clock.monotonicMs() + requestTimeoutMs
+    let startMs = 0
+    const done = this.#writeQueue.then(() => {
+      startMs = clock.monotonicMs()
+      return this.#commit(decide, deadlineMs)
+    })
+    this.#writeQueue = Promise.allSettled([done]).then(async () => {
+      if (++this.#writeCount % writesBetweenYields === 0)
+        await pause(clock, Math.min(clock.monotonicMs() - startMs, yieldMsMax))
+    })
+    return done
+  }
+
+  async #commit<T>(decide: Decide<T>, deadlineMs: number): Promise<Decision<T>> {
+    if (this.#misplaced !== null) throw this.#misplaced
+    const pending = { id: Buffer.from(this.#ports.random.bytes(16)), isCommitted: false }
+    this.#pending = pending
+    // Only the last batch sent can still commit: the offsets of earlier ones were taken.
+    let sent: Decision<T> | undefined
+    const attempt = async (): Promise<Decision<T>> => {
+      let triedOffset = -1
+      for (;;) {
+        await this.#readToEnd(deadlineMs)
+        if (sent !== undefined && pending.isCommitted) return sent
+        if (this.#reader.view.topicId === null) await this.#createTopic(deadlineMs)
+        if (sent === undefined) await this.#topic.requireSafeToWrite()
+        const { view, location } = this.#reader
+        if (location?.topicId !== view.topicId) throw new TransientError('the leader is not known')
+        if (view.nextOffset === triedOffset)
+          throw new TransientError('an earlier write or transaction is not committed yet')
+        const decision = decide(view)
+        if (decision.records.length === 0) return decision
+        sent = decision
+        triedOffset = view.nextOffset
+        await this.#topic.appendAt(location, triedOffset, decision.records, {
+          key: writeIdHeader,
+          value: pending.id,
+        })
+      }
+    }
+    try {
+      return await this.#retry(deadlineMs, attempt)
+    } catch (error) {
+      if (error instanceof MisplacedBatchError) {
+        this.#misplaced = error
+        this.#ports.logEvent('error', 'schema registry stopped writing', { reason: error.message })
+      }
+      if (!(error instanceof TransientError)) throw error
+      if (sent === undefined) throw this.#unavailable(error)
+      throw new RegistryError(
+        'timedOut',
+        `The write to topic ${this.#topic.name} timed out (${error.message}), and may still take effect. Retry the request.`,
+      )
+    }
+  }
+
+  async #createTopic(deadlineMs: number): Promise<void> {
+    await this.#topic.create()
+    await this.#readToEnd(deadlineMs)
+  }
+
+  /** A read that outlasts the deadline continues, so that a large topic eventually loads. */
+  async #readToEnd(deadlineMs: number): Promise<void> {
+    const { clock } = this.#ports
+    const remainingMs = deadlineMs - clock.monotonicMs()
+    if (remainingMs <= 0) throw new TransientError('other writes took too long')
+    const isDone = await within(
+      clock,
+      remainingMs,
+      this.#reader.readToEnd().then(() => true),
+    )
+    if (isDone !== true) throw new TransientError('reading it is taking too long')
+  }
+
+  async #retry<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
+    const { clock, random } = this.#ports
+    for (let failures = 0; ; failures++) {
+      try {
+        return await attempt()
+      } catch (error) {
+        const hasTime = clock.monotonicMs() + 2 * backoffMsMax < deadlineMs
+        if (!(error instanceof TransientError) || !hasTime) throw error
+      }
+      await pause(clock, backoffMs(random.between(1, 5), failures, backoffMsMax))
+    }
+  }
+
+  #unavailable({ message }: TransientError): RegistryError {
+    return new RegistryError(
+      'storeFailed',
+      `Topic ${this.#topic.name} is unavailable (${message}). Retry, and run "trimaran why" if this persists.`,
+    )
+  }
+}

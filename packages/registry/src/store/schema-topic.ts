@@ -1,0 +1,249 @@
+/** The Kafka requests for the schemas topic. Each method makes one attempt. */
+import { earliest, latest } from '@trimaran/client'
+import { outcomeText } from '@trimaran/client/outcome'
+import { must, type NodeId, within } from '@trimaran/common'
+import {
+  apis,
+  conditionalProducer,
+  encodeBatch,
+  errorCodes,
+  errorInfo,
+  type RecordHeader,
+} from '@trimaran/protocol'
+import { RegistryError } from '../core/errors.ts'
+import type { StoredRecord } from '../core/records.ts'
+import { brokerTimeoutMs, type StorePorts, TransientError } from './ports.ts'
+
+export interface Location {
+  readonly topicId: string
+  readonly leaderId: NodeId
+  readonly leaderEpoch: number
+}
+
+/** Kafka's default, which applies even if the brokers have a lower `message.max.bytes`. */
+const batchBytesMax = 1_048_588
+const topicResourceType = 2
+const readCommitted = 1
+/** The default group and topic of Confluent's registry and of Karapace. */
+const otherRegistry = { groupId: 'schema-registry', topic: '_schemas' }
+const groupCheckIntervalMs = 5000
+/** An unreachable broker must not block writes, so the group check proceeds without it. */
+const groupCheckTimeoutMs = 500
+
+export class SchemaTopic {
+  readonly name: string
+  readonly #ports: StorePorts
+  #nextGroupCheckMs = -Infinity
+
+  constructor(name: string, ports: StorePorts) {
+    this.name = name
+    this.#ports = ports
+  }
+
+  #check({ errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null }): void {
+    if (errorCode === errorCodes.NONE) return
+    const text = outcomeText(errorCode, errorMessage, { topic: this.name })
+    if (errorInfo(errorCode).retriable) throw new TransientError(text)
+    const kind = errorCode === errorCodes.MESSAGE_TOO_LARGE ? 'tooLarge' : 'storeFailed'
+    throw new RegistryError(kind, `A request for topic ${this.name} failed: ${text}`)
+  }
+
+  async #metadata() {
+    const { brokers, topics } = await this.#ports.request('any', apis.metadata, {
+      topics: [{ name: this.name }],
+      allowAutoTopicCreation: false,
+    })
+    // A broker that has just started knows no topics yet.
+    if (brokers.length === 0) throw new TransientError('no broker is ready')
+    return { brokers, topic: must(topics[0], 'a Metadata response must list the requested topic') }
+  }
+
+  /** Returns null if the topic does not exist. */
+  async locate(): Promise<Location | null> {
+    const { topic } = await this.#metadata()
+    if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return null
+    this.#check(topic)
+    const partition = topic.partitions.find(each => each.partitionIndex === 0)
+    if (partition === undefined || partition.leaderId < 0)
+      throw new TransientError('the partition has no leader')
+    const location = {
+      topicId: topic.topicId,
+      leaderId: partition.leaderId,
+      leaderEpoch: partition.leaderEpoch,
+    }
+    // A new leader's high watermark can be stale. It fails this request until it is not (KIP-207).
+    await this.#listOffset(location, latest)
+    return location
+  }
+
+  startOffset(location: Location): Promise<number> {
+    return this.#listOffset(location, earliest)
+  }
+
+  async #listOffset({ leaderId, leaderEpoch }: Location, timestamp: number): Promise<number> {
+    const { topics } = await this.#ports.request(leaderId, apis.listOffsets, {
+      replicaId: -1,
+      isolationLevel: 0,
+      topics: [
+        {
+          name: this.name,
+          partitions: [{ partitionIndex: 0, currentLeaderEpoch: leaderEpoch, timestamp }],
+        },
+      ],
+      timeoutMs: brokerTimeoutMs,
+    })
+    const result = must(topics[0]?.partitions[0], 'a ListOffsets response must list the partition')
+    this.#check(result)
+    return result.offset
+  }
+
+  /** Returns null if the log was truncated, and so does not continue from this position. */
+  async fetch(
+    { topicId, leaderId, leaderEpoch }: Location,
+    fetchOffset: number,
+    lastFetchedEpoch: number,
+  ) {
+    const partition = {
+      partition: 0,
+      currentLeaderEpoch: leaderEpoch,
+      fetchOffset,
+      lastFetchedEpoch,
+      partitionMaxBytes: batchBytesMax,
+    }
+    const response = await this.#ports.request(leaderId, apis.fetch, {
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: batchBytesMax,
+      isolationLevel: readCommitted,
+      topics: [{ topic: this.name, topicId, partitions: [partition] }],
+      rackId: '',
+    })
+    this.#check(response)
+    const result = response.responses[0]?.partitions[0]
+    if (result === undefined) throw new TransientError('a fetch quota is exceeded')
+    if (result.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return null
+    this.#check(result)
+    return result.divergingEpoch.endOffset >= 0 ? null : result
+  }
+
+  /**
+   * Appends the records only if the log ends at `offset`. Another writer's batch at that offset is
+   * acknowledged as a duplicate, so the caller must read the log to learn whose it is.
+   */
+  async appendAt(
+    { topicId, leaderId }: Location,
+    offset: number,
+    records: readonly StoredRecord[],
+    header: RecordHeader,
+  ): Promise<void> {
+    const timestampMs = this.#ports.clock.wallMs()
+    const batch = encodeBatch({
+      records: records.map(({ key, value }) => ({
+        key: Buffer.from(key),
+        value: value === null ? null : Buffer.from(value),
+        headers: [header],
+        timestampMs,
+      })),
+      ...conditionalProducer(offset),
+    })
+    const { responses } = await this.#ports.request(leaderId, apis.produce, {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: brokerTimeoutMs,
+      topicData: [{ name: this.name, topicId, partitionData: [{ index: 0, records: batch }] }],
+    })
+    const result = must(
+      responses[0]?.partitionResponses[0],
+      'a Produce response must list the partition',
+    )
+    if (result.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) return
+    this.#check(result)
+    if (result.baseOffset !== offset)
+      throw new MisplacedBatchError(
+        'storeFailed',
+        `Broker ${leaderId} appended a change to ${this.name} at offset ${result.baseOffset} instead of ${offset}, so it may conflict with another writer's. Stop other writers, upgrade that broker, and restart this node.`,
+      )
+  }
+
+  /** Tries three replicas first, because Metadata omits brokers that are only temporarily down. */
+  async create(replicationFactor = 3): Promise<void> {
+    const configs = Object.entries({
+      'cleanup.policy': 'compact',
+      'delete.retention.ms': '86400000',
+      'flush.messages': '1',
+      'max.message.bytes': String(batchBytesMax),
+      'min.insync.replicas': replicationFactor === 3 ? '2' : '1',
+      'unclean.leader.election.enable': 'false',
+    }).map(([name, value]) => ({ name, value }))
+    const { topics } = await this.#ports.request('any', apis.createTopics, {
+      topics: [{ name: this.name, numPartitions: 1, replicationFactor, assignments: [], configs }],
+      timeoutMs: brokerTimeoutMs,
+      validateOnly: false,
+    })
+    const result = must(topics[0], 'a CreateTopics response must list the topic')
+    if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
+    if (result.errorCode === errorCodes.INVALID_REPLICATION_FACTOR && replicationFactor > 1)
+      return this.create(replicationFactor - 1)
+    this.#check(result)
+    this.#ports.logEvent('info', 'schemas topic created', { topic: this.name, replicationFactor })
+  }
+
+  /** Rejects if a schema that is written now could later be lost or overwritten. */
+  async requireSafeToWrite(): Promise<void> {
+    const { brokers, topic } = await this.#metadata()
+    this.#check(topic)
+    if (topic.partitions.length > 1)
+      throw new RegistryError(
+        'storeFailed',
+        `Topic ${this.name} has ${topic.partitions.length} partitions, and the registry needs exactly one. Set schema.registry.topic to a new topic, and copy any existing records to it.`,
+      )
+    const { results } = await this.#ports.request('any', apis.describeConfigs, {
+      resources: [
+        {
+          resourceType: topicResourceType,
+          resourceName: this.name,
+          configurationKeys: ['cleanup.policy'],
+        },
+      ],
+      includeSynonyms: false,
+      includeDocumentation: false,
+    })
+    const result = must(results[0], 'a DescribeConfigs response must list the topic')
+    this.#check(result)
+    const policy = result.configs[0]?.value ?? 'delete'
+    if (policy.includes('delete'))
+      throw new RegistryError(
+        'storeFailed',
+        `Topic ${this.name} has cleanup.policy=${policy}, so retention would delete schemas. Set its cleanup.policy to compact.`,
+      )
+    await this.#requireNoOtherRegistry(brokers.map(each => each.nodeId))
+  }
+
+  /** Uses ListGroups, because FindCoordinator would create the offsets topic. */
+  async #requireNoOtherRegistry(brokerIds: readonly NodeId[]): Promise<void> {
+    const { clock } = this.#ports
+    if (this.name !== otherRegistry.topic || clock.monotonicMs() < this.#nextGroupCheckMs) return
+    const statesFilter = ['PreparingRebalance', 'CompletingRebalance', 'Stable']
+    const responses = await Promise.allSettled(
+      brokerIds.map(id =>
+        within(
+          clock,
+          groupCheckTimeoutMs,
+          this.#ports.request(id, apis.listGroups, { statesFilter, typesFilter: [] }),
+        ),
+      ),
+    )
+    const groups = responses.flatMap(
+      each => (each.status === 'fulfilled' && each.value?.groups) || [],
+    )
+    if (groups.some(each => each.groupId === otherRegistry.groupId))
+      throw new RegistryError(
+        'storeFailed',
+        `Another schema registry is using ${this.name}: group ${otherRegistry.groupId} has members. Stop that registry, or set schema.registry.topic to another topic.`,
+      )
+    this.#nextGroupCheckMs = clock.monotonicMs() + groupCheckIntervalMs
+  }
+}
+
+/** Only a broker from before conditional appends can cause this. */
+export class MisplacedBatchError extends RegistryError {}

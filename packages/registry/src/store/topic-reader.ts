@@ -1,0 +1,152 @@
+import {
+  CorruptBatchError,
+  type FetchedRecord,
+  fetchedRecords,
+  skippedOffsets,
+} from '@trimaran/client/fetched-records'
+import type { LogEvent } from '@trimaran/common'
+import { type Catalog, SchemaParser } from '../core/parser.ts'
+import { RegistryState } from '../core/state.ts'
+import { TransientError } from './ports.ts'
+import type { Location, SchemaTopic } from './schema-topic.ts'
+
+/** The state after replaying a topic up to `nextOffset`. */
+interface View extends Catalog {
+  readonly topicId: string | null
+  nextOffset: number
+  lastEpoch: number
+  warningCount: number
+}
+
+function emptyView(topicId: string | null, nextOffset: number): View {
+  const state = new RegistryState()
+  return {
+    state,
+    parser: new SchemaParser(state),
+    topicId,
+    nextOffset,
+    lastEpoch: -1,
+    warningCount: 0,
+  }
+}
+
+interface ReaderEvents {
+  readonly logEvent: LogEvent
+  onRecord(record: FetchedRecord): void
+  /** An ID or GUID may no longer resolve to the same schema. */
+  onInvalidate(): void
+}
+
+/** Keeps a topic that is full of unreadable records from flooding the log. */
+const warningsMax = 20
+const decoder = new TextDecoder()
+
+/** Replays the committed records of the schemas topic. */
+export class TopicReader {
+  view = emptyView(null, 0)
+  /** Null if the topic does not exist, or if the last read failed. */
+  location: Location | null = null
+  readonly #topic: SchemaTopic
+  readonly #events: ReaderEvents
+  #running: Promise<unknown> = Promise.resolve()
+  #next: Promise<void> | null = null
+
+  constructor(topic: SchemaTopic, events: ReaderEvents) {
+    this.#topic = topic
+    this.#events = events
+  }
+
+  /**
+   * Reads everything that was committed before this call. A read in progress may have started too
+   * early, so concurrent callers share the next one.
+   */
+  readToEnd(): Promise<void> {
+    if (this.#next !== null) return this.#next
+    this.#next = this.#running.then(async () => {
+      this.#next = null
+      try {
+        await this.#read()
+      } catch (error) {
+        this.location = null
+        // The broker repairs a corrupt replica, or another replica takes over.
+        throw error instanceof CorruptBatchError ? new TransientError(error.message) : error
+      }
+    })
+    this.#running = Promise.allSettled([this.#next])
+    return this.#next
+  }
+
+  async #read(): Promise<void> {
+    const location = (this.location ??= await this.#topic.locate())
+    if (location === null) {
+      if (this.view.topicId !== null) this.#replaceView(emptyView(null, 0))
+      return
+    }
+    if (location.topicId === this.view.topicId && (await this.#advance(this.view, location))) return
+    // The old view keeps serving lookups by ID until the new one is complete.
+    const view = emptyView(location.topicId, await this.#topic.startOffset(location))
+    if (!(await this.#advance(view, location)))
+      throw new TransientError('the topic was truncated during loading')
+    this.#replaceView(view)
+  }
+
+  #replaceView(view: View): void {
+    const { highestId } = this.view.state
+    const { logEvent, onInvalidate } = this.#events
+    const topic = this.#topic.name
+    if (view.state.highestId < highestId) {
+      const hint = 'the topic was deleted or truncated; import the schemas from a backup'
+      logEvent('warn', 'schemas topic lost records', { topic, highestId, hint })
+      // Clients and existing records still use the lost IDs.
+      view.state.highestId = highestId
+    }
+    this.view = view
+    logEvent('info', 'schemas loaded', {
+      topic,
+      endOffset: view.nextOffset,
+      warnings: view.warningCount,
+    })
+    onInvalidate()
+  }
+
+  /** Returns false if the view cannot be continued and must be rebuilt. */
+  async #advance(view: View, location: Location): Promise<boolean> {
+    for (;;) {
+      const from = view.nextOffset
+      const response = await this.#topic.fetch(location, from, view.lastEpoch)
+      if (response === null) return false
+      const bytes = response.records ?? new Uint8Array()
+      const aborted = response.abortedTransactions
+      const { records, nextOffset } = fetchedRecords(bytes, from, aborted, `${this.#topic.name}-0`)
+      // Compaction may have removed a tombstone for something that this view still contains.
+      const hasGap = records.length + skippedOffsets(bytes, from, aborted).count < nextOffset - from
+      if (hasGap && view === this.view) return false
+      const { removalCount } = view.state
+      for (const record of records) this.#replay(view, record)
+      view.nextOffset = nextOffset
+      const last = records.at(-1)
+      if (nextOffset > from)
+        view.lastEpoch = last?.offset === nextOffset - 1 ? last.leaderEpoch : -1
+      if (view.state.removalCount !== removalCount) this.#events.onInvalidate()
+      if (nextOffset >= response.lastStableOffset) return true
+      if (nextOffset === from)
+        throw new TransientError(`the leader returned no records at offset ${from}`)
+    }
+  }
+
+  #replay(view: View, record: FetchedRecord): void {
+    const { key, value, offset } = record
+    const stored = {
+      key: key === null ? '' : decoder.decode(key),
+      value: value && decoder.decode(value),
+    }
+    const problem = view.state.replay(stored, offset)
+    if (problem !== null && ++view.warningCount <= warningsMax)
+      this.#events.logEvent('warn', 'unusable record in the schemas topic', {
+        topic: this.#topic.name,
+        offset,
+        problem,
+      })
+    this.#events.onRecord(record)
+  }
+}
