@@ -362,7 +362,14 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
-  packages/common: {}
+  packages/common:
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      re2js:
+        specifier: 'catalog:'
+        version: 2.10.0
 
   packages/config:
     dependencies:
@@ -489,9 +496,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      re2js:
-        specifier: 'catalog:'
-        version: 2.10.0
 
   packages/diagnostics:
     dependencies:

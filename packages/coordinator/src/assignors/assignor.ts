@@ -3,7 +3,7 @@
  * and topic order.
  */
 import type { TopicId } from '@trimaran/common'
-import type { StepCounter, Work } from '../work.ts'
+import type { StepCounter, Work } from '@trimaran/common/work'
 
 /** Partitions by topic, ascending. A topic without partitions has no entry. */
 export type Assignment = ReadonlyMap<TopicId, readonly number[]>

@@ -4,7 +4,7 @@
  * same topic.
  */
 import { Heap, must, type TopicId } from '@trimaran/common'
-import type { StepCounter, Work } from '../work.ts'
+import type { StepCounter, Work } from '@trimaran/common/work'
 import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 /** The same limit as Kafka's. The next assignment continues with any remaining imbalance. */

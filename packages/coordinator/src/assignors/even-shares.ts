@@ -3,7 +3,7 @@
  * members).
  */
 import { must, type TopicId } from '@trimaran/common'
-import type { StepCounter, Work } from '../work.ts'
+import type { StepCounter, Work } from '@trimaran/common/work'
 import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
 
 interface Partition {

@@ -1,4 +1,4 @@
-import { StepCounter } from '../work.ts'
+import { StepCounter } from '@trimaran/common/work'
 import {
   type Assignor,
   compareStrings,

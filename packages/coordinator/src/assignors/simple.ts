@@ -1,5 +1,5 @@
 import type { TopicId } from '@trimaran/common'
-import { StepCounter, type Work } from '../work.ts'
+import { StepCounter, type Work } from '@trimaran/common/work'
 import {
   type Assignment,
   type AssignorMember,

@@ -1,4 +1,4 @@
-import { StepCounter } from '../work.ts'
+import { StepCounter } from '@trimaran/common/work'
 import { type Assignor, createEmptyTargets, groupSubscribers, finalizeTargets } from './assignor.ts'
 import { balanceDifferentTopics } from './different-topics.ts'
 import { assignEvenly } from './even-shares.ts'

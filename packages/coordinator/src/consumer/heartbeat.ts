@@ -3,9 +3,9 @@
  * scans the other members.
  */
 import { randomUuid } from '@trimaran/common'
+import { patternProblem } from '@trimaran/common/patterns'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
-import { patternProblem } from '../patterns/pattern.ts'
 import { finishOrDowngrade } from './downgrade.ts'
 import { Draft } from './draft.ts'
 import { ConsumerGroup, findConsumerGroup } from './group.ts'

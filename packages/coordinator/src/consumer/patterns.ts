@@ -1,9 +1,9 @@
 /** Resolves regex subscriptions against all topic names, outside the group's mailbox. */
+import { namesMatching, PatternError } from '@trimaran/common/patterns'
+import { StepCounter, type Work } from '@trimaran/common/work'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
-import { namesMatching, PatternError } from '../patterns/pattern.ts'
-import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
 import type { EpochBumpCause } from './events.ts'
 import { type ConsumerGroup, findConsumerGroup, type PatternResolution } from './group.ts'

@@ -1,11 +1,11 @@
 /** Schedules, computes and stores the target assignment of a consumer group. */
 import { assert, must, type TopicId } from '@trimaran/common'
+import { StepCounter, type Work } from '@trimaran/common/work'
 import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
 import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { StepCounter, type Work } from '../work.ts'
 import { Draft } from './draft.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import type { MemberMetadata } from './member.ts'

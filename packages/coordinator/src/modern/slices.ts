@@ -1,5 +1,5 @@
 import { Timer } from '@trimaran/common'
-import type { Work } from '../work.ts'
+import type { Work } from '@trimaran/common/work'
 import type { ModernGroupContext } from './group-type.ts'
 
 /** A slice takes about a millisecond, so long work gets at most half of the event loop. */

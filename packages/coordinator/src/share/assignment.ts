@@ -3,12 +3,12 @@
  * locks protect the records.
  */
 import { assert, type TopicId } from '@trimaran/common'
+import { StepCounter, type Work } from '@trimaran/common/work'
 import { type AssignorMember, simple, type Targets } from '../assignors/index.ts'
 import { type ModernGroupContext, noDecision } from '../modern/group-type.ts'
 import { runInSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
-import { StepCounter, type Work } from '../work.ts'
 import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'

@@ -1,7 +1,7 @@
 import { type Clock, type LogEvent, pause } from '@trimaran/common'
+import { Pattern, PatternError } from '@trimaran/common/patterns'
+import type { Work } from '@trimaran/common/work'
 import { errorCodes } from '@trimaran/protocol'
-import { Pattern, PatternError } from '../patterns/pattern.ts'
-import type { Work } from '../work.ts'
 import type {
   ListedTransaction,
   ListTransactionsRequest,

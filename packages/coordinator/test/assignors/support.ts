@@ -1,5 +1,5 @@
+import { finish } from '@trimaran/common/work'
 import fc from 'fast-check'
-import { finish } from '../../src/work.ts'
 
 export const seeded = {
   seed: Number(process.env.SEED ?? 39),

@@ -1,8 +1,8 @@
-import { Prng } from '@trimaran/common'
 import fc from 'fast-check'
 import { RE2JS, RE2JSSyntaxException } from 're2js'
 import { expect, test } from 'vitest'
 import { namesMatching, Pattern, PatternError, patternProblem } from '../src/patterns/pattern.ts'
+import { Prng } from '../src/prng.ts'
 import { finish } from '../src/work.ts'
 
 const matches = (pattern: Pattern, text: string): boolean => finish(pattern.matches(text))

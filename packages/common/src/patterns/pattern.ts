@@ -5,7 +5,7 @@
  * state, and matching can pause between characters.
  */
 import { StepCounter, type Work } from '../work.ts'
-import { type Expression, parsePattern, PatternError } from './syntax.ts'
+import { type Dialect, type Expression, parsePattern, PatternError } from './syntax.ts'
 
 export { PatternError }
 
@@ -19,9 +19,17 @@ const expressionsMax = 20_000
  */
 const stepsMax = 200_000_000
 
+interface Automaton {
+  readonly start: State
+  readonly end: State
+}
+
+type Lookaround = Extract<Expression, { kind: 'lookaround' }> & Automaton
+type Assertion = Extract<Expression, { kind: 'assertion' }> | Lookaround
+
 interface State {
   /** Null for an epsilon state, which leads to all its successors without consuming input. */
-  readonly condition: Extract<Expression, { kind: 'character' | 'assertion' }> | null
+  readonly condition: Extract<Expression, { kind: 'character' }> | Assertion | null
   readonly successors: State[]
   /** The last round in which the automaton was in this state. */
   round: number
@@ -64,9 +72,19 @@ export class Pattern {
   #uncounted = 0
 
   /** @throws PatternError */
-  constructor(text: string, stepLimit = stepsMax) {
+  constructor(text: string, stepLimit = stepsMax, dialect: Dialect = 're2') {
     this.#stepsMax = stepLimit
-    this.#start = this.#build(parsePattern(text), this.#end)
+    this.#start = this.#build(parsePattern(text, dialect), this.#end)
+  }
+
+  /** The number of expressions after expanding repetitions, which determines the memory use. */
+  get size(): number {
+    return this.#expressions
+  }
+
+  /** The steps used by all calls so far. */
+  get steps(): number {
+    return this.#steps.total + this.#uncounted
   }
 
   /**
@@ -76,21 +94,65 @@ export class Pattern {
    */
   *matches(text: string): Work<boolean> {
     let at = 0
+    this.#end.round = 0
     let states = this.#epsilonClosure([this.#start], text, at)
     for (const character of text) {
       if (this.#steps.shouldYield(this.#uncounted)) yield
       this.#uncounted = 0
-      if (this.#steps.total > this.#stepsMax) throw new PatternError('matching it takes too long')
-      const reached: State[] = []
-      for (const { condition, successors } of states) {
-        if (condition?.kind === 'character' && condition.accepts(character))
-          reached.push(...successors)
-      }
+      this.#checkSteps()
+      const reached = advance(states, character)
       if (reached.length === 0) return false
       at += character.length
+      this.#end.round = 0
       states = this.#epsilonClosure(reached, text, at)
     }
-    return this.#end.round === this.#round
+    return this.#end.round !== 0
+  }
+
+  /**
+   * Returns whether any part of the text matches, without yielding.
+   *
+   * @throws PatternError
+   */
+  occursIn(text: string): boolean {
+    return this.#search({ start: this.#start, end: this.#end }, text, null, null)
+  }
+
+  /** Looks for a match that starts at `from` and ends at `to`. Null allows any position. */
+  #search(
+    { start, end }: Automaton,
+    text: string,
+    from: number | null,
+    to: number | null,
+  ): boolean {
+    let at = from ?? 0
+    let reached = [start]
+    while (reached.length > 0) {
+      this.#checkSteps()
+      end.round = 0
+      const states = this.#epsilonClosure(reached, text, at)
+      if (end.round !== 0 && (to === null || at === to)) return true
+      const codePoint = text.codePointAt(at)
+      if (codePoint === undefined || at === to) break
+      const character = String.fromCodePoint(codePoint)
+      at += character.length
+      reached = advance(states, character)
+      if (from === null) reached.push(start)
+    }
+    return false
+  }
+
+  #checkSteps(): void {
+    if (this.steps > this.#stepsMax) throw new PatternError('matching it takes too long')
+  }
+
+  #holdsAt(assertion: Assertion, text: string, at: number): boolean {
+    if (assertion.kind === 'assertion') {
+      assertion.regex.lastIndex = at
+      return assertion.regex.test(text)
+    }
+    const [from, to] = assertion.isBehind ? [null, at] : [at, null]
+    return this.#search(assertion, text, from, to) !== assertion.isNegated
   }
 
   /** Computes the epsilon closure, and returns the states that consume a character. */
@@ -103,7 +165,7 @@ export class Pattern {
       state.round = round
       const { condition } = state
       if (condition?.kind === 'character') waiting.push(state)
-      else if (condition === null || holdsAt(condition.regex, text, at))
+      else if (condition === null || this.#holdsAt(condition, text, at))
         worklist.push(...state.successors)
     }
     return waiting
@@ -119,6 +181,11 @@ export class Pattern {
       case 'character':
       case 'assertion':
         return { condition: expression, successors: [next], round: 0 }
+      case 'lookaround': {
+        const end = fork()
+        const condition = { ...expression, start: this.#build(expression.part, end), end }
+        return { condition, successors: [next], round: 0 }
+      }
       case 'sequence':
         return expression.parts.reduceRight((rest, part) => this.#build(part, rest), next)
       case 'choice':
@@ -138,7 +205,9 @@ export class Pattern {
   }
 }
 
-function holdsAt(assertion: RegExp, text: string, at: number): boolean {
-  assertion.lastIndex = at
-  return assertion.test(text)
+function advance(states: readonly State[], character: string): State[] {
+  const reached: State[] = []
+  for (const { condition, successors } of states)
+    if (condition?.kind === 'character' && condition.accepts(character)) reached.push(...successors)
+  return reached
 }

@@ -1,4 +1,10 @@
-/** Parses regular expressions in RE2 syntax, which Kafka specifies for client patterns. */
+/** Parses regular expressions. */
+
+/**
+ * Kafka specifies RE2 for client patterns, and JSON Schema specifies ECMAScript. The latter dialect
+ * also accepts RE2's extensions such as `(?i)`, because schemas written for Java use them.
+ */
+export type Dialect = 're2' | 'ecmascript'
 
 /**
  * Enough for an alternation of a few hundred topic names. Parsing that takes a few milliseconds.
@@ -24,6 +30,12 @@ export type Expression =
   | { readonly kind: 'character'; readonly accepts: (character: string) => boolean }
   /** `regex` is sticky, and consumes no input. */
   | { readonly kind: 'assertion'; readonly regex: RegExp }
+  | {
+      readonly kind: 'lookaround'
+      readonly part: Expression
+      readonly isBehind: boolean
+      readonly isNegated: boolean
+    }
   | { readonly kind: 'sequence' | 'choice'; readonly parts: readonly Expression[] }
   | {
       readonly kind: 'repeat'
@@ -61,22 +73,24 @@ const quantifier = /(?:([*+?])|\{(0|[1-9]\d*)(?:,(0|[1-9]\d*|))?\})\??/y
 const escaped = (codePoint: number): string => `\\u{${codePoint.toString(16)}}`
 
 /** @throws PatternError */
-export function parsePattern(text: string): Expression {
+export function parsePattern(text: string, dialect: Dialect): Expression {
   if (text.length > patternLengthMax)
     throw new PatternError(`it has more than ${patternLengthMax} characters`)
-  return new Parser(text).parse()
+  return new Parser(text, dialect).parse()
 }
 
 class Parser {
   readonly #text: string
+  readonly #isEcmaScript: boolean
   #at = 0
   #flags: readonly string[] = []
   #depth = 0
   #unicodeClasses = 0
   readonly #classes = new Map<string, RegExp>()
 
-  constructor(text: string) {
+  constructor(text: string, dialect: Dialect) {
     this.#text = text
+    this.#isEcmaScript = dialect === 'ecmascript'
   }
 
   parse(): Expression {
@@ -94,6 +108,14 @@ class Parser {
     const match = token.exec(this.#text)
     if (match !== null) this.#at = token.lastIndex
     return match
+  }
+
+  #consumeEcmaScript(token: RegExp): RegExpExecArray | null {
+    return this.#isEcmaScript ? this.#consume(token) : null
+  }
+
+  #unsupported(syntax: string): never {
+    this.#fail(`${this.#isEcmaScript ? 'Trimaran' : 'RE2'} does not support ${syntax}`)
   }
 
   #choice(): Expression {
@@ -120,7 +142,7 @@ class Parser {
       return { kind: 'repeat', part, min: sign === '+' ? 1 : 0, max: sign === '?' ? 1 : Infinity }
     const min = Number(from)
     const max = to === '' ? Infinity : Number(to)
-    if (min > max || Math.max(min, Number(to)) > repeatCountMax)
+    if (min > max || (!this.#isEcmaScript && Math.max(min, Number(to)) > repeatCountMax))
       this.#fail('a repetition count is out of range')
     return { kind: 'repeat', part, min, max }
   }
@@ -136,8 +158,9 @@ class Parser {
     if (plain !== undefined) return Array.from(plain, each => this.#literal(each))
     if (this.#consume(/\(/y)) return this.#group()
     if (this.#consume(/\[/y)) return [this.#class()]
+    const newlines = this.#isEcmaScript ? '\\n\\r\\u2028\\u2029' : '\\n'
     if (this.#consume(/\./y))
-      return [this.#characterClass(this.#flags.includes('s') ? '' : '\\n', true)]
+      return [this.#characterClass(this.#flags.includes('s') ? '' : newlines, true)]
     const anchor = this.#consume(/[$^]|\\[AzbB]/y)?.[0] ?? ''
     const regex =
       (this.#flags.includes('m') ? lineAssertions.get(anchor) : undefined) ?? assertions.get(anchor)
@@ -151,9 +174,10 @@ class Parser {
 
   #group(): Expression[] {
     const outerFlags = this.#flags
+    const [, behind, polarity] = this.#consumeEcmaScript(/\?(<?)([=!])/y) ?? []
     const [, on = '', off = '', end] =
       this.#consume(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
-      this.#fail('RE2 does not support this group syntax')
+      this.#unsupported('this group syntax')
     this.#flags = [...new Set([...outerFlags, ...on])].filter(flag => !off.includes(flag))
     if (end === ')') return []
     if (++this.#depth > depthMax) this.#fail(`groups are nested more than ${depthMax} deep`)
@@ -161,11 +185,15 @@ class Parser {
     this.#depth--
     if (!this.#consume(/\)/y)) this.#fail('a group is not closed')
     this.#flags = outerFlags
-    return [inner]
+    if (polarity === undefined) return [inner]
+    return [
+      { kind: 'lookaround', part: inner, isBehind: behind === '<', isNegated: polarity === '!' },
+    ]
   }
 
   #class(): Expression {
     const isNegated = this.#consume(/\^/y) !== null
+    if (this.#consumeEcmaScript(/\]/y)) return this.#characterClass('', isNegated)
     let members = ''
     do members += this.#posixClass() ?? this.#escapedClass() ?? this.#range()
     while (!this.#consume(/\]/y))
@@ -174,6 +202,7 @@ class Parser {
 
   #range(): string {
     const first = escaped(this.#codePoint())
+    if (this.#consumeEcmaScript(/(?=-\\[dsw])/iy)) return first
     return this.#consume(/-(?!\])/y) ? `${first}-${escaped(this.#codePoint())}` : first
   }
 
@@ -184,26 +213,37 @@ class Parser {
   }
 
   #escapedClass(): string | undefined {
+    const native = this.#consumeEcmaScript(/\\[sSb]|\\c[A-Za-z]/y)?.[0]
+    if (native !== undefined) return native
     if (this.#consume(/\\s/y)) return '[\\t\\n\\f\\r ]'
     if (this.#consume(/\\S/y)) return '[^\\t\\n\\f\\r ]'
     const [, p = '', letter, negation = '', name = letter] =
-      this.#consume(/\\([pP])(?:(\w)|\{(\^?)(\w+)\})/y) ?? []
+      this.#consumeEcmaScript(/\\([pP])(?:(\w)|\{(\^?)([\w=]+)\})/y) ??
+      this.#consume(/\\([pP])(?:(\w)|\{(\^?)(\w+)\})/y) ??
+      []
     if (name === undefined) return this.#consume(/\\[dDwW]/y)?.[0]
     if (++this.#unicodeClasses > unicodeClassesMax)
       this.#fail(`there are more than ${unicodeClassesMax} Unicode classes`)
-    const isCategory = /^(?:[CLMNPSZ].?|Any)$/.test(name)
-    return `[${negation}\\${p}{${isCategory ? '' : 'Script='}${name}}]`
+    const isNativeName = this.#isEcmaScript || /^(?:[CLMNPSZ].?|Any)$/.test(name)
+    return `[${negation}\\${p}{${isNativeName ? '' : 'Script='}${name}}]`
   }
 
   #codePoint(): number {
+    const surrogates = this.#consumeEcmaScript(/\\u(d[89ab][\da-f]{2})\\u(d[c-f][\da-f]{2})/iy)
+    if (surrogates !== null) {
+      const units = surrogates.slice(1).map(unit => Number.parseInt(unit, 16))
+      return String.fromCharCode(...units).codePointAt(0) ?? this.#fail('invalid code point')
+    }
     const [, short, hex = short] =
-      this.#consume(/\\x(?:([\da-fA-F]{2})|\{([\da-fA-F]{1,8})\})/y) ?? []
+      this.#consumeEcmaScript(/\\u(?:([\da-fA-F]{4})|\{([\da-fA-F]{1,8})\})/y) ??
+      this.#consume(/\\x(?:([\da-fA-F]{2})|\{([\da-fA-F]{1,8})\})/y) ??
+      []
     if (hex !== undefined) return Number.parseInt(hex, 16)
     const octal = this.#consume(/\\([0-7]{2,3}|0)/y)?.[1]
     if (octal !== undefined) return Number.parseInt(octal, 8)
     const letter = this.#consume(/\\([\da-zA-Z])/y)?.[1]
     if (letter !== undefined)
-      return controls.get(letter) ?? this.#fail(`RE2 does not support the escape \\${letter}`)
+      return controls.get(letter) ?? this.#unsupported(`the escape \\${letter}`)
     const [, plain, character = plain] = this.#consume(/([^\\])|\\(.)/suy) ?? []
     return character?.codePointAt(0) ?? this.#fail('unexpected end of pattern')
   }
