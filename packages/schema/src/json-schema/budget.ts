@@ -1,0 +1,72 @@
+import { Pattern, PatternError } from '@trimaran/common/patterns'
+import { SchemaError } from '../format.ts'
+import type { JsonValue } from '../json-text.ts'
+import { excerpt, valueKey } from './values.ts'
+
+/** A step, such as reading a character, takes up to about 100 ns, so this is a few seconds. */
+const stepsMax = 30_000_000
+
+/** Costs in steps. Objects that are retained cost more, so that the budget also bounds memory. */
+export const costs = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
+
+/** Bounds one operation on a schema, and performs the work whose cost depends on the input. */
+export class Budget {
+  readonly #operation: string
+  readonly #patterns = new Map<string, Pattern>()
+  #steps = 0
+
+  constructor(operation: string) {
+    this.#operation = operation
+  }
+
+  spend(steps: number): void {
+    this.#steps += steps
+    if (this.#steps > stepsMax)
+      throw new SchemaError(
+        `${this.#operation} takes more than ${stepsMax} steps; ` +
+          'use fewer alternatives or simpler patterns',
+      )
+  }
+
+  keyOf(value: JsonValue): string {
+    const key = valueKey(value)
+    this.spend(costs.visit + key.length)
+    return key
+  }
+
+  /** Accepts any valid ECMAScript pattern, even one that `matches` cannot evaluate. */
+  checkPattern(source: string, location: string): void {
+    try {
+      // This only checks the syntax. The engine would compile the pattern on its first use.
+      void new RegExp(source)
+    } catch {
+      this.#withPattern(source, `at ${location} is invalid`, () => true)
+    }
+  }
+
+  matches(source: string, text: string): boolean {
+    return this.#withPattern(source, 'cannot be evaluated', pattern => {
+      const stepsBefore = pattern.steps
+      const isFound = pattern.occursIn(text)
+      this.spend(pattern.steps - stepsBefore)
+      return isFound
+    })
+  }
+
+  #withPattern(source: string, failure: string, use: (pattern: Pattern) => boolean): boolean {
+    try {
+      return use(this.#patterns.get(source) ?? this.#compile(source))
+    } catch (error) {
+      if (!(error instanceof PatternError)) throw error
+      throw new SchemaError(`the pattern ${excerpt(source)} ${failure}: ${error.message}`)
+    }
+  }
+
+  #compile(source: string): Pattern {
+    const pattern = new Pattern(source, stepsMax - this.#steps, 'ecmascript')
+    this.spend((pattern.size + source.length) * costs.patternState)
+    this.spend((source.match(/\\p/gi)?.length ?? 0) * costs.unicodeClass)
+    this.#patterns.set(source, pattern)
+    return pattern
+  }
+}

@@ -1,0 +1,38 @@
+import type { Budget } from './budget.ts'
+import type { SchemaNode } from './schema-node.ts'
+import type { Shape, Shapes } from './shapes.ts'
+
+/** An incompatibility, worded for either direction. */
+export interface Finding {
+  /** The JSONPath segment below the compared pair, if any. */
+  readonly segment?: string
+  readonly problem: string
+  /** The fix if the reader is the new schema. */
+  readonly readerFix: string
+  /** The fix if the writer is the new schema. */
+  readonly writerFix: string
+}
+
+/** Receives "the old schema" and "the new schema" in the order of their roles. */
+export type Explanation = (writer: string, reader: string) => Finding
+
+/** What the rules use to compare one pair. The reader must accept the writer's data. */
+export interface RuleContext {
+  readonly budget: Budget
+  readonly shapes: Shapes
+  readonly isLenient: boolean
+  /** True until the pair is known to be incompatible. The calling rule then runs again. */
+  isCompatible(writer: Shape | SchemaNode, reader: Shape | SchemaNode): boolean
+  /** Includes the findings of a nested pair in those of the current pair. */
+  compare(writer: Shape | SchemaNode, reader: Shape | SchemaNode, segment?: string): void
+  report(explanation: Explanation): void
+}
+
+/** Reports a constraint that only the reader has. */
+export function reportConstraint(context: RuleContext, describe: () => string): void {
+  context.report((writer, reader) => ({
+    problem: `${reader} has ${describe()}, but ${writer} does not`,
+    readerFix: 'remove the constraint',
+    writerFix: 'keep the constraint',
+  }))
+}
