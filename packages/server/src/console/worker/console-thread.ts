@@ -1,14 +1,13 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymous, siblingModuleUrl, type HostPort } from '@trimaran/common'
+import { anonymous, siblingModuleUrl } from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import type { ConsoleNode } from '../lazy-console.ts'
-import { anyBroker, serveConnection } from './connections.ts'
+import { anyBroker, formatAddress, serveConnection } from '../../inner/connections.ts'
 import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
-import { withNodeEvents } from './received-port.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchdogIntervalMs = 5000
@@ -23,9 +22,6 @@ const missedPingsMax = 6
  */
 const restartBackoffMs = 2000
 const heapMbMax = 256
-
-const formatAddress = ({ host, port }: HostPort): string =>
-  `${host.includes(':') ? `[${host}]` : host}:${port}`
 
 function createWorkerData(
   { config, consoleConfig, host, key, startedBy }: ConsoleNode,
@@ -154,11 +150,11 @@ export class ConsoleThread {
   }
 
   #onMessage(message: FromWorker): void {
-    const { logEvent } = this.#node
+    const { config, consoleConfig, host, logEvent } = this.#node
     this.#missedPings = 0
     try {
       if (message.kind === 'dial')
-        serveConnection(this.#node, message.to, message.caller, withNodeEvents(message.port))
+        serveConnection({ config, host, listenerName: consoleConfig.listenerName }, message)
       else if (message.kind === 'memory') this.#sessions = message.memory
       else if (message.kind === 'internalError')
         logEvent('error', 'console request failed', { path: message.path, stack: message.stack })

@@ -2,78 +2,19 @@
  * The console's worker thread. An infinite loop or an unhandled error here terminates only this
  * thread.
  */
-import { setPriority } from 'node:os'
-import { Duplex } from 'node:stream'
-import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assets } from '@trimaran/console/assets'
 import { isBuffered, type HttpRequest } from '@trimaran/console/exchange'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
-import { FrameReader } from '@trimaran/protocol'
-import type {
-  KafkaResponse,
-  Chunk,
-  Caller,
-  FromWorker,
-  Head,
-  ToWorker,
-  WorkerData,
-} from './messages.ts'
+import { connect, yieldToClients } from '../../inner/dial.ts'
+import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
 
 const { settings, policy, memory, mechanisms, bootstrapServers } = workerData as WorkerData
 const parent = must(parentPort, 'the console must run in a worker thread')
-const send = (message: FromWorker, ...ports: MessagePort[]): void =>
-  parent.postMessage(message, ports)
-
-/**
- * Lowers this thread's priority so that Kafka clients get the CPU first. Only Linux has per-thread
- * priorities.
- */
-function yieldToClients(): void {
-  try {
-    if (process.platform === 'linux') setPriority(5)
-  } catch {
-    // The process already runs at a lower priority.
-  }
-}
-
-/** Returns a stream that carries Kafka frames to a node, one request at a time. */
-function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) => void): Duplex {
-  const { port1: port, port2 } = new MessageChannel()
-  const requests = new FrameReader()
-  let isWaiting = false
-  const sendNext = (): void => {
-    const frame = isWaiting ? null : requests.next()
-    if (frame === null) return
-    isWaiting = true
-    const frameCopy = new Uint8Array(frame)
-    port.postMessage(frameCopy, [frameCopy.buffer])
-  }
-  const stream = new Duplex({
-    read() {},
-    write(bytes: Buffer, _encoding, done) {
-      requests.add(bytes)
-      sendNext()
-      done()
-    },
-    destroy(error, done) {
-      port.close()
-      done(error)
-    },
-  })
-  port.on('message', ({ frame, closeReason, login }: KafkaResponse) => {
-    if (closeReason !== '') return void stream.destroy(new Error(closeReason))
-    if (login !== undefined) onLogin?.(login)
-    isWaiting = false
-    if (frame.length > 0) stream.push(frame)
-    sendNext()
-  })
-  port.once('close', () => stream.destroy())
-  send({ kind: 'dial', to, caller, port: port2 }, port2)
-  return stream
-}
+const send = (message: FromWorker): void => parent.postMessage(message)
 
 /** The identity of the console's sampler in quotas and logs. */
 const observer: Identity = {

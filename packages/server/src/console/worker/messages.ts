@@ -4,11 +4,11 @@
  * when the worker exits.
  */
 import type { MessagePort } from 'node:worker_threads'
-import type { HostPort } from '@trimaran/common'
 import type { HttpRequest, HttpResponse } from '@trimaran/console/exchange'
-import type { Identity, Login, SessionStore, AuthPolicy } from '@trimaran/console/environment'
+import type { SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
+import type { DialMessage } from '../../inner/dial.ts'
 
 export interface WorkerData {
   readonly settings: ConsoleSettings
@@ -23,19 +23,8 @@ export type ToWorker =
   | { readonly kind: 'request'; readonly request: HttpRequest; readonly port: MessagePort }
   | { readonly kind: 'ping' }
 
-/** Without a principal, the connection can be used only to authenticate. */
-export interface Caller extends Pick<Identity, 'address' | 'ceiling'> {
-  readonly principal: string | null
-  readonly isObserver: boolean
-}
-
 export type FromWorker =
-  | {
-      readonly kind: 'dial'
-      readonly to: HostPort
-      readonly caller: Caller
-      readonly port: MessagePort
-    }
+  | DialMessage
   | { readonly kind: 'memory'; readonly memory: SessionStore }
   | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
@@ -47,13 +36,3 @@ export type FromWorker =
 export type Head = Omit<HttpResponse, 'body'> & { readonly body: string | Uint8Array | null }
 /** Null ends the body. */
 export type Chunk = string | null
-
-/**
- * A response on a connection's channel. The worker sends requests without the size prefix, each
- * after the previous response.
- */
-export interface KafkaResponse {
-  readonly frame: Uint8Array
-  readonly closeReason: string
-  readonly login?: Login
-}

@@ -1,17 +1,28 @@
 /**
- * The main thread's side of the console's Kafka connections: direct to this node, and over the
+ * The main thread's side of a worker's Kafka connections: direct to this node, and over the
  * inter-node links to the others.
  */
-import type { MessagePort } from 'node:worker_threads'
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { Endpoint } from '@trimaran/metadata'
-import type { ClusterNode } from '../../node.ts'
+import type { ClusterNode } from '../node.ts'
 import { closedResponse } from '@trimaran/transport/rpc/client-request'
-import type { ConsoleNode } from '../lazy-console.ts'
-import type { KafkaResponse, Caller } from './messages.ts'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { NodeHost } from '../node-host.ts'
+import type { Caller, DialMessage, KafkaResponse } from './dial.ts'
+import { withNodeEvents } from './received-port.ts'
 
 /** A controller-only node has no client address. This placeholder resolves to any live broker. */
 export const anyBroker: HostPort = { host: 'any-broker', port: 0 }
+
+export const formatAddress = ({ host, port }: HostPort): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`
+
+interface DialContext {
+  readonly config: ServerConfig
+  readonly host: NodeHost
+  /** The listener to which requests are attributed; null if the node is not a broker. */
+  readonly listenerName: string | null
+}
 
 interface Target {
   readonly nodeId: NodeId
@@ -37,7 +48,7 @@ const selectListener = (
  * addresses are often unreachable from inside a container.
  */
 function findTarget(
-  { config, consoleConfig, host }: ConsoleNode,
+  { config, host, listenerName }: DialContext,
   node: ClusterNode,
   to: HostPort,
 ): Target | null {
@@ -51,7 +62,7 @@ function findTarget(
   }))
   const self = { nodeId: config.nodeId, endpoints: host.endpoints, fenced: false }
   for (const { nodeId, endpoints, fenced } of [self, ...registered]) {
-    const endpoint = selectListener(endpoints, consoleConfig.listenerName)
+    const endpoint = selectListener(endpoints, listenerName)
     if (endpoint !== undefined && (isAny ? !fenced : isTargetAddress(endpoint)))
       return { nodeId, listenerName: endpoint.listener }
   }
@@ -65,14 +76,11 @@ function findTarget(
 type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
 
 function authenticationExchange(
-  { consoleConfig, host }: ConsoleNode,
-  caller: Caller,
+  { host, listenerName }: DialContext,
+  address: string,
   closed: AbortSignal,
 ): Exchange {
-  const context = host.innerRequests.startAuthentication(
-    consoleConfig.listenerName ?? '',
-    caller.address,
-  )
+  const context = host.innerRequests.startAuthentication(listenerName ?? '', address)
   closed.addEventListener('abort', () => context.close())
   return async frame => {
     if (context.principal !== null)
@@ -88,20 +96,20 @@ function authenticationExchange(
 }
 
 function createExchange(
-  console: ConsoleNode,
+  context: DialContext,
   to: HostPort,
   caller: Caller,
   closed: AbortSignal,
 ): Exchange {
-  const { config, host } = console
+  const { config, host } = context
   const { principal, address: remoteAddress, ceiling, isObserver } = caller
   const { node } = host
   if (config.roles.broker && node?.hasBeenAdmitted !== true) {
     const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
     return async () => closedResponse(reason)
   }
-  if (principal === null) return authenticationExchange(console, caller, closed)
-  const target = node && findTarget(console, node, to)
+  if (principal === null) return authenticationExchange(context, remoteAddress, closed)
+  const target = node && findTarget(context, node, to)
   if (node === null || target === null) {
     const reason =
       to.host === anyBroker.host
@@ -118,14 +126,10 @@ function createExchange(
   }
 }
 
-export function serveConnection(
-  console: ConsoleNode,
-  to: HostPort,
-  caller: Caller,
-  port: MessagePort,
-): void {
+export function serveConnection(context: DialContext, dial: DialMessage): void {
+  const port = withNodeEvents(dial.port)
   const closed = new AbortController()
-  const exchange = createExchange(console, to, caller, closed.signal)
+  const exchange = createExchange(context, dial.to, dial.caller, closed.signal)
   port.once('close', () => closed.abort())
   port.on('message', (frame: Uint8Array) => {
     // The handlers expect a Buffer, as they get from a socket.

@@ -1,0 +1,80 @@
+/** A worker thread's side of its Kafka connections. Each connection has its own channel. */
+import { setPriority } from 'node:os'
+import { Duplex } from 'node:stream'
+import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads'
+import { type HostPort, must } from '@trimaran/common'
+import type { Identity, Login } from '@trimaran/console/environment'
+import { FrameReader } from '@trimaran/protocol'
+
+/** Without a principal, the connection can be used only to authenticate. */
+export interface Caller extends Pick<Identity, 'address' | 'ceiling'> {
+  readonly principal: string | null
+  readonly isObserver: boolean
+}
+
+/** Asks the main thread to call `serveConnection`. */
+export interface DialMessage {
+  readonly kind: 'dial'
+  readonly to: HostPort
+  readonly caller: Caller
+  readonly port: MessagePort
+}
+
+/**
+ * A response on a connection's channel. The worker sends requests without the size prefix, each
+ * after the previous response.
+ */
+export interface KafkaResponse {
+  readonly frame: Uint8Array
+  readonly closeReason: string
+  readonly login?: Login
+}
+
+/**
+ * Lowers this thread's priority so that Kafka clients get the CPU first. Only Linux has per-thread
+ * priorities.
+ */
+export function yieldToClients(): void {
+  try {
+    if (process.platform === 'linux') setPriority(5)
+  } catch {
+    // The process already runs at a lower priority.
+  }
+}
+
+/** Returns a stream that carries Kafka frames to a node, one request at a time. */
+export function connect(to: HostPort, caller: Caller, onLogin?: (login: Login) => void): Duplex {
+  const { port1: port, port2 } = new MessageChannel()
+  const requests = new FrameReader()
+  let isWaiting = false
+  const sendNext = (): void => {
+    const frame = isWaiting ? null : requests.next()
+    if (frame === null) return
+    isWaiting = true
+    const frameCopy = new Uint8Array(frame)
+    port.postMessage(frameCopy, [frameCopy.buffer])
+  }
+  const stream = new Duplex({
+    read() {},
+    write(bytes: Buffer, _encoding, done) {
+      requests.add(bytes)
+      sendNext()
+      done()
+    },
+    destroy(error, done) {
+      port.close()
+      done(error)
+    },
+  })
+  port.on('message', ({ frame, closeReason, login }: KafkaResponse) => {
+    if (closeReason !== '') return void stream.destroy(new Error(closeReason))
+    if (login !== undefined) onLogin?.(login)
+    isWaiting = false
+    if (frame.length > 0) stream.push(frame)
+    sendNext()
+  })
+  port.once('close', () => stream.destroy())
+  const parent = must(parentPort, 'only a worker thread can dial its node')
+  parent.postMessage({ kind: 'dial', to, caller, port: port2 } satisfies DialMessage, [port2])
+  return stream
+}
