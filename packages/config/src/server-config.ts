@@ -31,6 +31,7 @@ import { dropPlaceholders } from './placeholders.ts'
 import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, resolveQuorum } from './quorum-config.ts'
 import { readRackFile } from './rack-file.ts'
+import { parseRegistryListener, type RegistryListener } from './registry-listener.ts'
 import { type SaslListenerConfig, resolveSaslListeners } from './sasl.ts'
 
 export interface ServerConfig extends NodeAddresses {
@@ -54,6 +55,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly sharedListenerName: string | null
   readonly links: LinkPlan
   readonly httpListener: BindAddress | null
+  /** Null if this node serves no schema registry. */
+  readonly registryListener: RegistryListener | null
   /**
    * If false, `clusterId` applies only to a new directory, because the voter list that it is
    * derived from may change.
@@ -120,7 +123,8 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     const config = buildConfig(sources, merged)
     const notices = [...config.notices, ...initialAclNotices(config.properties)]
     parseConsoleConfig(config, notices)
-    return { ...config, notices }
+    const registryListener = parseRegistryListener(config.properties, config.roles.broker, notices)
+    return { ...config, registryListener, notices }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const message = redactResolved(error.message, merged.original, merged.resolved)
@@ -128,7 +132,9 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   }
 }
 
-function buildConfig(sources: ConfigSources, merged: MergedSources): ServerConfig {
+type BaseConfig = Omit<ServerConfig, 'registryListener'>
+
+function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig {
   const { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices } = readSources(
     sources,
     merged,

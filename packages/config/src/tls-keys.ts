@@ -3,6 +3,7 @@ import type { Environment } from './environment.ts'
 import { hasHttpTls, httpListenerName } from './http-tls.ts'
 import type { ListenerProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { hasRegistryTls, registryListenerName } from './registry-listener.ts'
 
 const defaultPrincipalBuilder =
   'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder'
@@ -39,6 +40,7 @@ export function checkTlsKeys(
 ): readonly ConfigNotice[] {
   const securityProtocols = new Map(kafkaProtocols)
   if (hasHttpTls(given)) securityProtocols.set(httpListenerName, 'SASL_SSL')
+  if (hasRegistryTls(given)) securityProtocols.set(registryListenerName, 'SASL_SSL')
   const protocols = [...securityProtocols.values()]
   const hasLinkTls = ['accept', 'require'].includes(given.get('node.link.security') ?? '')
   const unused: string[] = []

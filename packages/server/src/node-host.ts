@@ -30,6 +30,7 @@ import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import type { Ballast } from '@trimaran/storage/ballast'
 import { openFileLimit, openSegmentFiles } from '@trimaran/runtime/open-file-limit'
 import { Readiness } from './readiness/readiness.ts'
+import type { NodeRegistry } from './registry/node-registry.ts'
 import { openCopyGuard, type OpenCopyGuard } from './relocation/open-copy-guard.ts'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
@@ -96,8 +97,6 @@ export class NodeHost {
   consolePort: number | null = null
   /** Further listeners, such as HTTPS, whose warnings belong in the health report. */
   readonly warningSources = new Set<{ warnings(): readonly string[] }>()
-  /** Handles Kafka requests from consoles. */
-  readonly innerRequests: InnerRequests
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
   readonly #copyGuard: OpenCopyGuard | null
@@ -111,8 +110,24 @@ export class NodeHost {
   readonly #unwatch: () => void
   #node: ClusterNode | null = null
   #readiness: Readiness | null = null
+  #innerRequests: InnerRequests | null = null
+  #registry: NodeRegistry | null = null
 
   static async open(options: NodeHostOptions): Promise<NodeHost> {
+    const { config, logEvent } = options
+    const host = await NodeHost.#open(options)
+    if (config.registryListener === null) return host
+    try {
+      const { openRegistry } = await import('./registry/node-registry.ts')
+      host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
+      return host
+    } catch (error) {
+      await host.kill()
+      throw error
+    }
+  }
+
+  static async #open(options: NodeHostOptions): Promise<NodeHost> {
     const { config, clock, logEvent } = options
     const started = Promise.withResolvers<ClusterNode>()
     let node: ClusterNode | null = null
@@ -201,7 +216,6 @@ export class NodeHost {
     this.#links = opened.links
     this.#copyGuard = opened.copyGuard
     this.#listener = opened.listener
-    this.innerRequests = new InnerRequests(options.config, opened.listener)
     this.#storage = opened.storage
     this.#bound = opened.bound
     this.#started = opened.started
@@ -233,6 +247,17 @@ export class NodeHost {
 
   get node(): ClusterNode | null {
     return this.#node
+  }
+
+  /** Null unless `config.registryListener` is set. It opens and closes with the host. */
+  get registry(): NodeRegistry | null {
+    return this.#registry
+  }
+
+  /** Handles Kafka requests from consoles and schema registries. */
+  get innerRequests(): InnerRequests {
+    const image = () => this.#node?.image ?? emptyImage
+    return (this.#innerRequests ??= new InnerRequests(this.#options.config, this.#listener, image))
   }
 
   get listener(): KafkaListener {
@@ -323,7 +348,7 @@ export class NodeHost {
     )
     node.start()
     void offerInitialSecurity(node, initial, logEvent, config.properties)
-    for (const stores of [tls, this.#links.guard])
+    for (const stores of [tls, this.#links.guard, this.#registry?.stores ?? null])
       if (stores !== null)
         void followDynamicStores(
           resolvingFollower(stores, config.properties, logEvent),
@@ -341,6 +366,7 @@ export class NodeHost {
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
+    await this.#registry?.close()
     this.#threads.close()
     this.#zeroCopy.disable()
     // Pending responses get a short grace period. Clients that do not read them cannot delay
@@ -365,6 +391,7 @@ export class NodeHost {
     this.#links.close()
     this.#listener.destroy()
     this.#unwatch()
+    await this.#registry?.close()
     // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
     await this.#copyGuard?.flushed()

@@ -1,22 +1,24 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 
-/** Monitoring polls every few seconds, and a browser opens six connections. */
-const connectionsMax = 256
-
 /**
- * Limits the connections on the HTTP port. A new connection is never rejected, because it may be a
+ * Limits the connections on an HTTP port. A new connection is never rejected, because it may be a
  * liveness probe. It evicts the least recently used connection instead.
  */
 export class ConnectionTable {
   /** The least recently used connection comes first. */
   readonly #sockets = new Set<Socket>()
   readonly #exemptFromEviction = new WeakSet<Socket>()
+  readonly #connectionsMax: number
+
+  constructor(connectionsMax: number) {
+    this.#connectionsMax = connectionsMax
+  }
 
   add(socket: Socket): void {
     this.#sockets.add(socket)
     socket.once('close', () => this.#sockets.delete(socket))
-    if (this.#sockets.size <= connectionsMax) return
+    if (this.#sockets.size <= this.#connectionsMax) return
     const oldest = [...this.#sockets].find(each => !this.#exemptFromEviction.has(each)) ?? socket
     this.#sockets.delete(oldest)
     oldest.destroy()

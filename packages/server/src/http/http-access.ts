@@ -1,6 +1,7 @@
 import { hostname } from 'node:os'
-import type { LogEvent } from '@trimaran/common'
+import type { HostPort, LogEvent } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
+import type { Sites } from '@trimaran/security/sites'
 import type { HttpAccess } from './authorize.ts'
 import { hasHttpTls } from '@trimaran/config/http-tls'
 import { splitList } from '@trimaran/config/listeners'
@@ -12,14 +13,9 @@ import type { ServerConfig } from '@trimaran/config/server-config'
 export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean =>
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
-/** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
-export async function loadHttpAccess(
-  config: ServerConfig,
-  logEvent: LogEvent,
-): Promise<HttpAccess> {
-  const { properties, advertised, listeners, nodeAdvertised, httpListener } = config
-  const [token = null, ...others] = await readSecrets(properties, 'http.token')
-  if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
+/** Returns the host names and origins that an HTTP listener accepts. Throws BAD_CONFIG. */
+export function readSites(config: ServerConfig, httpListener: HostPort | null): Sites {
+  const { properties, advertised, listeners, nodeAdvertised } = config
   const allowedHosts = splitList(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
   if (invalid !== undefined) {
@@ -29,15 +25,28 @@ export async function loadHttpAccess(
   }
   const addresses = [...advertised, ...listeners, nodeAdvertised, httpListener]
   return {
+    serverHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
+      name.toLowerCase(),
+    ),
+    allowedHosts,
+  }
+}
+
+/** Reads `http.token.file` and the key store. Throws BAD_CONFIG. */
+export async function loadHttpAccess(
+  config: ServerConfig,
+  logEvent: LogEvent,
+): Promise<HttpAccess> {
+  const { properties } = config
+  const [token = null, ...others] = await readSecrets(properties, 'http.token')
+  if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
+  return {
+    ...readSites(config, config.httpListener),
     isSecured: requiresHttpToken(config),
     token,
     trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),
     https: hasHttpTls(properties)
       ? await (await import('./https.ts')).openHttps(config, logEvent)
       : null,
-    serverHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
-      name.toLowerCase(),
-    ),
-    allowedHosts,
   }
 }

@@ -1,7 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, Server as TcpServer } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
-import { ClusterError } from '@trimaran/common'
 import { isLoopback } from '@trimaran/security/sites'
 import { clusterText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
@@ -23,6 +22,7 @@ import { processMetricsText } from '../metrics.ts'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
 import { waitText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
+import { listen } from './listen.ts'
 import { serveProfile } from './profile.ts'
 
 /**
@@ -31,6 +31,8 @@ import { serveProfile } from './profile.ts'
  */
 const { createServer } = process.getBuiltinModule('node:http')
 const requestTimeoutMs = 5_000
+/** Monitoring polls every few seconds, and a browser opens six connections. */
+const connectionsMax = 256
 
 export interface HttpServer {
   readonly port: number
@@ -55,7 +57,7 @@ export async function serveHttp(
   access: HttpAccess = openAccess,
   getConsole: (() => LazyConsole | null) | null = null,
 ): Promise<HttpServer> {
-  const connections = new ConnectionTable()
+  const connections = new ConnectionTable(connectionsMax)
   // By default Node checks request timeouts only every 30 s. By then, slow requests could hold all
   // connections.
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
@@ -100,27 +102,19 @@ export async function serveHttp(
 /** Returns the server that accepts connections on `extraHost`, if there is one. */
 async function bind(server: Server, address: BindAddress): Promise<TcpServer | null> {
   const [host = ''] = await resolveBindHosts(address)
-  await listen(server, host, address)
+  await listen(server, 'http.listener', host, address)
   const { extraHost = host } = address
   if (extraHost === host) return null
   const { port } = server.address() as AddressInfo
   const options = { allowHalfOpen: true, noDelay: true }
   const extra = new TcpServer(options, socket => server.emit('connection', socket))
-  await listen(extra, extraHost, { host: extraHost, port }).catch((error: unknown) => {
-    server.close()
-    throw error
-  })
+  await listen(extra, 'http.listener', extraHost, { host: extraHost, port }).catch(
+    (error: unknown) => {
+      server.close()
+      throw error
+    },
+  )
   return extra
-}
-
-function listen(server: TcpServer, host: string, { host: name, port }: BindAddress): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', cause => {
-      const text = `http.listener: cannot listen on ${name}:${port}: ${cause.message}`
-      reject(new ClusterError('CANNOT_LISTEN', text, { cause }))
-    })
-    server.listen({ port, ...(host === '' ? {} : { host }) }, resolve)
-  })
 }
 
 const textType = 'text/plain; charset=utf-8'

@@ -1,11 +1,10 @@
 /**
- * TLS for the HTTP port. The port also accepts plaintext connections, so that health probes and
- * local tools need no trust store. `authorizeRequest` decides which requests are allowed in
- * plaintext.
+ * TLS for an HTTP port. The port also accepts plaintext connections, so that health probes and
+ * local tools need no trust store. The request handler decides what is allowed in plaintext.
  */
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import type { LogEvent } from '@trimaran/common'
+import { anonymous, type LogEvent, type Principal } from '@trimaran/common'
 import { httpListenerName } from '@trimaran/config/http-tls'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { TlsListeners } from '@trimaran/listener/tls-listeners'
@@ -17,18 +16,27 @@ const tlsHandshakeRecord = 0x16
 export interface Https {
   /** Performs the TLS handshake on the server's connections before the HTTP parser gets them. */
   attach(server: Server, connections: ConnectionTable): void
+  /** Returns the principal of the client certificate, or the anonymous principal. */
+  principalOf(socket: Socket): Principal
+  /** Applies dynamic store configs. */
+  follow(dynamic: ReadonlyMap<string, string>): void
   /** Reports an expired certificate, for the health report. */
   warnings(): readonly string[]
   close(): void
 }
 
-/** Loads the key store, and reloads it when its files change. Throws BAD_CONFIG. */
+/**
+ * Loads the key store, and reloads it when its files change. With SASL_SSL, users authenticate
+ * above TLS, so the unprefixed ssl.client.auth is ignored. Throws BAD_CONFIG.
+ */
 export async function openHttps(
   { properties, jvmTrustStore }: ServerConfig,
   logEvent: LogEvent,
+  listenerName = httpListenerName,
+  protocol: 'SSL' | 'SASL_SSL' = 'SASL_SSL',
 ): Promise<Https> {
-  // As with SASL_SSL, users authenticate above TLS, so the unprefixed ssl.client.auth is ignored.
-  const protocols = new Map([[httpListenerName, 'SASL_SSL' as const]])
+  const principals = new WeakMap<Socket, Principal>()
+  const protocols = new Map([[listenerName, protocol]])
   const tls = await TlsListeners.open({ protocols, properties, jvmTrustStore, logEvent })
   return {
     attach(server, connections) {
@@ -40,14 +48,17 @@ export async function openHttps(
       server.removeAllListeners('connection').on('connection', socket => {
         peekFirstByte(socket, server.headersTimeout, byte => {
           if (byte !== tlsHandshakeRecord) return serve(socket)
-          tls.accept(socket, httpListenerName, secured => {
+          tls.accept(socket, listenerName, secured => {
             if (secured === null) return
+            principals.set(secured.socket, secured.principal)
             connections.replace(socket, secured.socket)
             serve(secured.socket)
           })
         })
       })
     },
+    principalOf: socket => principals.get(socket) ?? anonymous,
+    follow: dynamic => tls.follow(dynamic),
     warnings: () => tls.warnings(),
     close: () => tls.close(),
   }

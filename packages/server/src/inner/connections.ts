@@ -22,6 +22,8 @@ interface DialContext {
   readonly host: NodeHost
   /** The listener to which requests are attributed; null if the node is not a broker. */
   readonly listenerName: string | null
+  /** Set for the schema registry's own connections; see `ClientRequest`. */
+  readonly registryTopic?: string
 }
 
 interface Target {
@@ -75,7 +77,8 @@ function findTarget(
 
 type Exchange = (frame: Uint8Array) => Promise<KafkaResponse>
 
-function authenticationExchange(
+/** Returns a connection that accepts only SASL requests, and reports a successful login. */
+export function authenticationExchange(
   { host, listenerName }: DialContext,
   address: string,
   closed: AbortSignal,
@@ -101,7 +104,7 @@ function createExchange(
   caller: Caller,
   closed: AbortSignal,
 ): Exchange {
-  const { config, host } = context
+  const { config, host, registryTopic = null } = context
   const { principal, address: remoteAddress, ceiling, isObserver } = caller
   const { node } = host
   if (config.roles.broker && node?.hasBeenAdmitted !== true) {
@@ -118,8 +121,9 @@ function createExchange(
     return async () => closedResponse(reason)
   }
   const { nodeId, listenerName } = target
+  const origin = { listenerName, principal, remoteAddress, ceiling, isObserver, registryTopic }
   return frame => {
-    const request = { frame, listenerName, principal, remoteAddress, ceiling, isObserver }
+    const request = { ...origin, frame }
     return nodeId === config.nodeId
       ? host.innerRequests.execute(request, closed)
       : host.innerRequests.relay(node, nodeId, request)

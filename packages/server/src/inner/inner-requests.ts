@@ -1,9 +1,10 @@
 /**
- * Handles Kafka requests from a local or remote console as if they had arrived on a client
- * connection.
+ * Handles Kafka requests from a local or remote console or schema registry as if they had arrived
+ * on a client connection.
  */
 import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
 import { anonymous, free, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { ClosableContext } from '@trimaran/listener/kafka-connection'
@@ -14,6 +15,7 @@ import {
   type ClientResponse,
   closedResponse,
 } from '@trimaran/transport/rpc/client-request'
+import { isWithinRegistryScope } from './registry-scope.ts'
 
 /**
  * Relayed responses share the link with replication, so they are kept small. A larger first batch
@@ -52,12 +54,14 @@ const tokenKeys: ReadonlySet<number> = new Set(
 export class InnerRequests {
   readonly #config: ServerConfig
   readonly #listener: KafkaListener
+  readonly #image: () => Image
   readonly #open = new Set<ClosableContext>()
   readonly #relayed = new Map<NodeId, { count: number; sizeBytes: number }>()
   /** Counts downwards, because the listener numbers its connections from 1 upwards. */
   #lastId = 0
 
-  constructor(config: ServerConfig, listener: KafkaListener) {
+  constructor(config: ServerConfig, listener: KafkaListener, image: () => Image) {
+    this.#image = image
     this.#config = config
     this.#listener = listener
   }
@@ -77,7 +81,7 @@ export class InnerRequests {
         : ceiling === null
           ? undefined
           : (new Set(ceiling) as PermissionCeiling),
-      isObserver,
+      isObserver: isObserver || request.registryTopic !== null,
     })
     const close = (): void => context.close()
     const timer = setTimeout(close, innerRequestTimeoutMs).unref()
@@ -162,12 +166,15 @@ export class InnerRequests {
     return context
   }
 
-  #rejectionReason({ listenerName, principal, isObserver, frame }: ClientRequest): string | null {
+  #rejectionReason(request: ClientRequest): string | null {
+    const { listenerName, principal, isObserver, registryTopic, frame } = request
     const { listeners, securityProtocols } = this.#config
     if (this.#open.size >= requestsMax)
       return `too many concurrent console requests (the limit is ${requestsMax})`
     if (tokenKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
       return 'delegation token requests are not allowed from the console'
+    if (registryTopic !== null && !isWithinRegistryScope(frame, registryTopic, this.#image()))
+      return `the schema registry may use only the topic ${registryTopic}`
     if (principal === '') return 'the request has no principal'
     if (listenerName === '') return null
     if (!listeners.some(({ name }) => name === listenerName))

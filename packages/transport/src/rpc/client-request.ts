@@ -1,7 +1,7 @@
 /**
- * The call with which a node's console reaches other nodes: one Kafka protocol request and its
- * principal. The receiver trusts the sender for the principal, as the controller does for a
- * forwarded request.
+ * The call with which a node's console and schema registry reach other nodes: one Kafka protocol
+ * request and its principal. The receiver trusts the sender for the principal, as the controller
+ * does for a forwarded request.
  */
 import type { NodeId } from '@trimaran/common'
 import { bool, bytes, type MessageOf, nullable, text, texts } from '@trimaran/common/message-fields'
@@ -20,6 +20,11 @@ const request = {
    * else.
    */
   isObserver: bool(6),
+  /**
+   * Set if the schema registry is acting for itself. It may use this topic regardless of the ACLs,
+   * and no other. Release 0.3 ignores the field and applies the ACLs.
+   */
+  registryTopic: nullable(text(7)),
 }
 
 const response = {

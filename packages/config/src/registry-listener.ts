@@ -1,0 +1,37 @@
+import type { HostPort } from '@trimaran/common'
+import { parseHostPort } from './listeners.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
+
+/** The schema registry's own TLS settings are `listener.name.registry.ssl.*`. */
+export const registryListenerName = 'REGISTRY'
+const key = 'schema.registry.listener'
+
+export interface RegistryListener extends HostPort {
+  readonly hasTls: boolean
+}
+
+export const hasRegistryTls = (properties: ReadonlyMap<string, string>): boolean =>
+  /^\s*https:/i.test(properties.get(key) ?? '')
+
+/**
+ * Returns null if the registry is disabled. A controller does not know how clients authenticate, so
+ * it serves no registry. It still starts, because it may share its configuration with the brokers.
+ */
+export function parseRegistryListener(
+  properties: ReadonlyMap<string, string>,
+  isBroker: boolean,
+  notices: ConfigNotice[],
+): RegistryListener | null {
+  const text = properties.get(key)?.trim() ?? ''
+  if (text === '' || !isBroker) {
+    const keys = [...properties.keys()].filter(
+      each => each.startsWith('schema.registry.') && properties.get(each) !== '',
+    )
+    const phrase = `configuration keys without effect: the registry needs ${key} and the broker role`
+    if (keys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys } })
+    return null
+  }
+  const [, address] = /^https?:\/\/([^/@]*)\/?$/i.exec(text) ?? []
+  if (address === undefined) throw badConfig(`${key} must be http://host:port or https://host:port`)
+  return { ...parseHostPort(key, address), hasTls: hasRegistryTls(properties) }
+}

@@ -1,0 +1,152 @@
+/** Verifies HTTP Basic and Bearer credentials with a SASL exchange on the node's Kafka listener. */
+import { hash, randomUUID } from 'node:crypto'
+import type { IncomingMessage } from 'node:http'
+import type { Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { HttpError } from '@trimaran/console/http-error'
+import { LoginThrottle, type LoginSource } from '@trimaran/console/login-throttle'
+import { apis, encodeRequest } from '@trimaran/protocol'
+import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
+import { authenticationExchange } from '../inner/connections.ts'
+import type { LoginCall, VerifiedLogin } from './messages.ts'
+import type { RegistryContext } from './node-registry.ts'
+import type { RegistryThread } from './registry-thread.ts'
+import { overloaded } from './responder.ts'
+
+/** SCRAM is too slow to run for every request. A revoked password works for this much longer. */
+const loginCacheMs = 30_000
+/** About 3 MB. */
+const loginsMax = 10_000
+/** Bounds the CPU time and the share of the request limit that unauthenticated clients can use. */
+const verificationsMax = 256
+const verificationsPerAddressMax = 32
+
+const invalidCredentials = errorResponse(40_101, 'Authentication failed: invalid credentials.')
+
+type Outcome = VerifiedLogin | RegistryResponse
+
+export class Authenticator {
+  /** The values of WWW-Authenticate. */
+  readonly challenges: readonly string[]
+  readonly #context: RegistryContext
+  readonly #thread: RegistryThread
+  readonly #passwordMechanisms: LoginCall['mechanisms']
+  readonly #schemes: readonly string[]
+  readonly #throttle = new LoginThrottle()
+  /** Keys are salted hashes of the client address and the credentials. */
+  readonly #salt = randomUUID()
+  readonly #logins = new Map<string, VerifiedLogin>()
+  readonly #pending = new Map<string, { address: string; outcome: Promise<Outcome> }>()
+  readonly #verifiedKeys = new WeakMap<Socket, string>()
+
+  constructor(context: RegistryContext, thread: RegistryThread) {
+    this.#context = context
+    this.#thread = thread
+    const names = (context.policy.mechanisms ?? []).map(({ name }) => name)
+    this.#passwordMechanisms = names.filter(name => name !== 'OAUTHBEARER')
+    const schemes = names.map(name => (name === 'OAUTHBEARER' ? 'Bearer' : 'Basic'))
+    this.#schemes = schemes.length === 0 ? ['Basic'] : [...new Set(schemes)]
+    this.challenges = this.#schemes.map(scheme => `${scheme} realm="Schema Registry"`)
+  }
+
+  async authenticate({ socket, headers }: IncomingMessage, address: string): Promise<Outcome> {
+    const { authorization = '' } = headers
+    const key = hash('sha256', `${this.#salt} ${address} ${authorization}`, 'base64')
+    // Only a connection that repeats its credentials skips the throttle. Otherwise, a throttled
+    // client could keep guessing against the cache.
+    const login = this.#verifiedKeys.get(socket) === key ? this.#cached(key) : undefined
+    if (login !== undefined) return login
+    this.#verifiedKeys.delete(socket)
+    const source = { address, forwardedFor: String(headers['x-forwarded-for'] ?? '') }
+    const outcome = await (this.#pending.get(key)?.outcome ??
+      this.#start(key, authorization, source))
+    if ('principal' in outcome) this.#verifiedKeys.set(socket, key)
+    return outcome
+  }
+
+  #cached(key: string): VerifiedLogin | undefined {
+    const login = this.#logins.get(key)
+    return login !== undefined && Date.now() < login.endsMs ? login : undefined
+  }
+
+  /** Concurrent requests with the same credentials share one attempt. */
+  async #start(key: string, authorization: string, source: LoginSource): Promise<Outcome> {
+    const { address } = source
+    const [, name = '', value = ''] = /^(\w+) +(\S+)$/.exec(authorization) ?? []
+    const scheme = this.#schemes.find(each => each.toLowerCase() === name.toLowerCase())
+    if (scheme === undefined) {
+      const schemes = this.#schemes.join(' or ')
+      return errorResponse(
+        40_101,
+        `Authentication is required. Send a Kafka user's credentials with the ${schemes} scheme.`,
+      )
+    }
+    const fromAddress = [...this.#pending.values()].filter(each => each.address === address)
+    if (this.#pending.size >= verificationsMax || fromAddress.length >= verificationsPerAddressMax)
+      return overloaded
+    const outcome =
+      scheme === 'Basic'
+        ? this.#verifyBasic(key, value, source)
+        : this.#verifyBearer(key, value, address)
+    this.#pending.set(key, { address, outcome })
+    return outcome.finally(() => this.#pending.delete(key))
+  }
+
+  async #verifyBasic(key: string, encoded: string, source: LoginSource): Promise<Outcome> {
+    const [, user, password] =
+      /^([^:]+):(.+)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
+    if (user === undefined || password === undefined) return invalidCredentials
+    // Try the mechanism that worked before first, because the broker logs and delays each failure.
+    const previous = this.#logins.get(key)?.mechanism
+    const mechanisms = this.#passwordMechanisms.toSorted(
+      (a, b) => Number(b === previous) - Number(a === previous),
+    )
+    const call: LoginCall = {
+      kind: 'login',
+      account: { user, password },
+      address: source.address,
+      mechanisms,
+    }
+    try {
+      const attempt = this.#throttle.startAttempt(user, source, Date.now())
+      if (attempt.delayMs > 0) await sleep(attempt.delayMs)
+      const outcome = this.#cached(key) ?? this.#remember(key, await this.#thread.call(call))
+      if ('principal' in outcome) attempt.succeeded()
+      return outcome
+    } catch (error) {
+      if (error instanceof HttpError) return errorResponse(42_901, error.message)
+      throw error
+    }
+  }
+
+  /** A signed token cannot be guessed, so attempts are not throttled. */
+  async #verifyBearer(key: string, token: string, address: string): Promise<Outcome> {
+    const cached = this.#cached(key)
+    if (cached !== undefined) return cached
+    const { config, host, policy } = this.#context
+    const closing = new AbortController()
+    const context = { config, host, listenerName: policy.authListenerName }
+    const exchange = authenticationExchange(context, address, closing.signal)
+    const send = (parts: readonly Uint8Array[]) => exchange(Buffer.concat(parts).subarray(4))
+    const header = { correlationId: 0, clientId: 'trimaran-registry' }
+    const authBytes = Buffer.from(`n,,\x01auth=Bearer ${token}\x01\x01`)
+    await send(encodeRequest(apis.saslHandshake, 1, header, { mechanism: 'OAUTHBEARER' }))
+    const { login = null } = await send(
+      encodeRequest(apis.saslAuthenticate, 1, header, { authBytes }),
+    )
+    closing.abort()
+    return this.#remember(key, login)
+  }
+
+  #remember(key: string, outcome: Outcome | null): Outcome {
+    this.#logins.delete(key)
+    if (outcome === null || !('principal' in outcome)) return outcome ?? invalidCredentials
+    this.#logins.set(key, {
+      ...outcome,
+      endsMs: Math.min(outcome.endsMs, Date.now() + loginCacheMs),
+    })
+    const [oldest = ''] = this.#logins.keys()
+    if (this.#logins.size > loginsMax) this.#logins.delete(oldest)
+    return outcome
+  }
+}

@@ -1,0 +1,147 @@
+/** Checks, authenticates and authorizes an HTTP request, and only then reads its body. */
+import { isUtf8 } from 'node:buffer'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { anonymous } from '@trimaran/common'
+import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
+import { plainAddress } from '@trimaran/runtime/addresses'
+import { isAllowedHost, isCrossSiteRequest, isEncrypted } from '@trimaran/security/sites'
+import type { Authenticator } from './authenticator.ts'
+import type { RegistryContext } from './node-registry.ts'
+import { overloaded } from './responder.ts'
+import { RegistryService } from './service.ts'
+
+/** A schema must fit in a batch of 1 MB, and JSON escaping can double its size. */
+const bodyBytesMax = 2 << 20
+/** Sixteen bodies of the maximum size. */
+const inFlightBytesMax = 32 << 20
+/** Two per connection. Only pipelining, or clients that disconnect early, can exceed it. */
+const requestsMax = 2048
+
+const tooLarge = errorResponse(
+  42_209,
+  `The request body exceeds ${bodyBytesMax} bytes. Split the schema by using references.`,
+)
+
+export class HttpHandler {
+  readonly service: RegistryService
+  readonly #context: RegistryContext
+  #authenticator: Authenticator | null = null
+  /** Most requests have the same Host header, and parsing it costs as much as a cached lookup. */
+  #lastAllowedHost: string | undefined
+  #requestCount = 0
+  #inFlightBytes = 0
+
+  constructor(context: RegistryContext) {
+    this.#context = context
+    this.service = new RegistryService(context)
+  }
+
+  async handle(request: IncomingMessage, response: ServerResponse): Promise<RegistryResponse> {
+    const { connections, https, policy } = this.#context
+    const { socket, method = 'GET', url = '/' } = request
+    const address = plainAddress(socket.remoteAddress ?? '')
+    const rejection = this.#checkRequest(request)
+    if (rejection !== null) return rejection
+    this.#requestCount++
+    try {
+      const unavailable = this.service.isReady ? null : await this.service.waitUntilReady()
+      if (unavailable !== null) return unavailable
+      const principal =
+        policy.mechanisms === null
+          ? (https?.principalOf(socket) ?? anonymous)
+          : await this.#authenticate(request, response, address)
+      if (typeof principal !== 'string') return principal
+      const immediate =
+        this.service.authorize({ principal, address, ceiling: null }, method, url) ??
+        this.service.cached(method, url)
+      connections.touch(socket, immediate === undefined ? response : null)
+      return immediate ?? (await this.#forward(request, method, url))
+    } finally {
+      this.#requestCount--
+    }
+  }
+
+  #checkRequest(request: IncomingMessage): RegistryResponse | null {
+    const { https, sites } = this.#context
+    const { host } = request.headers
+    // ACLs can deny by address, which a socket that is already closed no longer has.
+    if (request.socket.remoteAddress === undefined)
+      return errorResponse(400, 'The connection is closed.')
+    if (https !== null && !isEncrypted(request))
+      return errorResponse(400, 'This port requires TLS. Use https://.')
+    if (host !== this.#lastAllowedHost && !isAllowedHost(host, sites))
+      return errorResponse(421, `Unknown host name in '${host}'. Add it to http.allowed.hosts.`)
+    this.#lastAllowedHost = host
+    if (isCrossSiteRequest(request, sites, true))
+      return errorResponse(
+        403,
+        'Cross-site requests are not allowed. Add the site to http.allowed.hosts.',
+      )
+    return this.#requestCount < requestsMax ? null : overloaded
+  }
+
+  async #authenticate(
+    request: IncomingMessage,
+    response: ServerResponse,
+    address: string,
+  ): Promise<string | RegistryResponse> {
+    if (this.#authenticator === null) {
+      const loaded = await import('./authenticator.ts')
+      this.#authenticator ??= new loaded.Authenticator(this.#context, this.service.thread)
+    }
+    const result = await this.#authenticator.authenticate(request, address)
+    if ('principal' in result) return result.principal
+    if (result.status === 401)
+      response.setHeader('www-authenticate', this.#authenticator.challenges)
+    return result
+  }
+
+  async #forward(request: IncomingMessage, method: string, url: string): Promise<RegistryResponse> {
+    if (Number(request.headers['content-length']) > bodyBytesMax) return tooLarge
+    let reservedBytes = 0
+    try {
+      const body = await readBody(request, sizeBytes => {
+        reservedBytes += sizeBytes
+        this.#inFlightBytes += sizeBytes
+        if (reservedBytes > bodyBytesMax) return tooLarge
+        return this.#inFlightBytes > inFlightBytesMax ? overloaded : null
+      })
+      return typeof body === 'string' ? await this.service.execute({ method, url, body }) : body
+    } finally {
+      this.#inFlightBytes -= reservedBytes
+    }
+  }
+}
+
+/**
+ * If `reserve` returns an error, the rest of the body is discarded. The connection stays open,
+ * because a client that is still sending would otherwise get a reset instead of the response.
+ */
+function readBody(
+  request: IncomingMessage,
+  reserve: (sizeBytes: number) => RegistryResponse | null,
+): Promise<string | RegistryResponse> {
+  const { promise, resolve } = Promise.withResolvers<string | RegistryResponse>()
+  // One buffer, because a list of one-byte chunks would take a hundred times their size.
+  let buffer = Buffer.alloc(0)
+  let length = 0
+  const finish = (result: string | RegistryResponse): void => {
+    request.off('data', onData).off('end', onEnd).off('close', onClose)
+    resolve(result)
+  }
+  const onData = (chunk: Buffer): void => {
+    const rejection = reserve(chunk.length)
+    if (rejection !== null) return finish(rejection)
+    if (length + chunk.length > buffer.length)
+      buffer = Buffer.concat([buffer], Math.min(bodyBytesMax, 2 * length + chunk.length))
+    length += chunk.copy(buffer, length)
+  }
+  const onEnd = (): void => {
+    const body = buffer.subarray(0, length)
+    finish(isUtf8(body) ? body.toString() : errorResponse(400, 'The request body is not UTF-8.'))
+  }
+  const onClose = (): void => finish(errorResponse(400, 'The request body is incomplete.'))
+  if (request.destroyed) onClose()
+  else request.on('data', onData).on('end', onEnd).on('close', onClose)
+  return promise
+}

@@ -1,0 +1,41 @@
+/** Messages between a node's main thread and its schema registry worker. */
+import type { LogEvent } from '@trimaran/common'
+import type { ConsoleConfig } from '@trimaran/config/console-config'
+import type { Account, Login } from '@trimaran/console/environment'
+import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
+import type { DialMessage } from '../inner/dial.ts'
+
+export interface WorkerData {
+  readonly topic: string
+  readonly bootstrapServers: string
+}
+
+export interface LoginCall {
+  readonly kind: 'login'
+  readonly account: Account
+  readonly address: string
+  readonly mechanisms: ConsoleConfig['mechanisms']
+}
+
+export interface VerifiedLogin extends Login {
+  readonly mechanism?: string | undefined
+}
+
+export type Call =
+  | { readonly kind: 'request'; readonly request: RegistryRequest }
+  | { readonly kind: 'clear' }
+  | LoginCall
+
+/** The result of each kind of call. Any call can also fail with an error response. */
+export type Result<Kind extends Call['kind'] = Call['kind']> =
+  | RegistryResponse
+  | { request: never; clear: null; login: VerifiedLogin | null }[Kind]
+
+export type ToWorker = (Call & { readonly id: number }) | { readonly kind: 'ping' }
+
+export type FromWorker =
+  | DialMessage
+  | { readonly kind: 'result'; readonly id: number; readonly result: Result }
+  | { readonly kind: 'log'; readonly event: Parameters<LogEvent> }
+  | { readonly kind: 'invalidate' }
+  | { readonly kind: 'pong' }

@@ -1,0 +1,169 @@
+/** Binds the schema registry's port. Everything else is loaded at the first request. */
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import type { LogEvent } from '@trimaran/common'
+import type { MetricsRegistry } from '@trimaran/common/metrics'
+import { registryListenerName } from '@trimaran/config/registry-listener'
+import type { ServerConfig } from '@trimaran/config/server-config'
+import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
+import { resolveBindHosts } from '@trimaran/runtime/addresses'
+import type { Sites } from '@trimaran/security/sites'
+import { ConnectionTable } from '../http/connection-table.ts'
+import { readSites } from '../http/http-access.ts'
+import type { Https } from '../http/https.ts'
+import { listen } from '../http/listen.ts'
+import type { NodeHost } from '../node-host.ts'
+import type { HttpHandler } from './http-handler.ts'
+import { inheritedTlsSettings, type RegistryPolicy, registryPolicy } from './policy.ts'
+import { internalError, Responder } from './responder.ts'
+import type { RegistryIdentity } from './service.ts'
+
+/** Serializers cache schemas, so most connections are idle and can be evicted. */
+const connectionsMax = 1024
+const serverOptions = {
+  headersTimeout: 10_000,
+  requestTimeout: 30_000,
+  // Longer than the 60 s for which common load balancers reuse an idle connection.
+  keepAliveTimeout: 65_000,
+  connectionsCheckingInterval: 1_000,
+  // Node's own rejection has no JSON body.
+  requireHostHeader: false,
+}
+/** Closes the connection of a client that does not read its response. */
+const socketTimeoutMs = 90_000
+
+export interface NodeRegistry {
+  /** The bound port. */
+  readonly port: number
+  /** Receives the broker's dynamic configs; null without TLS. */
+  readonly stores: Pick<Https, 'follow'> | null
+  /** Authorizes and handles a request of a user who is already authenticated. Never rejects. */
+  request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse>
+  /** Permanently deletes all subjects, compatibility levels and modes. IDs are not reused. */
+  clear(): Promise<void>
+  close(): Promise<void>
+}
+
+interface RegistryOptions {
+  readonly config: ServerConfig
+  readonly host: NodeHost
+  readonly logEvent: LogEvent
+  readonly metrics: MetricsRegistry
+}
+
+export interface RegistryContext extends RegistryOptions {
+  readonly policy: RegistryPolicy
+  readonly sites: Sites
+  readonly https: Https | null
+  readonly connections: ConnectionTable
+  readonly responder: Responder
+  readonly closed: AbortSignal
+}
+
+/** Returns null for an http:// listener. Throws BAD_CONFIG. */
+export async function openRegistryTls(
+  config: ServerConfig,
+  logEvent: LogEvent,
+): Promise<Https | null> {
+  const { listener, mechanisms, authListenerName, tlsProperties } = registryPolicy(config)
+  if (!listener.hasTls) return null
+  const { openHttps } = await import('../http/https.ts')
+  const tlsConfig = { ...config, properties: tlsProperties }
+  const protocol = mechanisms === null ? 'SSL' : 'SASL_SSL'
+  const https = await openHttps(tlsConfig, logEvent, registryListenerName, protocol)
+  return {
+    ...https,
+    follow: dynamic =>
+      https.follow(inheritedTlsSettings(dynamic, authListenerName, config.properties)),
+  }
+}
+
+/** Throws BAD_CONFIG or CANNOT_LISTEN. */
+export async function openRegistry(options: RegistryOptions): Promise<NodeRegistry> {
+  const { config, logEvent } = options
+  const policy = registryPolicy(config)
+  const sites = readSites(config, policy.listener)
+  const https = await openRegistryTls(config, logEvent)
+  if (https !== null) options.host.warningSources.add(https)
+  const registry = new RegistryServer({ ...options, policy, sites, https })
+  await registry.listen().catch(async (error: unknown) => {
+    await registry.close()
+    throw error
+  })
+  const { topic, listener } = policy
+  logEvent('info', 'schema registry listening', { ...listener, port: registry.port, topic })
+  return registry
+}
+
+class RegistryServer implements NodeRegistry {
+  port = 0
+  readonly stores: Https | null
+  readonly #context: RegistryContext
+  // An import of node:http would also load WebSocket support.
+  readonly #server = process.getBuiltinModule('node:http').createServer(serverOptions)
+  readonly #closing = new AbortController()
+  #handler: HttpHandler | null = null
+
+  constructor(context: Omit<RegistryContext, 'connections' | 'responder' | 'closed'>) {
+    const connections = new ConnectionTable(connectionsMax)
+    const responder = new Responder(context.metrics)
+    this.#context = { ...context, connections, responder, closed: this.#closing.signal }
+    this.stores = context.https
+    context.https?.attach(this.#server, connections)
+    this.#server
+      .setTimeout(socketTimeoutMs)
+      .on('connection', socket => connections.add(socket))
+      .on('request', (request, response) => void this.#serve(request, response))
+      .on('checkExpectation', (request, response) => void this.#serve(request, response))
+      .on('clientError', (error, socket) => responder.rejectMalformed(error, socket))
+  }
+
+  async listen(): Promise<void> {
+    const { policy, logEvent } = this.#context
+    const [host = ''] = await resolveBindHosts(policy.listener)
+    await listen(this.#server, 'schema.registry.listener', host, policy.listener)
+    this.#server.on('error', err => logEvent('warn', 'schema registry accept failed', { err }))
+    this.port = (this.#server.address() as AddressInfo).port
+  }
+
+  request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse> {
+    return this.#load()
+      .then(({ service }) => service.request(identity, request))
+      .catch((error: unknown) => this.#onError(error))
+  }
+
+  async clear(): Promise<void> {
+    await (await this.#load()).service.clear()
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort()
+    this.#server.close()
+    this.#context.connections.close()
+    this.#context.https?.close()
+    await this.#handler?.service.close()
+  }
+
+  async #load(): Promise<HttpHandler> {
+    const loaded = await import('./http-handler.ts')
+    return (this.#handler ??= new loaded.HttpHandler(this.#context))
+  }
+
+  /** Never rejects, because an unhandled rejection would terminate the node. */
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { responder } = this.#context
+    try {
+      const handler = this.#handler ?? (await this.#load())
+      responder.send(response, await handler.handle(request, response))
+    } catch (error) {
+      const failure = this.#onError(error)
+      if (response.headersSent) response.destroy()
+      else responder.send(response, failure)
+    }
+  }
+
+  #onError(err: unknown): RegistryResponse {
+    this.#context.logEvent('error', 'schema registry request failed', { err })
+    return internalError
+  }
+}

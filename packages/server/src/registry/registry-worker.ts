@@ -1,0 +1,68 @@
+/** The schema registry's worker thread. A slow schema or a crash here does not affect the broker. */
+import { parentPort, workerData } from 'node:worker_threads'
+import { type HostPort, type LogEvent, must } from '@trimaran/common'
+import type { Login } from '@trimaran/console/environment'
+import { errorResponse } from '@trimaran/registry/exchange'
+import { Registry } from '@trimaran/registry/registry'
+import { type Caller, connect, yieldToClients } from '../inner/dial.ts'
+import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
+
+const { topic, bootstrapServers } = workerData as WorkerData
+const parent = must(parentPort, 'the schema registry must run in a worker thread')
+const send = (message: FromWorker): void => parent.postMessage(message)
+const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
+
+/**
+ * The principal identifies the registry in logs and grants nothing. Its access comes from
+ * `registryTopic`, which the main thread adds to each request.
+ */
+const self: Caller = {
+  principal: 'User:trimaran-registry',
+  address: '127.0.0.1',
+  ceiling: [
+    'describe topic',
+    'describeConfigs topic',
+    'create topic',
+    'read topic',
+    'write topic',
+    'describe group',
+  ],
+  isObserver: false,
+}
+
+const registry = new Registry({
+  client: { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, self) },
+  topic,
+  logEvent,
+  onInvalidate: () => send({ kind: 'invalidate' }),
+})
+
+async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
+  const { verifyPassword } = await import('@trimaran/console/password-login')
+  const logins: Login[] = []
+  const caller = { principal: null, address, ceiling: [], isObserver: false }
+  const dial = async (to: HostPort) => connect(to, caller, login => logins.push(login))
+  const security = await verifyPassword({ bootstrapServers, dial }, mechanisms, account)
+  const [login = null] = logins
+  return security && login && { ...login, mechanism: security.sasl?.mechanism }
+}
+
+async function execute(call: Call): Promise<Result> {
+  try {
+    if (call.kind === 'request') return await registry.handle(call.request)
+    if (call.kind === 'login') return await logIn(call)
+    await registry.clear()
+    return null
+  } catch (err) {
+    logEvent('error', 'schema registry request failed', { call: call.kind, err })
+    // The details of a failed login must not reach an unauthenticated client.
+    const message = call.kind === 'login' ? 'Authentication is unavailable. Retry.' : String(err)
+    return errorResponse(50_001, message)
+  }
+}
+
+yieldToClients()
+parent.on('message', (message: ToWorker) => {
+  if (message.kind === 'ping') send({ kind: 'pong' })
+  else void execute(message).then(result => send({ kind: 'result', id: message.id, result }))
+})

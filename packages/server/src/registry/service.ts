@@ -1,0 +1,149 @@
+/** Authorizes and executes the registry requests of HTTP clients and of the console. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Worker } from 'node:worker_threads'
+import { parseAuthorizerSettings } from '@trimaran/broker'
+import { must, siblingModuleUrl } from '@trimaran/common'
+import { registryListenerName } from '@trimaran/config/registry-listener'
+import type { Identity } from '@trimaran/console/environment'
+import { isBelowCeiling, permissionText } from '@trimaran/console/permissions'
+import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
+import type { Image } from '@trimaran/metadata'
+import {
+  aclOperations,
+  Authorizer,
+  type AuthorizerSettings,
+  resourceTypes,
+} from '@trimaran/protocol'
+import {
+  errorResponse,
+  type RegistryRequest,
+  type RegistryResponse,
+  requiredOperation,
+} from '@trimaran/registry/exchange'
+import { formatAddress, serveConnection } from '../inner/connections.ts'
+import { holdMaxMs } from '../node/start-gate.ts'
+import type { WorkerData } from './messages.ts'
+import type { RegistryContext } from './node-registry.ts'
+import { RegistryThread } from './registry-thread.ts'
+import { ResponseCache } from './response-cache.ts'
+
+/** 64 MB of schema text takes up to 128 MB. The rest is for indexes, parsing and responses. */
+const resourceLimits = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 16 }
+const readyPollMs = 25
+
+export type RegistryIdentity = Pick<Identity, 'principal' | 'address' | 'ceiling'>
+
+function createThread(context: RegistryContext, onInvalidate: () => void): RegistryThread {
+  const { config, host, policy, logEvent } = context
+  // Every broker has the inter-broker listener.
+  const endpoint = must(
+    host.endpoints.find(({ listener }) => listener === config.links.interBroker.name) ??
+      host.endpoints[0],
+    'a broker has no endpoint',
+  )
+  const workerData: WorkerData = { topic: policy.topic, bootstrapServers: formatAddress(endpoint) }
+  const forLogin = { config, host, listenerName: policy.authListenerName }
+  const forStore = { config, host, listenerName: endpoint.listener, registryTopic: policy.topic }
+  const url = new URL(siblingModuleUrl(import.meta, 'registry-worker'))
+  return new RegistryThread({
+    startWorker: () =>
+      new Worker(url, { name: 'registry', execArgv: [], workerData, resourceLimits }),
+    onDial: dial => serveConnection(dial.caller.principal === null ? forLogin : forStore, dial),
+    onInvalidate,
+    logEvent,
+  })
+}
+
+export class RegistryService {
+  readonly thread: RegistryThread
+  readonly #context: RegistryContext
+  readonly #cache = new ResponseCache()
+  readonly #logger: RateLimitedLogger
+  readonly #authorizerSettings: AuthorizerSettings | null
+  #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
+
+  constructor(context: RegistryContext) {
+    this.#context = context
+    this.#logger = new RateLimitedLogger(context.logEvent, () => performance.now())
+    this.#authorizerSettings = parseAuthorizerSettings(context.config.properties)
+    this.thread = createThread(context, () => this.#cache.clear())
+  }
+
+  /** Before the node is admitted, its users and ACLs may be stale. */
+  get isReady(): boolean {
+    return this.#context.host.node?.hasBeenAdmitted === true && !this.#context.closed.aborted
+  }
+
+  /** Waits as long as a Kafka request would. Returns null if the node is ready. */
+  async waitUntilReady(): Promise<RegistryResponse | null> {
+    for (let waitedMs = 0; !this.isReady; waitedMs += readyPollMs) {
+      if (this.#context.closed.aborted) return errorResponse(50_001, 'This node has stopped.')
+      if (waitedMs >= holdMaxMs)
+        return errorResponse(
+          50_001,
+          'This node is waiting for the controller. Retry, or start a majority of the voters.',
+        )
+      await sleep(readyPollMs)
+    }
+    return null
+  }
+
+  async request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse> {
+    const { method, url } = request
+    return (
+      (await this.waitUntilReady()) ??
+      this.authorize(identity, method, url) ??
+      this.cached(method, url) ??
+      this.execute(request)
+    )
+  }
+
+  /** Returns null if the request is allowed. */
+  authorize(identity: RegistryIdentity, method: string, url: string): RegistryResponse | null {
+    const { principal, address, ceiling } = identity
+    const { topic } = this.#context.policy
+    const operation = requiredOperation(method, url)
+    const permission = [operation, 'topic', topic] as const
+    const decision = this.#authorizer()?.decide({
+      principal,
+      host: address,
+      operation: aclOperations[operation],
+      resourceType: resourceTypes.topic,
+      resourceName: topic,
+    })
+    if (isBelowCeiling(ceiling, permission) && (decision?.isAllowed ?? true)) return null
+    const missing = permissionText(permission)
+    const fields = { principal, remoteAddress: address, missing }
+    this.#logger.warn('schema registry request denied', registryListenerName, fields)
+    return errorResponse(40_301, `${principal} is not authorized: this requires ${missing}.`)
+  }
+
+  /** The caller must have authorized the request. */
+  cached(method: string, url: string): RegistryResponse | undefined {
+    return method === 'GET' ? this.#cache.get(url) : undefined
+  }
+
+  /** The caller must have authorized the request. */
+  execute(request: RegistryRequest): Promise<RegistryResponse> {
+    const pending = this.thread.call({ kind: 'request', request })
+    return request.method === 'GET' ? this.#cache.fill(request.url, pending) : pending
+  }
+
+  async clear(): Promise<void> {
+    const failure = (await this.waitUntilReady()) ?? (await this.thread.call({ kind: 'clear' }))
+    this.#cache.clear()
+    if (failure !== null) throw new Error(`cannot clear the schema registry: ${failure.body}`)
+  }
+
+  close(): Promise<void> {
+    return this.thread.close()
+  }
+
+  #authorizer(): Authorizer | null {
+    if (this.#authorizerSettings === null) return null
+    const { acls } = must(this.#context.host.node, 'the node has not started').image
+    if (this.#current?.acls !== acls)
+      this.#current = { acls, authorizer: new Authorizer(acls.values(), this.#authorizerSettings) }
+    return this.#current.authorizer
+  }
+}
