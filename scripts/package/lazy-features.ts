@@ -31,6 +31,8 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'server/src/node/{secondary-disk,open-log-dirs,log-dir-monitor}.ts',
     'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
   ],
+  'inner-requests': ['server/src/inner/inner-requests.ts'],
+  'registry-policy': ['server/src/{exposure/registry,registry/policy}.ts'],
   health: ['server/src/health/health-metrics.ts'],
   inspection: ['server/src/node/node-facts.ts', 'broker/src/access/visible-events.ts'],
   'log-dir-requests': ['broker/src/replication/log-dir-requests.ts'],

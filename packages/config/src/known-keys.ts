@@ -123,6 +123,8 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
 }
 
 export function nearestKey(key: string): string | null {
+  // Confluent's brokers have this key for an external registry, so it is not a typo.
+  if (key === 'schema.registry.url') return null
   const synonym = topicConfigs.get(key)?.brokerSynonyms.find(name => brokerConfigs.has(name))
   if (synonym !== undefined) return synonym
   return findClosestMatch(key, [...brokerConfigs.keys(), ...trimaranConfigs.keys()])

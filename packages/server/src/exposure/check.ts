@@ -3,6 +3,7 @@ import { loadHttpAccess } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { loadLinkSecurity, openLinkGuard } from '@trimaran/transport/link-security/open-guard'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
+import { openRegistryTls } from '../registry/node-registry.ts'
 import { type Exposure, assessExposure } from './exposure.ts'
 import { type Finding, finding } from './protection.ts'
 
@@ -19,6 +20,8 @@ export async function checkExposure(config: ServerConfig): Promise<Exposure> {
   for (const { level, phrase, fields } of config.notices) collect(level, phrase, fields)
   const http = config.httpListener === null ? null : await loadHttpAccess(config, collect)
   http?.https?.close()
+  const registryTls = config.registryListener && (await openRegistryTls(config, collect))
+  registryTls?.close()
   const tls = await openTlsListeners(config, collect)
   tls?.close()
   const links = await loadLinkSecurity(config)

@@ -7,6 +7,7 @@ import { assessInterNode } from './inter-node.ts'
 import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
+import { assessRegistry } from './registry.ts'
 import { type NodeSocket, type Service, collectSockets } from './sockets.ts'
 
 export interface ExposedSocket extends Omit<NodeSocket, 'services'> {
@@ -62,6 +63,8 @@ function assess(
       return assessHttp(config)
     case 'console':
       return assessConsole(config)
+    case 'registry':
+      return assessRegistry(config, socket)
   }
 }
 

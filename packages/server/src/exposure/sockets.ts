@@ -4,14 +4,15 @@
  */
 import { parseConsoleConfig } from '@trimaran/config/console-config'
 import { httpListenerName } from '@trimaran/config/http-tls'
+import { registryListenerName } from '@trimaran/config/registry-listener'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ServerConfig } from '@trimaran/config/server-config'
 
 /** One socket can serve several protocols, each with its own protection. */
-export type Service = 'kafka' | 'inter-node' | 'http' | 'console'
+export type Service = 'kafka' | 'inter-node' | 'http' | 'console' | 'registry'
 
 export interface NodeSocket extends BindAddress {
-  readonly role: 'broker' | 'inter-node' | 'http'
+  readonly role: 'broker' | 'inter-node' | 'http' | 'registry'
   /** The listener name, which selects the settings of the `kafka` service. */
   readonly name: string
   readonly services: readonly Service[]
@@ -24,6 +25,16 @@ export interface NodeSocket extends BindAddress {
 
 export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
   const sockets = [...brokerSockets(config), interNodeSocket(config), ...httpSockets(config)]
+  if (config.registryListener !== null) {
+    const { host, port } = config.registryListener
+    sockets.push({
+      host,
+      port,
+      role: 'registry',
+      name: registryListenerName,
+      services: ['registry'],
+    })
+  }
   const sharesPortWithIpv6 = ({ host, port }: NodeSocket): boolean =>
     host === '0.0.0.0' &&
     port !== 0 &&

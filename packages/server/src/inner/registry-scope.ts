@@ -3,7 +3,7 @@
  * node that executes its requests confines it to the APIs that it needs and to its own topic.
  */
 import type { Image } from '@trimaran/metadata'
-import { apis, codecsOf, DecodeError, decodeRequestHeader, Reader } from '@trimaran/protocol'
+import { apis, codecsOf, ProtocolError, decodeRequestHeader, Reader } from '@trimaran/protocol'
 
 interface TopicReference {
   readonly name?: string | null
@@ -51,7 +51,7 @@ export function isWithinRegistryScope(frame: Uint8Array, topic: string, image: I
   try {
     return referencedTopics(new Reader(frame))?.every(isOwnTopic) ?? false
   } catch (error) {
-    if (error instanceof DecodeError) return false
+    if (error instanceof ProtocolError) return false
     throw error
   }
 }

@@ -8,11 +8,7 @@ import { type RegistryListener, registryListenerName } from '@trimaran/config/re
 import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { Settings } from '@trimaran/metadata'
-import {
-  type ClientAuth,
-  listenerTlsSettings,
-  parseClientAuth,
-} from '@trimaran/security/client-auth'
+import { listenerTlsSettings, parseClientAuth } from '@trimaran/security/client-auth'
 
 type Properties = ReadonlyMap<string, string>
 
@@ -22,7 +18,6 @@ export interface RegistryPolicy {
   readonly authListenerName: string
   /** Null without SASL. The principal is then that of the client certificate, or anonymous. */
   readonly mechanisms: readonly MechanismConfig[] | null
-  readonly clientAuth: ClientAuth
   /** The node's properties, with the inherited TLS settings under the registry's prefix. */
   readonly tlsProperties: Properties
 }
@@ -94,13 +89,11 @@ export function registryPolicy(config: ServerConfig): RegistryPolicy {
   ])
   const clientAuthKey = `${tlsPrefix(registryListenerName)}client.auth`
   tlsProperties.set(clientAuthKey, properties.get(clientAuthKey)?.trim() || clientAuth)
-  const tlsSettings = listenerTlsSettings(tlsProperties, registryListenerName, 'SSL')
   return {
     listener,
     topic,
     authListenerName: name,
     mechanisms: hasSasl ? (config.sasl.get(name)?.mechanisms ?? []) : null,
-    clientAuth: listener.hasTls ? parseClientAuth(tlsSettings) : 'none',
     tlsProperties,
   }
 }
