@@ -9,6 +9,7 @@ import { filled, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { editDistance, kindOfKey } from './known-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { hasRegistryTls, registryListenerName } from './registry-listener.ts'
 import { jaasKeyOf } from './sasl-sources.ts'
 import type { MechanismConfig, SaslListenerConfig } from './sasl.ts'
 
@@ -48,8 +49,11 @@ const typosMax = 2
 export function checkIgnoredSecurity(
   given: Properties,
   environment: Environment,
-  listeners: Listeners,
+  kafkaListeners: Listeners,
 ): ConfigNotice[] {
+  const securityProtocols = new Map(kafkaListeners.securityProtocols)
+  if (hasRegistryTls(given)) securityProtocols.set(registryListenerName, 'SASL_SSL')
+  const listeners = { ...kafkaListeners, securityProtocols }
   const restrictions = [
     ...missingRestrictions(given, listeners),
     ...missingTrustStores(given, environment, listeners),

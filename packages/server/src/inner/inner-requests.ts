@@ -37,6 +37,20 @@ const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
 const observerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
+const registryPermissions: PermissionCeiling = new Set([
+  'describe topic',
+  'describeConfigs topic',
+  'create topic',
+  'read topic',
+  'write topic',
+  'describe group',
+])
+
+function ceilingOf(request: ClientRequest): PermissionCeiling | undefined {
+  if (request.isObserver) return observerPermissions
+  if (request.registryTopic !== null) return registryPermissions
+  return request.ceiling === null ? undefined : (new Set(request.ceiling) as PermissionCeiling)
+}
 
 /**
  * A delegation token's HMAC is a password that no node stores, so even a principal asserted by a
@@ -73,14 +87,10 @@ export class InnerRequests {
   async execute(request: ClientRequest, signal: AbortSignal | null): Promise<ClientResponse> {
     const rejection = this.#rejectionReason(request)
     if (rejection !== null) return closedResponse(rejection)
-    const { listenerName, principal, remoteAddress, ceiling, isObserver, frame } = request
+    const { listenerName, principal, remoteAddress, isObserver, frame } = request
     const context = Object.assign(this.#createContext(listenerName, remoteAddress), {
       principal,
-      ceiling: isObserver
-        ? observerPermissions
-        : ceiling === null
-          ? undefined
-          : (new Set(ceiling) as PermissionCeiling),
+      ceiling: ceilingOf(request),
       isObserver: isObserver || request.registryTopic !== null,
     })
     const close = (): void => context.close()

@@ -2,11 +2,13 @@
  * The registry authenticates its clients as one of the node's Kafka listeners does, so enabling it
  * admits nobody whom that listener rejects.
  */
+import { internalTopics } from '@trimaran/broker'
 import { must, usesSasl, usesTls } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
 import { type RegistryListener, registryListenerName } from '@trimaran/config/registry-listener'
 import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
+import { topicNameError } from '@trimaran/controller'
 import { Settings } from '@trimaran/metadata'
 import { listenerTlsSettings, parseClientAuth } from '@trimaran/security/client-auth'
 
@@ -76,6 +78,10 @@ export function registryPolicy(config: ServerConfig): RegistryPolicy {
   const { properties } = config
   const listener = must(config.registryListener, 'the schema registry is disabled')
   const topic = new Settings(properties).text('schema.registry.topic') || '_schemas'
+  const problem = internalTopics.has(topic)
+    ? `${topic} is an internal topic`
+    : topicNameError(topic)
+  if (problem !== null) throw badConfig(`schema.registry.topic: ${problem}`)
   const { name, hasSasl, clientAuth } = chooseAuthListener(config)
   if (clientAuth === 'required' && !listener.hasTls) {
     throw badConfig(

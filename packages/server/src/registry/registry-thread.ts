@@ -7,6 +7,9 @@ import { internalError } from './responder.ts'
 
 /** Counting pings instead of time keeps a pause of the process from looking like a hang. */
 const missedPingsMax = 15
+const pingIntervalMs = 2000
+/** A new worker reloads all schemas, so a request that crashes it must not do so in a loop. */
+const restartBackoffMs = 1000
 
 interface ThreadOptions {
   readonly startWorker: () => Worker
@@ -14,9 +17,6 @@ interface ThreadOptions {
   /** Called when cached responses may be stale. */
   readonly onInvalidate: () => void
   readonly logEvent: LogEvent
-  readonly pingIntervalMs?: number
-  /** A new worker reloads all schemas, so a request that crashes it must not do so in a loop. */
-  readonly restartBackoffMs?: number
 }
 
 export class RegistryThread {
@@ -46,7 +46,7 @@ export class RegistryThread {
   }
 
   #start(): Worker {
-    const { startWorker, logEvent, pingIntervalMs = 2000, restartBackoffMs = 1000 } = this.#options
+    const { startWorker, logEvent } = this.#options
     const worker = startWorker()
     const fail = (fields: Record<string, unknown>): void => {
       if (worker !== this.#worker) return

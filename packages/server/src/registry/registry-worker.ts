@@ -14,19 +14,13 @@ const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
 
 /**
  * The principal identifies the registry in logs and grants nothing. Its access comes from
- * `registryTopic`, which the main thread adds to each request.
+ * `registryTopic`, which the main thread adds to each request. Release 0.3 ignores that field and
+ * applies this ceiling, which is read-only because that release has no conditional appends.
  */
 const self: Caller = {
   principal: 'User:trimaran-registry',
   address: '127.0.0.1',
-  ceiling: [
-    'describe topic',
-    'describeConfigs topic',
-    'create topic',
-    'read topic',
-    'write topic',
-    'describe group',
-  ],
+  ceiling: ['describe topic', 'describeConfigs topic', 'read topic', 'describe group'],
   isObserver: false,
 }
 

@@ -22,7 +22,7 @@ const request = {
   isObserver: bool(6),
   /**
    * Set if the schema registry is acting for itself. It may use this topic regardless of the ACLs,
-   * and no other. Release 0.3 ignores the field and applies the ACLs.
+   * and no other. Release 0.3 ignores the field and applies the ACLs and `ceiling`.
    */
   registryTopic: nullable(text(7)),
 }
