@@ -5,6 +5,7 @@ import { scrapeSampleNode } from './sample-node.ts'
 /** A metric belongs to the first region whose pattern matches its name. */
 const regionPatterns = {
   health: /^trimaran_health_/,
+  registry: /^trimaran_schemaregistry_/,
   process: /^(process|nodejs)_|idlepercent$/,
   quotas: /^kafka_server_(produce|fetch|request|\w+erreplication)_|throttletimems$/,
   transactions: /transaction/,

@@ -28,6 +28,7 @@ function startNode(): Promise<number> {
     'sasl.enabled.mechanisms': 'PLAIN',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': jaas,
     'http.listener': '127.0.0.1:0',
+    'schema.registry.listener': 'http://127.0.0.1:0',
     'log.dirs': directory,
     'log.level': 'error',
     'disk.reserve.bytes': '0',

@@ -94,6 +94,7 @@ describe('a secured cluster', () => {
       remoteAddress: '127.0.0.1',
       ceiling: null,
       isObserver: false,
+      registryTopic: null,
       ...who,
     }
     const answer = await secured.node(1).relay(2, request, 5000)
