@@ -9,9 +9,11 @@ import type { AvroType, Field, NamedType } from './avro-types.ts'
 /** A schema of 1 MB has at most 500,000 values, and each may be tried on a few union branches. */
 const stepsMax = 2_000_000
 
+const isFloatingPoint = ({ kind }: AvroType): boolean => kind === 'float' || kind === 'double'
+
 /** Apache Avro converts a quoted default of a floating-point field to a number. */
 export function readDefault(type: AvroType, value: JsonValue | undefined): JsonValue | undefined {
-  if (typeof value !== 'string' || (type.kind !== 'float' && type.kind !== 'double')) return value
+  if (typeof value !== 'string' || !isFloatingPoint(type)) return value
   const number = /^[\d.eE+-]+$/.test(value) ? Number(value) : NaN
   if (!Number.isFinite(number)) return value
   return new JsonNumber(Object.is(number, -0) ? '-0.0' : number.toExponential())
@@ -39,6 +41,7 @@ class DefaultValidator {
 
   hasValidDefault(field: Field, depth: number): boolean {
     if (field.default === undefined) return false
+    if (isFloatingPoint(field.type) && isNonFiniteName(field.default)) return true
     const known = this.#results.get(field)
     if (known !== undefined) return known
     // A default that depends on itself is infinite.
@@ -62,7 +65,7 @@ class DefaultValidator {
         return value instanceof JsonNumber && parseInteger(value.text, type.kind) !== null
       case 'float':
       case 'double':
-        return value instanceof JsonNumber || isNonFiniteName(value)
+        return value instanceof JsonNumber
       // Apache Avro checks neither the symbol nor the size, and existing schemas depend on that.
       case 'enum':
       case 'fixed':

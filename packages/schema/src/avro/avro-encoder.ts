@@ -221,7 +221,11 @@ class AvroWriter {
     const known = this.#preferredBranches.get(type)
     if (known !== undefined) return known
     const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
-    const branches = [...type.branches.entries()].sort(([, a], [, b]) => rank(a) - rank(b))
+    // Of the records that match, the smallest needs the fewest defaults.
+    const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)
+    const branches = [...type.branches.entries()].sort(
+      ([, a], [, b]) => rank(a) - rank(b) || size(a) - size(b),
+    )
     this.#preferredBranches.set(type, branches)
     return branches
   }

@@ -2,12 +2,12 @@
  * Parses Avro schemas by the rules of Apache Avro's Java library, which Confluent's registry uses.
  * The Avro libraries for Node compile schemas into code, which is unsafe for untrusted input.
  */
-import { isDeepStrictEqual } from 'node:util'
 import { schemaDepthMax, SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
 import { readDefault, validateDefaults } from './avro-defaults.ts'
 import { nameLengthMax } from './avro-limits.ts'
 import { describeValue } from './avro-messages.ts'
+import { printStructure } from './avro-printer.ts'
 import { parseInteger } from './avro-scalars.ts'
 import {
   type AvroType,
@@ -60,6 +60,7 @@ export interface AvroDocument {
   readonly root: AvroType
   /** The full names of the types that this text defines, as opposed to its references. */
   readonly localNames: ReadonlySet<string>
+  readonly hasForwardReferences: boolean
 }
 
 /** Resolves names in `defined`, and adds the types of this text to it. */
@@ -77,6 +78,8 @@ class AvroParser {
   readonly #isStrict: boolean
   readonly #declaredByName = new Map<string, NamedType>()
   readonly #declaredByJson = new Map<JsonObject, NamedType>()
+  readonly #redefinitions: [type: NamedType, earlier: NamedType, location: string][] = []
+  #hasForwardReferences = false
 
   constructor(defined: Map<string, NamedType>, isStrict: boolean) {
     this.#defined = defined
@@ -86,8 +89,25 @@ class AvroParser {
   parse(json: JsonValue): AvroDocument {
     this.#declare(json, '', 'the schema')
     const root = this.#type(json, { namespace: '', location: 'the schema', depth: 0 })
-    if (this.#isStrict) validateDefaults(this.#declaredByName.values())
-    return { root, localNames: new Set(this.#declaredByName.keys()) }
+    if (this.#isStrict) {
+      this.#validateRedefinitions()
+      validateDefaults(this.#declaredByName.values())
+    }
+    return {
+      root,
+      localNames: new Set(this.#declaredByName.keys()),
+      hasForwardReferences: this.#hasForwardReferences,
+    }
+  }
+
+  /** Apache Avro allows a definition to be repeated. */
+  #validateRedefinitions(): void {
+    for (const [type, earlier, location] of this.#redefinitions) {
+      if (printStructure(type) === printStructure(earlier)) continue
+      throw new SchemaError(
+        `${location} redefines the type ${type.fullName}; refer to it by name, or rename it`,
+      )
+    }
   }
 
   /** Reports an error that does not prevent reading data, unless the schema is registered. */
@@ -110,11 +130,8 @@ class AvroParser {
       json,
     )
     const earlier = this.#declaredByName.get(type.fullName) ?? this.#defined.get(type.fullName)
-    if (earlier !== undefined && !isRepetition(type, earlier))
-      this.#rejectIfStrict(
-        `${location} redefines the type ${type.fullName}; refer to it by name, or rename it`,
-      )
-    this.#declaredByName.set(type.fullName, type)
+    if (earlier !== undefined) this.#redefinitions.push([type, earlier, location])
+    if (!this.#declaredByName.has(type.fullName)) this.#declaredByName.set(type.fullName, type)
     this.#declaredByJson.set(json, type)
     if (type.kind !== 'record') return
     for (const [name, field] of fieldDefinitions(type, json))
@@ -142,9 +159,11 @@ class AvroParser {
 
   #namedType(kind: string, name: Name, json: JsonObject): NamedType {
     const location = `${kind} ${name.name}`
-    const aliases = [...this.#aliases(json, location)].map(alias =>
-      relativeName(qualifyName(alias, name.namespace), name.namespace),
-    )
+    const aliases = [...this.#aliases(json, location)].map(text => {
+      const alias = qualifyName(text, name.namespace)
+      this.#checkIdentifier(alias.name, `an alias of ${location}`)
+      return relativeName(alias, name.namespace)
+    })
     const common = {
       ...name,
       doc: optionalText(json, 'doc'),
@@ -216,12 +235,13 @@ class AvroParser {
 
   #resolve(name: string, { namespace, location }: Scope): AvroType {
     const fullName = name.includes('.') ? name : qualifyName(name, namespace).fullName
-    const type =
-      primitives.get(name) ??
-      this.#defined.get(fullName) ??
-      this.#defined.get(name) ??
-      this.#declaredByName.get(fullName)
+    const type = primitives.get(name) ?? this.#defined.get(fullName) ?? this.#defined.get(name)
     if (type !== undefined) return type
+    const later = this.#declaredByName.get(fullName)
+    if (later !== undefined) {
+      this.#hasForwardReferences = true
+      return later
+    }
     const fix = [...namedKinds, 'array', 'map'].includes(name)
       ? `nest the definition, as in "type": {"type": "${name}", …}`
       : 'define it, or add a reference to the schema that does'
@@ -243,8 +263,10 @@ class AvroParser {
   }
 
   #define(type: NamedType, json: JsonObject, depth: number): NamedType {
-    this.#defined.set(type.fullName, type)
-    if (type.kind !== 'record') return type
+    // Only the first of repeated definitions is stored, so only its aliases may count.
+    const effective = this.#isStrict ? (this.#declaredByName.get(type.fullName) ?? type) : type
+    this.#defined.set(type.fullName, effective)
+    if (type.kind !== 'record') return effective
     for (const [name, definition] of fieldDefinitions(type, json)) {
       this.#checkIdentifier(name, `a field of ${type.name}`)
       if (type.fieldsByName.has(name))
@@ -254,7 +276,7 @@ class AvroParser {
       type.fields.push(field)
       type.fieldsByName.set(name, field)
     }
-    return type
+    return effective
   }
 
   #field(name: string, json: JsonObject, scope: Scope): Field {
@@ -273,10 +295,6 @@ class AvroParser {
     }
   }
 }
-
-/** Apache Avro allows an equal definition of an enum or fixed type to appear again. */
-const isRepetition = (type: NamedType, earlier: NamedType): boolean =>
-  type.kind !== 'record' && isDeepStrictEqual({ ...type, doc: earlier.doc }, earlier)
 
 const isStringArray = (json: JsonValue | undefined): json is string[] =>
   Array.isArray(json) && json.every(each => typeof each === 'string')

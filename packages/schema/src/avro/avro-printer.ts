@@ -11,6 +11,9 @@ interface PrintOptions {
   readonly isNormalized: boolean
   /** Called at the first use of each named type. If it returns false, only the name is printed. */
   readonly isInlined: (type: NamedType) => boolean
+  /** Write `.A` for a type in the null namespace. Avro has no syntax that avoids the ambiguity. */
+  readonly marksNullNamespace?: boolean
+  readonly omitsDocsAndAliases?: boolean
 }
 
 type Member = readonly [key: string, value: JsonValue | undefined]
@@ -28,6 +31,7 @@ export function printFlattened(root: AvroType): string {
   const pending: NamedType[] = []
   const printer = new AvroPrinter({
     isNormalized: true,
+    marksNullNamespace: true,
     isInlined: type => {
       pending.push(type)
       return false
@@ -36,6 +40,17 @@ export function printFlattened(root: AvroType): string {
   const lines = [printJson(printer.type(root, '', 0))]
   for (const type of pending) lines.push(printJson(printer.definition(type, '', 0)))
   return lines.join('\n')
+}
+
+/** Prints the parts of one definition that Apache Avro compares for equality. */
+export function printStructure(type: NamedType): string {
+  const printer = new AvroPrinter({
+    isNormalized: true,
+    isInlined: () => false,
+    marksNullNamespace: true,
+    omitsDocsAndAliases: true,
+  })
+  return printJson(printer.definition(type, '', 0))
 }
 
 class AvroPrinter {
@@ -58,7 +73,8 @@ class AvroPrinter {
       this.#seen.add(type.fullName)
       if (isFirstUse && this.#options.isInlined(type))
         return this.definition(type, namespace, depth)
-      return type.namespace === '' ? type.name : relativeName(type, namespace)
+      const isBare = type.namespace === '' && this.#options.marksNullNamespace !== true
+      return isBare ? type.name : relativeName(type, namespace)
     }
     const members: Member[] = [['type', type.kind]]
     if ('items' in type)
@@ -75,7 +91,7 @@ class AvroPrinter {
       ['type', type.kind === 'record' && type.isError ? 'error' : type.kind],
       ['name', type.name],
       ['namespace', type.namespace === namespace ? undefined : type.namespace],
-      ['doc', type.doc],
+      ['doc', this.#doc(type)],
       ...this.#content(type, depth),
       ...this.#members(type.attributes),
       ['aliases', this.#aliases(type.aliases)],
@@ -100,7 +116,7 @@ class AvroPrinter {
     return objectOf([
       ['name', field.name],
       ['type', this.type(field.type, namespace, depth)],
-      ['doc', field.doc],
+      ['doc', this.#doc(field)],
       ['default', field.default === undefined ? undefined : this.#value(field.default)],
       ['order', field.order === 'ascending' ? undefined : field.order],
       ['aliases', this.#aliases(field.aliases)],
@@ -108,8 +124,12 @@ class AvroPrinter {
     ])
   }
 
+  #doc({ doc }: NamedType | Field): string | undefined {
+    return this.#options.omitsDocsAndAliases === true ? undefined : doc
+  }
+
   #aliases(aliases: ReadonlySet<string>): string[] | undefined {
-    if (aliases.size === 0) return undefined
+    if (aliases.size === 0 || this.#options.omitsDocsAndAliases === true) return undefined
     return this.#options.isNormalized ? [...aliases].sort() : [...aliases]
   }
 

@@ -30,7 +30,17 @@ export function parseAvro({ text, references, isRegistered = false }: SchemaSour
       throw new SchemaError(message, { cause: error })
     }
   }
-  return new AvroSchema(parseDocument(text, defined, { isStrict: !isRegistered }))
+  const document = parseDocument(text, new Map(defined), { isStrict: !isRegistered })
+  const schema = new AvroSchema(document)
+  if (isRegistered || !document.hasForwardReferences) return schema
+  // The stored text defines each type at its first use, where it could exceed the depth limit or
+  // shadow a type in the null namespace.
+  const stored = new AvroSchema(parseDocument(schema.canonical(), defined, { isStrict: false }))
+  if (stored.equivalenceKey() === schema.equivalenceKey()) return schema
+  throw new SchemaError(
+    'a type without a namespace has the same name as one that is used before its definition; ' +
+      'rename one of them',
+  )
 }
 
 class AvroSchema implements ParsedAvro {
