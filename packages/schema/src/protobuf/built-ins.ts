@@ -41,14 +41,51 @@ const enumFile = (name: string, values: string) => ({
 
 const inOneof = { oneofIndex: 0 }
 
+export const metaPath = 'confluent/meta.proto'
+
+const metaFile = {
+  dependency: ['google/protobuf/descriptor.proto'],
+  messageType: [
+    {
+      ...message(
+        'Meta',
+        fields(STRING, 'doc'),
+        fields('ParamsEntry', 'params', { label: REPEATED }),
+        fields(STRING, 'tags', { label: REPEATED }),
+        fields('Rule', 'rules', { label: REPEATED }),
+      ),
+      nestedType: [
+        { ...message('ParamsEntry', fields(STRING, 'key value')), options: { mapEntry: true } },
+      ],
+    },
+    message('Rule', fields(STRING, 'name doc expr sql')),
+  ],
+  extension: Object.entries({
+    file_meta: 'File',
+    message_meta: 'Message',
+    field_meta: 'Field',
+    enum_meta: 'Enum',
+    enum_value_meta: 'EnumValue',
+  }).flatMap(([name, kind]) =>
+    fields('Meta', name, { number: 1088, extendee: `.google.protobuf.${kind}Options` }),
+  ),
+}
+
 const commonTypes = new Map(
   Object.entries({
+    [metaPath]: metaFile,
     'confluent/type/decimal.proto': messageFile(
       'Decimal',
       fields(BYTES, 'value'),
       fields(UINT32, 'precision'),
       fields(INT32, 'scale'),
     ),
+    'confluent/type/variant.proto': messageFile('Variant', fields(BYTES, 'metadata value')),
+    // Several of Confluent's clients also ship the type under this path.
+    'confluent/types/decimal.proto': {
+      dependency: ['confluent/type/decimal.proto'],
+      publicDependency: [0],
+    },
     'google/type/calendar_period.proto': enumFile(
       'CalendarPeriod',
       'CALENDAR_PERIOD_UNSPECIFIED DAY WEEK FORTNIGHT MONTH QUARTER HALF YEAR',
@@ -143,6 +180,6 @@ export function builtInFile(name: string): known.FileDescriptorProto | undefined
   if (standard !== undefined) return clone(known.FileDescriptorProtoSchema, standard)
   const types = commonTypes.get(name)
   if (types === undefined) return undefined
-  const header = { name, package: name.split('/', 2).join('.'), syntax: 'proto3' }
+  const header = { name, package: name.split('/').slice(0, -1).join('.'), syntax: 'proto3' }
   return create(known.FileDescriptorProtoSchema, { ...header, ...types })
 }

@@ -3,39 +3,17 @@
  * generates no code.
  */
 import { isUtf8 } from 'node:buffer'
-import {
-  createFileRegistry,
-  fromBinary,
-  toJsonString,
-  type DescFile,
-  type DescMessage,
-  type FileRegistry,
-} from '@bufbuild/protobuf'
+import { type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import * as known from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
-import { linkFiles } from './linker.ts'
+import { orSchemaError } from './errors.ts'
+import { countFields, recordLimits } from './field-count.ts'
+import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
 
-/** A file and all its imports. A record's message indexes are relative to `file`. */
-export interface ProtobufSchema {
-  readonly registry: FileRegistry
-  readonly file: DescFile
-}
+export type { ProtobufSchema }
 
-/**
- * Two bytes can encode a message with a thousand default fields, each of which is allocated and
- * printed.
- */
-const fieldsMax = 200_000
-const depthMax = 100
-
-function orSchemaError<T>(work: () => T): T {
-  try {
-    return work()
-  } catch (error) {
-    throw new SchemaError((error as Error).message.slice(0, 200) || 'it is malformed')
-  }
-}
+const { fieldsMax, depthMax } = recordLimits
 
 /** Parses the output of `protoc --descriptor_set_out`. The last file in it is the main file. */
 export const parseDescriptorSet = (bytes: Uint8Array): ProtobufSchema =>
@@ -57,13 +35,7 @@ export const parseDescriptors = (
   )
 
 function buildProtobufSchema(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
-  const registry = createFileRegistry({
-    $typeName: 'google.protobuf.FileDescriptorSet',
-    file: linkFiles(files),
-  })
-  const file = registry.getFile(files.at(-1)?.name ?? '')
-  if (file === undefined) throw new Error('the descriptor set is empty')
-  return { registry, file }
+  return buildSchema(linkFiles(files, false))
 }
 
 /**
@@ -108,33 +80,11 @@ export const protobufToJson = (
   bytes: Buffer,
 ): string =>
   orSchemaError(() => {
-    if (fieldCount(type, bytes, 0) > fieldsMax)
+    if (countFields(type, bytes, recordLimits, registry) > fieldsMax)
       throw new Error(`it has more than ${fieldsMax} fields`)
     const options = { registry, useProtoFieldName: true, alwaysEmitImplicit: true }
     return toJsonString(type, fromBinary(type, bytes), options)
   })
-
-function fieldCount(type: DescMessage, bytes: Uint8Array, depth: number): number {
-  if (depth > depthMax) throw new Error(`it is nested more than ${depthMax} deep`)
-  const reader = new BinaryReader(bytes)
-  let count = type.fields.length
-  while (reader.pos < reader.len && count <= fieldsMax) {
-    const [number, wireType] = reader.tag()
-    const field = type.fields.find(each => each.number === number)
-    const inner = field?.message
-    if (
-      inner !== undefined &&
-      field?.fieldKind !== 'map' &&
-      wireType === WireType.LengthDelimited
-    ) {
-      count += 1 + fieldCount(inner, reader.bytes(), depth + 1)
-    } else {
-      reader.skip(wireType, number)
-      count += 1 + (inner?.fields.length ?? 0)
-    }
-  }
-  return count
-}
 
 const rawDepthMax = 8
 /** Schemaless decoding attempts every nesting level, so it is limited to small messages. */

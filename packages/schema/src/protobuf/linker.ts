@@ -1,110 +1,163 @@
 /**
- * Completes descriptors as `protoc` would. Confluent's registry keeps type names as the source has
- * them, may omit whether a name is a message or an enum, and leaves built-in imports unresolved.
+ * Completes descriptors as `protoc` would. Like the parser, Confluent's registry keeps type names as
+ * the source has them, may omit whether a name is a message or an enum, and leaves built-in imports
+ * unresolved.
  */
+import { createFileRegistry, type DescFile, type FileRegistry } from '@bufbuild/protobuf'
 import {
-  type DescriptorProto,
-  type EnumDescriptorProto,
   type FieldDescriptorProto,
   FieldDescriptorProto_Type as FieldType,
   type FileDescriptorProto,
 } from '@bufbuild/protobuf/wkt'
+import { SchemaError } from '../format.ts'
 import { builtInFile } from './built-ins.ts'
+import { defaultJsonName, importsOf, isSet, qualify, scopesOf, setImports } from './descriptors.ts'
+import { orSchemaError } from './errors.ts'
+import { type Definition, type Resolve, type SymbolKind, SymbolTable } from './symbols.ts'
 
-interface Definition {
-  /** The fully qualified name, with a leading dot. */
-  readonly typeName: string
-  readonly type: FieldType
-  readonly fileName: string
+/** A file and all its imports. A record's message indexes are relative to `file`. */
+export interface ProtobufSchema {
+  readonly registry: FileRegistry
+  readonly file: DescFile
 }
 
-type Resolve = (name: string, scope: string) => Definition | undefined
+export interface LinkedFiles {
+  /** The files with their built-in imports, in dependency order. */
+  readonly files: FileDescriptorProto[]
+  readonly main: FileDescriptorProto
+  /** Resolves a name in the main file, leniently. */
+  readonly resolve: Resolve
+}
 
-/** Modifies the files, and returns them with their built-in imports, in dependency order. */
-export function linkFiles(files: readonly FileDescriptorProto[]): FileDescriptorProto[] {
+/** Modifies the files. The last is the main file, and only it is linked strictly if `isStrict`. */
+export function linkFiles(inputs: readonly FileDescriptorProto[], isStrict: boolean): LinkedFiles {
+  const main = inputs.at(-1)
+  if (main === undefined) throw new SchemaError('the descriptor set is empty')
+  const symbols = new SymbolTable()
+  const files = sortByDependency(inputs, isStrict)
+  const publicImports = new Map<string, string[]>()
+  const visibleFrom = (file: FileDescriptorProto): Set<string> => {
+    const visible = new Set([file.name, ...file.dependency])
+    for (const name of visible) publicImports.get(name)?.forEach(path => visible.add(path))
+    return visible
+  }
+  for (const file of files) {
+    // An import that only defines options may be missing.
+    const missing = file.dependency.find(path => !publicImports.has(path))
+    const imports = importsOf(file).filter(({ path }) => publicImports.has(path))
+    setImports(file, imports)
+    const exported = imports.filter(each => each.modifier === 'public').map(each => each.path)
+    publicImports.set(file.name, exported)
+    const visible = visibleFrom(file)
+    const isFileStrict = isStrict && file === main
+    symbols.add(file, isFileStrict ? visible : new Set())
+    linkFile(file, createLookup(symbols, visible, isFileStrict, missing))
+  }
+  return { files, main, resolve: symbols.resolver(visibleFrom(main), false) }
+}
+
+export function buildSchema({ files, main }: LinkedFiles): ProtobufSchema {
+  const registry = orSchemaError(() =>
+    createFileRegistry({ $typeName: 'google.protobuf.FileDescriptorSet', file: files }),
+  )
+  return { registry, file: registry.getFile(main.name) as DescFile }
+}
+
+function sortByDependency(
+  files: readonly FileDescriptorProto[],
+  rejectsCycles: boolean,
+): FileDescriptorProto[] {
   const byName = new Map(files.map(file => [file.name, file]))
-  const visited = new Set<string>()
-  /** For each linked file, itself and its transitive imports. */
-  const visibleFrom = new Map<string, ReadonlySet<string>>()
-  const definitions = new Map<string, Definition>()
-  const linked: FileDescriptorProto[] = []
-  const link = (name: string): void => {
-    const file = visited.has(name) ? undefined : (byName.get(name) ?? builtInFile(name))
-    if (file === undefined) return
-    visited.add(name)
-    file.dependency.forEach(link)
-    // An import that only defines options, such as confluent/meta.proto, may be missing.
-    file.dependency = file.dependency.filter(each => visibleFrom.has(each))
-    Object.assign(file, { publicDependency: [], weakDependency: [], service: [] })
-    const visible = new Set([name])
-    for (const each of file.dependency) visibleFrom.get(each)?.forEach(one => visible.add(one))
-    visibleFrom.set(name, visible)
-    const scope = file.package === '' ? '' : `.${file.package}`
-    for (const [typeName, type] of typesIn(scope, file.messageType, file.enumType))
-      definitions.set(typeName, { typeName, type, fileName: name })
-    const resolve = createResolver(definitions, visible)
-    file.extension = linkExtensions(file.extension, scope, resolve)
-    for (const message of file.messageType) linkMessage(message, scope, resolve)
-    linked.push(file)
-  }
-  for (const { name } of files) link(name)
-  return linked
-}
-
-function* typesIn(
-  scope: string,
-  messages: readonly DescriptorProto[],
-  enums: readonly EnumDescriptorProto[],
-): Generator<[typeName: string, type: FieldType]> {
-  for (const { name } of enums) yield [`${scope}.${name}`, FieldType.ENUM]
-  for (const { name, nestedType, enumType } of messages) {
-    yield [`${scope}.${name}`, FieldType.MESSAGE]
-    yield* typesIn(`${scope}.${name}`, nestedType, enumType)
-  }
-}
-
-/** A relative name is searched from the innermost scope outwards. */
-function createResolver(
-  definitions: ReadonlyMap<string, Definition>,
-  visibleFiles: ReadonlySet<string>,
-): Resolve {
-  return (name, innermost) => {
-    if (name.startsWith('.')) return definitions.get(name)
-    for (let scope = innermost; ; scope = scope.slice(0, scope.lastIndexOf('.'))) {
-      const found = definitions.get(`${scope}.${name}`)
-      if (found !== undefined && visibleFiles.has(found.fileName)) return found
-      if (scope === '') return undefined
+  const sorted = new Map<string, FileDescriptorProto>()
+  const ancestors = new Set<string>()
+  const visit = (name: string): void => {
+    if (rejectsCycles && ancestors.has(name)) {
+      const path = [...ancestors, name]
+      const cycle = path.slice(path.indexOf(name)).join(' -> ')
+      throw new SchemaError(`the imports form a cycle: ${cycle}`)
     }
+    if (sorted.has(name) || ancestors.has(name)) return
+    const file = byName.get(name) ?? builtInFile(name)
+    if (file === undefined) return
+    ancestors.add(name)
+    for (const path of file.dependency) visit(path)
+    ancestors.delete(name)
+    sorted.set(name, file)
+  }
+  for (const { name } of files) visit(name)
+  return [...sorted.values()]
+}
+
+interface TypeUse {
+  readonly scope: string
+  /** The name of the field or method. */
+  readonly user: string
+  /** Records cannot be decoded without the type. */
+  readonly isEssential: boolean
+}
+
+/** Throws if a type is undefined, unless linking is lenient and the type is not essential. */
+type Lookup = (name: string, kinds: readonly SymbolKind[], use: TypeUse) => Definition | undefined
+
+function createLookup(
+  symbols: SymbolTable,
+  visibleFiles: ReadonlySet<string>,
+  isStrict: boolean,
+  missingImport: string | undefined,
+): Lookup {
+  const resolve = symbols.resolver(visibleFiles, isStrict)
+  const explain = (name: string, scope: string, kinds: readonly SymbolKind[]): string => {
+    const near = symbols.resolver(visibleFiles, false)(name, scope, ['message', 'enum'])
+    if (near === undefined)
+      return missingImport === undefined
+        ? 'is undefined'
+        : `is undefined; add a reference for the import "${missingImport.slice(0, 200)}"`
+    if (!kinds.includes(near.kind)) return 'is not a message'
+    return near.files.some(file => visibleFiles.has(file))
+      ? `is shadowed by a name in an inner scope; write .${near.fullName}`
+      : `is not imported; add import "${near.files[0]}"`
+  }
+  return (name, kinds, { scope, user, isEssential }) => {
+    const found = resolve(name, scope, kinds)
+    if (found !== undefined || !(isStrict || isEssential)) return found
+    throw new SchemaError(
+      `the type ${name} of ${qualify(scope, user)} ${explain(name, scope, kinds)}`,
+    )
   }
 }
 
-function linkMessage(message: DescriptorProto, outer: string, resolve: Resolve): void {
-  const scope = `${outer}.${message.name}`
-  for (const field of message.field) {
-    if (!linkField(field, scope, resolve))
-      throw new Error(`the type ${field.typeName} of ${scope.slice(1)}.${field.name} is undefined`)
+/** Lenient linking drops extensions and methods that depend on a missing import. */
+function linkFile(file: FileDescriptorProto, lookUp: Lookup): void {
+  const linkField = (field: FieldDescriptorProto, use: TypeUse): boolean => {
+    if (!isSet(field, 'jsonName')) field.jsonName = defaultJsonName(field.name)
+    if (field.typeName === '') return true
+    const found = lookUp(field.typeName, ['message', 'enum'], use)
+    if (found === undefined) return false
+    field.typeName = `.${found.fullName}`
+    if (field.type !== FieldType.GROUP)
+      field.type = found.kind === 'enum' ? FieldType.ENUM : FieldType.MESSAGE
+    return true
   }
-  message.extension = linkExtensions(message.extension, scope, resolve)
-  for (const nested of message.nestedType) linkMessage(nested, scope, resolve)
+  const messageName = (name: string, use: TypeUse): string => {
+    const found = lookUp(name, ['message'], use)
+    return found === undefined ? '' : `.${found.fullName}`
+  }
+  for (const { name: scope, owner, message } of scopesOf(file)) {
+    for (const field of message?.field ?? [])
+      linkField(field, { scope, user: field.name, isEssential: true })
+    owner.extension = owner.extension.filter(extension => {
+      const use = { scope, user: extension.name, isEssential: false }
+      extension.extendee = messageName(extension.extendee, use)
+      return extension.extendee !== '' && linkField(extension, use)
+    })
+  }
+  for (const service of file.service) {
+    service.method = service.method.filter(method => {
+      const scope = qualify(file.package, service.name)
+      const use = { scope, user: method.name, isEssential: false }
+      method.inputType = messageName(method.inputType, use)
+      method.outputType = messageName(method.outputType, use)
+      return method.inputType !== '' && method.outputType !== ''
+    })
+  }
 }
-
-/** Returns false if the field's type is undefined. */
-function linkField(field: FieldDescriptorProto, scope: string, resolve: Resolve): boolean {
-  if (field.typeName === '') return true
-  const found = resolve(field.typeName, scope)
-  if (found === undefined) return false
-  field.typeName = found.typeName
-  if (field.type !== FieldType.GROUP) field.type = found.type
-  return true
-}
-
-/** Drops extensions that depend on a missing import. Records decode without them. */
-const linkExtensions = (
-  extensions: readonly FieldDescriptorProto[],
-  scope: string,
-  resolve: Resolve,
-): FieldDescriptorProto[] =>
-  extensions.filter(extension => {
-    extension.extendee = resolve(extension.extendee, scope)?.typeName ?? ''
-    return extension.extendee !== '' && linkField(extension, scope, resolve)
-  })

@@ -1,0 +1,92 @@
+/** Turns a schema and its references into linked descriptors, as `protoc` does for files. */
+import type { FileDescriptorProto } from '@bufbuild/protobuf/wkt'
+import { SchemaError, type SchemaSource } from '../format.ts'
+import { builtInFile, metaPath } from './built-ins.ts'
+import type { SourceFile } from './descriptors.ts'
+import { orSchemaError } from './errors.ts'
+import { ElementBudget } from './limits.ts'
+import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
+import { type Declarations, decodeOptions, encodeOptions, standardOptionsOnly } from './options.ts'
+import { editionsProblem, parseFile } from './parser.ts'
+import { printFile, type Style } from './printer.ts'
+import { deserializeFile, isSerialized } from './serialized.ts'
+import { validateDeclarations, validateTypes } from './validation.ts'
+
+export interface CompiledSchema {
+  readonly files: ProtobufSchema
+  print(style: Style): string
+}
+
+const mainFileName = 'the schema'
+
+export function compile(source: SchemaSource): CompiledSchema {
+  const isStrict = source.isRegistered !== true
+  if (isStrict && source.text.trim() === '') throw new SchemaError('the schema is empty')
+  return isSerialized(source.text)
+    ? compileDescriptor(source, isStrict)
+    : compileText(source, isStrict)
+}
+
+function compileText(source: SchemaSource, isStrict: boolean): CompiledSchema {
+  const budget = new ElementBudget()
+  const main = parseFile(source.text, budget, isStrict)
+  // The following steps replace the names and options as they were written.
+  const canonical = printFile(main, 'canonical')
+  encodeOptions(main, standardOptionsOnly(), isStrict)
+  if (isStrict) validateDeclarations(main.proto)
+  // Clients encrypt fields by their tags, so these options must survive a forgotten import.
+  const meta = /\(\.?confluent\./.test(canonical) ? builtInFile(metaPath) : undefined
+  const references = [...(meta ? [meta] : []), ...loadReferences(source, budget)]
+  const { files, declarations } = link(main, references, isStrict)
+  if (isStrict) validateTypes(files)
+  encodeOptions(main, declarations, isStrict)
+  const print = (style: Style): string => {
+    if (style === 'canonical') return canonical
+    const options = decodeOptions(main.proto, declarations)
+    for (const [element, undeclared] of main.options)
+      options.set(element, [...(options.get(element) ?? []), ...undeclared])
+    return printFile({ ...main, options, explicitMapEntries: new Set() }, style)
+  }
+  return { files, print }
+}
+
+/** A new descriptor is compiled again from its text, which is what the registry stores. */
+function compileDescriptor(source: SchemaSource, isStrict: boolean): CompiledSchema {
+  const budget = new ElementBudget()
+  const main = deserializeFile(source.text, budget)
+  const references = [builtInFile(metaPath) ?? [], loadReferences(source, budget)].flat()
+  const { files, declarations } = link(main, references, isStrict)
+  const recompile = (): CompiledSchema => {
+    if (main.proto.syntax === 'editions') throw new SchemaError(editionsProblem)
+    const options = decodeOptions(main.proto, declarations)
+    return compileText({ ...source, text: printFile({ ...main, options }, 'canonical') }, isStrict)
+  }
+  return isStrict ? recompile() : { files, print: style => recompile().print(style) }
+}
+
+function loadReferences(
+  { references }: SchemaSource,
+  budget: ElementBudget,
+): FileDescriptorProto[] {
+  return references.map(({ name, text }) =>
+    orSchemaError(() => {
+      const file = isSerialized(text)
+        ? deserializeFile(text, budget)
+        : parseFile(text, budget, false)
+      encodeOptions(file, standardOptionsOnly(), false)
+      file.proto.name = name
+      return file.proto
+    }, `the reference ${name} is invalid`),
+  )
+}
+
+function link(
+  { proto }: SourceFile,
+  references: readonly FileDescriptorProto[],
+  isStrict: boolean,
+): { files: ProtobufSchema; declarations: Declarations } {
+  proto.name = mainFileName
+  const linked = linkFiles([...references, proto], isStrict)
+  const files = buildSchema(linked)
+  return { files, declarations: { registry: files.registry, resolve: linked.resolve } }
+}

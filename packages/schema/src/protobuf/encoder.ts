@@ -1,0 +1,84 @@
+/** Encodes Protobuf's JSON mapping as a record. */
+import {
+  type DescMessage,
+  fromJson,
+  type JsonValue as PlainJson,
+  type Registry,
+  toBinary,
+} from '@bufbuild/protobuf'
+import { nestedTypes } from '@bufbuild/protobuf/reflect'
+import { BinaryWriter } from '@bufbuild/protobuf/wire'
+import { SchemaError } from '../format.ts'
+import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
+import { qualify } from './descriptors.ts'
+import { orSchemaError } from './errors.ts'
+import { recordLimits, typeOfUrl } from './field-count.ts'
+import { findField } from './fields.ts'
+import type { ProtobufSchema } from './linker.ts'
+
+/** Returns the message indexes followed by the message. The name may omit the package. */
+export function jsonToProtobuf(schema: ProtobufSchema, json: string, name?: string): Uint8Array {
+  const { registry } = schema
+  const type = findMessage(schema, name)
+  const value = toPlainJson(parseJson(json), type, registry)
+  const bytes = orSchemaError(() => toBinary(type, fromJson(type, value, { registry })))
+  const indexes = indexesOf(type)
+  const writer = new BinaryWriter()
+  // The first message is abbreviated as a count of 0.
+  if (indexes.length > 1 || indexes[0] !== 0) writer.sint32(indexes.length)
+  for (const index of indexes) writer.sint32(index)
+  return writer.raw(bytes).finish()
+}
+
+function findMessage({ registry, file }: ProtobufSchema, name: string | undefined): DescMessage {
+  const [first] = file.messages
+  if (first === undefined) throw new SchemaError('the schema defines no message')
+  if (name === undefined) return first
+  const found = [name.replace(/^\./, ''), qualify(file.proto.package, name)]
+    .map(fullName => registry.getMessage(fullName))
+    .find(message => message?.file === file)
+  if (found !== undefined) return found
+  const messages = [...nestedTypes(file)].filter(type => type.kind === 'message')
+  const names = messages.slice(0, 10).map(message => message.typeName)
+  throw new SchemaError(
+    `the schema has no message ${name}; its messages include ${names.join(', ')}`,
+  )
+}
+
+const indexesOf = ({ parent, file, proto }: DescMessage): number[] =>
+  parent === undefined
+    ? [file.proto.messageType.indexOf(proto)]
+    : [...indexesOf(parent), parent.proto.nestedType.indexOf(proto)]
+
+/** These types hold arbitrary JSON, in which a string cannot stand for a number. */
+const isArbitraryJson = (type: DescMessage | undefined): boolean =>
+  /^google\.protobuf\.(Struct|Value|ListValue)$/.test(type?.typeName ?? '')
+
+/** Converts large integers to strings, which the library reads without rounding. */
+function toPlainJson(root: JsonValue, rootType: DescMessage, registry: Registry): PlainJson {
+  let fieldCount = 0
+  const mapValues = (object: JsonObject, map: (value: JsonValue, key: string) => PlainJson) =>
+    Object.fromEntries(Array.from(object, ([key, value]) => [key, map(value, key)]))
+  const convert = (value: JsonValue, type: DescMessage | undefined): PlainJson => {
+    if (value instanceof JsonNumber) {
+      const number = Number(value.text)
+      const isRounded = /^-?\d+$/.test(value.text) && !Number.isSafeInteger(number)
+      return isRounded && !isArbitraryJson(type) ? value.text : number
+    }
+    if (Array.isArray(value)) return value.map(item => convert(item, type))
+    if (!(value instanceof Map)) return value
+    const url = type?.typeName === 'google.protobuf.Any' ? value.get('@type') : undefined
+    const actual = typeof url === 'string' ? typeOfUrl(registry, url) : type
+    fieldCount += value.size + (actual?.fields.length ?? 0)
+    if (fieldCount > recordLimits.fieldsMax)
+      throw new SchemaError(`it has more than ${recordLimits.fieldsMax} fields`)
+    return mapValues(value, (member, key) => {
+      if (actual === undefined || isArbitraryJson(actual)) return convert(member, actual)
+      const field = findField(actual, key) ?? registry.getExtension(key.slice(1, -1))
+      return field?.fieldKind === 'map' && member instanceof Map
+        ? mapValues(member, entry => convert(entry, field.message))
+        : convert(member, field?.message)
+    })
+  }
+  return convert(root, rootType)
+}

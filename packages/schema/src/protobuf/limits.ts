@@ -1,0 +1,32 @@
+import { SchemaError } from '../format.ts'
+
+/** A registry stores 1 MB per schema. Indentation and absolute type names can multiply that. */
+const textLengthMax = 4_000_000
+/** Every field repeats the full name of its type. Real names are shorter than 200 characters. */
+export const nameLengthMax = 512
+/** An element uses about 1 KB of memory, and a schema of 1 MB has about 40,000 of them. */
+const elementsMax = 100_000
+/** The approximate number of fields that a decoded descriptor allocates for each element. */
+export const fieldsPerElement = 20
+
+export function checkTextLength(length: number): void {
+  if (length > textLengthMax)
+    throw new SchemaError(`the schema is longer than ${textLengthMax} characters`)
+}
+
+/** Counts the declarations and option values of a schema together with its references. */
+export class ElementBudget {
+  #remaining = elementsMax
+
+  get remaining(): number {
+    return this.#remaining
+  }
+
+  spend(elements = 1): void {
+    this.#remaining -= elements
+    if (this.#remaining < 0)
+      throw new SchemaError(
+        `the schema and its references have more than ${elementsMax} declarations and options`,
+      )
+  }
+}

@@ -1,0 +1,36 @@
+import { type ParsedSchema, SchemaError, type SchemaSource } from '../format.ts'
+import { findIncompatibilities } from './compatibility.ts'
+import { compile } from './compiler.ts'
+import { messageAt, protobufToJson, readMessageIndexes } from './decoder.ts'
+import { jsonToProtobuf } from './encoder.ts'
+import type { ProtobufSchema } from './linker.ts'
+import { serializeFile } from './serialized.ts'
+
+export interface ParsedProtobuf extends ParsedSchema {
+  /** For decoding records whose message indexes are in a header or absent. */
+  readonly files: ProtobufSchema
+}
+
+const isProtobuf = (schema: ParsedSchema): schema is ParsedProtobuf => schema.type === 'PROTOBUF'
+
+/** The schema and each of its references can be source text or a base64 file descriptor. */
+export function parseProtobuf(source: SchemaSource): ParsedProtobuf {
+  const { files, print } = compile(source)
+  return {
+    type: 'PROTOBUF',
+    files,
+    canonical: () => print('canonical'),
+    normalized: () => print('normalized'),
+    equivalenceKey: () => print('key'),
+    formatted: format => (format === 'serialized' ? serializeFile(files.file.proto) : null),
+    incompatibilities(old, options) {
+      if (!isProtobuf(old)) throw new SchemaError(`the old schema is ${old.type}, not PROTOBUF`)
+      return findIncompatibilities(files.file, old.files.file, options)
+    },
+    encode: (json, messageName) => jsonToProtobuf(files, json, messageName),
+    decode(payload) {
+      const { indexes, rest } = readMessageIndexes(payload)
+      return protobufToJson(files, messageAt(files, indexes), rest)
+    },
+  }
+}
