@@ -126,3 +126,32 @@ test('random text is rejected or matches exactly as in re2js', () => {
     numRuns: Number(process.env.RUNS ?? 1500),
   })
 })
+
+test('the ECMAScript dialect finds the same matches as the native engine', () => {
+  const atoms = String.raw`a b ^ $ . \s \cJ \u0061 \ud83d\ude00 [^] [] [\Sa] \p{Letter}`.split(' ')
+  const { source } = fc.letrec<{ source: string }>(tie => ({
+    source: fc.oneof(
+      { maxDepth: 3 },
+      fc.constantFrom(...atoms),
+      fc.tuple(tie('source'), fc.constantFrom('', '|'), tie('source')).map(parts => parts.join('')),
+      fc
+        .tuple(
+          fc.constantFrom('(X)*', '(X){2}', '(?=X)', '(?!X)', '(?<=X)', '(?<!X)'),
+          tie('source'),
+        )
+        .map(([group, inner]) => group.replace('X', () => inner)),
+    ),
+  }))
+  const texts = fc.string({ unit: fc.constantFrom(...'ab\n\r\u00a0😀'), maxLength: 5 })
+  const property = fc.property(source, texts, (pattern, text) => {
+    // Without the prefix, V8 also tries the position inside a surrogate pair.
+    const expected = new RegExp(`^[^]*?(?:${pattern})`, 'u').test(text)
+    expect(new Pattern(pattern, 1e6, 'ecmascript').occursIn(text)).toBe(expected)
+  })
+  fc.assert(property, { seed: 56, numRuns: 1000 })
+})
+
+test('lookaround counts toward the step limit', () => {
+  const pattern = new Pattern('(?=.*(?=.*b))', 10_000, 'ecmascript')
+  expect(() => pattern.occursIn('a'.repeat(100))).toThrow('takes too long')
+})

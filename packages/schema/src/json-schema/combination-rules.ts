@@ -104,6 +104,7 @@ class Matching {
 
   /** Searches breadth-first for an augmenting path, and reassigns the parts along it. */
   #augment(start: Shape): boolean {
+    if (this.#partOf.size === this.#candidates.length) return false
     const reachedFrom = new Map<Shape | undefined, Shape>()
     const queue = [start]
     for (const part of queue) {

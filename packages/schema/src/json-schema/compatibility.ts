@@ -37,7 +37,7 @@ export function findIncompatibilities(
   const found: Incompatibility[] = []
   const paths = new Map([[root, '$']])
   for (const [pair, path] of paths) {
-    for (const failure of comparison.evaluate(pair)) {
+    for (const failure of comparison.explain(pair)) {
       if (typeof failure !== 'function') {
         if (!paths.has(failure.pair)) paths.set(failure.pair, appendSegment(path, failure.segment))
         continue
@@ -82,19 +82,32 @@ class Comparison {
 
   solve(writer: SchemaNode, reader: SchemaNode): Pair {
     const root = this.#pairOf(writer, reader)
+    this.#evaluatePending()
+    return root
+  }
+
+  /** Solving stops at a pair's first failure, so a complete explanation can need more pairs. */
+  explain(pair: Pair): Failure[] {
+    for (;;) {
+      const failures = this.#evaluate(pair)
+      if (this.#pending.size === 0) return failures
+      this.#evaluatePending()
+    }
+  }
+
+  #evaluatePending(): void {
     for (const pair of this.#pending) {
       this.#pending.delete(pair)
-      if (this.evaluate(pair).length === 0) continue
+      if (this.#evaluate(pair).length === 0) continue
       pair.isCompatible = false
       for (const dependent of pair.dependents)
         if (dependent.isCompatible) this.#pending.add(dependent)
       pair.dependents = []
     }
-    return root
   }
 
   /** Applies the rules under the current assumptions about other pairs. */
-  evaluate(current: Pair): Failure[] {
+  #evaluate(current: Pair): Failure[] {
     const failures: Failure[] = []
     const consult = (writer: Shape | SchemaNode, reader: Shape | SchemaNode): Pair => {
       const pair = this.#pairOf(writer, reader)

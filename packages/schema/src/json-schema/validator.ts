@@ -19,6 +19,9 @@ import {
 /** Five nested subschemas for each of a value's 100 levels, which fits in the default stack. */
 const evaluationDepthMax = 500
 
+/** Ranks violations at the same depth, to choose the alternative that a message describes. */
+const causeRelevance = { constant: 0, type: 0.1, other: 0.2 } as const
+
 type Key = string | number
 
 interface Violation {
@@ -26,21 +29,20 @@ interface Violation {
   readonly keys: Key[]
   /** Lazy, because most violations only rule out an alternative. */
   readonly describe: () => string
-  /** A wrong type or constant suggests that the value was meant for another alternative. */
-  readonly isMismatch: boolean
+  /** A wrong type, and even more a wrong constant, suggests that another alternative was meant. */
+  readonly cause: keyof typeof causeRelevance
 }
 
 /** The properties or items that a schema has covered, for the `unevaluated` keywords. */
 type Evaluated = Set<Key>
 
-const violation = (describe: () => string, isMismatch = false): Violation => ({
+const violation = (describe: () => string, cause: Violation['cause'] = 'other'): Violation => ({
   keys: [],
   describe,
-  isMismatch,
+  cause,
 })
 
-const relevanceOf = ({ keys, isMismatch }: Violation): number =>
-  keys.length - (isMismatch ? 0.5 : 0)
+const relevanceOf = ({ keys, cause }: Violation): number => keys.length + causeRelevance[cause]
 
 export function validate(schema: SchemaNode, value: JsonValue): void {
   const found = new Validator().check(schema, value)
@@ -109,13 +111,16 @@ class Validator {
     this.#budget.spend(types.length + (value instanceof JsonNumber ? value.text.length : 0))
     if (types.length === 0 || types.includes(typeOf(value))) return null
     if (value instanceof JsonNumber && types.includes('integer') && isInteger(value)) return null
-    return violation(() => `must be of type ${types.join(' or ')}, but is ${excerpt(value)}`, true)
+    return violation(
+      () => `must be of type ${types.join(' or ')}, but is ${excerpt(value)}`,
+      'type',
+    )
   }
 
   #checkConstants(node: SchemaNode, value: JsonValue): Violation | null {
     const constant = node.keywords.get('const')
     if (constant !== undefined && this.#budget.keyOf(constant) !== this.#budget.keyOf(value))
-      return violation(() => `must be ${excerpt(constant)}, but is ${excerpt(value)}`, true)
+      return violation(() => `must be ${excerpt(constant)}, but is ${excerpt(value)}`, 'constant')
     const allowed = node.allowedValues('enum')
     if (allowed === undefined) return null
     const keys = this.#enums.get(allowed) ?? new Set(allowed.map(each => this.#budget.keyOf(each)))
@@ -123,7 +128,7 @@ class Validator {
     if (keys.has(this.#budget.keyOf(value))) return null
     return violation(
       () => `must be one of ${excerpt([...allowed])}, but is ${excerpt(value)}`,
-      allowed.length === 1,
+      allowed.length === 1 ? 'constant' : 'other',
     )
   }
 
