@@ -326,6 +326,20 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'registry-seeds',
+    about: 'concurrent schema registries under faults and compaction',
+    command: sim('--seeds', '500', '--focus', 'registry', '--seconds', '6'),
+  },
+  {
+    tier: 'extended',
+    name: 'registry',
+    about: 'the schema registry under failover, and compared with Apache Avro and protoc',
+    files: ['test-cluster/registry/*'],
+    usesBuiltPackage: true,
+    workers: 1,
+  },
+  {
+    tier: 'extended',
     name: 'acls',
     about: 'random ACLs checked against a reference implementation',
     command: sim('--seeds', '1000', '--focus', 'access'),

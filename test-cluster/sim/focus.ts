@@ -226,6 +226,39 @@ const focuses = {
 
   /** Nodes have several disks. The faults and checks are in `log-dirs/`. */
   logDirs: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
+
+  /** Schema registries race while leaders fail, their topic is compacted and producer IDs expire. */
+  registry: swarm => {
+    const base = hurried(swarm, {
+      'log.cleaner.backoff.ms': 50,
+      'log.cleaner.min.cleanable.ratio': 0,
+      'log.cleaner.min.compaction.lag.ms': 0,
+      'log.cleaner.max.compaction.lag.ms': 200,
+      'log.roll.ms': 150,
+      'producer.id.expiration.ms': 100,
+      'producer.id.expiration.check.interval.ms': 100,
+    })
+    return {
+      ...base,
+      properties: new Map([...base.properties, ['log.cleaner.enable', 'true']]),
+      compaction: { keys: { keyCount: 8, tombstoneOneIn: 3 }, changesPolicies: false, turnUs: 100 },
+      topics: swarm.topics.slice(0, 1),
+      producers: 0,
+      plainProducers: 1,
+      consumers: 0,
+      members: 0,
+      giantBytes: 0,
+      transactions: null,
+      registries: 5,
+      faults: [
+        series(
+          ['kill', 'stop', 'cut', 'pause', 'bridge', 'cut-power', 'cut-clients', 'kill-compacting'],
+          300,
+          1_500,
+        ),
+      ],
+    }
+  },
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
 
 export type FocusName = keyof typeof focuses

@@ -127,6 +127,8 @@ export interface Swarm {
   readonly disk: DiskProfile
   /** Without this every node has one log directory. */
   readonly logDirs?: LogDirProfile
+  /** The number of schema registries that write concurrently. */
+  readonly registries?: number
   readonly budgets?: SmallBudgets | undefined
   /** Without this every job runs on the event loop. */
   readonly threads?: ThreadProfile | undefined

@@ -10,6 +10,7 @@ import { Producer } from './clients/producer.ts'
 import { RecordDeleter } from './clients/record-deleter.ts'
 import { Reader } from './clients/reader.ts'
 import { ReplicaMover } from './clients/replica-mover.ts'
+import { SchemaRegistries } from './clients/schema-registries.ts'
 import { copiesTopic } from './clients/transactions/copier.ts'
 import { Values } from './clients/values.ts'
 import { Witness } from './clients/witness.ts'
@@ -174,6 +175,8 @@ export class Workload {
     if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
     if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
     if (this.#swarm.logDirs) this.#moveReplicas(this.#swarm.logDirs.pauseMaxMs)
+    if (this.#swarm.registries)
+      this.#spawn('registries', this.#runRegistries(this.#swarm.registries))
     // Two uncoordinated operators change the voters.
     for (let at = 0; at < (this.#swarm.hasVoterChanges ? 2 : 0); at++) {
       this.#spawn(`voters-${at}`, this.#changeVoters(at))
@@ -279,6 +282,11 @@ export class Workload {
       const client = this.#client(`mover-${id}`, streams.movers + id)
       this.#spawn(client.name, new ReplicaMover(client, id).run(pauseMaxMs))
     }
+  }
+
+  #runRegistries(count: number): Promise<void> {
+    const clients = Array.from({ length: count }, (_, at) => this.#client(`registry-${at}`))
+    return new SchemaRegistries(clients).run()
   }
 
   #deleteRecords(): Promise<void> {

@@ -12,6 +12,7 @@ import { newGroupMutations } from './new-group-mutations.ts'
 import { operatorMutations } from './operator-mutations.ts'
 import { quotaMutations } from './quota-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
+import { registryMutations } from './registry-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
 
@@ -22,6 +23,7 @@ const all = {
   ...logMutations,
   ...diskMutations,
   ...logDirMutations,
+  ...registryMutations,
   ...compactionMutations,
   ...controlMutations,
   ...groupMutations,

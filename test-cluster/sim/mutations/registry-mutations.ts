@@ -1,0 +1,39 @@
+import { at, type Edit, type Mutation, testIn } from './mutation.ts'
+
+const inRegistry = (rule: string, edit: Edit): Mutation => ({
+  row: null,
+  rule,
+  edits: [edit],
+  focus: 'registry',
+})
+const storeTest = testIn('registry/test/store.test.ts')
+
+export const registryMutations = {
+  schemaAppendUnconditional: inRegistry(
+    'a registry appends a change although another writer came first',
+    at('registry/src/store/schema-topic.ts')('...conditionalProducer(offset),', ''),
+  ),
+  schemaDuplicateTrusted: inRegistry(
+    "a registry takes another writer's batch for its own",
+    at('registry/src/store/schema-store.ts')(
+      'this.#pending?.id.equals(header.value)',
+      'this.#pending',
+    ),
+  ),
+  highestSchemaIdForgotten: {
+    ...inRegistry(
+      'the ID of a permanently deleted schema is reused after compaction',
+      at('registry/src/core/deletes.ts')('highestIdRecord(state.highestId), ', ''),
+    ),
+    test: storeTest('a deleted ID is not reused after compaction and a restart (E1)'),
+  },
+  appendOffsetUnchecked: {
+    ...inRegistry(
+      'a leader relies on the producer ID alone for a conditional append',
+      at('log/src/appending.ts')('!mayAppendAt(unstamped, state.logEndOffset)', 'false'),
+    ),
+    test: testIn('log/test/producers.test.ts')(
+      'a conditional batch is appended only at its offset',
+    ),
+  },
+} as const satisfies Record<string, Mutation>
