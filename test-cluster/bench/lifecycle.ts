@@ -34,10 +34,10 @@ export async function startup(run: WorkloadRun): Promise<void> {
 }
 
 /** Plain JavaScript, so that the process loads nothing but the package. */
-const inProcessScript = `
+export const inProcessScript = (options: object): string => `
 const startMs = performance.now()
 import(process.argv[2]).then(async ({ startCluster }) => {
-  const cluster = await startCluster({ nodes: 3 })
+  const cluster = await startCluster(${JSON.stringify(options)})
   process.stdout.write(String(performance.now() - startMs))
   await cluster.stop()
 })`
@@ -46,7 +46,7 @@ export async function inProcessStartup(run: WorkloadRun): Promise<void> {
   const { testbed } = run
   await testbed.stopAll()
   const script = join(testbed.directory, 'start-cluster.cjs')
-  writeFileSync(script, inProcessScript)
+  writeFileSync(script, inProcessScript({ nodes: 3 }))
   const measure = async (side: Side) => {
     const entry = pathToFileURL(join(must(testbed.packages.get(side), side), 'index.js'))
     const { stdout } = await runOk(process.execPath, [script, entry.href])

@@ -6,6 +6,7 @@ import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runDisks } from './disks.ts'
 import { runRatios } from './ratios/main.ts'
+import { runRegistry } from './registry.ts'
 import { checkTargets, publish, textReport } from './report.ts'
 import {
   assertSameSetup,
@@ -67,9 +68,10 @@ async function measure(options: Options): Promise<Results> {
 }
 
 async function main(args: string[]): Promise<void> {
-  if (args.includes('--disks')) {
-    if (args.length > 1) throw new UsageError('--disks cannot be combined with other options.')
-    process.exitCode = await runDisks()
+  for (const [flag, run] of Object.entries({ '--disks': runDisks, '--registry': runRegistry })) {
+    if (!args.includes(flag)) continue
+    if (args.length > 1) throw new UsageError(`${flag} cannot be combined with other options.`)
+    process.exitCode = await run()
     return
   }
   if (args.includes('--ratios')) {

@@ -25,6 +25,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --pages              Publish the saved results in docs/reference/benchmarks.md and README.md.
   --readme             Run with --kafka, and then publish.
   --disks              Run the benchmark of multiple log directories instead.
+  --registry           Run the benchmark of the schema registry instead.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
 Workloads:

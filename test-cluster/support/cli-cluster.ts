@@ -4,7 +4,12 @@ import { join } from 'node:path'
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
-import { nodeDirectory, requireNode, requireState } from '@trimaran/local-cluster/processes/state'
+import {
+  nodeDirectory,
+  registryUrlsOf,
+  requireNode,
+  requireState,
+} from '@trimaran/local-cluster/processes/state'
 import { until, untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { cliMain, isolatedEnvironment, runOk } from './run.ts'
@@ -23,6 +28,7 @@ export interface CliClusterOptions {
   readonly port: number
   readonly nodes?: number
   readonly logDirCount?: number
+  readonly hasRegistry?: boolean
   readonly settings?: Settings
   /** The cluster's directory is created in this one. */
   readonly parent?: string
@@ -80,9 +86,10 @@ export class CliCluster extends ProcessCluster {
 
   /** Runs `cluster up`, and resolves when the command has ended. */
   async launch(main = this.#main): Promise<void> {
-    const { port, settings, logDirCount } = this.#options
+    const { port, settings, logDirCount, hasRegistry } = this.#options
     const shape = ['--nodes', String(this.nodeIds.length), '--port', String(port)]
     if (logDirCount !== undefined) shape.push('--log-dirs', String(logDirCount))
+    if (hasRegistry === true) shape.push('--registry-port', String(port + 3300))
     await this.commandWithVersion(
       main,
       'up',
@@ -96,6 +103,10 @@ export class CliCluster extends ProcessCluster {
 
   get brokers(): string[] {
     return this.bootstrapServers.split(',')
+  }
+
+  get registryUrls(): string[] {
+    return registryUrlsOf(this.state)
   }
 
   portOf(nodeId: number): number {
