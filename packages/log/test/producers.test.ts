@@ -1,4 +1,4 @@
-import { readBatchHeader } from '@trimaran/protocol'
+import { conditionalProducer, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { decodeProducerSnapshot } from '../src/index.ts'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
@@ -285,4 +285,21 @@ test('a snapshot round-trips, and one flipped bit is detected', () => {
   for (let length = 0; length < bytes.length; length++) {
     expect(decodeProducerSnapshot(bytes.subarray(0, length))).toBe(null)
   }
+})
+
+test('a conditional batch is appended only at its offset', () => {
+  const bench = new Bench()
+  produce(bench, { baseSequence: 0, count: 2 })
+  for (const offset of [0, 1, 3])
+    expect(produce(bench, conditionalProducer(offset))).toMatchObject(outOfOrder)
+  expect(produce(bench, conditionalProducer(2))).toMatchObject({ kind: 'appended', baseOffset: 2 })
+  expect(produce(bench, conditionalProducer(2))).toMatchObject({ kind: 'duplicate', baseOffset: 2 })
+})
+
+test('a large producer ID or the conditional epoch alone does not make a batch conditional', () => {
+  const bench = new Bench()
+  for (const ordinary of [{ producerEpoch: 0 }, { producerId: 9 }])
+    expect(produce(bench, { ...conditionalProducer(50), ...ordinary })).toMatchObject({
+      kind: 'appended',
+    })
 })

@@ -181,7 +181,6 @@ const getMode: Handler = ({ state }, input) => {
 /** `:name` is a path parameter, and `:name?` an optional one. */
 export const routes: Readonly<Record<string, Route>> = {
   'GET /': immutable(() => ({})),
-  'POST /': read(() => ({})),
   'GET /contexts': immutable(() => ['.']),
   // Serializers ask for a topic's associated subjects before they fall back to the topic name.
   'GET /associations/resources/:namespace/:name?': immutable(() => []),

@@ -1,0 +1,227 @@
+import { ClusterClient, Producer } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { systemClock } from '@trimaran/runtime/clock'
+import { systemRandom } from '@trimaran/runtime/random'
+import { startCluster } from 'trimaran'
+import { expect, onTestFinished, test } from 'vitest'
+import { dispatch } from '../src/api/dispatch.ts'
+import { Registry } from '../src/registry.ts'
+import { TransientError } from '../src/store/ports.ts'
+import { SchemaStore } from '../src/store/schema-store.ts'
+import { caller, failure, nth, stored } from './memory-registry.ts'
+
+const topic = '_schemas'
+const versions = 'POST /subjects/a/versions'
+
+async function setUp(nodes = 1, configs?) {
+  const cluster = await startCluster({ nodes })
+  const { bootstrapServers } = cluster
+  const client = new ClusterClient({ bootstrapServers })
+  onTestFinished(() => client.close().then(() => cluster.stop()))
+  if (configs)
+    await cluster.createTopic({ name: topic, configs: { 'cleanup.policy': 'compact', ...configs } })
+  const events = []
+  const logEvent = (_level, phrase) => events.push(phrase)
+  const open = () => {
+    const onInvalidate = () => events.push('invalidated')
+    const registry = new Registry({ client: { bootstrapServers }, topic, logEvent, onInvalidate })
+    onTestFinished(() => registry.close())
+    return Object.assign(
+      caller(request => registry.handle(request)),
+      { registry },
+    )
+  }
+  /** A store that does not poll. `intercept` sees every request, and can skip time. */
+  const openStore = (intercept = (_api, send, _skip) => send()) => {
+    let skippedMs = 0
+    const clock = {
+      ...systemClock,
+      monotonicMs: () => systemClock.monotonicMs() + skippedMs,
+      wakeAt: (atMs, wake) => systemClock.wakeAt(atMs - skippedMs, wake),
+    }
+    const request = async (_broker, api, body) =>
+      intercept(
+        api,
+        () => client.request(api, body),
+        ms => (skippedMs += ms),
+      )
+    const store = new SchemaStore(
+      topic,
+      { clock, random: systemRandom(), logEvent, request },
+      () => {},
+    )
+    return caller(each => dispatch(store, each))
+  }
+  const produce = async records => {
+    const producer = new Producer(client, { topic, acks: -1, onDelivery: () => {} })
+    await producer.open()
+    for (const { key, value } of records)
+      await producer.send({ key: Buffer.from(key), value: Buffer.from(value) })
+    await producer.flush()
+  }
+  return { cluster, client, events, open, openStore, produce }
+}
+
+async function deletePermanently(call, subject) {
+  await call(`DELETE /subjects/${subject}`)
+  return call(`DELETE /subjects/${subject}?permanent=true`)
+}
+
+test('a single node creates the topic at the first write (schema-registry#3910)', async () => {
+  const { cluster, open } = await setUp()
+  const call = open()
+  expect([await call('GET /subjects'), cluster.topicNames()]).toEqual([[], []])
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1 })
+})
+
+test('concurrent writers assign each ID once, and all see it (schema-registry#858, #437)', async () => {
+  const { open } = await setUp(3)
+  const nodes = [open(), open(), open()]
+  const numbers = Array.from({ length: 30 }, (_, at) => at + 1)
+  const ids = await Promise.all(
+    numbers.map(async n => {
+      const { id } = await nodes[n % 3](versions, nth(n))
+      expect(await nodes[(n + 1) % 3](`GET /schemas/ids/${id}`)).toMatchObject(nth(n))
+      return id
+    }),
+  )
+  expect(ids.toSorted((a, b) => a - b)).toEqual(numbers)
+})
+
+test("writes continue after the partition's leader is killed (karapace#1066)", async () => {
+  const { cluster, open } = await setUp(3)
+  const call = open()
+  await call(versions, nth(1))
+  await cluster.kill(cluster.leaderOf(topic, 0))
+  expect(await call(versions, nth(2))).toMatchObject({ id: 2, version: 2 })
+})
+
+test('the topic gets three replicas although one node is down', async () => {
+  const { cluster, client, open } = await setUp(3)
+  await cluster.stop(3)
+  expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
+  expect((await client.topic(topic)).partitions[0].replicaNodes).toHaveLength(3)
+})
+
+test('a topic with retention or several partitions is not written (schema-registry#299)', async () => {
+  const { cluster, open, produce } = await setUp(1, { 'cleanup.policy': 'compact,delete' })
+  await produce([stored('a', 1, 7)])
+  expect(await open()(versions, nth(7))).toMatchObject({ id: 7 })
+  expect(await open()(versions, nth(1))).toEqual(failure(50001, /cleanup.policy to compact/))
+  await cluster.deleteTopic(topic)
+  await cluster.createTopic({ name: topic, partitions: 2 })
+  expect(await open()(versions, nth(1))).toEqual(failure(50001, /2 partitions/))
+})
+
+test("nothing is written while another registry's group has members", async () => {
+  const { client, open } = await setUp()
+  const groupId = 'schema-registry'
+  const coordinator = await client.coordinator(groupId)
+  const protocols = [{ name: 'v0', metadata: Buffer.alloc(0) }]
+  const join = { groupId, memberId: '', protocolType: 'sr', sessionTimeoutMs: 30_000, protocols }
+  let joined
+  await expect
+    .poll(async () => (joined = await coordinator.requestUpTo(apis.joinGroup, 3, join)).errorCode)
+    .toBe(errorCodes.NONE)
+  const call = open()
+  expect(await call(versions, nth(1))).toEqual(failure(50001, /Another schema registry/))
+  await coordinator.requestUpTo(apis.leaveGroup, 2, { groupId, memberId: joined.memberId })
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1 })
+})
+
+test('a deleted ID is not reused after compaction and a restart (E1)', async () => {
+  const { cluster, openStore } = await setUp()
+  const call = openStore()
+  await call(versions, nth(1))
+  await deletePermanently(call, 'a')
+  await cluster.compact(topic)
+  expect(await openStore()(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+})
+
+test('a node that missed a tombstone before it expired reloads the topic', async () => {
+  const { cluster, openStore } = await setUp(1, { 'delete.retention.ms': '0' })
+  const [lagging, other] = [openStore(), openStore()]
+  await lagging(versions, nth(1))
+  await deletePermanently(other, 'a')
+  for (const n of [2, 3]) {
+    await other('POST /subjects/b/versions', nth(n))
+    await cluster.compact(topic)
+  }
+  expect(await lagging('GET /subjects')).toEqual(['b'])
+})
+
+test('a mirrored record that arrives just before an append keeps its ID', async () => {
+  const { openStore, produce } = await setUp(1, {})
+  const mirrored = [stored('mirrored', 1, 1)]
+  const call = openStore(async (api, send) => {
+    if (api === apis.produce) await produce(mirrored.splice(0))
+    return send()
+  })
+  expect(await call(versions, nth(5))).toMatchObject({ id: 2 })
+})
+
+test('writes stop if an older broker appends a batch at another offset', async () => {
+  const { openStore } = await setUp()
+  let count = 0
+  const call = openStore(async (api, send) => {
+    const response = await send()
+    if (api === apis.produce) response.responses[0].partitionResponses[0].baseOffset += ++count
+    return response
+  })
+  for (const n of [1, 2]) expect(await call(versions, nth(n))).toEqual(failure(50001, /upgrade/))
+  expect(count).toBe(1)
+})
+
+test('a deletion whose response is lost still succeeds', async () => {
+  const { cluster, open } = await setUp()
+  const call = open()
+  await call(versions, nth(1))
+  await call(versions, nth(2))
+  cluster.failNext({ api: 'produce', after: 'stored' })
+  expect(await call('DELETE /subjects/a/versions/latest')).toBe(2)
+  expect(await call('GET /subjects/a/versions')).toEqual([1])
+})
+
+test('during an outage known IDs resolve, and other requests fail without a 404', async () => {
+  const { openStore } = await setUp()
+  const failing = new Set()
+  const call = openStore((api, send, skip) => {
+    if (!failing.has(api)) return send()
+    skip(5000)
+    throw new TransientError('no response')
+  })
+  await call(versions, nth(1))
+  failing.add(apis.produce)
+  expect(await call(versions, nth(2))).toEqual(failure(50002, /may still take effect/))
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1 })
+  failing.add(apis.fetch)
+  expect(await call('GET /schemas/ids/1')).toMatchObject(nth(1))
+  expect(await call('GET /schemas/ids/2')).toEqual(failure(50001, /no response/))
+})
+
+test('after the topic is deleted, a node warns and does not reuse the IDs that it knew', async () => {
+  const { cluster, events, open } = await setUp()
+  const call = open()
+  await call(versions, nth(1))
+  await cluster.deleteTopic(topic)
+  expect(await call(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+  expect(events).toContain('schemas topic lost records')
+})
+
+test('large deletions take several batches, and invalidate the caches of other nodes', async () => {
+  const { events, open, produce } = await setUp(1, {})
+  const long = 'x'.repeat(1000)
+  const many = (subject, length) =>
+    Array.from({ length }, (_, at) => stored(subject, at + 1, at + 1))
+  await produce([{ key: '{', value: '' }, ...many(long, 1100), ...many('b', 300)])
+  const [call, other] = [open(), open()]
+  expect(await other('GET /schemas/ids/1')).toMatchObject(nth(1))
+  expect(events.splice(0)).toContain('unusable record in the schemas topic')
+  expect(await deletePermanently(call, long)).toHaveLength(1100)
+  await call('PUT /mode', { mode: 'READONLY' })
+  events.length = 0
+  await call.registry.clear()
+  expect(events).toContain('invalidated')
+  await expect.poll(() => other('GET /schemas/ids/1'), { timeout: 10_000 }).toEqual(failure(40403))
+  expect(await call(versions, nth(1))).toMatchObject({ id: 1101 })
+})
