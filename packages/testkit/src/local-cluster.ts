@@ -230,7 +230,8 @@ export class LocalCluster extends Cluster implements TestCluster {
   #requireTopic(topic: string): void {
     const names = this.topicNames()
     // Internal topics are not listed, but can be read.
-    if (names.includes(topic) || String(topic).startsWith('__')) return
+    if (names.includes(topic) || String(topic).startsWith('__') || topic === this.schemasTopic)
+      return
     const known = names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
     throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${known}`)
   }

@@ -93,6 +93,14 @@ export class RemoteCluster implements TestCluster {
     return this.brokers.join(',')
   }
 
+  get registryUrl(): string {
+    return this.#requestSync('registryUrl') as string
+  }
+
+  get registryUrls(): string[] {
+    return this.#requestSync('registryUrls') as string[]
+  }
+
   get nodeIds(): readonly number[] {
     return this.#requestSync('nodeIds') as number[]
   }

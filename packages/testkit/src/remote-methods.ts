@@ -34,6 +34,8 @@ export const plainMethods = [
   'partition',
   'partitionOneWay',
   'pause',
+  'registryUrl',
+  'registryUrls',
   'removeVoter',
   'reset',
   'restart',

@@ -9,6 +9,8 @@ type Shared = Pick<
   Cluster,
   | 'brokers'
   | 'bootstrapServers'
+  | 'registryUrl'
+  | 'registryUrls'
   | 'clusterId'
   | 'credentials'
   | 'nodeIds'

@@ -12,7 +12,9 @@ import { warn, warnAboutExtraArguments } from '../warnings.ts'
 import { Access } from './access.ts'
 import { Admin } from './admin.ts'
 import { argumentCounts } from './argument-counts.ts'
+import { clockControls } from './clock-controls.ts'
 import { ClusterClock } from './cluster-clock.ts'
+import { ClusterRegistry } from './cluster-registry.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
 import { failingRule, type FailNextOptions } from './failing-rule.ts'
@@ -24,14 +26,7 @@ import { logDirControls } from './log-dir-controls.ts'
 import { Member, type MemberContext } from './member.ts'
 import { dataDirectoryOf, memberConfig } from './member-config.ts'
 import { Members } from './members.ts'
-import {
-  checkAdvance,
-  checkContacts,
-  checkCut,
-  checkDate,
-  checkName,
-  checkStart,
-} from './option-rules.ts'
+import { checkContacts, checkCut, checkName, checkStart } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
 import { SecurityFailures } from './refusals.ts'
@@ -74,6 +69,7 @@ export class Cluster implements AsyncDisposable {
   readonly #admin = new Admin(this.#members, this.#waits)
   readonly #topics = new Topics(this.#admin)
   readonly #groups = new Groups(this.#members, this.#waits)
+  readonly #registry = new ClusterRegistry(this.#members, this.#waits)
   readonly #settings = new Settings(this.#admin)
   readonly #security: ClusterSecurity | null
   readonly #access = new Access(this.#admin)
@@ -137,6 +133,10 @@ export class Cluster implements AsyncDisposable {
   /** Runs at the beginning of `reset` and `stop`, while the nodes still serve clients. */
   protected async closeClients(): Promise<void> {}
 
+  protected get schemasTopic(): string | null {
+    return this.#members.schemasTopic
+  }
+
   protected throwIfStopped(): void {
     this.#waits.throwIfStopped()
   }
@@ -183,6 +183,19 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
+   * The schema registry's URL. It forwards each connection to a running node, so it keeps working
+   * when a node is killed. Requires `registry: true`.
+   */
+  get registryUrl(): string {
+    return this.#registry.url
+  }
+
+  /** The schema registry URLs of all nodes, including stopped ones. Restarts do not change them. */
+  get registryUrls(): string[] {
+    return this.#registry.urls
+  }
+
+  /**
    * Returns a user's credentials (`admin` by default), with ready-made configs for common clients.
    * The configs are empty for a cluster without `security`.
    */
@@ -220,6 +233,7 @@ export class Cluster implements AsyncDisposable {
     if (failed !== undefined) throw failed.reason
     for (const member of members) member.start(this.#votersFor(member.nodeId))
     await this.#admin.awaitAllUnfenced('the cluster did not start')
+    await this.#registry.open(this.#logEvent)
     this.#settings.saveInitialState()
     await this.#access.begin(this.#security?.userNames ?? [], await grants)
     this.#clearEvents()
@@ -253,6 +267,8 @@ export class Cluster implements AsyncDisposable {
     const member = this.#members.get(nodeId)
     this.#prepareToStart()
     await member.restart(() => this.#votersFor(nodeId))
+    // A node can be restarted after the whole cluster has stopped.
+    if (member.registry !== null) await this.#registry.open(this.#logEvent)
     if (this.#links.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
     await this.#waits.for(
       member.abortOnStop(
@@ -325,6 +341,7 @@ export class Cluster implements AsyncDisposable {
     this.#cancelStopWarning()
     this.#waits.onStopped()
     await this.closeClients()
+    await this.#registry.close()
     this.#requests.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
@@ -339,8 +356,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * Restores the cluster to a clean state for the next test. It heals network partitions, resumes
    * paused nodes and starts stopped ones. It reverts `failNext`, `logDirs.fail`, `clock.jump` and
-   * changes to configs, ACLs, users and quotas. It aborts open transactions, and deletes all topics
-   * and groups. On a healthy cluster this takes a few milliseconds.
+   * changes to configs, ACLs, users and quotas. It aborts open transactions, and deletes all
+   * topics, groups and schemas. On a healthy cluster this takes a few milliseconds.
    */
   async reset(): Promise<void> {
     this.#prepareToStart()
@@ -359,6 +376,7 @@ export class Cluster implements AsyncDisposable {
     await endTransactions(this.#members, this.#waits)
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
+    await this.#registry.clear()
     this.#securityFailures.clear()
     this.#clearEvents()
   }
@@ -422,30 +440,9 @@ export class Cluster implements AsyncDisposable {
    * The clock shared by all nodes. `advance` moves it in small steps and lets the nodes exchange
    * messages in between, so only the sessions of unresponsive nodes expire.
    */
-  readonly clock = {
-    advance: (byMs: number): Promise<void> => {
-      checkAdvance(byMs)
-      return this.#waits.for(
-        this.#clock.advance(byMs, async () => {
-          this.throwIfStopped()
-          await awaitIdle(this.#members, this.#links)
-        }),
-        'the clock did not advance',
-        Infinity,
-      )
-    },
-    /**
-     * Sets the wall clock of all nodes, forward or backward. Retention applies immediately.
-     * Sessions and timeouts are unaffected because they measure elapsed time; use `advance` for
-     * those. Producers keep their own clocks, and as in Kafka, records with timestamps more than an
-     * hour ahead of the cluster's clock are rejected.
-     */
-    jump: async (to: Date | number): Promise<void> => {
-      this.#clock.jump(checkDate('clock.jump', to))
-      this.#maintenance.retainAll()
-    },
-    nowMs: (): number => this.#clock.wallMs(),
-  }
+  readonly clock = clockControls(this.#clock, this.#waits, this.#maintenance, () =>
+    awaitIdle(this.#members, this.#links),
+  )
 
   // State inspection
 
@@ -516,7 +513,7 @@ export class Cluster implements AsyncDisposable {
     await this.#maintenance.expire(topic)
   }
 
-  /** Returns the sorted names of all topics except internal ones. */
+  /** Returns the sorted names of all topics except internal ones and the schema registry's. */
   topicNames(): string[] {
     return this.#topics.names
   }

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { LogEvent, NodeId } from '@trimaran/common'
+import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { memoryLogDirectory } from '@trimaran/server/node-storage'
 import { asText, type StartClusterOptions } from './options.ts'
@@ -10,6 +10,8 @@ export const loopbackHost = '127.0.0.1'
 export interface MemberPorts {
   readonly client: number
   readonly node: number
+  /** 0 without a schema registry. */
+  readonly registry: number
 }
 
 /** Returns a node's data directory in an on-disk cluster. */
@@ -32,6 +34,7 @@ export function memberConfig(
   const replicas = String(Math.min(3, options.nodes))
   const first = inMemory ? memoryLogDirectory : dataDirectoryOf(directory ?? '', nodeId)
   const others = Array.from({ length: logDirs - 1 }, (_, at) => `${first}-${at + 2}`)
+  const protocol = secured?.protocol ?? 'PLAINTEXT'
   const loaded = loadConfig({
     overrides: {
       'offsets.topic.replication.factor': replicas,
@@ -54,6 +57,9 @@ export function memberConfig(
       // Nodes here become unresponsive only through injected faults, and tests rely on Kafka's
       // timeouts applying.
       'silence.detection.enable': 'false',
+      ...(options.registry === true && {
+        'schema.registry.listener': `${usesTls(protocol) ? 'https' : 'http'}://${loopbackHost}:0`,
+      }),
       ...secured?.settings,
       ...given,
       // The cluster's own client stays a super user.
@@ -64,7 +70,7 @@ export function memberConfig(
       }),
       'node.id': String(nodeId),
       'process.roles': 'broker,controller',
-      listeners: `${secured?.protocol ?? 'PLAINTEXT'}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
+      listeners: `${protocol}://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
       'controller.listener.names': 'CONTROLLER',
       ...(bootstrapServers !== null && { 'controller.quorum.bootstrap.servers': bootstrapServers }),
       'log.dirs': [first, ...others].join(),
@@ -82,4 +88,5 @@ export const withPorts = (config: ServerConfig, ports: MemberPorts): ServerConfi
   advertised: config.advertised.map(listener => ({ ...listener, port: ports.client })),
   nodeListener: { ...config.nodeListener, port: ports.node },
   nodeAdvertised: { ...config.nodeAdvertised, port: ports.node },
+  registryListener: config.registryListener && { ...config.registryListener, port: ports.registry },
 })

@@ -37,7 +37,7 @@ export class Member {
   readonly #config: ServerConfig
   readonly #context: MemberContext
   readonly #memory: MemoryStorage | null
-  #ports: MemberPorts = { client: 0, node: 0 }
+  #ports: MemberPorts = { client: 0, node: 0, registry: 0 }
   #gate = new PauseGate()
   #host: NodeHost | null = null
   #state: MemberState = 'stopped'
@@ -76,6 +76,15 @@ export class Member {
 
   get ports(): MemberPorts {
     return this.#ports
+  }
+
+  get registryListener(): ServerConfig['registryListener'] {
+    return this.#config.registryListener
+  }
+
+  /** Null if the schema registry is off or the node is down. */
+  get registry(): NodeHost['registry'] {
+    return this.#host?.registry ?? null
   }
 
   get address(): string {
@@ -171,7 +180,11 @@ export class Member {
           requests.handle({ nodeId, gate, connection, frame, node, image: () => this.node?.image }),
       },
     })
-    this.#ports = { client: host.boundPorts.clients[0] ?? 0, node: host.boundPorts.nodes }
+    this.#ports = {
+      client: host.boundPorts.clients[0] ?? 0,
+      node: host.boundPorts.nodes,
+      registry: host.registry?.port ?? 0,
+    }
     try {
       await this.console?.open(this.#config, host, (level, message, fields) =>
         logEvent(level, message, { nodeId, ...fields }),

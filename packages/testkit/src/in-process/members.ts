@@ -1,7 +1,7 @@
 import { types } from 'node:util'
 import { ClusterError, must, type NodeId } from '@trimaran/common'
 import type { VoterAddress } from '@trimaran/config/listeners'
-import type { Image } from '@trimaran/metadata'
+import { type Image, Settings } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { formatValue } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
@@ -114,6 +114,12 @@ export class Members {
       host: loopbackHost,
       port: this.get(nodeId).ports.node,
     }))
+  }
+
+  /** The schema registry's topic, which may not exist yet. Null if the registry is off. */
+  get schemasTopic(): string | null {
+    const { registryListener, properties } = this.get(1)
+    return registryListener && new Settings(properties).text('schema.registry.topic')
   }
 
   consoleOf(nodeId?: NodeId): MemberConsole {

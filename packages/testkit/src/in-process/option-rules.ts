@@ -105,6 +105,7 @@ export function checkStart(options: StartClusterOptions): void {
       config: optional(brokerConfig),
       security: optional(security),
       console: optional(is('true or false', value => typeof value === 'boolean')),
+      registry: optional(is('true or false', value => typeof value === 'boolean')),
       logLevel: optional(
         warnOnlyIf(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
@@ -119,6 +120,7 @@ export function checkStart(options: StartClusterOptions): void {
       port: 'ports',
       dir: 'directory',
       disks: 'logDirs',
+      schemaRegistry: 'registry',
       secure: 'security',
       sasl: 'security',
       ssl: 'security',

@@ -32,6 +32,8 @@ export interface StartClusterOptions {
   readonly security?: boolean | SecurityOptions
   /** Serves the console on a free loopback port of each node. See `consoleUrl`. */
   readonly console?: boolean
+  /** Serves the schema registry on a free loopback port of each node. See `registryUrl`. */
+  readonly registry?: boolean
 }
 
 /** The authentication method and users of a test cluster. Certificates are generated at startup. */

@@ -12,6 +12,8 @@ import type { PauseGate } from './pause-gate.ts'
  * requests, because they are not under test.
  */
 export const testkitClientId = 'trimaran-testkit'
+/** The schema registry polls its topic, and would consume failures that are meant for the test. */
+const registryClientId = 'trimaran-schema-registry'
 
 const authenticationKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(
   ({ key }) => key,
@@ -121,6 +123,7 @@ export class RequestFaults {
     if (request === null || metadata === undefined) return null
     if (request.header.clientId === testkitClientId) return null
     for (const rule of rules) {
+      if (request.header.clientId === registryClientId && rule.topic === undefined) continue
       const split = splitRequest(rule, request.body, metadata)
       if (split === null) continue
       rule.left--

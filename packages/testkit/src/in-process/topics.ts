@@ -14,8 +14,10 @@ export class Topics {
   }
 
   get names(): string[] {
-    const { image } = this.#admin.members
-    return [...(image?.topicsByName.keys() ?? [])].filter(name => !internalTopics.has(name)).sort()
+    const { image, schemasTopic } = this.#admin.members
+    return [...(image?.topicsByName.keys() ?? [])]
+      .filter(name => !internalTopics.has(name) && name !== schemasTopic)
+      .sort()
   }
 
   /** Throws if the topic does not exist. The error lists the existing topics. */

@@ -1,0 +1,35 @@
+import type { ClusterClock } from './cluster-clock.ts'
+import type { Maintenance } from './maintenance.ts'
+import { checkAdvance, checkDate } from './option-rules.ts'
+import type { Waits } from './waits.ts'
+
+/** Implements `cluster.clock`. */
+export const clockControls = (
+  clock: ClusterClock,
+  waits: Waits,
+  maintenance: Maintenance,
+  awaitIdle: () => Promise<unknown>,
+) => ({
+  advance: (byMs: number): Promise<void> => {
+    checkAdvance(byMs)
+    return waits.for(
+      clock.advance(byMs, async () => {
+        waits.throwIfStopped()
+        await awaitIdle()
+      }),
+      'the clock did not advance',
+      Infinity,
+    )
+  },
+  /**
+   * Sets the wall clock of all nodes, forward or backward. Retention applies immediately.
+   * Sessions and timeouts are unaffected because they measure elapsed time; use `advance` for
+   * those. Producers keep their own clocks, and as in Kafka, records with timestamps more than an
+   * hour ahead of the cluster's clock are rejected.
+   */
+  jump: async (to: Date | number): Promise<void> => {
+    clock.jump(checkDate('clock.jump', to))
+    maintenance.retainAll()
+  },
+  nowMs: (): number => clock.wallMs(),
+})

@@ -1,0 +1,54 @@
+import { ClusterError, type LogEvent } from '@trimaran/common'
+import { loopbackHost } from './member-config.ts'
+import type { Members } from './members.ts'
+import type { RegistryProxy } from './registry-proxy.ts'
+import type { Waits } from './waits.ts'
+
+/** The schema registry of a test cluster. If it is off, only the URL getters throw. */
+export class ClusterRegistry {
+  readonly #members: Members
+  readonly #waits: Waits
+  #proxy: RegistryProxy | null = null
+
+  constructor(members: Members, waits: Waits) {
+    this.#members = members
+    this.#waits = waits
+  }
+
+  get url(): string {
+    return this.#urlOf(this.#proxy?.port ?? 0)
+  }
+
+  get urls(): string[] {
+    return this.#members.all.map(({ ports }) => this.#urlOf(ports.registry))
+  }
+
+  async open(logEvent: LogEvent): Promise<void> {
+    if (this.#members.schemasTopic === null) return
+    const loaded = await import('./registry-proxy.ts')
+    this.#waits.throwIfStopped()
+    await (this.#proxy ??= new loaded.RegistryProxy(this.#members, logEvent)).open()
+  }
+
+  async close(): Promise<void> {
+    await this.#proxy?.close()
+  }
+
+  /** Keeps the topic: clients cache schema IDs, and a new topic would assign them again. */
+  async clear(): Promise<void> {
+    const { all, image, schemasTopic } = this.#members
+    // Without the topic there is nothing to delete, and a call would start a worker thread.
+    if (schemasTopic === null || !image?.topicsByName.has(schemasTopic)) return
+    const registry = all.find(({ state }) => state === 'running')?.registry
+    if (registry) await this.#waits.for(registry.clear(), 'the schemas were not deleted')
+  }
+
+  #urlOf(port: number): string {
+    const listener = this.#members.get(1).registryListener
+    if (listener !== null) return `${listener.hasTls ? 'https' : 'http'}://${loopbackHost}:${port}`
+    throw new ClusterError(
+      'BAD_CONFIG',
+      'this cluster has no schema registry; start it with { registry: true }',
+    )
+  }
+}

@@ -1,0 +1,63 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { LogEvent } from '@trimaran/common'
+import { loopbackHost } from './member-config.ts'
+import type { Members } from './members.ts'
+
+/** Half-open sockets let each side finish sending after the other one has ended. */
+const socketOptions = { noDelay: true, allowHalfOpen: true }
+
+/**
+ * A load balancer for the nodes' schema registries, because many serializers accept only one URL.
+ * It forwards TCP, so that TLS and client certificates reach the node unchanged.
+ */
+export class RegistryProxy {
+  /** Stays the same when the cluster is stopped and started again. */
+  port = 0
+  readonly #members: Members
+  readonly #logEvent: LogEvent
+  readonly #server = createServer(socketOptions, client => void this.#forward(client))
+  #listening: Promise<unknown> | null = null
+
+  constructor(members: Members, logEvent: LogEvent) {
+    this.#members = members
+    this.#logEvent = logEvent
+    this.#server
+      .on('listening', () => (this.port = (this.#server.address() as AddressInfo).port))
+      .on('error', err => {
+        if (!this.#server.listening) this.#listening = null
+        logEvent('warn', 'schema registry proxy failed', { err })
+      })
+  }
+
+  async open(): Promise<void> {
+    await (this.#listening ??= once(this.#server.listen(this.port, loopbackHost), 'listening'))
+  }
+
+  /** Open connections end when their nodes stop. */
+  async close(): Promise<void> {
+    await Promise.allSettled([this.#listening])
+    this.#listening = null
+    this.#server.close()
+  }
+
+  async #forward(client: Socket): Promise<void> {
+    const peerCount = (nodeId: number): number => this.#members.connectedTo(nodeId).length
+    // In a network partition, only the largest side can serve requests.
+    const [member] = this.#members.all
+      .filter(({ state }) => state === 'running')
+      .toSorted((a, b) => peerCount(b.nodeId) - peerCount(a.nodeId))
+    if (member === undefined) return void client.destroy()
+    const upstream = connect({ ...socketOptions, host: loopbackHost, port: member.ports.registry })
+    const closed = new Promise<void>(resolve => client.once('close', () => resolve()))
+    for (const socket of [client, upstream])
+      socket.on('error', err => {
+        this.#logEvent('debug', 'schema registry proxy connection failed', { err })
+        client.destroy()
+      })
+    client.pipe(upstream).pipe(client)
+    // Disconnect before `kill` resolves, so that the next request does not reuse this connection.
+    await member.abortOnStop(closed, () => void client.destroy())
+    upstream.destroy()
+  }
+}
