@@ -22,6 +22,7 @@ const programs = {
   jobs: 'runtime/src/threads/jobs.ts',
   config: 'config/src/server-config.ts',
   cluster: 'testkit/src/local-cluster.ts',
+  registry: 'server/src/registry/node-registry.ts',
   node: 'server/src/run-node.ts',
 }
 

@@ -20,6 +20,7 @@ const unusedFeatures = {
   SASL: /broker\/src\/sasl\/(session|plain|scram|oauth)/,
   'inter-node authentication': /link-security\/(link-guard|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
+  'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|inner)\//,
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
   transactions: /coordinator\/src\/transaction\/transaction-shard/,
@@ -73,7 +74,7 @@ async function probe(command: string) {
 }
 
 /** Starts a single node, and resolves when it has acknowledged a record. */
-async function startNode(packageDirectory: string) {
+async function startNode(packageDirectory: string, ...settings: string[]) {
   const port = await allocatePorts()
   const overrides = [
     `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 1}`,
@@ -81,6 +82,7 @@ async function startNode(packageDirectory: string) {
     'group.initial.rebalance.delay.ms=0',
     ...internalTopics.map(prefix => `${prefix}.num.partitions=1`),
     `log.dirs=${join(directory, 'data')}`,
+    ...settings,
   ].flatMap(setting => ['--override', setting])
   await launch([join(packageDirectory, 'bin/trimaran'), 'start', ...overrides], 'node is ready')
   const client = new KafkaClient(port)
@@ -119,6 +121,15 @@ async function startupProblems(bytesMax: number, unused: Record<string, RegExp>)
   return problems.length === 0 ? '' : [...problems, advice].join('\n')
 }
 
+async function expectWorkingRegistry(url: string): Promise<void> {
+  const schemas = { AVRO: '"int"', JSON: '{}', PROTOBUF: 'syntax = "proto3"; message A {}' }
+  for (const [schemaType, schema] of Object.entries(schemas)) {
+    const request = { method: 'POST', body: JSON.stringify({ schemaType, schema }) }
+    const response = await fetch(`${url}/subjects/${schemaType}/versions`, request)
+    expect(await response.json()).toMatchObject({ version: 1 })
+  }
+}
+
 test('a node process loads only what its first acknowledgement needs', async () => {
   await startNode(generated)
   const problems = await startupProblems(loadedBytesMax.node, {
@@ -141,6 +152,29 @@ test('startCluster loads only what its first acknowledgement needs', async () =>
     'LevelDB and pino': /node_modules\/(classic-level|pino)\//,
   })
   expect(problems).toBe('')
+})
+
+test('an enabled registry loads only its listener, and works on first use', async () => {
+  const script = `
+    const { startCluster } = await import(${JSON.stringify(join(generated, 'index.js'))})
+    const config = { 'schema.registry.listener': process.argv[1] }
+    await startCluster({ nodes: 1, config })
+    console.log('started')`
+  const url = `http://127.0.0.1:${await allocatePorts()}`
+  await launch(['--input-type=module', '--eval', script, url], 'started')
+  const problems = await startupProblems(loadedBytesMax.startCluster, {
+    ...unusedFeatures,
+    'the schema registry': /packages\/(registry|schema)\/src\/(?!exchange)|registry\/service/,
+    'the node process': /server\/src\/run-node/,
+  })
+  expect(problems).toBe('')
+  await expectWorkingRegistry(url)
+})
+
+test('a node process serves the registry', async () => {
+  const url = `http://127.0.0.1:${await allocatePorts()}`
+  await startNode(generated, `schema.registry.listener=${url}`)
+  await expectWorkingRegistry(url)
 })
 
 test('each lazy feature can be the first to load', () => {
