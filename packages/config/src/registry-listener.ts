@@ -8,7 +8,14 @@ const key = 'schema.registry.listener'
 
 export interface RegistryListener extends HostPort {
   readonly hasTls: boolean
+  /** The addresses after the first, if the setting is a list. */
+  readonly additional?: readonly HostPort[]
 }
+
+export const registryAddresses = (listener: RegistryListener): readonly HostPort[] => [
+  listener,
+  ...(listener.additional ?? []),
+]
 
 export const hasRegistryTls = (properties: ReadonlyMap<string, string>): boolean =>
   /^\s*https:/i.test(properties.get(key) ?? '')
@@ -31,7 +38,15 @@ export function parseRegistryListener(
     if (keys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys } })
     return null
   }
-  const [, address] = /^https?:\/\/([^/@]*)\/?$/i.exec(text) ?? []
+  const hasTls = hasRegistryTls(properties)
+  const [first = '', ...others] = text.split(',')
+  const additional = others.map(url => parseUrl(url, hasTls))
+  return { ...parseUrl(first, hasTls), hasTls, ...(additional.length > 0 && { additional }) }
+}
+
+function parseUrl(url: string, hasTls: boolean): HostPort {
+  const [, secure, address] = /^http(s?):\/\/([^/@]*)\/?$/i.exec(url.trim()) ?? []
   if (address === undefined) throw badConfig(`${key} must be http://host:port or https://host:port`)
-  return { ...parseHostPort(key, address), hasTls: hasRegistryTls(properties) }
+  if ((secure !== '') !== hasTls) throw badConfig(`${key} cannot mix http:// and https://`)
+  return parseHostPort(key, address)
 }

@@ -47,7 +47,7 @@ node.ordinal | string | null | R |  | The pod's ordinal in its StatefulSet, or t
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | Interval between checks for producers that have been idle for producer.id.expiration.ms.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
-schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry. It is disabled if this is not set.
+schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.topic | string | _schemas | R |  | Topic in which the schema registry stores its state. It must be the same on all nodes.
 silence.detection.enable | boolean | true | R |  | Enables failure detection: a node that is unresponsive for much longer than usual is considered failed before the default timeouts expire.
 super.users | string | null | R |  | Principals that bypass authorization, separated by semicolons: User:a;User:b.

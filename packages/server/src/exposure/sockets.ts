@@ -4,7 +4,7 @@
  */
 import { parseConsoleConfig } from '@trimaran/config/console-config'
 import { httpListenerName } from '@trimaran/config/http-tls'
-import { registryListenerName } from '@trimaran/config/registry-listener'
+import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { ServerConfig } from '@trimaran/config/server-config'
 
@@ -25,8 +25,8 @@ export interface NodeSocket extends BindAddress {
 
 export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
   const sockets = [...brokerSockets(config), interNodeSocket(config), ...httpSockets(config)]
-  if (config.registryListener !== null) {
-    const { host, port } = config.registryListener
+  const { registryListener } = config
+  for (const { host, port } of registryListener ? registryAddresses(registryListener) : []) {
     sockets.push({
       host,
       port,

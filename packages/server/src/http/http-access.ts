@@ -14,7 +14,7 @@ export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean 
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Returns the host names and origins that an HTTP listener accepts. Throws BAD_CONFIG. */
-export function readSites(config: ServerConfig, httpListener: HostPort | null): Sites {
+export function readSites(config: ServerConfig, ...own: readonly (HostPort | null)[]): Sites {
   const { properties, advertised, listeners, nodeAdvertised } = config
   const allowedHosts = splitList(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
@@ -23,7 +23,7 @@ export function readSites(config: ServerConfig, httpListener: HostPort | null): 
       `http.allowed.hosts: '${invalid}' is not a host name; write names without scheme and port, or .example.com for a domain`,
     )
   }
-  const addresses = [...advertised, ...listeners, nodeAdvertised, httpListener]
+  const addresses = [...advertised, ...listeners, nodeAdvertised, ...own]
   return {
     serverHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
       name.toLowerCase(),

@@ -1,9 +1,9 @@
 /** Binds the schema registry's port. Everything else is loaded at the first request. */
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import { registryListenerName } from '@trimaran/config/registry-listener'
+import { registryAddresses, registryListenerName } from '@trimaran/config/registry-listener'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
@@ -33,7 +33,7 @@ const serverOptions = {
 const socketTimeoutMs = 90_000
 
 export interface NodeRegistry {
-  /** The bound port. */
+  /** The bound port of the first address. */
   readonly port: number
   /** Receives the broker's dynamic configs; null without TLS. */
   readonly stores: Pick<Https, 'follow'> | null
@@ -82,7 +82,7 @@ export async function openRegistryTls(
 export async function openRegistry(options: RegistryOptions): Promise<NodeRegistry> {
   const { config, logEvent } = options
   const policy = registryPolicy(config)
-  const sites = readSites(config, policy.listener)
+  const sites = readSites(config, ...registryAddresses(policy.listener))
   const https = await openRegistryTls(config, logEvent)
   if (https !== null) options.host.warningSources.add(https)
   const registry = new RegistryServer({ ...options, policy, sites, https })
@@ -99,8 +99,7 @@ class RegistryServer implements NodeRegistry {
   port = 0
   readonly stores: Https | null
   readonly #context: RegistryContext
-  // An import of node:http would also load WebSocket support.
-  readonly #server = process.getBuiltinModule('node:http').createServer(serverOptions)
+  readonly #servers: Server[] = []
   readonly #closing = new AbortController()
   #handler: HttpHandler | null = null
 
@@ -109,21 +108,31 @@ class RegistryServer implements NodeRegistry {
     const responder = new Responder(context.metrics)
     this.#context = { ...context, connections, responder, closed: this.#closing.signal }
     this.stores = context.https
-    context.https?.attach(this.#server, connections)
-    this.#server
+  }
+
+  async listen(): Promise<void> {
+    const { policy, logEvent } = this.#context
+    for (const address of registryAddresses(policy.listener)) {
+      const server = this.#createServer()
+      this.#servers.push(server)
+      const [host = ''] = await resolveBindHosts(address)
+      await listen(server, 'schema.registry.listener', host, address)
+      server.on('error', err => logEvent('warn', 'schema registry accept failed', { err }))
+      this.port ||= (server.address() as AddressInfo).port
+    }
+  }
+
+  #createServer(): Server {
+    const { https, connections, responder } = this.#context
+    // An import of node:http would also load WebSocket support.
+    const server = process.getBuiltinModule('node:http').createServer(serverOptions)
+    https?.attach(server, connections)
+    return server
       .setTimeout(socketTimeoutMs)
       .on('connection', socket => connections.add(socket))
       .on('request', (request, response) => void this.#serve(request, response))
       .on('checkExpectation', (request, response) => void this.#serve(request, response))
       .on('clientError', (error, socket) => responder.rejectMalformed(error, socket))
-  }
-
-  async listen(): Promise<void> {
-    const { policy, logEvent } = this.#context
-    const [host = ''] = await resolveBindHosts(policy.listener)
-    await listen(this.#server, 'schema.registry.listener', host, policy.listener)
-    this.#server.on('error', err => logEvent('warn', 'schema registry accept failed', { err }))
-    this.port = (this.#server.address() as AddressInfo).port
   }
 
   request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse> {
@@ -138,7 +147,7 @@ class RegistryServer implements NodeRegistry {
 
   async close(): Promise<void> {
     this.#closing.abort()
-    this.#server.close()
+    for (const server of this.#servers) server.close()
     this.#context.connections.close()
     this.#context.https?.close()
     await this.#handler?.service.close()

@@ -16,6 +16,10 @@ const mixed = {
 test.for([
   ['', null],
   ['http://:8081', { host: '', port: 8081, hasTls: false }],
+  [
+    'http://a:1, http://b:2',
+    { host: 'a', port: 1, hasTls: false, additional: [{ host: 'b', port: 2 }] },
+  ],
   ['HTTPS://[::1]:0/', { host: '::1', port: 0, hasTls: true }],
 ])('parses the listener %j', ([text, listener]) => {
   expect(configOf({ [key]: text }).registryListener).toEqual(listener)
@@ -24,6 +28,7 @@ test.for([
 test.for([
   [{ [key]: 'localhost:8081' }, /must be http:/],
   [{ [key]: 'http://localhost' }, /write host:port/],
+  [{ [key]: 'http://:0,https://:0' }, /cannot mix/],
   [{ [key]: 'https://:0' }, /listener REGISTRY: /],
   [{ 'schema.registry.topic': 'a b' }, /^schema.registry.topic: /],
   [{ 'schema.registry.topic': '__consumer_offsets' }, /^schema.registry.topic: /],

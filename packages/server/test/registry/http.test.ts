@@ -111,8 +111,8 @@ test('a request waits for the node to be admitted, and fails if the node stops',
   expect(await responses).toMatchObject([{ status: 403 }, { status: 500 }])
 })
 
-test('a port conflict prevents startup', async () => {
+test.for(['', 'http://127.0.0.1:0,'])('a port conflict prevents startup (%#)', async others => {
   await expect(
-    openHost({ 'schema.registry.listener': `http://127.0.0.1:${host.registry.port}` }),
+    openHost({ 'schema.registry.listener': `${others}http://127.0.0.1:${host.registry.port}` }),
   ).rejects.toThrow(/^schema.registry.listener: cannot listen/)
 })
