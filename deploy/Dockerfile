@@ -47,7 +47,7 @@ ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:
 
 COPY --from=libraries /opt/trimaran /opt/trimaran
 COPY --from=build /opt/trimaran/generated /opt/trimaran/generated
-COPY deploy/run.sh deploy/health.sh deploy/cub.sh deploy/zookeeper.sh /opt/trimaran/
+COPY deploy/run.sh deploy/health.sh deploy/cub.sh deploy/rpk.sh deploy/zookeeper.sh /opt/trimaran/
 
 # Install Kafka's scripts at the paths that other images use. kafka-server-start runs this image's
 # entry point.
@@ -60,6 +60,7 @@ RUN ln -s /opt/trimaran/generated/bin/trimaran /usr/local/bin/trimaran \
     && mkdir -p /opt/bitnami/kafka && ln -s /opt/kafka/bin /opt/bitnami/kafka/bin \
     && find /opt/kafka/bin -type f ! -name '*.sh' -exec ln -s {} /usr/bin/ \; \
     && ln -s /opt/trimaran/cub.sh /usr/local/bin/cub && ln -s /opt/trimaran/cub.sh /usr/local/bin/ub \
+    && ln -s /opt/trimaran/rpk.sh /usr/bin/rpk \
     && for script in kafka-topics.sh kafka-broker-api-versions.sh kafka-console-producer.sh kafka-console-consumer.sh \
       kafka-consumer-groups.sh; \
       do "$script" --version && "/usr/bin/${script%.sh}" --version && "/opt/bitnami/kafka/bin/$script" --version || exit 1; done

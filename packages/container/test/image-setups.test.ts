@@ -62,7 +62,7 @@ test('only the start command of Redpanda is recognized', () => {
 test('redpanda start sets listeners and broker settings, and warns about other options', () => {
   const command = translate(`--kafka-addr internal://0.0.0.0 --kafka-addr=external://[::1]:9093
     --advertise-kafka-addr internal://auth-broker:9092,external://localhost:19092 --overprovisioned
-    --rpc-addr auth-broker:33146 --seeds auth-broker:33146 --node-id 0 --schema-registry-addr :8081
+    --rpc-addr auth-broker:33146 --seeds auth-broker:33146 --node-id 0 --pandaproxy-addr :8082
     --set redpanda.log_retention_ms=-1 --set=redpanda.enable_sasl=false`)
   const config = loadConfig(command)
   expect(config).toMatchObject({
@@ -80,7 +80,7 @@ test('redpanda start sets listeners and broker settings, and warns about other o
   expect(config.properties.get('log.retention.ms')).toBe('-1')
   expect(command.notices[0].fields.options).toEqual([
     '--overprovisioned',
-    '--schema-registry-addr',
+    '--pandaproxy-addr',
     'enable_sasl',
   ])
 })
@@ -91,6 +91,27 @@ test.each([
   ['', { REDPANDA_KAFKA_ADDRESS: '0.0.0.0:9094' }, { host: '127.0.0.1', port: 9094 }],
 ])('redpanda start %s with %j advertises %j', (options, environment, address) => {
   expect(loadConfig(translate(options, environment)).advertised).toMatchObject([address])
+})
+
+test.each([
+  ['', {}, 'http://0.0.0.0:8081'],
+  ['--schema-registry-addr=:8085', {}, 'http://0.0.0.0:8085'],
+  [
+    '--schema-registry-addr internal://0.0.0.0:8081,external://0.0.0.0:18081',
+    {},
+    'http://0.0.0.0:8081,http://0.0.0.0:18081',
+  ],
+  ['', { REDPANDA_SCHEMA_REGISTRY_ADDRESS: '[::1]' }, 'http://[::1]:8081'],
+  ['', { KAFKA_SCHEMA_REGISTRY_LISTENER: 'http://127.0.0.1:1' }, 'http://127.0.0.1:1'],
+  ['--set schema_registry.schema_registry_api[0].address=127.0.0.1', {}, undefined],
+])('redpanda start %s with %j serves the schema registry at %s', (options, environment, urls) => {
+  const { properties } = loadConfig({ ...translate(options, environment), environment })
+  expect(properties.get('schema.registry.listener')).toBe(urls)
+})
+
+test('redpanda start opens no plaintext registry by default on a node with TLS', () => {
+  const { defaults } = translate('', { KAFKA_SSL_KEYSTORE_LOCATION: '/node.pem' })
+  expect(defaults['schema.registry.listener']).toBeUndefined()
 })
 
 test.each<[string, string, object?, object?]>([

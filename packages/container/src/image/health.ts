@@ -7,19 +7,31 @@ import type { StartedNode } from '@trimaran/server/run-node'
  * the node's address from this file.
  */
 const addressFile = '/run/trimaran/health'
+/** The default broker address of the image's `rpk` script. */
+const brokerFile = '/run/trimaran/broker'
+
+const reachableHost = ({ host }: HostPort): string => (isWildcardHost(host) ? '127.0.0.1' : host)
 
 /**
  * The second line holds the node's data directory if it serves a console, for use by
  * `trimaran console`.
  */
 export function writeHealthAddress(address: HostPort, dataDirectory = ''): void {
-  const host = isWildcardHost(address.host) ? '127.0.0.1' : address.host
+  writeAddressFile(addressFile, `${reachableHost(address)} ${address.port}\n${dataDirectory}`)
+}
+
+export function writeBrokerAddress(address: HostPort): void {
+  const host = reachableHost(address)
+  writeAddressFile(brokerFile, `${host.includes(':') ? `[${host}]` : host}:${address.port}\n`)
+}
+
+function writeAddressFile(file: string, text: string): void {
   try {
     // An earlier run of the container may have written the file as another user.
-    rmSync(addressFile, { force: true })
-    writeFileSync(addressFile, `${host} ${address.port}\n${dataDirectory}`)
+    rmSync(file, { force: true })
+    writeFileSync(file, text)
   } catch {
-    // On a read-only root filesystem, the health check falls back to the default port.
+    // On a read-only root filesystem, the scripts fall back to the default ports.
   }
 }
 

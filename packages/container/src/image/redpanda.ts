@@ -15,17 +15,18 @@ export interface TranslatedCommand {
 
 type Option = readonly [name: string, value: string]
 
-const [kafkaPort, rpcPort] = [9092, 33_145]
+const [kafkaPort, rpcPort, registryPort] = [9092, 33_145, 8081]
 const migrationHint =
   'remove the redpanda command, and configure the node with KAFKA_LISTENERS and the other KAFKA_* variables'
 
-/** The address options, each with the variable that supplies its default. */
-const addressVariables = {
-  '--kafka-addr': 'REDPANDA_KAFKA_ADDRESS',
-  '--advertise-kafka-addr': 'REDPANDA_ADVERTISE_KAFKA_ADDRESS',
-  '--rpc-addr': 'REDPANDA_RPC_ADDRESS',
-  '--advertise-rpc-addr': 'REDPANDA_ADVERTISE_RPC_ADDRESS',
-  '--seeds': 'REDPANDA_SEEDS',
+/** The address options, each with the variable that supplies its default, and its default port. */
+const addressOptions = {
+  '--kafka-addr': ['REDPANDA_KAFKA_ADDRESS', kafkaPort],
+  '--advertise-kafka-addr': ['REDPANDA_ADVERTISE_KAFKA_ADDRESS', kafkaPort],
+  '--rpc-addr': ['REDPANDA_RPC_ADDRESS', rpcPort],
+  '--advertise-rpc-addr': ['REDPANDA_ADVERTISE_RPC_ADDRESS', rpcPort],
+  '--seeds': ['REDPANDA_SEEDS', rpcPort],
+  '--schema-registry-addr': ['REDPANDA_SCHEMA_REGISTRY_ADDRESS', registryPort],
 } as const
 
 const kafkaKeys: ReadonlyMap<string, string> = new Map([
@@ -47,6 +48,7 @@ const securityPattern =
   /sasl|scram|tls|ssl|auth|acl|user|password|oidc|kerberos|audit|fips|cert|nodelete|noproduce/i
 /** Ignoring these could bind a wider address, split a cluster, or hide security settings. */
 const untranslatable = /^(?:--config$|redpanda$|(?:advertised_)?kafka_api|rpc_server|seed_servers)/
+const registryProperties = /^schema_registry(?:$|\.schema_registry_api)/
 const configFiles = ['etc/redpanda/redpanda.yaml', 'etc/redpanda/.bootstrap.yaml']
 const dataVolume = 'var/lib/redpanda/data'
 
@@ -84,18 +86,19 @@ const formatListeners = (addresses: readonly Address[]): string =>
   addresses.map(each => `${each.name}://${formatHostPort(each)}`).join(',')
 
 function parseAddresses(
-  option: keyof typeof addressVariables,
+  option: keyof typeof addressOptions,
   options: readonly Option[],
   environment: Variables,
 ): readonly Address[] {
   const values = options.filter(([name]) => name === option).map(([, value]) => value)
   if (values.includes('')) throw new UsageError(`redpanda start: ${option} needs an address`)
-  const text = values.join(',') || (environment[addressVariables[option]] ?? '')
+  const [variable, defaultPort] = addressOptions[option]
+  const text = values.join(',') || (environment[variable] ?? '')
   return text
     .split(/[, ]/)
     .filter(item => item !== '')
     .map(item => {
-      const [, name = 'PLAINTEXT', host, port = option.includes('kafka') ? kafkaPort : rpcPort] =
+      const [, name = 'PLAINTEXT', host, port = defaultPort] =
         /^(?:([\w-]+):\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?$/i.exec(item) ?? []
       if (host === undefined)
         throw new UsageError(
@@ -109,8 +112,7 @@ function translateAddresses(
   options: readonly Option[],
   environment: Variables,
 ): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
-  const read = (option: keyof typeof addressVariables) =>
-    parseAddresses(option, options, environment)
+  const read = (option: keyof typeof addressOptions) => parseAddresses(option, options, environment)
   const [listeners, advertised] = [read('--kafka-addr'), read('--advertise-kafka-addr')]
   const rpcAddresses = [...read('--rpc-addr'), ...read('--advertise-rpc-addr')].map(formatHostPort)
   if (read('--seeds').some(seed => !rpcAddresses.includes(formatHostPort(seed))))
@@ -137,6 +139,25 @@ function translateAddresses(
         'advertised.listeners': formatListeners(local),
       }),
     },
+  }
+}
+
+function translateRegistry(
+  options: readonly Option[],
+  environment: Variables,
+): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
+  const key = 'schema.registry.listener'
+  const urls = parseAddresses('--schema-registry-addr', options, environment).map(
+    ({ host, port }) => `http://${host || '0.0.0.0'}:${port}`,
+  )
+  if (urls.length > 0) return { overrides: { [key]: [...new Set(urls)].join(',') }, defaults: {} }
+  // These properties are ignored, and the default could bind a wider address than they specify.
+  const hasProperties = options.some(([name]) => registryProperties.test(name))
+  // A node with TLS must not open a plaintext port that nobody asked for.
+  const hasTls = Object.keys(environment).some(name => /^KAFKA_.*SSL_KEYSTORE/.test(name))
+  return {
+    overrides: {},
+    defaults: hasProperties || hasTls ? {} : { [key]: `http://0.0.0.0:${registryPort}` },
   }
 }
 
@@ -174,10 +195,11 @@ export function translateRedpanda(
 ): TranslatedCommand {
   const options = parseOptions(args)
   const ignored = options.filter(
-    ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressVariables, name),
+    ([name]) => !kafkaKeys.has(name) && !Object.hasOwn(addressOptions, name),
   )
   rejectUnsafe(ignored, environment, root)
   const { overrides, defaults } = translateAddresses(options, environment)
+  const registry = translateRegistry(options, environment)
   const mapped = options.flatMap(([name, value]) => {
     const key = kafkaKeys.get(name)
     return key === undefined ? [] : [[key, value] as const]
@@ -187,12 +209,12 @@ export function translateRedpanda(
     phrase: 'Redpanda options without an equivalent are ignored',
     fields: {
       options: ignored.map(([name]) => name),
-      hint: "Redpanda's schema registry, HTTP proxy and admin API are not served",
+      hint: "Redpanda's HTTP proxy and admin API are not served",
     },
   }
   return {
-    overrides: { ...overrides, ...Object.fromEntries(mapped) },
-    defaults,
+    overrides: { ...overrides, ...registry.overrides, ...Object.fromEntries(mapped) },
+    defaults: { ...defaults, ...registry.defaults },
     notices: ignored.length === 0 ? [] : [notice],
   }
 }

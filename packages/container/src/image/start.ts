@@ -6,7 +6,7 @@ import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { announce } from '@trimaran/kafka-scripts/server/start'
 import { withCachedStores } from './certificates.ts'
 import { preprocessEnvironment, type Variables } from './environment.ts'
-import { writeHealthAddress, announceServing } from './health.ts'
+import { writeBrokerAddress, writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runInitScripts } from './init-scripts.ts'
 import { requireWriteAccess, dropPrivileges } from './owner.ts'
 import { dataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
@@ -67,6 +67,8 @@ export async function startContainer(
   const { runConfiguredNode } = await import('@trimaran/server/run-node')
   const { parseConsoleConfig } = await import('@trimaran/config/console-config')
   const hasConsole = parseConsoleConfig(config) !== null
+  const [listener] = config.listeners
+  if (translated !== undefined && listener !== undefined) writeBrokerAddress(listener)
   await runConfiguredNode(
     {
       ...config,
