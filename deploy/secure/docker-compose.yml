@@ -4,6 +4,8 @@
 # the same credentials.
 # The console is at http://localhost:19001 to 19003, on this machine only (override the ports with
 # TRIMARAN_CONSOLE_PORT_1 … _3).
+# The schema registry is at https://localhost:19081 to 19083 (TRIMARAN_REGISTRY_PORT_1 … _3), because
+# 8081 is often in use on the host. Other containers use https://trimaran-1:8081.
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
@@ -64,6 +66,7 @@ x-environment: &environment
     ALLOW User:alice ALL TransactionalId:*
     ALLOW User:bob READ Topic:*
     ALLOW User:bob READ Group:*
+  KAFKA_SCHEMA_REGISTRY_LISTENER: https://0.0.0.0:8081
   KAFKA_DEFAULT_REPLICATION_FACTOR: 3
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
@@ -74,6 +77,7 @@ x-environment: &environment
   # For `docker exec trimaran-secure-1 trimaran … --command-config
   # /etc/trimaran/secrets/admin.properties`.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
+  TRIMARAN_REGISTRY_URL: https://localhost:8081
 
 services:
   secrets:
@@ -105,6 +109,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_1:-9092}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_1:-19081}:8081'
     volumes:
       - trimaran-1:/var/lib/trimaran
       - secrets:/etc/trimaran:ro
@@ -124,6 +129,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_2:-9093}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_2:-19082}:8081'
     volumes:
       - trimaran-2:/var/lib/trimaran
       - secrets:/etc/trimaran:ro
@@ -143,6 +149,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_3:-9094}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_3:-19083}:8081'
     volumes:
       - trimaran-3:/var/lib/trimaran
       - secrets:/etc/trimaran:ro
