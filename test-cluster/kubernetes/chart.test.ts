@@ -100,6 +100,33 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     )
   })
 
+  test.each([
+    ['https', true],
+    ['http', false],
+  ])(
+    'serves the schema registry over %s on brokers, for allowed clients',
+    async (scheme, enabled) => {
+      const text = await render({
+        schemaRegistry: { enabled: true },
+        tls: { enabled },
+        controllers: { replicas: 1 },
+        networkPolicy: { clients: [{ podSelector: {} }] },
+      })
+      const listeners = propertiesIn(text).map(file =>
+        configOf(file, 'kafka-0').properties.get('schema.registry.listener'),
+      )
+      expect(listeners).toEqual([`${scheme}://0.0.0.0:8081`, undefined])
+      expect(text.match(/name: registry, containerPort: 8081/g)).toHaveLength(1)
+      expect(text).toContain('port: 8081, targetPort: registry')
+      expect(text).toMatch(/\{ port: 8081 \}\]\s+from: \[\{"podSelector/)
+      expect(text).toContain(`value: "${scheme}://kafka.shop.svc:8081"`)
+    },
+  )
+
+  test.each([{}, { schemaRegistry: null }])('has no schema registry with %j', async values => {
+    expect(await render(values)).not.toContain('8081')
+  })
+
   test('renders the same text each time, and no secret', async () => {
     const values = { users: { shop: null } }
     const text = await render(values)

@@ -130,6 +130,11 @@ console:
     tlsSecret: ''
     annotations: {}
 
+schemaRegistry:
+  # Serve the schema registry on port 8081 of the bootstrap service, with the brokers' certificate,
+  # users and ACLs.
+  enabled: false
+
 metrics:
   serviceMonitor:
     # Create a ServiceMonitor for the Prometheus Operator.
@@ -140,7 +145,7 @@ metrics:
 networkPolicy:
   # Restrict the inter-node port to this release's pods.
   enabled: true
-  # NetworkPolicy peers that may connect to port 9092. Defaults to all.
+  # NetworkPolicy peers that may connect to port 9092 and the schema registry. Defaults to all.
   clients: []
   # NetworkPolicy peers that may connect to the console and metrics. Defaults to all, or to pods in
   # this namespace if TLS and authentication are disabled.

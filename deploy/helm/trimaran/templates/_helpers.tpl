@@ -35,6 +35,16 @@ labels:
 {{ ternary "SASL_" "" .Values.auth.enabled }}{{ ternary "SSL" "PLAINTEXT" .Values.tls.enabled }}
 {{- end }}
 
+{{/* Empty if the registry is off. `--reuse-values` from an older chart omits the whole key. */}}
+{{- define "trimaran.registryScheme" -}}
+{{ if (.Values.schemaRegistry).enabled }}{{ ternary "https" "http" .Values.tls.enabled }}{{ end }}
+{{- end }}
+
+{{/* Nodes accept host names that end in .svc, but not those of a custom cluster domain. */}}
+{{- define "trimaran.registryUrl" -}}
+{{ with include "trimaran.registryScheme" . }}{{ . }}://{{ include "trimaran.name" $ }}.{{ $.Release.Namespace }}.svc:8081{{ end }}
+{{- end }}
+
 {{- define "trimaran.isSecured" -}}
 {{ if or .Values.auth.enabled .Values.tls.enabled }}true{{ end }}
 {{- end }}
@@ -129,6 +139,10 @@ securityContext:
 {{- define "trimaran.clientEnv" -}}
 - name: TRIMARAN_BOOTSTRAP_SERVER
   value: {{ include "trimaran.bootstrap" . | quote }}
+{{- with include "trimaran.registryUrl" . }}
+- name: TRIMARAN_REGISTRY_URL
+  value: {{ quote . }}
+{{- end }}
 {{- if include "trimaran.isSecured" . }}
 - name: TRIMARAN_COMMAND_CONFIG
   value: /etc/trimaran/admin/client.properties

@@ -73,6 +73,9 @@ spec:
       ports:
         {{- if $isBroker }}
         - { name: tcp-kafka, containerPort: 9092 }
+        {{- if include "trimaran.registryScheme" $ }}
+        - { name: registry, containerPort: 8081 }
+        {{- end }}
         {{- if $.Values.external.enabled }}
         - { name: tcp-external, containerPort: 9094 }
         {{- end }}

@@ -74,6 +74,9 @@
     {{- $_ := set $own "http.allowed.hosts" $.Values.console.ingress.host -}}
   {{- end -}}
 {{- end -}}
+{{- if and $isBroker (include "trimaran.registryScheme" $) -}}
+  {{- $_ := set $own "schema.registry.listener" (printf "%s://0.0.0.0:8081" (include "trimaran.registryScheme" $)) -}}
+{{- end -}}
 {{- if and $isBroker $.Values.rack.enabled -}}
   {{- $_ := set $own "broker.rack.file" "/etc/trimaran/rack/rack" -}}
 {{- end -}}

@@ -14,7 +14,7 @@ spec:
         - podSelector:
             matchLabels:
               {{- include "trimaran.selector" . | nindent 14 }}
-    - ports: [{ port: 9092 }]
+    - ports: [{ port: 9092 }{{ if include "trimaran.registryScheme" . }}, { port: 8081 }{{ end }}]
       {{- with .Values.networkPolicy.clients }}
       from: {{ toJson . }}
       {{- end }}

@@ -10,6 +10,9 @@ spec:
     app.kubernetes.io/component: broker
   ports:
     - { name: tcp-kafka, port: 9092, targetPort: tcp-kafka }
+    {{- with include "trimaran.registryScheme" . }}
+    - { name: {{ . }}-registry, port: 8081, targetPort: registry }
+    {{- end }}
 ---
 # Lets monitoring systems discover every node.
 apiVersion: v1
