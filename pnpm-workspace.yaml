@@ -10,6 +10,7 @@ catalog:
   '@axe-core/playwright': 4.14.1
   '@bufbuild/protobuf': 2.17.0
   '@grpc/grpc-js': 1.14.7
+  '@kafkajs/confluent-schema-registry': 4.1.0
   '@koromix/koffi-linux-arm64': 3.3.6
   '@koromix/koffi-linux-x64': 3.3.6
   # 1.10.8 computes CRC-32C at 3.3 GB/s instead of 14 GB/s, which the codec micro-benchmark detects.
