@@ -152,10 +152,11 @@ function objectOf(members: readonly Member[]): JsonObject {
 }
 
 /** Integers are exact. Other numbers are doubles in the format of Java's `Double.toString`. */
-function javaNumber({ text }: JsonNumber): JsonValue {
+function javaNumber({ text }: JsonNumber): JsonNumber {
   if (!/[.eE]/.test(text)) return new JsonNumber(text === '-0' ? '0' : text)
   const value = Number(text)
-  if (!Number.isFinite(value)) return String(value)
+  // Java prints "Infinity" here, which is not a valid default inside a union or a container.
+  if (!Number.isFinite(value)) return new JsonNumber(text)
   const magnitude = Math.abs(value)
   const sign = text.startsWith('-') ? '-' : ''
   // Java chooses the closest number with at least two digits, where JavaScript prints 5e-324.

@@ -164,3 +164,8 @@ test('limits backtracking in defaults', () => {
   const union = ['Order', { ...single(['Order', 'B']), name: 'B' }]
   expect(() => parse(single(union, { default: value }))).toThrow('more than 2000000 steps')
 })
+
+test('a default that overflows a double stays a number', () => {
+  const text = JSON.stringify(single(['null', 'double'], { default: 1 })).replace('1', '1e999')
+  expect(parseText(text).canonical()).toBe(text)
+})

@@ -43,7 +43,7 @@ class SchemaGenerator {
 
   #pick<T>(position: string, choices: readonly T[]): T {
     const bytes = hash('sha1', `${this.#seed} ${position}`, 'buffer')
-    const isEdited = bytes[0] < 24
+    const isEdited = bytes[0] < 9
     return choices[bytes[1 + (isEdited ? this.#version : 0)] % choices.length]
   }
 
@@ -67,8 +67,9 @@ class SchemaGenerator {
   }
 
   #reference(name: string, namespace: string): Generated {
-    const shadowing = `${namespace}.${name}`
-    return { schema: name, branch: this.#defined.includes(shadowing) ? shadowing : name }
+    // The specification has no way to refer to the null namespace from another one.
+    const target = namespace !== '' && !name.includes('.') ? 'null' : name
+    return { schema: target, branch: target }
   }
 
   #union(at: string, namespace: string, depth: number): Generated {
@@ -84,7 +85,8 @@ class SchemaGenerator {
     return {
       schema: branches.map(each => each.schema),
       branch: 'union',
-      value: branches.at(-1)?.value,
+      // Apache Avro throws if it tries a default on a record that it is still parsing.
+      value: branches.every(each => each.value !== undefined) ? branches.at(-1)?.value : undefined,
     }
   }
 
