@@ -48,7 +48,7 @@ describe.skipIf(!hasJava())('Apache Avro', { timeout }, () => {
     })
     const verdicts = JSON.parse(stdout)
     for (const [at, pair] of pairs.entries())
-      expect(verdictOf(pair), pair.join('\n')).toEqual(verdicts[at])
+      expect({ pair, verdict: verdictOf(pair) }).toEqual({ pair, verdict: verdicts[at] })
     return verdicts
   }
 

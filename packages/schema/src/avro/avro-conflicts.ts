@@ -22,13 +22,17 @@ export function explainConflict(conflict: Conflict, isBackward: boolean): Explan
       return explainTypes(conflict.reader, conflict.writer, isBackward)
     case 'size':
       return {
-        problem: `the fixed size is ${conflict.reader} in ${reading} but ${conflict.writer} in ${writing}`,
+        problem:
+          `the fixed size is ${conflict.reader} in ${reading} ` +
+          `but ${conflict.writer} in ${writing}`,
         fix: `keep the size ${isBackward ? conflict.writer : conflict.reader}`,
       }
     case 'symbols': {
       const symbols = describeList(conflict.missing, describeValue)
       return {
-        problem: `the enum in ${reading} has no default and lacks ${symbols}, which ${writing} can write`,
+        problem:
+          `the enum in ${reading} ` +
+          `has no default and lacks ${symbols}, which ${writing} can write`,
         fix: isBackward
           ? `keep ${symbols}, or give the enum a default`
           : `remove ${symbols}, or first register a version that gives the enum a default`,
@@ -39,7 +43,9 @@ export function explainConflict(conflict: Conflict, isBackward: boolean): Explan
     case 'aliases': {
       const names = describeList(conflict.matches, field => describeValue(field.name))
       return {
-        problem: `through its aliases, the field in ${reading} matches several in ${writing}: ${names}`,
+        problem:
+          `through its aliases, the field in ${reading} ` +
+          `matches several in ${writing}: ${names}`,
         fix: isBackward
           ? 'remove aliases until only one field matches'
           : 'keep only one of these fields',

@@ -27,8 +27,8 @@ export function validateDefaults(types: Iterable<NamedType>): void {
       if (field.default === undefined || validator.hasValidDefault(field, 0)) continue
       const fix = field.default === null ? 'use a union with "null"' : 'change the type'
       throw new SchemaError(
-        `the default of field ${type.name}.${field.name} (${describeValue(field.default)}) is not ` +
-          `a valid ${describeType(field.type)}; change the default or ${fix}`,
+        `the default of field ${type.name}.${field.name} (${describeValue(field.default)}) ` +
+          `is not a valid ${describeType(field.type)}; change the default or ${fix}`,
       )
     }
   }
@@ -36,7 +36,7 @@ export function validateDefaults(types: Iterable<NamedType>): void {
 
 class DefaultValidator {
   readonly #budget = new StepBudget(stepsMax, 'validating its defaults')
-  /** A record's default inherits those of its fields, which would be checked exponentially often. */
+  /** A record's default inherits those of its fields, possibly exponentially many times. */
   readonly #results = new Map<Field, boolean>()
 
   hasValidDefault(field: Field, depth: number): boolean {

@@ -265,7 +265,7 @@ class AvroWriter {
 const defaultBytes = (value: JsonValue): Buffer | null =>
   typeof value === 'string' && !/[\u0100-\uffff]/.test(value) ? Buffer.from(value, 'latin1') : null
 
-/** Avro's JSON encoding names the branch, as in `{"string": "a"}`. The namespace is optional here. */
+/** Avro's JSON encoding names the branch, as in `{"string": "a"}`. The namespace is optional. */
 function unwrap(
   { branches }: UnionType,
   value: JsonValue,

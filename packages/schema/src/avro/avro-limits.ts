@@ -6,7 +6,7 @@ import { SchemaError } from '../format.ts'
  */
 export const nameLengthMax = 512
 
-/** Data of a recursive type can be nested more deeply than its schema. A union counts as a level. */
+/** Recursive data can be nested more deeply than its schema. A union counts as a level. */
 export const valueDepthMax = 200
 
 /** About twice the default message size limit. Applies to the output of encoding and decoding. */
@@ -31,7 +31,8 @@ export class StepBudget {
     this.#steps += steps
     if (this.#steps <= this.#stepsMax) return
     throw new SchemaError(
-      `${this.#activity} takes more than ${this.#stepsMax} steps; use fewer or smaller unions and records`,
+      `${this.#activity} takes more than ${this.#stepsMax} steps; ` +
+        `use fewer or smaller unions and records`,
     )
   }
 }

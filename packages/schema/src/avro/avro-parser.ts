@@ -213,7 +213,8 @@ class AvroParser {
     if (json === undefined) throw new SchemaError(`${location} has no "${key}"`)
     if (!(json instanceof Map))
       throw new SchemaError(
-        `${location} has ${describeValue(json)} as a type; use a quoted name, an object or an array`,
+        `${location} has ${describeValue(json)} as a type; ` +
+          `use a quoted name, an object or an array`,
       )
     const named = this.#declaredByJson.get(json)
     if (named !== undefined) return this.#define(named, json, inner.depth)

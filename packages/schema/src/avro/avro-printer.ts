@@ -64,7 +64,8 @@ class AvroPrinter {
   type(type: AvroType, namespace: string, depth: number): JsonValue {
     if (depth > schemaDepthMax)
       throw new SchemaError(
-        `its types are nested more than ${schemaDepthMax} deep when each is defined at its first use`,
+        `its types are nested more than ${schemaDepthMax} deep ` +
+          `when each is defined at its first use`,
       )
     if (type.kind === 'union')
       return type.branches.map(branch => this.type(branch, namespace, depth + 1))
