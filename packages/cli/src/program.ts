@@ -13,6 +13,7 @@ import { importCommand } from './program/import.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
 import { logDirs, reassign, rebalance } from './program/reassign.ts'
+import { schemas } from './program/schemas.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
@@ -35,6 +36,7 @@ const commands: readonly CommandDefinition[] = [
   groups,
   brokers,
   configs,
+  schemas,
   transactions,
   contexts,
   start,

@@ -7,6 +7,7 @@ export {
   httpTransport,
   parseRegistryUrl,
   RegistryClientError,
+  type HttpTransportOptions,
   type RegistryTransport,
 } from './rest-transport.ts'
 

@@ -1,6 +1,6 @@
 /** Sends registry requests over HTTP, with failover between URLs. */
 import { request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
+import { Agent, request as httpsRequest } from 'node:https'
 import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
 import type { RegistryRequest, RegistryResponse } from './exchange.ts'
@@ -46,6 +46,8 @@ export interface HttpTransportOptions {
 }
 
 const defaultTimeoutMs = 10_000
+/** Shorter than the usual keep-alive timeout of a server, which is at least 5 s. */
+const idleTimeoutMs = 4000
 /** Fits 100,000 subjects with long names. A single schema has at most 1 MB. */
 const defaultResponseBytesMax = 16_000_000
 const contentType = 'application/vnd.schemaregistry.v1+json'
@@ -59,12 +61,14 @@ export function httpTransport(
   options: HttpTransportOptions = {},
 ): RegistryTransport {
   let urls = typeof url === 'string' ? [url] : url
+  // The global agent would reuse a connection that was verified with other TLS settings.
+  const httpsAgent = new Agent({ ...options.tls, keepAlive: true, timeout: idleTimeoutMs })
   return async (request, signal) => {
     const problems: string[] = []
     let serverError: RegistryResponse | null = null
     for (const candidate of urls) {
       try {
-        const response = await send(candidate, request, options, signal)
+        const response = await send(candidate, request, { ...options, httpsAgent }, signal)
         if (response.status < 500) {
           urls = [candidate, ...urls.filter(other => other !== candidate)]
           return response
@@ -95,7 +99,7 @@ export function parseRegistryUrl(text: string): { url: URL; userInfo: string | n
 async function send(
   base: string,
   request: RegistryRequest,
-  options: HttpTransportOptions,
+  options: HttpTransportOptions & { readonly httpsAgent: Agent },
   callerSignal: AbortSignal | undefined,
 ): Promise<RegistryResponse> {
   const endpoint = parseRegistryUrl(base)
@@ -112,10 +116,11 @@ async function send(
     ...(userInfo && { authorization: `Basic ${Buffer.from(userInfo).toString('base64')}` }),
   }
   const path = url.pathname.replace(/\/$/, '') + request.url
-  const open = url.protocol === 'https:' ? httpsRequest : httpRequest
+  const [open, agent] =
+    url.protocol === 'https:' ? [httpsRequest, options.httpsAgent] : [httpRequest]
   try {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      open(url, { ...options.tls, method: request.method, path, headers, signal }, resolve)
+      open(url, { agent, method: request.method, path, headers, signal }, resolve)
         .on('error', reject)
         .end(request.body)
     })

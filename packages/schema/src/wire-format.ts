@@ -8,9 +8,9 @@ import type { SchemaType } from './format.ts'
 export type RecordPart = 'key' | 'value'
 
 interface FramedRecord {
-  readonly key: Buffer | null
-  readonly value: Buffer | null
-  readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers: readonly { readonly key: string; readonly value: Uint8Array | null }[]
 }
 
 export interface Frame {
@@ -24,7 +24,7 @@ const idMagic = 0
 const guidMagic = 1
 const idPrefixBytes = 5
 const guidPrefixBytes = 17
-const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
+export const schemaHeaderNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
 /** Prefixes the result of `ParsedSchema.encode` with the schema ID. */
 export function writeFrame(id: number, payload: Uint8Array): Buffer {
@@ -37,9 +37,11 @@ export function writeFrame(id: number, payload: Uint8Array): Buffer {
 
 /** Returns null if the key or value is null or identifies no schema. A header takes precedence. */
 export function parseFrame(record: FramedRecord, part: RecordPart): Frame | null {
-  const bytes = record[part]
+  const bytes = asBuffer(record[part])
   if (bytes === null) return null
-  const header = record.headers.findLast(({ key }) => key === headerNames[part])?.value
+  const header = asBuffer(
+    record.headers.findLast(({ key }) => key === schemaHeaderNames[part])?.value ?? null,
+  )
   if (header) {
     const guid = readGuid(header)
     if (guid) return { name: guid, indexes: header.subarray(guidPrefixBytes), payload: bytes }
@@ -56,6 +58,11 @@ export function decoderInput({ indexes, payload }: Frame, type: SchemaType): Buf
   // A header without indexes means the first message, which is encoded as one zero byte.
   return Buffer.concat([indexes.length === 0 ? Buffer.of(0) : indexes, payload])
 }
+
+const asBuffer = (bytes: Uint8Array | null): Buffer | null =>
+  bytes === null || Buffer.isBuffer(bytes)
+    ? bytes
+    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 
 function readId(bytes: Buffer): Frame['name'] | null {
   const id = bytes[0] === idMagic && bytes.length >= idPrefixBytes ? bytes.readInt32BE(1) : 0

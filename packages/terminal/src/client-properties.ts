@@ -18,6 +18,13 @@ export type ClientProperties = ReadonlyMap<string, string>
 export const isConnectionProperty = (key: string): boolean =>
   key === 'bootstrap.servers' || isSecurityProperty(key)
 
+/** Returns true for Confluent's properties for the connection to a schema registry. */
+export const isRegistryProperty = (key: string): boolean =>
+  /^(?:schema\.registry|basic\.auth|bearer\.auth)\./.test(key)
+
+const isSecurityOrRegistryProperty = (key: string): boolean =>
+  isSecurityProperty(key) || isRegistryProperty(key)
+
 /** Resolves keystore paths against the first directory in which they exist. */
 export const withAbsolutePaths = (
   properties: ClientProperties,
@@ -25,7 +32,7 @@ export const withAbsolutePaths = (
 ): ClientProperties =>
   new Map(
     [...properties].map(([key, value]) => {
-      const isPath = isSecurityProperty(key) && key.endsWith('.location') && value !== ''
+      const isPath = isSecurityOrRegistryProperty(key) && key.endsWith('.location') && value !== ''
       const paths = isPath ? directories.map(directory => resolve(directory, value)) : []
       return [key, paths.find(path => existsSync(path)) ?? value]
     }),
@@ -46,7 +53,7 @@ function readProperties(file: string): ClientProperties {
   // Security properties are resolved on use, so that a saved context holds no resolved secret.
   return resolveClientProperties(
     parseProperties(escaped),
-    key => !isSecurityProperty(key) && !key.startsWith('listener.name.'),
+    key => !isSecurityOrRegistryProperty(key) && !key.startsWith('listener.name.'),
   )
 }
 

@@ -16,7 +16,6 @@ import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { Command } from 'commander'
 import type { ClientCommandOptions } from '../program/options.ts'
-import type { EncodingOptions } from '@trimaran/client/encodings'
 import { formatter } from '../records/formats.ts'
 import {
   parseStartPosition,
@@ -25,9 +24,10 @@ import {
   type StartOptions,
 } from '../records/start.ts'
 import { newestRecords } from '../records/tail.ts'
+import type { DecoderOptions } from '../schemas/record-decoder.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ConsumeOptions extends ClientCommandOptions, StartOptions, EncodingOptions {
+interface ConsumeOptions extends ClientCommandOptions, StartOptions, DecoderOptions {
   readonly follow?: boolean
   readonly group?: string
   readonly groupProtocol: 'classic' | 'consumer' | 'share'
@@ -61,6 +61,10 @@ export async function consume(
   })
   const exitsAtEnd =
     options.exitAtEnd === true || (options.tail !== undefined && options.follow !== true)
+  const decoder =
+    options.decodeKeys === true || options.decodeValues === true
+      ? await (await import('../schemas/record-decoder.ts')).RecordDecoder.open(options)
+      : null
   const stop = stopSignal()
   await withClient(options, async client => {
     const source =
@@ -77,10 +81,12 @@ export async function consume(
         const records = await stop.race(source.poll())
         if (records === 'stopped') return
         for (const record of records) {
-          if (!(await writeOut(format(record)))) return
+          const output = decoder === null ? record : await stop.race(decoder.decode(record))
+          if (output === 'stopped') return
+          if (output !== 'skipped' && !(await writeOut(format(output)))) return
           source.markPrinted(record)
           lastRecordMs = performance.now()
-          if (++printed === options.maxMessages) return
+          if (output !== 'skipped' && ++printed === options.maxMessages) return
         }
         if (exitsAtEnd && (await source.isAtEnd())) return
         if (options.timeoutMs !== undefined && performance.now() - lastRecordMs > options.timeoutMs)
@@ -90,6 +96,7 @@ export async function consume(
       await source.close()
     }
   })
+  decoder?.requireNoneSkipped()
 }
 
 function checkOptions(topics: readonly string[], options: ConsumeOptions, command: Command): void {

@@ -10,10 +10,11 @@ import { count, CliError, exitCodes } from '@trimaran/common/tool'
 import { dim, printJson, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { inputReader, type InputOptions, type InputRecord } from '../records/input.ts'
+import { inputReader, type InputRecord } from '../records/input.ts'
+import type { EncoderOptions } from '../schemas/record-encoder.ts'
 import { chosenPartitions } from './chosen-partitions.ts'
 
-interface ProduceOptions extends ClientCommandOptions, InputOptions {
+interface ProduceOptions extends ClientCommandOptions, EncoderOptions {
   /** False with `--no-create`. */
   readonly create?: boolean
   readonly acks: '0' | '1' | 'all'
@@ -29,6 +30,10 @@ const lingerMs = 5
  */
 export async function produce(topic: string, options: ProduceOptions): Promise<void> {
   const read = inputReader(options)
+  // Load the schemas first, so that a missing one cannot auto-create the topic.
+  const encode = hasSchemaOptions(options)
+    ? await (await import('../schemas/record-encoder.ts')).recordEncoder(topic, options)
+    : undefined
   await withClient(options, async client => {
     const metadata = await topicToWrite(client, topic, options)
     chosenPartitions(metadata, options.partition)
@@ -51,7 +56,7 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     await producer.open()
     const startedMs = performance.now()
     try {
-      await send(producer, metadata, read(process.stdin))
+      await send(producer, metadata, read(process.stdin, encode))
     } finally {
       // If a line cannot be read, the lines before it are still sent.
       await producer.flush()
@@ -73,6 +78,10 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     }
   })
 }
+
+const hasSchemaOptions = (options: ProduceOptions): boolean =>
+  'registry' in options.registry ||
+  Object.keys(options).some(name => /^(?:key|value)(?:Schema|Subject|Message)$/.test(name))
 
 /**
  * Warns if the broker auto-creates the topic, because a misspelled name would otherwise go

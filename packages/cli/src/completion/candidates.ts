@@ -8,7 +8,7 @@ export interface Candidate {
   readonly description?: string
 }
 
-export type NameKind = 'topic' | 'group' | 'context'
+export type NameKind = 'topic' | 'group' | 'context' | 'subject'
 export type NameLookup = (kind: NameKind, explicit: ExplicitOptions) => Promise<readonly string[]>
 type Candidates = readonly Candidate[] | 'files'
 
@@ -105,6 +105,7 @@ async function valuesFor(
   if (placeholder.includes('|')) return placeholder.split('|')
   // In `configs describe topic NAME`, the first operand is the entity type.
   const kind = placeholder === 'name' && !('flags' in declared) ? operands[0] : placeholder
-  if (kind === 'topic' || kind === 'group' || kind === 'context') return namesOf(kind)
+  if (kind === 'topic' || kind === 'group' || kind === 'context' || kind === 'subject')
+    return namesOf(kind)
   return ['file', 'directory', 'path'].includes(placeholder) ? 'files' : []
 }

@@ -48,5 +48,9 @@ const lookUpNames: NameLookup = async (kind, typed) => {
   if (kind === 'context') return Object.keys(readContexts().contexts)
   // Exiting also aborts a hanging DNS lookup, which closing the client would not.
   setTimeout(() => process.exit(exitCodes.done), namesTimeoutMs).unref()
+  if (kind === 'subject') {
+    const { connectToRegistry } = await import('../schemas/registry-connection.ts')
+    return (await connectToRegistry(typed)).subjects()
+  }
   return (await import('./cluster-names.ts')).clusterNames(kind, typed)
 }

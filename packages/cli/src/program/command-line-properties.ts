@@ -1,5 +1,6 @@
 import {
   isConnectionProperty,
+  isRegistryProperty,
   keysText,
   parseClientProperties,
   readClientProperties,
@@ -13,6 +14,8 @@ export interface PropertyOptions {
   readonly commandProperty?: readonly string[]
 }
 
+const isSupported = (key: string): boolean => isConnectionProperty(key) || isRegistryProperty(key)
+
 /**
  * Returns the connection properties from `--command-config` and `-X`, and warns about any others.
  */
@@ -24,8 +27,8 @@ export function commandLineProperties({
     ...(commandConfig === undefined ? [] : readClientProperties(commandConfig)),
     ...withAbsolutePaths(parseClientProperties(commandProperty), ['.']),
   ]
-  const others = all.map(([key]) => key).filter(key => !isConnectionProperty(key))
+  const others = all.map(([key]) => key).filter(key => !isSupported(key))
   if (others.length > 0)
     printWarning(`Only connection properties are supported here. Ignoring ${keysText(others)}.`)
-  return new Map(all.filter(([key]) => isConnectionProperty(key)))
+  return new Map(all.filter(([key]) => isSupported(key)))
 }

@@ -1,4 +1,4 @@
-import { bootstrapOption, clientOptions } from './options.ts'
+import { bootstrapOption, clientOptions, registryOption } from './options.ts'
 import {
   oneOf,
   repeatable,
@@ -30,17 +30,30 @@ export const produce = defineCommand('produce', {
     '--no-create': 'fail if the topic does not exist',
     '--acks <acks>': oneOf(['all', '0', '1'], 'how many replicas must acknowledge a record'),
     '-z, --compression <codec>': oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+    '--value-schema <schema>': suggesting(
+      ['latest'],
+      'encode JSON values with a registered schema: latest, a version number, or id:ID',
+    ),
+    '--value-subject <subject>': 'the subject of the value schema; defaults to TOPIC-value',
+    '--value-message <name>': 'the Protobuf message type of values; defaults to the first',
+    '--key-schema <schema>': suggesting(['latest'], 'like --value-schema, for keys'),
+    '--key-subject <subject>': 'the subject of the key schema; defaults to TOPIC-key',
+    '--key-message <name>': 'the Protobuf message type of keys; defaults to the first',
+    ...registryOption,
     ...clientOptions,
   },
   examples: [
     'echo hello | trimaran produce orders --key alice -H source=shop',
     'trimaran produce orders --key-separator : < pairs.txt',
     'echo 00ff10 | trimaran produce orders --value-encoding hex',
+    'trimaran produce orders --value-schema latest < orders.jsonl',
     'trimaran produce pictures -f raw < cat.png',
     'trimaran consume orders --from-beginning -e -f json | trimaran produce copy -f json',
   ],
   load: async () => (await import('../commands/produce.ts')).produce,
 })
+
+const withoutDecoding = 'without --decode-values or --decode-keys'
 
 export const consume = defineCommand('consume', {
   description: 'consume and print records from topics',
@@ -79,15 +92,22 @@ export const consume = defineCommand('consume', {
       ['read_uncommitted', 'read_committed'],
       'read_committed skips aborted transactions and waits for open ones',
     ),
+    '--decode-values': 'decode values to JSON with their registered schemas',
+    '--decode-keys': 'decode keys to JSON with their registered schemas',
+    '--skip-undecodable': 'report records that cannot be decoded and continue, then exit with 4',
+    ...registryOption,
     ...bootstrapOption,
   },
-  noEffect: ({ offset, tail, group }) => ({
+  noEffect: ({ offset, tail, group, decodeKeys, decodeValues }) => ({
+    registry: !decodeKeys && !decodeValues && withoutDecoding,
+    skipUndecodable: !decodeKeys && !decodeValues && withoutDecoding,
     fromBeginning: offset !== undefined && 'with --offset',
     groupProtocol: group === undefined && 'without --group',
     follow: tail === undefined && 'without --tail',
   }),
   examples: [
     'trimaran consume orders --from-beginning',
+    'trimaran consume orders --from-beginning --decode-values',
     'trimaran consume orders --tail 5 -f json',
     "trimaran consume orders --since 15m -e -f '%k %h %v\\n' --value-encoding hex",
     'trimaran consume orders --group billing --isolation read_committed',

@@ -31,7 +31,7 @@ export interface Discovery<T> {
 }
 
 /** An option that always has a value. */
-type Present<T> = OptionSpec<T> & { readonly isPresent: true }
+export type Present<T> = OptionSpec<T> & { readonly isPresent: true }
 
 /**
  * Keyed by flags as shown in the help. A string value is the help text of a boolean or free-text
@@ -220,10 +220,11 @@ function watchRepetitions(command: Command): () => string[] {
   return () =>
     [...given]
       .filter(([, texts]) => new Set(texts).size > 1)
-      .map(
-        ([{ long }, texts]) =>
-          `${long} was given more than once; using the last value, "${texts.at(-1)}".`,
-      )
+      .map(([{ long, flags }, texts]) => {
+        // A URL can contain a password.
+        const value = flags.includes('<url') ? '' : `, "${texts.at(-1)}"`
+        return `${long} was given more than once; using the last value${value}.`
+      })
 }
 
 const normalizeOptionSpec = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>

@@ -8,12 +8,14 @@ import {
   withDefault,
   withVariable,
   type ExplicitOptions,
+  type Present,
 } from './define-command.ts'
 import {
   bootstrapVariable,
   chooseBrokers,
   clusterVariable,
   contextVariable,
+  registryVariable,
 } from './which-cluster.ts'
 
 export const jsonOption = { '--json': 'print the result as JSON' }
@@ -51,6 +53,18 @@ export interface ClientCommandOptions {
   readonly bootstrapServer: string
   readonly security?: ClientSecurity
   readonly json?: boolean
+}
+
+/** The registry also depends on the options that select a cluster, so the value has all of them. */
+const registry: Present<ExplicitOptions> = {
+  help: `schema registry URLs; defaults to schema.registry.url, ${registryVariable}, the local cluster's registry, or http://localhost:8081`,
+  isPresent: true,
+  discover: async explicit => ({ value: explicit, source: 'default' }),
+}
+export const registryOption = { '--registry <url,…>': registry }
+export interface RegistryOptions {
+  /** The argument of `connectToRegistry`. */
+  readonly registry: ExplicitOptions
 }
 
 /** The options of every command that manages an existing local cluster. */

@@ -18,10 +18,11 @@ import {
 import type { Discovery, ExplicitOptions } from './define-command.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
-/** The client properties file that applies only to the brokers in `bootstrapVariable`. */
+/** The client properties file that applies only to `bootstrapVariable` and `registryVariable`. */
 const propertiesVariable = 'TRIMARAN_COMMAND_CONFIG'
 export const contextVariable = 'TRIMARAN_CONTEXT'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
+export const registryVariable = 'TRIMARAN_REGISTRY_URL'
 
 /** Kept short, because a client can fall back to the default address. */
 const dockerTimeoutMs = 3000
@@ -29,6 +30,8 @@ const dockerTimeoutMs = 3000
 /** A cluster with its client properties, either inline from a context or as a file path. */
 interface DiscoveredCluster extends Discovery<string> {
   readonly properties?: Context['clientProperties'] | string | null
+  /** The schema registry that a Compose project publishes. */
+  readonly registryUrls?: readonly string[]
 }
 
 /**
@@ -40,6 +43,37 @@ export async function chooseBrokers(
   explicit: ExplicitOptions,
   hasFiles = false,
 ): Promise<Discovery<string>> {
+  const { found, inheritedProperties, explicitProperties } = await selectCluster(explicit, hasFiles)
+  if (inheritedProperties === null && explicitProperties.size === 0) return found
+  const { loadClientSecurity } = await import('@trimaran/terminal/client-properties')
+  const properties = new Map([...(inheritedProperties ?? []), ...explicitProperties])
+  return { ...found, security: await loadClientSecurity(properties) }
+}
+
+export interface SelectedCluster {
+  readonly found: Omit<DiscoveredCluster, 'properties'>
+  /** The properties of the context or the local cluster. */
+  readonly inheritedProperties: ReadonlyMap<string, string> | null
+  /** The properties from the command line. */
+  readonly explicitProperties: ReadonlyMap<string, string>
+}
+
+const selections = new WeakMap<ExplicitOptions, Promise<SelectedCluster>>()
+
+/**
+ * Cached per command line, because both the brokers and the schema registry depend on the result,
+ * and a properties file that is a pipe can be read only once.
+ */
+export function selectCluster(
+  explicit: ExplicitOptions,
+  hasFiles = false,
+): Promise<SelectedCluster> {
+  const selection = selections.get(explicit) ?? findCluster(explicit, hasFiles)
+  selections.set(explicit, selection)
+  return selection
+}
+
+async function findCluster(explicit: ExplicitOptions, hasFiles: boolean): Promise<SelectedCluster> {
   const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
   const named = [bootstrapServer, context, hasFiles ? undefined : dir]
   if (named.filter(each => each !== undefined).length > 1)
@@ -52,12 +86,11 @@ export async function chooseBrokers(
       ? { value: listed, source: 'cli' }
       : await findBrokers(explicit, hasFiles)
   const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
-  if (inherited === null && explicitProperties.size === 0) return found
-  const { readFoundProperties, loadClientSecurity } =
-    await import('@trimaran/terminal/client-properties')
-  const base =
-    typeof inherited === 'string' ? readFoundProperties(inherited) : Object.entries(inherited ?? {})
-  return { ...found, security: await loadClientSecurity(new Map([...base, ...explicitProperties])) }
+  const inheritedProperties =
+    typeof inherited === 'string'
+      ? (await import('@trimaran/terminal/client-properties')).readFoundProperties(inherited)
+      : inherited && new Map(Object.entries(inherited))
+  return { found, inheritedProperties, explicitProperties }
 }
 
 async function loadClientProperties(
@@ -141,5 +174,10 @@ async function defaultBrokers(): Promise<DiscoveredCluster> {
   const { findComposeBrokers } = await import('@trimaran/local-cluster/containers/compose-project')
   const found = await findComposeBrokers(compose, dockerTimeoutMs)
   if (found === null) return { source }
-  return { value: found.addresses, source, properties: found.clientProperties }
+  return {
+    value: found.addresses,
+    source,
+    properties: found.clientProperties,
+    registryUrls: found.registryUrls,
+  }
 }

@@ -11,6 +11,7 @@ export interface InputOptions extends EncodingOptions {
   readonly keySeparator?: string
   readonly header: readonly string[]
   readonly tombstone?: boolean
+  readonly valueSchema?: string
   readonly partition?: number
   readonly keepPartitions?: boolean
   readonly keepTimestamps?: boolean
@@ -20,13 +21,18 @@ export interface InputRecord extends OutgoingRecord {
   readonly partition?: number | undefined
 }
 
+/** Throws `CliError` if the record does not match its schema. */
+export type RecordEncoder = (record: InputRecord) => InputRecord
+
 type Input = AsyncIterable<Uint8Array>
 
 /** Brokers reject larger requests by default (`socket.request.max.bytes`). */
 const rawBytesMax = 100 * 1024 * 1024
 
 /** Validates the options eagerly, so that a usage error cannot auto-create a topic. */
-export function inputReader(options: InputOptions): (input: Input) => AsyncGenerator<InputRecord> {
+export function inputReader(
+  options: InputOptions,
+): (input: Input, encode?: RecordEncoder) => AsyncGenerator<InputRecord> {
   checkOptions(options)
   const { format, partition, tombstone = false } = options
   const headers = options.header.map(parseHeader)
@@ -41,14 +47,18 @@ export function inputReader(options: InputOptions): (input: Input) => AsyncGener
       headers: parsed.headers === undefined ? headers : [...parsed.headers, ...headers],
     }
   }
-  return async function* (input) {
+  // With --tombstone, an empty line is a record.
+  const hasJsonValues = format === 'lines' && options.valueSchema !== undefined && !tombstone
+  const skipsBlankLines = format === 'json' || hasJsonValues
+  return async function* (input, encode) {
     let number = 0
     for await (const piece of format === 'raw' ? readAll(input) : readLines(input)) {
       number++
-      if (format === 'json' && piece.every(byte => byte === 32 || byte === 9)) continue
+      if (skipsBlankLines && piece.every(byte => byte === 32 || byte === 9)) continue
       let record: InputRecord
       try {
         record = parseInputRecord(piece)
+        if (encode !== undefined) record = encode(record)
       } catch (error) {
         if (!(error instanceof CliError) || format === 'raw') throw error
         throw new CliError(`Line ${number}: ${error.message}`)

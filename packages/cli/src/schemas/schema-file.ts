@@ -1,0 +1,81 @@
+/** Reads the schema that `schemas register` and `schemas check` send. */
+import { createReadStream } from 'node:fs'
+import { extname } from 'node:path'
+import { decodeTextFile } from '@trimaran/common/text-file'
+import { UsageError } from '@trimaran/common/tool'
+import type { RegistryClient, SchemaContent, SchemaReference } from '@trimaran/registry/rest-client'
+import { schemaTypes, type SchemaType } from '@trimaran/schema/format'
+import { latestVersion, parseVersion } from './schema-names.ts'
+
+export interface SchemaFileOptions {
+  readonly type?: string
+  readonly reference: readonly string[]
+  readonly normalize?: boolean
+}
+
+/** Registries store about 1 MB, which can be several times larger in UTF-16 and with comments. */
+const fileBytesMax = 8_000_000
+
+const typesByExtension = new Map<string, SchemaType>([
+  ['.avsc', 'AVRO'],
+  ['.proto', 'PROTOBUF'],
+  ['.json', 'JSON'],
+])
+
+export async function readSchemaFile(
+  registry: RegistryClient,
+  file: string,
+  options: SchemaFileOptions,
+): Promise<SchemaContent> {
+  const schemaType = schemaTypeOf(file, options.type)
+  // Some registries compare the text, so a Windows checkout would register a new version.
+  const schema = decodeTextFile(await readBytes(file)).replaceAll('\r\n', '\n')
+  if (schema.trim() === '') throw new UsageError(`${labelOf(file)} is empty.`)
+  const references: SchemaReference[] = []
+  for (const text of options.reference) references.push(await resolveReference(registry, text))
+  return { schemaType, schema, references }
+}
+
+const labelOf = (file: string): string => (file === '-' ? 'Standard input' : file)
+
+function schemaTypeOf(file: string, option: string | undefined): SchemaType {
+  if (option !== undefined) {
+    const type = schemaTypes.find(each => each === option.toUpperCase())
+    if (type !== undefined) return type
+    throw new UsageError(`--type must be avro, protobuf or json, not "${option}".`)
+  }
+  const inferred = typesByExtension.get(extname(file).toLowerCase())
+  if (inferred !== undefined) return inferred
+  throw new UsageError(
+    `${labelOf(file)} is not an .avsc, .proto or .json file. Specify --type avro, protobuf or json.`,
+  )
+}
+
+async function readBytes(file: string): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  let size = 0
+  try {
+    const input: AsyncIterable<Buffer> = file === '-' ? process.stdin : createReadStream(file)
+    for await (const chunk of input) {
+      size += chunk.length
+      if (size > fileBytesMax) throw new Error(`it is larger than ${fileBytesMax / 1_000_000} MB.`)
+      chunks.push(chunk)
+    }
+  } catch (error) {
+    throw new UsageError(`${labelOf(file)} cannot be read: ${(error as Error).message}`)
+  }
+  return Buffer.concat(chunks)
+}
+
+async function resolveReference(registry: RegistryClient, text: string): Promise<SchemaReference> {
+  const [, name, subject, versionText = 'latest'] =
+    /^([^=]+)=(.+?)(?::(\d+|latest))?$/.exec(text) ?? []
+  if (name === undefined || subject === undefined)
+    throw new UsageError(`--reference must be NAME=SUBJECT or NAME=SUBJECT:VERSION, not "${text}".`)
+  const version = parseVersion('The version in --reference', versionText)
+  return {
+    name,
+    subject,
+    version: version === 'latest' ? await latestVersion(registry, subject) : version,
+  }
+}
