@@ -75,10 +75,10 @@ const bareServerScript = `
 const server = require('node:http').createServer((_, response) => response.end(process.argv[1]))
 server.listen(0, '127.0.0.1', () => console.log(String(server.address().port)))`
 
-async function call(url: string, body?: unknown): Promise<string> {
+async function call(url: string, body?: unknown, method = 'POST'): Promise<string> {
   const response = await fetch(
     url,
-    body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) },
+    body === undefined ? {} : { method, body: JSON.stringify(body) },
   )
   const text = await response.text()
   assert(response.ok, `${url} failed: ${text}`)
@@ -138,7 +138,7 @@ async function measureLoad(cluster: TrimaranCluster, url: string, firstId: numbe
 async function measureStall(cluster: TrimaranCluster, url: string): Promise<number> {
   for (let version = 1; version <= 15; version++)
     await call(`${url}/subjects/large/versions`, { schema: avroSchema(15_000, String(version)) })
-  await fetch(`${url}/config/large`, { method: 'PUT', body: '{"compatibility":"FULL_TRANSITIVE"}' })
+  await call(`${url}/config/large`, { compatibility: 'FULL_TRANSITIVE' }, 'PUT')
   const schema = avroSchema(15_000, 'next')
   return withConnection(cluster.addresses, async broker => {
     const times = { startMs: performance.now(), checkMs: 0, slowestMs: 0 }

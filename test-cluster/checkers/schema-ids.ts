@@ -13,6 +13,9 @@ export class SchemaIdChecker {
   /** The acknowledged versions of subjects that no client deletes. */
   readonly #retained = new Map<string, Registered>()
 
+  /** The ID of the retained version that was acknowledged last. */
+  newestRetainedId: number | null = null
+
   /** E1, E2 */
   acknowledged(registered: Registered, isRetained: boolean): void {
     const { subject, version, id, schema } = registered
@@ -24,6 +27,7 @@ export class SchemaIdChecker {
     const earlierId = this.#retained.get(name)?.id ?? id
     if (earlierId !== id) violated('E2', `${name} was acknowledged with IDs ${earlierId} and ${id}`)
     this.#retained.set(name, registered)
+    this.newestRetainedId = id
   }
 
   /** E2, E3. Takes each registry's list of all versions, after the last write. */

@@ -224,3 +224,20 @@ test('at most 50,000 subjects have their own mode', async () => {
   expect(await call('PUT /mode/s1', mode)).toEqual(mode)
   expect(await call('PUT /mode/new', mode)).toEqual(failure(42209))
 })
+
+test('one request parses at most 32 MB of stored schemas', async () => {
+  const referrers = times(40, n => stored('a', n, n + 1, referring(['large'])))
+  const { call } = memoryRegistry([stored('large', 1, 1, padded(900_000)), ...referrers])
+  expect(await call('GET /schemas?format=resolved')).toEqual(failure(42209, /32000000/))
+  expect(await call('GET /schemas?format=resolved&limit=2')).toHaveLength(2)
+})
+
+test('a verbose compatibility check reports an invalid schema as incompatible', async () => {
+  const check = query =>
+    memoryRegistry().call(`POST /compatibility/subjects/a/versions${query}`, { schema: '{' })
+  expect(await check('')).toEqual(failure(42201))
+  expect(await check('?verbose=true')).toEqual({
+    is_compatible: false,
+    messages: [expect.stringMatching(/^Invalid schema/)],
+  })
+})

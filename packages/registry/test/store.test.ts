@@ -39,11 +39,12 @@ async function setUp(nodes = 1, configs?) {
       monotonicMs: () => systemClock.monotonicMs() + skippedMs,
       wakeAt: (atMs, wake) => systemClock.wakeAt(atMs - skippedMs, wake),
     }
-    const request = async (_broker, api, body) =>
+    const request = async (broker, api, body) =>
       intercept(
         api,
         () => client.request(api, body),
         ms => (skippedMs += ms),
+        broker,
       )
     const store = new SchemaStore(
       topic,
@@ -204,7 +205,8 @@ test('after the topic is deleted, a node warns and does not reuse the IDs that i
   const call = open()
   await call(versions, nth(1))
   await cluster.deleteTopic(topic)
-  expect(await call(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
+  await call('PUT /config', { compatibility: 'FULL' })
+  expect(await open()(versions, nth(2))).toMatchObject({ id: 2, version: 1 })
   expect(events).toContain('schemas topic lost records')
 })
 
@@ -224,4 +226,52 @@ test('large deletions take several batches, and invalidate the caches of other n
   expect(events).toContain('invalidated')
   await expect.poll(() => other('GET /schemas/ids/1'), { timeout: 10_000 }).toEqual(failure(40403))
   expect(await call(versions, nth(1))).toMatchObject({ id: 1101 })
+})
+
+test('a node that may have missed a write does not report it as missing (E4)', async () => {
+  const { open, openStore } = await setUp()
+  await open()(versions, nth(1))
+  // First a broker that does not know the topic, then a leader whose followers have a newer epoch.
+  const unknownTopic = () => ({ errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION })
+  const deposed = ({ partitions: [partition] }, broker) => ({
+    partitions: [
+      { ...partition, replicaNodes: [1, 2, 3], ...(broker !== 'any' && { leaderEpoch: 9 }) },
+    ],
+  })
+  for (const stale of [unknownTopic, deposed]) {
+    const call = openStore(async (api, send, skip, broker) => {
+      const response = await send()
+      skip(1000)
+      if (api === apis.metadata)
+        Object.assign(response.topics[0], stale(response.topics[0], broker))
+      return response
+    })
+    expect(await call('GET /schemas/ids/2')).toEqual(failure(50001))
+  }
+})
+
+test('a deletion is not repeated if compaction hides its outcome', async () => {
+  const { cluster, openStore } = await setUp()
+  const other = openStore()
+  for (const n of [1, 2]) await other(versions, nth(n))
+  const call = openStore(async (api, send) => {
+    const response = await send()
+    if (api !== apis.produce) return response
+    await other('DELETE /subjects/a/versions/2?permanent=true')
+    await cluster.compact(topic)
+    return response
+  })
+  expect(await call('DELETE /subjects/a/versions/latest')).toEqual(failure(50002))
+  expect(await call('GET /subjects/a/versions')).toEqual([1])
+})
+
+test('loading resumes after a failed fetch', async () => {
+  const { openStore, produce } = await setUp(1, {})
+  for (const n of [1, 2, 3]) await produce([stored('a', n, n, { pad: 'x'.repeat(600_000) })])
+  let fetchCount = 0
+  const call = openStore((api, send) => {
+    if (api === apis.fetch && ++fetchCount % 2 === 0) throw new TransientError('throttled')
+    return send()
+  })
+  expect(await call('GET /subjects/a/versions')).toEqual([1, 2, 3])
 })

@@ -61,6 +61,8 @@ export class SchemaRegistries {
     const { random, shared } = client
     let store = openStore(client)
     while (!shared.isDraining) {
+      const { newestRetainedId: id } = this.#checker
+      if (id !== null) await this.#call(store, 'GET', `/schemas/ids/${id}`)
       const isRetained = random.chance(1, 2)
       const subject = `${isRetained ? 'retained' : 'temporary'}-${random.between(1, 3)}`
       if (await this.#register(store, subject, isRetained)) shared.marks.hit('schema registered')
@@ -91,7 +93,9 @@ export class SchemaRegistries {
     const { status, body } = await dispatch(store, { method, url, body: JSON.stringify(json) })
     if (status === 200) return JSON.parse(body) as T
     const isExpected =
-      /is unavailable|timed out/.test(body) || (status === 404 && method === 'DELETE')
-    return isExpected ? null : violated('E3', `${method} ${url} failed: ${body}`)
+      /is unavailable|not confirmed/.test(body) || (status === 404 && method === 'DELETE')
+    return isExpected
+      ? null
+      : violated(status === 404 ? 'E4' : 'E3', `${method} ${url} failed: ${body}`)
   }
 }

@@ -27,6 +27,13 @@ export const registryMutations = {
     ),
     test: storeTest('a deleted ID is not reused after compaction and a restart (E1)'),
   },
+  deposedLeaderTrusted: {
+    ...inRegistry(
+      'a registry reads from a deposed leader, and reports a schema as missing',
+      at('registry/src/store/topic-reader.ts')('await this.#topic.confirmLeader(location)', ''),
+    ),
+    test: storeTest('a node that may have missed a write does not report it as missing (E4)'),
+  },
   appendOffsetUnchecked: {
     ...inRegistry(
       'a leader relies on the producer ID alone for a conditional append',

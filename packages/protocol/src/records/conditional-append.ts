@@ -1,6 +1,6 @@
 /**
  * A conditional batch is appended only at the offset that its producer ID encodes. A broker without
- * this rule still rejects a second batch for the same offset, as a duplicate from the same producer.
+ * this rule still does not append a second batch for that offset, because it is a duplicate.
  */
 import type { Offset } from '@trimaran/common'
 import type { BatchHeader } from './batch.ts'

@@ -1,5 +1,5 @@
 import { SchemaError } from '@trimaran/schema/format'
-import { RegistryError } from '../core/errors.ts'
+import { invalidSchema, RegistryError } from '../core/errors.ts'
 import {
   errorResponse,
   pathSegments,
@@ -8,7 +8,7 @@ import {
 } from '../exchange.ts'
 import type { SchemaStore } from '../store/schema-store.ts'
 import { Input } from './input.ts'
-import { type Route, routes } from './routes.ts'
+import { type Handler, type Route, routes } from './routes.ts'
 
 type Store = Pick<SchemaStore, 'catalog' | 'catchUp' | 'write'>
 
@@ -68,30 +68,34 @@ function findRoute(request: RegistryRequest): { route: Route; input: Input } {
 function toErrorResponse(error: unknown): RegistryResponse {
   if (error instanceof RegistryError) return errorResponse(error.code, error.message)
   if (!(error instanceof SchemaError)) throw error
-  return toErrorResponse(new RegistryError('invalidSchema', `Invalid schema: ${error.message}.`))
+  return toErrorResponse(invalidSchema(error))
 }
 
 /** Rejects only if the registry has a bug. */
 export async function dispatch(store: Store, request: RegistryRequest): Promise<RegistryResponse> {
   try {
     const { route, input } = findRoute(request)
+    const run = <T>(handle: Handler<T>, catalog = store.catalog): T => {
+      catalog.parser.startRequest()
+      return handle(catalog, input)
+    }
     const respond = (result: unknown): RegistryResponse => ({
       status: 200,
       body: typeof result === 'string' ? result : JSON.stringify(result),
       isCacheable: route.kind === 'immutable',
     })
     if (route.kind === 'write')
-      return respond(await store.write(catalog => route.handle(catalog, input)))
+      return respond(await store.write(catalog => run(route.handle, catalog)))
     if (route.kind === 'immutable') {
       try {
-        return respond(route.handle(store.catalog, input))
+        return respond(run(route.handle))
       } catch (error) {
         // Another node may have just registered the schema.
         if (toErrorResponse(error).status !== 404) throw error
       }
     }
     await store.catchUp()
-    return respond(route.handle(store.catalog, input))
+    return respond(run(route.handle))
   } catch (error) {
     return toErrorResponse(error)
   }

@@ -1,9 +1,9 @@
 /** Confluent's REST API. A handler returns the response as a JSON value, or as the body's text. */
-import { schemaTypes } from '@trimaran/schema/format'
+import { SchemaError, schemaTypes } from '@trimaran/schema/format'
 import { findConflicts } from '../core/compatibility.ts'
 import { contentJson, type JsonObject, type Version } from '../core/content.ts'
 import { deleteSubject, deleteVersion } from '../core/deletes.ts'
-import { RegistryError } from '../core/errors.ts'
+import { invalidSchema, RegistryError } from '../core/errors.ts'
 import { lookUpSchema, metadataProperties, pinReferences } from '../core/lookup.ts'
 import type { Catalog } from '../core/parser.ts'
 import { type Decision, versionKey } from '../core/records.ts'
@@ -20,7 +20,7 @@ import { requireVersions, selectVersion } from '../core/versions.ts'
 import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
 import { type Input, requireValidSubject, withoutContext } from './input.ts'
 
-type Handler<T = unknown> = (catalog: Catalog, input: Input) => T
+export type Handler<T = unknown> = (catalog: Catalog, input: Input) => T
 
 export type Route =
   /** A successful response never changes, so it is served from memory even without a leader. */
@@ -150,8 +150,14 @@ const checkCompatibility: Handler = (catalog, input) => {
     versions =
       input.version === 'latest' ? versions.slice(-1) : [selectVersion(versions, input.version)]
   const content = pinReferences(catalog.state, readContent(input.json()))
-  const parsed = catalog.parser.parseSubmitted(content, false)
-  const messages = findConflicts(catalog, input.subject, parsed, versions)
+  let messages
+  try {
+    const parsed = catalog.parser.parseSubmitted(content, 'strict')
+    messages = findConflicts(catalog, input.subject, parsed, versions)
+  } catch (error) {
+    if (!(error instanceof SchemaError) || !input.flag('verbose')) throw error
+    messages = [invalidSchema(error).message]
+  }
   return {
     is_compatible: messages.length === 0,
     messages: input.flag('verbose') ? messages : undefined,

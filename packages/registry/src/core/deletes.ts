@@ -1,13 +1,6 @@
 import type { Version } from './content.ts'
 import { RegistryError } from './errors.ts'
-import {
-  type Decision,
-  highestIdRecord,
-  scopeKey,
-  scopeRecord,
-  versionKey,
-  versionRecord,
-} from './records.ts'
+import { type Decision, highestIdRecord, scopeKey, scopeRecord, versionKey } from './records.ts'
 import { requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import {
@@ -74,8 +67,8 @@ export function deleteVersion(
     throw new RegistryError('versionSoftDeleted', `${name} ${alreadySoftDeleted}`)
   requireUnreferenced(state, [target], isPermanent)
   const result = target.version
-  if (!isPermanent) return { records: [versionRecord({ ...target, isDeleted: true })], result }
-  const keys = [...state.clearedKeys.all(subject), versionKey(target)]
+  if (!isPermanent) return { records: state.updateRecords({ ...target, isDeleted: true }), result }
+  const keys = [...state.hiddenKeys, versionKey(target)]
   return removeKeys(state, keys, result, versions.length === 1 ? subjectKeys(subject) : [])
 }
 
@@ -97,11 +90,9 @@ export function deleteSubject(
   const targets = isPermanent ? all : live
   requireUnreferenced(state, targets, isPermanent)
   const result = targets.map(each => each.version)
-  // Only the previous DELETE_SUBJECT record keeps cleared versions from reappearing.
-  const cleared = state.clearedKeys.all(subject)
-  if (cleared.length > 0) return { ...removeKeys(state, cleared, result), hasMore: true }
-  if (isPermanent)
-    return removeKeys(state, all.map(versionKey).reverse(), result, subjectKeys(subject))
+  if (state.hiddenKeys.size > 0)
+    return { ...removeKeys(state, [...state.hiddenKeys], result), hasMore: true }
+  if (isPermanent) return removeKeys(state, all.map(versionKey), result, subjectKeys(subject))
   // This record replaces the previous one, so it must also cover the soft-deleted versions.
   const version = all.at(-1)?.version
   return { records: [scopeRecord('DELETE_SUBJECT', subject, { version })], result }
@@ -110,6 +101,7 @@ export function deleteSubject(
 /** Removes all versions and settings, regardless of modes and references. */
 export function deleteEverything(state: RegistryState): Decision<void> {
   const keys = [
+    ...state.hiddenKeys,
     ...state.subjects().flatMap(subject => state.versions(subject, true).map(versionKey)),
     ...[...state.configs.keys()].map(scope => scopeKey('CONFIG', scope)),
     ...[...state.modes.keys()].map(scope => scopeKey('MODE', scope)),

@@ -41,3 +41,6 @@ export class RegistryError extends Error {
 
 export const subjectNotFound = (subject: string): RegistryError =>
   new RegistryError('subjectNotFound', `Subject '${subject}' not found.`)
+
+export const invalidSchema = ({ message }: Error): RegistryError =>
+  new RegistryError('invalidSchema', `Invalid schema: ${message}.`)

@@ -62,7 +62,7 @@ export function* matchingVersions(
     .reverse()
   if (candidates.length === 0) return
   yield* candidates.filter(each => isSameSchema(each, content))
-  const wanted = computeFingerprint(parser.parseSubmitted(content, true))
+  const wanted = computeFingerprint(parser.parseSubmitted(content, 'lenient'))
   const references = sortReferences(content.references)
   const hasSameReferences = (each: Version): boolean =>
     isDeepStrictEqual(sortReferences(each.references), references)
@@ -93,6 +93,6 @@ export function lookUpSchema(
   }
   if (withMetadata !== undefined) return withMetadata
   // An invalid schema gets its own error.
-  catalog.parser.parseSubmitted(content, true)
+  catalog.parser.parseSubmitted(content, 'lenient')
   throw new RegistryError('schemaNotFound', 'Schema not found')
 }

@@ -8,7 +8,8 @@ import {
 } from '@trimaran/schema/format'
 import { parseSchema } from '@trimaran/schema/parse'
 import type { Content, Version } from './content.ts'
-import { referenceCountMax, referencedBytesMax } from './limits.ts'
+import { RegistryError } from './errors.ts'
+import { parsedBytesPerRequestMax, referenceCountMax, referencedBytesMax } from './limits.ts'
 import { versionKey } from './records.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion } from './versions.ts'
@@ -84,19 +85,30 @@ export class SchemaParser {
   readonly #cache = new Map<Version, ReturnType<typeof parseWithReferences>>()
   readonly #fingerprints = new WeakMap<Version, Fingerprint>()
   #cachedBytes = 0
+  #requestBytes = 0
 
   constructor(state: RegistryState) {
     this.#state = state
   }
 
-  /** @throws SchemaError */
-  parseSubmitted(content: Content, isRegistered: boolean): ParsedSchema {
-    return parseWithReferences(this.#state, content, isRegistered).parsed
+  startRequest(): void {
+    this.#requestBytes = 0
+  }
+
+  /** Lenient validation accepts what other registries may have accepted. @throws SchemaError */
+  parseSubmitted(content: Content, validation: 'strict' | 'lenient'): ParsedSchema {
+    return parseWithReferences(this.#state, content, validation === 'lenient').parsed
   }
 
   /** @throws SchemaError */
   parseStored(version: Version): ParsedSchema {
     const entry = this.#cache.get(version) ?? parseWithReferences(this.#state, version, true)
+    this.#requestBytes += entry.sizeBytes
+    if (this.#requestBytes > parsedBytesPerRequestMax)
+      throw new RegistryError(
+        'tooLarge',
+        `The request needs more than ${parsedBytesPerRequestMax} bytes of stored schemas and their references. Delete old versions, or request fewer schemas.`,
+      )
     if (!this.#cache.delete(version)) this.#cachedBytes += entry.sizeBytes
     this.#cache.set(version, entry)
     for (const [oldest, { sizeBytes }] of this.#cache) {

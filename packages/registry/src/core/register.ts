@@ -13,7 +13,7 @@ import {
   versionProperty,
 } from './lookup.ts'
 import type { Catalog } from './parser.ts'
-import { type Decision, versionRecord } from './records.ts'
+import type { Decision } from './records.ts'
 import { effectiveConfig, effectiveMode, requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion, type VersionSelector } from './versions.ts'
@@ -92,7 +92,7 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
   )
   if (deleted !== undefined)
     throw new SchemaError(`it references ${describeVersion(deleted)}, which is deleted`)
-  const parsed = parser.parseSubmitted(submitted, false)
+  const parsed = parser.parseSubmitted(submitted, 'strict')
   const live = state.versions(subject)
   const conflicts = findConflicts(catalog, subject, parsed, live)
   if (conflicts.length > 0)
@@ -112,23 +112,44 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
       properties: { ...properties, [versionProperty]: String(version) },
     }
   const guid = computeGuid(content)
-  const same = state.byGuid
-    .all(guid)
-    .find(each => isSameContent(each, content) && state.ownsId(each))
-  const id = same?.id ?? state.highestId + 1
-  return storeVersion(state, { ...content, subject, version, id, guid, isDeleted: false })
+  // Another registry may have stored the same schema with different text.
+  const same =
+    findSameContent(catalog, content, state.byGuid.all(guid)) ??
+    findSameContent(catalog, content, [
+      ...state.byGuid.all(computeGuid({ ...content, schema: submitted.schema })),
+      ...state
+        .versions(subject, true)
+        .filter(each => each.isDeleted)
+        .slice(-1),
+    ])
+  const identified = same ?? { ...content, guid, id: state.highestId + 1 }
+  return storeVersion(state, { ...identified, subject, version, isDeleted: false })
+}
+
+/** Finds a version that differs from `content` at most in how its schema is printed. */
+function findSameContent(
+  catalog: Catalog,
+  content: Content,
+  versions: readonly Version[],
+): Version | undefined {
+  const candidates = versions.filter(each =>
+    isSameContent({ ...content, schema: each.schema }, each),
+  )
+  const [first] = matchingVersions(catalog, content, candidates, false)
+  return first
 }
 
 /** Stores the text unchanged, so that the schema keeps its GUID. */
 function importVersion(
-  { state, parser }: Catalog,
+  catalog: Catalog,
   registration: Registration,
   id: number,
 ): Decision<Version> {
+  const { state, parser } = catalog
   const { subject, content, version: requested } = registration
-  parser.parseSubmitted(content, true)
+  parser.parseSubmitted(content, 'lenient')
   const owner = state.byId.first(id)
-  if (owner !== undefined && !isSameContent(owner, content))
+  if (owner !== undefined && !findSameContent(catalog, content, [owner]))
     throw new RegistryError(
       'notPermitted',
       `ID ${id} already belongs to a different schema, ${describeVersion(owner)}. Import this schema with another ID.`,
@@ -145,14 +166,8 @@ function importVersion(
       `Cannot overwrite ${describeVersion(existing)}, which has ID ${existing.id}. Delete it permanently first, or import another version.`,
     )
   if (existing?.isDeleted === false) return { records: [], result: existing }
-  return storeVersion(state, {
-    ...content,
-    subject,
-    version,
-    id,
-    guid: computeGuid(content),
-    isDeleted: false,
-  })
+  const identified = owner ?? { ...content, id, guid: computeGuid(content) }
+  return storeVersion(state, { ...identified, subject, version, isDeleted: false })
 }
 
 function storeVersion(state: RegistryState, version: Version): Decision<Version> {
@@ -161,8 +176,8 @@ function storeVersion(state: RegistryState, version: Version): Decision<Version>
       'notPermitted',
       `The next ID or version would exceed ${int32Max}. Register the schema in IMPORT mode, with an unused ID and version.`,
     )
-  const record = versionRecord(version)
-  const sizeBytes = Buffer.byteLength(record.value ?? '')
+  const records = state.updateRecords(version)
+  const sizeBytes = Buffer.byteLength(records[0]?.value ?? '')
   if (sizeBytes > versionBytesMax)
     throw new RegistryError(
       'tooLarge',
@@ -173,5 +188,5 @@ function storeVersion(state: RegistryState, version: Version): Decision<Version>
       'tooLarge',
       `The registry has reached its limit of ${storedBytesMax} bytes of schemas. Permanently delete versions that no record uses.`,
     )
-  return { records: [record], result: version }
+  return { records, result: version }
 }

@@ -1,6 +1,13 @@
 import { isSameContent, type JsonObject, type Version } from './content.ts'
 import { MultiMap } from './multi-map.ts'
-import { decodeRecord, salvageId, UnreadableRecordError, versionKey } from './records.ts'
+import {
+  decodeRecord,
+  highestIdRecord,
+  salvageId,
+  UnreadableRecordError,
+  versionKey,
+  versionRecord,
+} from './records.ts'
 import type { Change, Scope, StoredRecord } from './records.ts'
 
 /** Confluent qualifies a subject with its context, as in `:.staging:orders`. */
@@ -33,8 +40,11 @@ export class RegistryState {
   readonly referrers = new MultiMap<string, Version>()
   /** Other spellings of each canonical key. Compaction needs a tombstone for every one. */
   readonly #keySpellings = new MultiMap<string, string>()
-  /** By subject, the keys of versions that CLEAR_SUBJECT removed without a tombstone. */
-  readonly clearedKeys = new MultiMap<string, string>()
+  /**
+   * Keys of versions that have no tombstone, and are hidden only by other records: those removed by
+   * CLEAR_SUBJECT, and Redpanda's losing writes. They reappear if those records are compacted.
+   */
+  readonly hiddenKeys = new Set<string>()
   highestId = 0
   /** The total record size of all versions. */
   storedBytes = 0
@@ -43,6 +53,7 @@ export class RegistryState {
   readonly #subjects = new Map<string, Map<number, Version>>()
   readonly #recordBytes = new Map<Version, number>()
   #lastSequence = -1
+  #recordedHighestId = 0
 
   /** Includes soft-deleted subjects. */
   subjects(): string[] {
@@ -82,7 +93,14 @@ export class RegistryState {
     if (record.value !== null && sequence !== null) {
       // Redpanda leaves the loser of a write conflict in the log. Mirroring shifts offsets, so a
       // loser is recognized by its repeated sequence number.
-      if (sequence !== offset && sequence <= this.#lastSequence) return null
+      if (sequence !== offset && sequence <= this.#lastSequence) {
+        if (
+          change?.kind === 'putVersion' &&
+          !this.version(change.version.subject, change.version.version)
+        )
+          this.hiddenKeys.add(canonicalKey)
+        return 'it was skipped because it repeats the sequence number of an earlier record'
+      }
       this.#lastSequence = sequence
     }
     return change && this.#apply(change, Buffer.byteLength(record.value ?? ''))
@@ -114,6 +132,7 @@ export class RegistryState {
         else this.modes.set(change.scope, change.mode)
         return null
       case 'highestId':
+        this.#recordedHighestId = change.id
         this.highestId = Math.max(this.highestId, change.id)
         return null
     }
@@ -141,7 +160,7 @@ export class RegistryState {
   }
 
   #remove(subject: string, version: number): void {
-    this.clearedKeys.delete(subject, versionKey({ subject, version }))
+    this.hiddenKeys.delete(versionKey({ subject, version }))
     const versions = this.#subjects.get(subject)
     const removed = versions?.get(version)
     if (versions === undefined || removed === undefined) return
@@ -159,8 +178,24 @@ export class RegistryState {
   #clearDeleted(subject: string): void {
     for (const each of this.versions(subject, true).filter(({ isDeleted }) => isDeleted)) {
       this.#remove(subject, each.version)
-      this.clearedKeys.add(subject, versionKey(each))
+      this.hiddenKeys.add(versionKey(each))
     }
+  }
+
+  /** Another registry may have deleted the highest ID without recording it. */
+  missingHighestIdRecord(): StoredRecord[] {
+    const { highestId } = this
+    const isStored =
+      highestId <= this.#recordedHighestId || this.byId.first(highestId) !== undefined
+    return isStored ? [] : [highestIdRecord(highestId)]
+  }
+
+  /** Returns the records that update a version, and keep it ahead of other schemas with its ID. */
+  updateRecords(version: Version): StoredRecord[] {
+    const others = this.ownsId(version)
+      ? this.byId.all(version.id).filter(each => !this.ownsId(each))
+      : []
+    return [version, ...others].map(versionRecord)
   }
 
   /** Returns the tombstones that remove a canonical key from the topic. */

@@ -100,12 +100,15 @@ export class SchemaStore {
     const pending = { id: Buffer.from(this.#ports.random.bytes(16)), isCommitted: false }
     this.#pending = pending
     // Only the last batch sent can still commit: the offsets of earlier ones were taken.
-    let sent: Decision<T> | undefined
+    let sent: { readonly decision: Decision<T>; readonly view: Catalog } | undefined
     const attempt = async (): Promise<Decision<T>> => {
       let triedOffset = -1
       for (;;) {
         await this.#readToEnd(deadlineMs)
-        if (sent !== undefined && pending.isCommitted) return sent
+        if (sent !== undefined && pending.isCommitted) return sent.decision
+        // After a reload, the batch may be missing only because it was superseded and compacted.
+        if (sent !== undefined && sent.view !== this.catalog)
+          throw this.#unknownOutcome('the topic was reloaded')
         if (this.#reader.view.topicId === null) await this.#createTopic(deadlineMs)
         if (sent === undefined) await this.#topic.requireSafeToWrite()
         const { view, location } = this.#reader
@@ -114,9 +117,10 @@ export class SchemaStore {
           throw new TransientError('an earlier write or transaction is not committed yet')
         const decision = decide(view)
         if (decision.records.length === 0) return decision
-        sent = decision
+        sent = { decision, view }
+        const records = [...view.state.missingHighestIdRecord(), ...decision.records]
         triedOffset = view.nextOffset
-        await this.#topic.appendAt(location, triedOffset, decision.records, {
+        await this.#topic.appendAt(location, triedOffset, records, {
           key: writeIdHeader,
           value: pending.id,
         })
@@ -130,11 +134,7 @@ export class SchemaStore {
         this.#ports.logEvent('error', 'schema registry stopped writing', { reason: error.message })
       }
       if (!(error instanceof TransientError)) throw error
-      if (sent === undefined) throw this.#unavailable(error)
-      throw new RegistryError(
-        'timedOut',
-        `The write to topic ${this.#topic.name} timed out (${error.message}), and may still take effect. Retry the request.`,
-      )
+      throw sent === undefined ? this.#unavailable(error) : this.#unknownOutcome(error.message)
     }
   }
 
@@ -167,6 +167,13 @@ export class SchemaStore {
       }
       await pause(clock, backoffMs(random.between(1, 5), failures, backoffMsMax))
     }
+  }
+
+  #unknownOutcome(reason: string): RegistryError {
+    return new RegistryError(
+      'timedOut',
+      `The write to topic ${this.#topic.name} is not confirmed (${reason}), but may still take effect. Check the result, or retry.`,
+    )
   }
 
   #unavailable({ message }: TransientError): RegistryError {

@@ -18,6 +18,7 @@ export interface Location {
   readonly topicId: string
   readonly leaderId: NodeId
   readonly leaderEpoch: number
+  readonly followerIds: readonly NodeId[]
 }
 
 /** Kafka's default, which applies even if the brokers have a lower `message.max.bytes`. */
@@ -48,8 +49,8 @@ export class SchemaTopic {
     throw new RegistryError(kind, `A request for topic ${this.name} failed: ${text}`)
   }
 
-  async #metadata() {
-    const { brokers, topics } = await this.#ports.request('any', apis.metadata, {
+  async #metadata(broker: NodeId | 'any' = 'any') {
+    const { brokers, topics } = await this.#ports.request(broker, apis.metadata, {
       topics: [{ name: this.name }],
       allowAutoTopicCreation: false,
     })
@@ -61,7 +62,14 @@ export class SchemaTopic {
   /** Returns null if the topic does not exist. */
   async locate(): Promise<Location | null> {
     const { topic } = await this.#metadata()
-    if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return null
+    if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+      // This broker's metadata may be stale, so ask the controller.
+      const result = await this.#requestCreation(1, { validateOnly: true })
+      if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+        throw new TransientError('this broker does not know the topic yet')
+      if (result.errorCode !== errorCodes.INVALID_REPLICATION_FACTOR) this.#check(result)
+      return null
+    }
     this.#check(topic)
     const partition = topic.partitions.find(each => each.partitionIndex === 0)
     if (partition === undefined || partition.leaderId < 0)
@@ -70,10 +78,33 @@ export class SchemaTopic {
       topicId: topic.topicId,
       leaderId: partition.leaderId,
       leaderEpoch: partition.leaderEpoch,
+      followerIds: partition.replicaNodes.filter(id => id !== partition.leaderId),
     }
     // A new leader's high watermark can be stale. It fails this request until it is not (KIP-207).
     await this.#listOffset(location, latest)
     return location
+  }
+
+  /**
+   * Rejects if a newer leader may have committed records, because a deposed leader keeps serving
+   * fetches. With three replicas, a commit needs two of them in the new epoch, so one follower that
+   * knows no newer epoch rules it out.
+   */
+  async confirmLeader({ leaderId, leaderEpoch, followerIds }: Location): Promise<void> {
+    if (followerIds.length < 2) return
+    const confirmations = followerIds.map(async id => {
+      const { topic } = await this.#metadata(id)
+      if (
+        topic.partitions.some(each => each.partitionIndex === 0 && each.leaderEpoch > leaderEpoch)
+      )
+        throw new TransientError('the leader has changed')
+    })
+    await Promise.any(confirmations).catch(({ errors }: AggregateError) => {
+      throw (
+        errors.find(each => !(each instanceof TransientError)) ??
+        new TransientError(`no follower confirms that broker ${leaderId} is still the leader`)
+      )
+    })
   }
 
   startOffset(location: Location): Promise<number> {
@@ -165,22 +196,27 @@ export class SchemaTopic {
       )
   }
 
-  /** Tries three replicas first, because Metadata omits brokers that are only temporarily down. */
-  async create(replicationFactor = 3): Promise<void> {
+  async #requestCreation(replicationFactor: number, { validateOnly = false } = {}) {
     const configs = Object.entries({
       'cleanup.policy': 'compact',
       'delete.retention.ms': '86400000',
       'flush.messages': '1',
       'max.message.bytes': String(batchBytesMax),
+      'message.timestamp.type': 'LogAppendTime',
       'min.insync.replicas': replicationFactor === 3 ? '2' : '1',
       'unclean.leader.election.enable': 'false',
     }).map(([name, value]) => ({ name, value }))
     const { topics } = await this.#ports.request('any', apis.createTopics, {
       topics: [{ name: this.name, numPartitions: 1, replicationFactor, assignments: [], configs }],
       timeoutMs: brokerTimeoutMs,
-      validateOnly: false,
+      validateOnly,
     })
-    const result = must(topics[0], 'a CreateTopics response must list the topic')
+    return must(topics[0], 'a CreateTopics response must list the topic')
+  }
+
+  /** Tries three replicas first, because Metadata omits brokers that are only temporarily down. */
+  async create(replicationFactor = 3): Promise<void> {
+    const result = await this.#requestCreation(replicationFactor)
     if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
     if (result.errorCode === errorCodes.INVALID_REPLICATION_FACTOR && replicationFactor > 1)
       return this.create(replicationFactor - 1)

@@ -50,6 +50,8 @@ export class TopicReader {
   readonly #events: ReaderEvents
   #running: Promise<unknown> = Promise.resolve()
   #next: Promise<void> | null = null
+  /** An interrupted load. It resumes only on the same leader, since replicas compact independently. */
+  #loading: { readonly view: View; readonly leaderEpoch: number } | null = null
 
   constructor(topic: SchemaTopic, events: ReaderEvents) {
     this.#topic = topic
@@ -82,11 +84,23 @@ export class TopicReader {
       if (this.view.topicId !== null) this.#replaceView(emptyView(null, 0))
       return
     }
-    if (location.topicId === this.view.topicId && (await this.#advance(this.view, location))) return
-    // The old view keeps serving lookups by ID until the new one is complete.
-    const view = emptyView(location.topicId, await this.#topic.startOffset(location))
-    if (!(await this.#advance(view, location)))
-      throw new TransientError('the topic was truncated during loading')
+    await this.#topic.confirmLeader(location)
+    const mayContinue = location.topicId === this.view.topicId && this.#loading === null
+    if (!mayContinue || !(await this.#advance(this.view, location))) await this.#load(location)
+  }
+
+  /** The old view keeps serving lookups by ID until the new one is complete. */
+  async #load(location: Location): Promise<void> {
+    const { topicId, leaderEpoch } = location
+    if (this.#loading?.view.topicId !== topicId || this.#loading.leaderEpoch !== leaderEpoch)
+      this.#loading = {
+        view: emptyView(topicId, await this.#topic.startOffset(location)),
+        leaderEpoch,
+      }
+    const { view } = this.#loading
+    const isComplete = await this.#advance(view, location)
+    this.#loading = null
+    if (!isComplete) throw new TransientError('the topic was truncated during loading')
     this.#replaceView(view)
   }
 
