@@ -275,3 +275,9 @@ test('loading resumes after a failed fetch', async () => {
   })
   expect(await call('GET /subjects/a/versions')).toEqual([1, 2, 3])
 })
+
+test("writes succeed although the broker's clock is a day behind", async () => {
+  const { cluster, open } = await setUp()
+  cluster.clock.jump(-86_400_000)
+  expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
+})
