@@ -142,7 +142,8 @@ class Loader {
       const fix =
         path === '' || this.#findResource(path, node.resource) !== undefined
           ? 'correct it or add the missing definition'
-          : `register the target and add a reference named ${excerpt(path)}, because URLs are never fetched`
+          : `register the target and add a reference named ${excerpt(path)}, ` +
+            'because URLs are never fetched'
       throw new SchemaError(
         `${keyword} ${excerpt(uri)} at ${node.location} cannot be resolved; ${fix}`,
       )

@@ -29,7 +29,9 @@ export function applyRules(context: RuleContext, writer: Shape, reader: Shape): 
     )
   else
     context.report((writerName, readerName) => ({
-      problem: `${writerName} has ${describeShape(writer)}, but ${readerName} has ${describeShape(reader)}`,
+      problem:
+        `${writerName} has ${describeShape(writer)}, ` +
+        `but ${readerName} has ${describeShape(reader)}`,
       readerFix: `keep ${describeShape(writer)}, or accept both with "anyOf"`,
       writerFix: `keep ${describeShape(reader)}`,
     }))

@@ -19,7 +19,8 @@ function toDecimal({ text }: JsonNumber): Decimal {
     /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d{1,9}))?$/i.exec(text) ?? []
   if (whole === undefined || text.length > numberLengthMax)
     throw new SchemaError(
-      `the number ${shorten(text)} has more than ${numberLengthMax} characters or 9 exponent digits`,
+      `the number ${shorten(text)} has more than ${numberLengthMax} characters ` +
+        'or 9 exponent digits',
     )
   const padded = (whole + fraction).replace(/^0+/, '')
   if (padded === '') return { sign: 0, digits: '', exponent: 0 }

@@ -24,7 +24,7 @@ export function parse(schema: unknown, references = {}, isRegistered = false): P
   })
 }
 
-/** Returns `B` if the change is backward compatible, followed by `F` if it is forward compatible. */
+/** Returns `B` if the change is backward compatible, then `F` if it is forward compatible. */
 export function verdict(before: unknown, after: unknown, isLenient = false): string {
   const [old, updated] = [parse(before), parse(after)]
   const allows = (direction: 'backward' | 'forward'): boolean =>
