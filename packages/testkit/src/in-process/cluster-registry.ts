@@ -34,6 +34,10 @@ export class ClusterRegistry {
     await this.#proxy?.close()
   }
 
+  async whenDrained(): Promise<void> {
+    await this.#proxy?.whenDrained()
+  }
+
   /** Keeps the topic: clients cache schema IDs, and a new topic would assign them again. */
   async clear(): Promise<void> {
     const { all, image, schemasTopic } = this.#members

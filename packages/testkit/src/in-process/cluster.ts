@@ -256,6 +256,7 @@ export class Cluster implements AsyncDisposable {
    */
   async kill(nodeId: NodeId): Promise<void> {
     await this.#members.get(nodeId).kill()
+    await this.#registry.whenDrained()
   }
 
   /**
@@ -333,8 +334,9 @@ export class Cluster implements AsyncDisposable {
    * stops the whole cluster.
    */
   async stop(nodeId?: NodeId): Promise<void> {
-    if (nodeId !== undefined) return this.#members.get(nodeId).shutdown()
-    await (this.#stopping ??= this.#stopAll().finally(() => (this.#stopping = null)))
+    if (nodeId !== undefined) await this.#members.get(nodeId).shutdown()
+    else await (this.#stopping ??= this.#stopAll().finally(() => (this.#stopping = null)))
+    await this.#registry.whenDrained()
   }
 
   async #stopAll(): Promise<void> {

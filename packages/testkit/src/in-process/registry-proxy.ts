@@ -6,6 +6,8 @@ import type { Members } from './members.ts'
 
 /** Half-open sockets let each side finish sending after the other one has ended. */
 const socketOptions = { noDelay: true, allowHalfOpen: true }
+/** Some clients do not watch their idle connections, and never close their side. */
+const drainTimeoutMs = 200
 
 /**
  * A load balancer for the nodes' schema registries, because many serializers accept only one URL.
@@ -17,6 +19,7 @@ export class RegistryProxy {
   readonly #members: Members
   readonly #logEvent: LogEvent
   readonly #server = createServer(socketOptions, client => void this.#forward(client))
+  readonly #draining = new Set<Promise<void>>()
   #listening: Promise<unknown> | null = null
 
   constructor(members: Members, logEvent: LogEvent) {
@@ -41,6 +44,14 @@ export class RegistryProxy {
     this.#server.close()
   }
 
+  /**
+   * Resolves when the clients of stopped nodes have closed their connections. Before that, a client
+   * could send its next request on a keep-alive connection that leads nowhere.
+   */
+  async whenDrained(): Promise<void> {
+    await Promise.all(this.#draining)
+  }
+
   async #forward(client: Socket): Promise<void> {
     const peerCount = (nodeId: number): number => this.#members.connectedTo(nodeId).length
     // In a network partition, only the largest side can serve requests.
@@ -56,8 +67,13 @@ export class RegistryProxy {
         client.destroy()
       })
     client.pipe(upstream).pipe(client)
-    // Disconnect before `kill` resolves, so that the next request does not reuse this connection.
-    await member.abortOnStop(closed, () => void client.destroy())
+    await member.abortOnStop(closed, () => {
+      this.#draining.add(closed)
+      client.unpipe().resume().end()
+      client.setTimeout(drainTimeoutMs, () => client.destroy())
+    })
     upstream.destroy()
+    await closed
+    this.#draining.delete(closed)
   }
 }
