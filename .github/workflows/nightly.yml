@@ -21,7 +21,7 @@ jobs:
           - mutations
           - coverage-points group-seeds acls scale
           - more-chaos operator disks bounds containers groups
-          - disk-seeds
+          - disk-seeds registry-seeds registry
           - old-clients apache-tools streams on-top migration import
           - tutorials images zookeeper more-console bench-tests
           - installs releases runtimes
