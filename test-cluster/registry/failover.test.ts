@@ -76,7 +76,7 @@ test(
     await Promise.all([killLeaders(), ...[1, 2, 3, 4, 5].map(write)])
     expect([ids.size, killCount]).toEqual([schemaCount, 11])
 
-    await cluster.down()
+    await cluster.command('down')
     await cluster.launch()
     await register('after-restart', true)
     const listings = await Promise.all(
