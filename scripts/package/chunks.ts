@@ -19,6 +19,7 @@ const programs = {
   launcher: 'cli/src/commands/cluster.ts',
   client: 'client/src/cluster-client.ts',
   console: 'server/src/console/worker/console-worker.ts',
+  schemas: 'server/src/registry/registry-worker.ts',
   jobs: 'runtime/src/threads/jobs.ts',
   config: 'config/src/server-config.ts',
   cluster: 'testkit/src/local-cluster.ts',
