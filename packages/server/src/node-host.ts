@@ -22,7 +22,7 @@ import { metadataForLinks } from './node/stored-metadata.ts'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { followDynamicStores, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { resolvingCheck, resolvingFollower } from '@trimaran/listener/resolving-stores'
-import { SaslListeners } from '@trimaran/listener/sasl-listeners'
+import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { startRateUpdates, registerProcessGauges, watchNode } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode, type ClusterNodeOptions } from './node.ts'
@@ -136,11 +136,7 @@ export class NodeHost {
     })
     const tls = await openTlsListeners(config, logEvent)
     const { guard, sockets } = await openExposure(options)
-    const sasl = await SaslListeners.open({
-      config,
-      clock: options.faults?.clock ?? clock,
-      logEvent,
-    })
+    const sasl = await openSasl(options)
     // Requests that arrive before the node is built wait for it, in order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
       node?.handle(connection, frame) ??
@@ -414,6 +410,13 @@ export class NodeHost {
 }
 
 const responseGraceMs = 250
+
+async function openSasl(options: NodeHostOptions): Promise<SaslListeners | null> {
+  const { config, clock, faults, logEvent } = options
+  if (config.sasl.size === 0) return null
+  const loaded = await import('@trimaran/listener/sasl-listeners')
+  return loaded.SaslListeners.open({ config, clock: faults?.clock ?? clock, logEvent })
+}
 
 interface OpenExposure {
   readonly guard: LinkGuard | null
