@@ -121,13 +121,15 @@ async function startupProblems(bytesMax: number, unused: Record<string, RegExp>)
   return problems.length === 0 ? '' : [...problems, advice].join('\n')
 }
 
-async function expectWorkingRegistry(url: string): Promise<void> {
+async function registerEachFormat(url: string): Promise<unknown[]> {
+  const responses = []
   const schemas = { AVRO: '"int"', JSON: '{}', PROTOBUF: 'syntax = "proto3"; message A {}' }
   for (const [schemaType, schema] of Object.entries(schemas)) {
     const request = { method: 'POST', body: JSON.stringify({ schemaType, schema }) }
     const response = await fetch(`${url}/subjects/${schemaType}/versions`, request)
-    expect(await response.json()).toMatchObject({ version: 1 })
+    responses.push(await response.json())
   }
+  return responses
 }
 
 test('a node process loads only what its first acknowledgement needs', async () => {
@@ -168,13 +170,13 @@ test('an enabled registry loads only its listener, and works on first use', asyn
     'the node process': /server\/src\/run-node/,
   })
   expect(problems).toBe('')
-  await expectWorkingRegistry(url)
+  expect(await registerEachFormat(url)).toMatchObject([{ id: 1 }, { id: 2 }, { id: 3 }])
 })
 
 test('a node process serves the registry', async () => {
   const url = `http://127.0.0.1:${await allocatePorts()}`
   await startNode(generated, `schema.registry.listener=${url}`)
-  await expectWorkingRegistry(url)
+  expect(await registerEachFormat(url)).toMatchObject([{ id: 1 }, { id: 2 }, { id: 3 }])
 })
 
 test('each lazy feature can be the first to load', () => {
