@@ -39,19 +39,25 @@ function parseFloatDefault(tokens: Tokenizer, isSingle: boolean): string {
   const round = isSingle ? Math.fround : Number
   const value = round(Number(integerValue(literal) ?? parseFloat(literal)))
   if (value === Infinity) return `${sign}inf`
-  // protoc uses the lower precision unless it changes the value.
+  // protoc uses the lower precision if it can read the value back, which fails on underflow.
   const short = formatFloat(value, isSingle ? 6 : 15)
-  return sign + (round(Number(short)) === value ? short : formatFloat(value, isSingle ? 9 : 17))
+  const isExact = round(Number(short)) === value && !(isSingle && value < 2 ** -126)
+  return sign + (isExact ? short : formatFloat(value, isSingle ? 9 : 17))
 }
 
-/** The `%g` conversion of C's `printf`. */
+/** The `%g` conversion of C's `printf`, which rounds ties to even, unlike `toPrecision`. */
 function formatFloat(value: number, precision: number): string {
-  const [mantissa = '', exponent = ''] = value.toExponential(precision - 1).split('e')
-  const trimZeros = (text: string): string =>
-    text.includes('.') ? text.replace(/\.?0*$/, '') : text
-  if (Number(exponent) >= -4 && Number(exponent) < precision)
-    return trimZeros(value.toPrecision(precision))
-  return `${trimZeros(mantissa)}e${exponent[0]}${exponent.slice(1).padStart(2, '0')}`
+  const exact = value.toExponential(100)
+  const isTieAfterEven = /^[02468]50*e/.test(exact.slice(precision))
+  const rounded = isTieAfterEven ? exact : value.toExponential(precision - 1)
+  const digits = rounded.replace('.', '').slice(0, precision)
+  const exponent = Number(rounded.split('e')[1])
+  const withPoint = (text: string, index: number): string =>
+    `${text.slice(0, index)}.${text.slice(index)}`.replace(/\.?0*$/, '')
+  if (exponent >= 0 && exponent < precision) return withPoint(digits, exponent + 1)
+  if (exponent < 0 && exponent >= -4) return withPoint('0'.repeat(-exponent) + digits, 1)
+  const magnitude = String(Math.abs(exponent)).padStart(2, '0')
+  return `${withPoint(digits, 1)}e${exponent < 0 ? '-' : '+'}${magnitude}`
 }
 
 export function printDefault({ name, type, defaultValue }: FieldDescriptorProto): string {

@@ -69,7 +69,9 @@ export const validSchemas = {
     optional string h = 8 [default = "é\u00e9\U0001F600\ud83d\ude00\x41\n\"//" '\''];
     optional bytes i = 9 [default = "\0\377\a\?é'\\"]; optional E j = 10 [default = inf];
     optional bool k = 11 [default = false]; optional string l = 12 [default = ""];
-    optional double m = 13 [default = -0.0]; optional float n = 14 [default = 1000000]; }`),
+    optional double m = 13 [default = -0.0]; optional float n = 14 [default = 1000000];
+    optional float o = 15 [default = 1234567.125]; optional float p = 16 [default = 2e-44];
+    optional double q = 17 [default = 0.00025]; optional double r = 18 [default = 100]; }`),
   'standard options': proto3(`option java_package = "SPEED"; option optimize_for = SPEED;
     message A { option deprecated = false; repeated int64 a = 1 [packed = false, jstype = JS_STRING]; }
     service S { rpc One(A) returns (stream .A); rpc Two(stream A) returns (A) {}
