@@ -7,6 +7,7 @@ import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import { AnySchema } from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
 import { findField } from './fields.ts'
+import { fieldsPerElement, scanCost } from './limits.ts'
 
 /** The limits of a record. Its decoded fields use at most about 20 MB. */
 export const recordLimits = { fieldsMax: 200_000, depthMax: 100 }
@@ -42,11 +43,15 @@ export function countFields(
   const visitFields = (type: DescMessage, reader: BinaryReader, depth: number): void => {
     if (depth > depthMax) throw new SchemaError(`it is nested more than ${depthMax} deep`)
     count += type.fields.length
+    const extensions = new Set<number>()
+    let valueCount = 0
     while (reader.pos < reader.len && count <= fieldsMax) {
       const [number, wireType] = reader.tag()
-      if (wireType === WireType.EndGroup) return
+      if (wireType === WireType.EndGroup) break
       count++
+      valueCount++
       const field = findField(type, number) ?? registry?.getExtensionFor(type, number)
+      if (field?.kind === 'extension') extensions.add(number)
       if (field?.message === undefined) reader.skip(wireType, number)
       else if (wireType === WireType.StartGroup) visitFields(field.message, reader, depth + 1)
       else if (wireType !== WireType.LengthDelimited) {
@@ -56,6 +61,7 @@ export function countFields(
         visitMapEntry(field.message, new BinaryReader(reader.bytes()), depth + 1)
       else visitMessage(field.message, reader.bytes(), depth + 1)
     }
+    count += scanCost(extensions.size, valueCount) * fieldsPerElement
   }
   visitMessage(root, encoded, 0)
   return count

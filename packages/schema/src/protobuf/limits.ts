@@ -8,6 +8,14 @@ export const nameLengthMax = 512
 const elementsMax = 100_000
 /** The approximate number of fields that a decoded descriptor allocates for each element. */
 export const fieldsPerElement = 20
+/** A message, enum or service allocates about ten lists and tables. */
+export const elementsPerType = 5
+
+/**
+ * The library scans all values of a message for each extension, and all values of an enum for each
+ * name. Returns the cost of such scans in elements.
+ */
+export const scanCost = (scans: number, length: number): number => (scans * length) / 1000
 
 export function checkTextLength(length: number): void {
   if (length > textLengthMax)

@@ -17,7 +17,7 @@ import { qualify, scopesOf, type SourceFile } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields, recordLimits, typeOfUrl } from './field-count.ts'
 import { findField } from './fields.ts'
-import { ElementBudget, fieldsPerElement } from './limits.ts'
+import { ElementBudget, fieldsPerElement, scanCost } from './limits.ts'
 import {
   addValues,
   type Aggregate,
@@ -81,8 +81,6 @@ interface Context extends Declarations {
 
 /** These fields belong to editions and to the compiler. */
 const internalOptions = new Set(['features', 'uninterpreted_option'])
-/** The library searches an enum for each value. This many comparisons count as one element. */
-const enumValuesPerElement = 1000
 
 function findDeclaration(
   type: DescMessage,
@@ -114,6 +112,7 @@ export function encodeOptions(
     const groups = Map.groupBy(options, ({ path: [key] }) =>
       internalOptions.has(key) ? undefined : findDeclaration(target.type, key, context),
     )
+    budget.spend(scanCost(groups.size, options.length))
     for (const [field, group] of groups) {
       if (field === undefined) continue
       const name = optionName([keyOf(field, field.name)])
@@ -133,8 +132,16 @@ export function encodeOptions(
 function encodeOption({ element, type }: Target, parts: readonly Option[], context: Context): void {
   const merged: Aggregate = new Map()
   for (const option of parts) assign(merged, type, option, context)
+  context.budget.spend(extensionCost(merged))
   const message = fromText(type, printAggregate(merged), { registry: context.registry })
   element.options = mergeFromBinary(type, element.options ?? create(type), toBinary(type, message))
+}
+
+function extensionCost(value: OptionValue): number {
+  if (typeof value === 'string') return 0
+  const values = [...value.values()].flatMap(entry => entry.values)
+  const ownCost = scanCost([...value.keys()].filter(isExtensionKey).length, values.length)
+  return values.reduce((sum, each) => sum + extensionCost(each), ownCost)
 }
 
 function assign(into: Aggregate, type: DescMessage, option: Option, context: Context): void {
@@ -165,7 +172,7 @@ function normalizeValue(
   context: Context,
 ): OptionValue {
   const type = field?.message
-  context.budget.spend((field?.enum?.values.length ?? 0) / enumValuesPerElement)
+  context.budget.spend(scanCost(1, field?.enum?.values.length ?? 0))
   context.budget.spend(Math.max(1, (type?.fields.length ?? 0) / fieldsPerElement))
   if (typeof value === 'string' || type === undefined) return value
   const result: Aggregate = new Map()

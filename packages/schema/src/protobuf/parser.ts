@@ -12,7 +12,7 @@ import {
   setImports,
   type SourceFile,
 } from './descriptors.ts'
-import type { ElementBudget } from './limits.ts'
+import { type ElementBudget, elementsPerType } from './limits.ts'
 import { type Option, parseOption } from './option-text.ts'
 import { numberMaxOf } from './ranges.ts'
 import { Tokenizer } from './tokenizer.ts'
@@ -115,12 +115,18 @@ class Parser {
     return options
   }
 
+  /** The statement that declares the type has already been counted as one element. */
+  #countType(): void {
+    this.#tokens.budget.spend(elementsPerType - 1)
+  }
+
   #isEnabled(owner: object, name: string): boolean {
     const options = this.#options.get(owner) ?? []
     return options.some(({ path, value }) => path.join() === name && value === 'true')
   }
 
   #parseMessage(name = this.#tokens.identifier('a message name')): Message {
+    this.#countType()
     const message = create(known.DescriptorProtoSchema, { name })
     this.#tokens.nested(() => this.#parseBlock(message, () => this.#parseMember(message)))
     if (this.#isEnabled(message, 'map_entry')) this.#explicitMapEntries.add(message)
@@ -185,7 +191,11 @@ class Parser {
     const ranges = this.#tokens.list(() =>
       create(known.DescriptorProto_ExtensionRangeSchema, this.#parseFieldRange()),
     )
+    const { budget } = this.#tokens
+    const remainingBefore = budget.remaining
     const options = this.#parseBracketedOptions(() => parseOption(this.#tokens))
+    // Each range has its own copy of the options.
+    budget.spend((ranges.length - 1) * (remainingBefore - budget.remaining))
     for (const range of ranges) {
       message.extensionRange.push(range)
       if (options.length > 0) this.#options.set(range, options)
@@ -250,7 +260,7 @@ class Parser {
   #parseMap(field: Field): Message {
     const tokens = this.#tokens
     // A map also declares a message with two fields.
-    tokens.budget.spend(3)
+    tokens.budget.spend(elementsPerType + 2)
     tokens.expect('<')
     const key = fieldType(tokens.reference('a key type'))
     tokens.expect(',')
@@ -282,6 +292,7 @@ class Parser {
   #parseEnum(): known.EnumDescriptorProto {
     const tokens = this.#tokens
     const min = -int32Max - 1
+    this.#countType()
     const type = create(known.EnumDescriptorProtoSchema)
     type.name = tokens.identifier('an enum name')
     this.#parseBlock(type, () => {
@@ -303,6 +314,7 @@ class Parser {
 
   #parseService(): known.ServiceDescriptorProto {
     const name = this.#tokens.identifier('a service name')
+    this.#countType()
     const service = create(known.ServiceDescriptorProtoSchema, { name })
     this.#parseBlock(service, () => service.method.push(this.#parseMethod()))
     return service

@@ -11,7 +11,13 @@ import { schemaDepthMax, SchemaError } from '../format.ts'
 import { importsOf, isMapEntry, isSet, qualify, scopesOf, type SourceFile } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields } from './field-count.ts'
-import { checkTextLength, type ElementBudget, fieldsPerElement, nameLengthMax } from './limits.ts'
+import {
+  checkTextLength,
+  type ElementBudget,
+  elementsPerType,
+  fieldsPerElement,
+  nameLengthMax,
+} from './limits.ts'
 
 /** Leaves room for the file, and for the enums, values and options of the deepest message. */
 const depthMax = schemaDepthMax + 10
@@ -31,8 +37,11 @@ export function deserializeFile(text: string, budget: ElementBudget): SourceFile
   // A short word can happen to be a valid encoding of unknown fields.
   const contents = [proto.name, proto.syntax, proto.messageType, proto.enumType, proto.dependency]
   if (contents.every(content => content.length === 0)) throw new SchemaError(problem)
+  const scopes = scopesOf(proto)
+  for (const types of [proto.service, ...scopes.flatMap(each => [each.messages, each.enums])])
+    budget.spend(types.length * (elementsPerType - 1))
   checkPrintable(proto)
-  const explicitMapEntries = new Set(scopesOf(proto).flatMap(each => leadingEntries(each.messages)))
+  const explicitMapEntries = new Set(scopes.flatMap(each => leadingEntries(each.messages)))
   return { proto, imports: importsOf(proto), options: new Map(), explicitMapEntries }
 }
 

@@ -148,6 +148,16 @@ describe('limits', () => {
     expect(() => parse(text)).toThrow(problem)
   })
 
+  test.each([
+    ['types', times(20_001, at => `enum E${at} {}`)],
+    [
+      'options of ranges',
+      `message A { extensions 1${',1'.repeat(400)} [a=1${',a=1'.repeat(400)}]; }`,
+    ],
+  ])('%s count as several declarations', (_, text) => {
+    expect(() => parse(text)).toThrow('more than 100000 declarations')
+  })
+
   test('references count towards the number of declarations', () => {
     const half = `option (a) = { a: [1${',1'.repeat(50_000)}] };`
     expect(() => parse(half, { a: half })).toThrow('more than 100000 declarations')
