@@ -1,5 +1,5 @@
 /** The imports that Confluent's registry has built in, and omits from a schema's references. */
-import { clone, create } from '@bufbuild/protobuf'
+import { create, type DescFile } from '@bufbuild/protobuf'
 import * as known from '@bufbuild/protobuf/wkt'
 
 const wellKnown = [
@@ -14,7 +14,7 @@ const wellKnown = [
   known.file_google_protobuf_timestamp,
   known.file_google_protobuf_type,
   known.file_google_protobuf_wrappers,
-].map(file => file.proto)
+]
 
 const { BYTES, DOUBLE, FLOAT, INT32, INT64, STRING, UINT32 } = known.FieldDescriptorProto_Type
 const { REPEATED } = known.FieldDescriptorProto_Label
@@ -174,10 +174,14 @@ const commonTypes = new Map(
   }),
 )
 
-/** Returns a descriptor that the caller may modify. */
+/** All schemas share the standard files, because a copy of descriptor.proto uses 200 KB. */
+export const sharedFile = (proto: known.FileDescriptorProto): DescFile | undefined =>
+  wellKnown.find(file => file.proto === proto)
+
+/** The caller may modify the descriptor unless it belongs to a shared file. */
 export function builtInFile(name: string): known.FileDescriptorProto | undefined {
-  const standard = wellKnown.find(file => file.name === name)
-  if (standard !== undefined) return clone(known.FileDescriptorProtoSchema, standard)
+  const standard = wellKnown.find(file => file.proto.name === name)
+  if (standard !== undefined) return standard.proto
   const types = commonTypes.get(name)
   if (types === undefined) return undefined
   const header = { name, package: name.split('/').slice(0, -1).join('.'), syntax: 'proto3' }

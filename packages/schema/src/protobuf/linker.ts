@@ -3,14 +3,15 @@
  * the source has them, may omit whether a name is a message or an enum, and leaves built-in imports
  * unresolved.
  */
-import { createFileRegistry, type DescFile, type FileRegistry } from '@bufbuild/protobuf'
+import { create, createFileRegistry, type DescFile, type FileRegistry } from '@bufbuild/protobuf'
 import {
   type FieldDescriptorProto,
   FieldDescriptorProto_Type as FieldType,
   type FileDescriptorProto,
+  FileDescriptorProtoSchema,
 } from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
-import { builtInFile } from './built-ins.ts'
+import { builtInFile, sharedFile } from './built-ins.ts'
 import { defaultJsonName, importsOf, isSet, qualify, scopesOf, setImports } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { type Definition, type Resolve, type SymbolKind, SymbolTable } from './symbols.ts'
@@ -42,6 +43,11 @@ export function linkFiles(inputs: readonly FileDescriptorProto[], isStrict: bool
     return visible
   }
   for (const file of files) {
+    if (sharedFile(file) !== undefined) {
+      publicImports.set(file.name, [])
+      symbols.add(file, new Set())
+      continue
+    }
     // An import that only defines options may be missing.
     const missing = file.dependency.find(path => !publicImports.has(path))
     const imports = importsOf(file).filter(({ path }) => publicImports.has(path))
@@ -57,9 +63,14 @@ export function linkFiles(inputs: readonly FileDescriptorProto[], isStrict: bool
 }
 
 export function buildSchema({ files, main }: LinkedFiles): ProtobufSchema {
-  const registry = orSchemaError(() =>
-    createFileRegistry({ $typeName: 'google.protobuf.FileDescriptorSet', file: files }),
-  )
+  const byName = new Map(files.map(file => [file.name, sharedFile(file) ?? file]))
+  // The library accepts built files only as imports of a root file, and builds the other imports in
+  // reverse order.
+  const root = create(FileDescriptorProtoSchema, {
+    name: `${main.name} and its imports`,
+    dependency: [...byName.keys()].reverse(),
+  })
+  const registry = orSchemaError(() => createFileRegistry(root, name => byName.get(name)))
   return { registry, file: registry.getFile(main.name) as DescFile }
 }
 

@@ -120,6 +120,12 @@ test('a descriptor with an edition decodes records but cannot be registered', ()
   expect(() => parse(text)).toThrow('editions are not supported')
 })
 
+test('schemas share the standard files instead of copying them', () => {
+  const load = () => parse('import "google/protobuf/descriptor.proto";').files.file.dependencies[0]
+  expect(load().name).toBe('google/protobuf/descriptor')
+  expect(load()).toBe(load())
+})
+
 test('rejects import cycles', () => {
   expect(() => parse('import "a";', { a: 'import "b";', b: 'import "a";' })).toThrow(
     'the imports form a cycle: a -> b -> a',
