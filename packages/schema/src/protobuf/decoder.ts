@@ -5,7 +5,7 @@
 import { isUtf8 } from 'node:buffer'
 import { type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
-import * as known from '@bufbuild/protobuf/wkt'
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields, recordLimits } from './field-count.ts'
@@ -17,26 +17,9 @@ const { fieldsMax, depthMax } = recordLimits
 
 /** Parses the output of `protoc --descriptor_set_out`. The last file in it is the main file. */
 export const parseDescriptorSet = (bytes: Uint8Array): ProtobufSchema =>
-  orSchemaError(() => buildProtobufSchema(fromBinary(known.FileDescriptorSetSchema, bytes).file))
-
-/**
- * Parses individual file descriptors, as returned by a schema registry. The last is the main file.
- */
-export const parseDescriptors = (
-  files: readonly { readonly name: string; readonly bytes: Uint8Array }[],
-): ProtobufSchema =>
   orSchemaError(() =>
-    buildProtobufSchema(
-      // Spreading would lose the defaults of unset fields, which are on the prototype.
-      files.map(({ name, bytes }) =>
-        Object.assign(fromBinary(known.FileDescriptorProtoSchema, bytes), { name }),
-      ),
-    ),
+    buildSchema(linkFiles(fromBinary(FileDescriptorSetSchema, bytes).file, false)),
   )
-
-function buildProtobufSchema(files: readonly known.FileDescriptorProto[]): ProtobufSchema {
-  return buildSchema(linkFiles(files, false))
-}
 
 /**
  * Reads the message indexes of the registry's framing: a count and that many indexes, all zigzag

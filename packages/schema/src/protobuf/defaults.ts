@@ -1,4 +1,4 @@
-/** Converts default values between their literals and the text that `protoc` puts in descriptors. */
+/** Converts default values between literals and the text that `protoc` puts in descriptors. */
 import {
   type FieldDescriptorProto,
   FieldDescriptorProto_Type as FieldType,

@@ -1,4 +1,4 @@
-/** The model of a `.proto` file: its descriptor, and the parts of the source that it cannot hold. */
+/** Models a `.proto` file as a descriptor and the parts of the source that it cannot hold. */
 import { isFieldSet, ScalarType } from '@bufbuild/protobuf'
 import {
   type DescriptorProto,

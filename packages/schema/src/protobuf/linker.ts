@@ -1,7 +1,7 @@
 /**
- * Completes descriptors as `protoc` would. Like the parser, Confluent's registry keeps type names as
- * the source has them, may omit whether a name is a message or an enum, and leaves built-in imports
- * unresolved.
+ * Completes descriptors as `protoc` would. Like the parser, Confluent's registry keeps type names
+ * as the source has them, may omit whether a name is a message or an enum, and leaves built-in
+ * imports unresolved.
  */
 import { create, createFileRegistry, type DescFile, type FileRegistry } from '@bufbuild/protobuf'
 import {

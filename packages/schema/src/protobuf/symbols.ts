@@ -63,8 +63,8 @@ export class SymbolTable {
   }
 
   /**
-   * Resolves as `protoc` does: the innermost scope that defines the first part of a name must define
-   * all of it. Unless `isStrict`, a name that is not found may be in any outer scope and any file.
+   * Resolves as `protoc` does: the innermost scope that defines the first part of a name must
+   * define all of it. Unless `isStrict`, the search continues in outer scopes and in all files.
    */
   resolver(visibleFiles: ReadonlySet<string>, isStrict: boolean): Resolve {
     const visibility = new Map<Definition, boolean>()

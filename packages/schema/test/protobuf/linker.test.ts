@@ -1,8 +1,6 @@
 /** Descriptors as Confluent's registry serializes them: relative names, and no kinds or labels. */
-import { create, toBinary } from '@bufbuild/protobuf'
-import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import { expect, test } from 'vitest'
-import { messageAt, parseDescriptors, protobufToJson } from '../../src/protobuf/decoder.ts'
+import { parse, serialize } from './support/schemas.ts'
 
 const int = (name: string, number = 1) => ({ name, number, type: 5 })
 const item = (field: string) => ({ name: 'Item', field: [int(field)] })
@@ -15,13 +13,9 @@ const order = (typeName: string, more = {}) => ({
 const nested = [10, 2, 8, 7]
 
 function decode(bytes: number[], ...files: object[]) {
-  const schema = parseDescriptors(
-    files.map((file, index) => ({
-      name: `${index}.proto`,
-      bytes: toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file)),
-    })),
-  )
-  return JSON.parse(protobufToJson(schema, messageAt(schema, [0]), Buffer.from(bytes)))
+  const imports = files.slice(0, -1).map((file, index) => [`${index}.proto`, serialize(file)])
+  const schema = parse(serialize(files.at(-1)), Object.fromEntries(imports), true)
+  return JSON.parse(schema.decode(Buffer.of(0, ...bytes)))
 }
 
 test.each([
@@ -39,7 +33,7 @@ test.each([
   expect(decode(nested, common, unrelated, main)).toEqual({ it: { [field]: 7 } })
 })
 
-test('a map of enums decodes in a file without a package, with a service and custom options', () => {
+test('a map of enums decodes without a package, with a service and custom options', () => {
   const entry = {
     name: 'ItEntry',
     field: [int('key'), { name: 'value', number: 2, typeName: 'State' }],

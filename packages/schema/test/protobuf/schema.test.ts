@@ -1,5 +1,4 @@
-import { create, toBinary } from '@bufbuild/protobuf'
-import { Edition, FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
+import { Edition } from '@bufbuild/protobuf/wkt'
 import { describe, expect, test } from 'vitest'
 import {
   descriptorOf,
@@ -7,13 +6,10 @@ import {
   library,
   parse,
   proto3,
+  serialize,
   validSchemas,
 } from './support/schemas.ts'
 
-const serialize = (file: object) =>
-  Buffer.from(
-    toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file)),
-  ).toString('base64')
 const times = (count: number, item) => Array.from({ length: count }, (_, at) => item(at)).join('')
 
 test.each([
@@ -34,9 +30,10 @@ test('the canonical form has no BOM, CRLF or comments', () => {
   )
 })
 
-test('normalization sorts fields, options and imports but not messages, and qualifies names', () => {
+test('normalization qualifies names and sorts fields, options and imports', () => {
   const text = proto3(`package opt.a; import "options.proto"; import "money.proto";
-    message Z { A b_c = 2 [json_name = "bC", deprecated = true, (rule).tags = 'x', (rule).min = 0x1];
+    message Z {
+      A b_c = 2 [json_name = "bC", deprecated = true, (rule).tags = 'x', (rule).min = 0x1];
       reserved 6, 4 to 5; lib.Money a = 1; } message A {}`)
   expect(parse(text, library).normalized()).toBe(`syntax = "proto3";
 package opt.a;

@@ -80,7 +80,8 @@ function render(isProto3: boolean, rootMembers): string {
   }
   return `syntax = "proto${isProto3 ? 3 : 2}"; package gen.v1;
     import "public.proto"; import "options.proto";
-    message Root { ${body(rootMembers, 'Root')} } message Item {} enum Kind { NONE = 0; OTHER = 1; }`
+    message Root { ${body(rootMembers, 'Root')} }
+    message Item {} enum Kind { NONE = 0; OTHER = 1; }`
 }
 
 export const generatedSchema = fc.tuple(fc.boolean(), members(2)).map(each => render(...each))

@@ -1,4 +1,4 @@
-import { fromBinary } from '@bufbuild/protobuf'
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import { parseProtobuf } from '../../../src/protobuf/protobuf-schema.ts'
 
@@ -11,6 +11,11 @@ export const parse = (text: string, imports: Record<string, string> = {}, isRegi
     references: Object.entries(imports).map(([name, each]) => ({ name, text: each })),
     isRegistered,
   })
+
+export const serialize = (file: object) =>
+  Buffer.from(
+    toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file)),
+  ).toString('base64')
 
 export const descriptorOf = schema =>
   fromBinary(FileDescriptorProtoSchema, Buffer.from(schema.formatted('serialized'), 'base64'))
@@ -25,7 +30,8 @@ export const library = {
     message Rule {
       optional sint64 min = 1; repeated string tags = 2; optional Rule next = 3;
       optional Level level = 4; map<string, int32> weights = 5; optional bytes raw = 6;
-      optional double ratio = 7; optional group Part = 8 { required bool a = 1; required bool b = 2; }
+      optional double ratio = 7;
+      optional group Part = 8 { required bool a = 1; required bool b = 2; }
       extensions 100 to 199;
     }
     extend Rule { optional uint64 extra = 100; }
@@ -51,7 +57,8 @@ export const validSchemas = {
   'synthetic oneofs': proto3(`message A { optional int32 a = 1; oneof _a { string b = 3; A c = 2; }
     optional A _d = 4 [json_name = "other"]; }`),
   scopes: proto3(`package a.lib2; import "public.proto"; import weak "private.proto"; message T {}
-    message A { message T {} T p = 1; A.T q = 2; lib2.T r = 3; .a . lib2.T s = 4; lib.Money m = 5; }`),
+    message A { message T {} T p = 1; A.T q = 2; lib2.T r = 3; .a . lib2.T s = 4;
+      lib.Money m = 5; }`),
   groups: proto2(`message A { extend A { optional group X = 100 {} } message B {}
     repeated group G = 2 [deprecated = true] { optional group H = 1 {} } optional G again = 4;
     oneof o { group P = 1 {} group Q = 3 {} } message C {} extensions 100 to max; }
@@ -73,11 +80,13 @@ export const validSchemas = {
     optional float o = 15 [default = 1234567.125]; optional float p = 16 [default = 2e-44];
     optional double q = 17 [default = 0.00025]; optional double r = 18 [default = 100]; }`),
   'standard options': proto3(`option java_package = "SPEED"; option optimize_for = SPEED;
-    message A { option deprecated = false; repeated int64 a = 1 [packed = false, jstype = JS_STRING]; }
+    message A { option deprecated = false;
+      repeated int64 a = 1 [packed = false, jstype = JS_STRING]; }
     service S { rpc One(A) returns (stream .A); rpc Two(stream A) returns (A) {}
       rpc Three(A) returns (A) { option idempotency_level = IDEMPOTENT; } }`),
   'custom options': proto2(String.raw`package opt.user; import "options.proto";
-    option (file) = { min: -9223372036854775808 tags: ["a", "b"]; tags: "c" 'd', next < level: HIGH >
+    option (file) = { min: -9223372036854775808 tags: ["a", "b"]; tags: "c" 'd',
+      next < level: HIGH >
       weights { key: "z" value: 1 } weights: [{ key: "a", value: 2 }] raw: "\377" ratio: -inf
       [opt.extra]: 18446744073709551615 Part { a: true b: false } };
     message A { option (ids) = 2; option (.opt.ids) = 1; extensions 10, 20 [(owner) = "x"];
