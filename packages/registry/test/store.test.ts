@@ -278,6 +278,6 @@ test('loading resumes after a failed fetch', async () => {
 
 test("writes succeed although the broker's clock is a day behind", async () => {
   const { cluster, open } = await setUp()
-  cluster.clock.jump(-86_400_000)
+  await cluster.clock.jump(Date.now() - 86_400_000)
   expect(await open()(versions, nth(1))).toMatchObject({ id: 1 })
 })
