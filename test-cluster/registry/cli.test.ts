@@ -23,7 +23,7 @@ describe.each(['--registry', '--registry --secure'])('cluster up %s', { timeout 
 
   beforeAll(async () => {
     const port = await allocatePorts()
-    await ok(`cluster up --nodes 1 --port ${port} --registry-port ${port + 10} ${flags}`)
+    await ok(`cluster up -d --nodes 1 --port ${port} --registry-port ${port + 10} ${flags}`)
     await ok('schemas register orders-value - --type avro', '"string"')
   }, timeout)
   afterAll(() => run('cluster down --wipe'), timeout)
