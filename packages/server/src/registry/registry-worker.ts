@@ -1,4 +1,4 @@
-/** The schema registry's worker thread. A slow schema or a crash here does not affect the broker. */
+/** The schema registry's worker thread. A slow schema or a crash does not affect the broker. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { type HostPort, type LogEvent, must } from '@trimaran/common'
 import type { Login } from '@trimaran/console/environment'

@@ -5,7 +5,7 @@ import { bean, type Counter, type MetricsRegistry } from '@trimaran/common/metri
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
 
 const contentType = 'application/vnd.schemaregistry.v1+json'
-/** Smaller responses fit in the socket's send buffer, and the connection limit bounds their total. */
+/** Smaller responses fit in the socket's send buffer, and the connection limit bounds them. */
 const largeResponseBytes = 32 << 10
 /** Enough for a list of all schemas in a full registry. */
 const unsentBytesMax = 64 << 20
