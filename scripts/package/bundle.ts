@@ -5,9 +5,9 @@ import { lazyFeaturesPlugin } from './lazy-features.ts'
 import { isExternal, libraryOf } from './libraries.ts'
 import { toEntryFileName, processEntries, publicEntries, root } from './entries.ts'
 
-/** The command-line tools and the console are not part of the API that users step through. */
-const unmappedPackages =
-  /packages\/(admin|cli|console|container|dump|kafka-scripts|terminal)\/src\//
+/** The code that users step through: the API, and the path of a request through a broker. */
+const mappedPackages =
+  /packages[\\/](broker|client|common|coordinator|listener|log|server|testkit)[\\/]src[\\/]/
 
 /**
  * To limit the installed size, a chunk has a source map only if it contains code that users are
@@ -25,7 +25,7 @@ const needsSourceMap = ({ name, moduleIds }: OutputChunk): boolean =>
 const withoutNeedlessMaps: Plugin = {
   name: 'without-needless-maps',
   transform: (code, id) =>
-    libraryOf(id) === null && !unmappedPackages.test(id) ? null : { code, map: { mappings: '' } },
+    libraryOf(id) === null && mappedPackages.test(id) ? null : { code, map: { mappings: '' } },
   generateBundle(_, files) {
     for (const chunk of Object.values(files)) {
       if (chunk.type !== 'chunk' || needsSourceMap(chunk)) continue
