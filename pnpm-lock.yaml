@@ -48,6 +48,9 @@ catalogs:
     commander:
       specifier: 15.1.0
       version: 15.1.0
+    diff:
+      specifier: 10.0.1
+      version: 10.0.1
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
@@ -144,6 +147,9 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      diff:
+        specifier: 10.0.1
+        version: 10.0.1
       jks-js:
         specifier: 1.1.7
         version: 1.1.7
@@ -407,9 +413,6 @@ importers:
 
   packages/console:
     dependencies:
-      '@bufbuild/protobuf':
-        specifier: 'catalog:'
-        version: 2.17.0
       '@trimaran/admin':
         specifier: workspace:*
         version: link:../admin
@@ -438,9 +441,9 @@ importers:
         specifier: workspace:*
         version: link:../security
     devDependencies:
-      avsc:
+      '@bufbuild/protobuf':
         specifier: 'catalog:'
-        version: 5.7.9
+        version: 2.17.0
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1036,6 +1039,9 @@ importers:
       '@trimaran/diagnostics':
         specifier: workspace:*
         version: link:../diagnostics
+      diff:
+        specifier: 'catalog:'
+        version: 10.0.1
       preact:
         specifier: 'catalog:'
         version: 10.29.8
@@ -2926,6 +2932,9 @@ packages:
   detect-libc@2.1.2:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
     engines: {node: '>=8'}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   docker-compose@1.5.0:
     resolution: {integrity: sha512-O+eD6c63+BJORUWddXA7uAlI6H1KLDPd/aS14k73nXYpFliM48C3xrrKB3sXsR1Fp/rHUZQe7+fJ+QA7+jepyw==}
@@ -4972,6 +4981,8 @@ snapshots:
       ms: 2.1.3
 
   detect-libc@2.1.2: {}
+
+  diff@10.0.1: {}
 
   docker-compose@1.5.0:
     dependencies:

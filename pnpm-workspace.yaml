@@ -23,6 +23,7 @@ catalog:
   '@vitest/coverage-v8': 5.1.1
   avsc: 5.7.9
   commander: 15.1.0
+  diff: 10.0.1
   fast-check: 4.10.2
   jks-js: 1.1.7
   jose: 6.3.1

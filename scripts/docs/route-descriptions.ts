@@ -14,6 +14,8 @@ export const routeDescriptions: Readonly<Record<keyof Routes, string>> = {
   'records/export': 'Records as `text` lines that form a file',
   'records/follow': 'New records as they are produced',
   record: 'One record',
+  schemas: 'Subjects in the schema registry, each with its latest version',
+  'schemas/subject': "A subject's versions and compatibility level, and up to two of its schemas",
   'record/groups': 'Groups that have and have not consumed a record',
   'record/bytes': 'The `key` or `value` of a record, as lines of base64',
   groups: 'Groups',

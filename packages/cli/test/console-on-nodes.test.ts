@@ -149,9 +149,9 @@ describe('a secured cluster', () => {
 test('the worker starts on the first visit and exits when idle or on failure, and sessions survive', async () => {
   const lines = []
   const door = new LazyConsole({
-    config: { nodeId: 1, roles: {} },
+    config: { nodeId: 1, roles: {}, properties: new Map() },
     consoleConfig: { admits: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
-    host: { endpoints: [], node: null },
+    host: { endpoints: [], node: null, registry: null },
     key: null,
     logEvent: (_level, phrase) => lines.push(phrase),
     idleMs: 200,

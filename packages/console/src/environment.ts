@@ -1,5 +1,6 @@
 import type { ClientOptions, ClientSecurity } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
+import type { RegistryTransport } from '@trimaran/registry/rest-client'
 import type { PermissionCeiling } from './permissions.ts'
 import type { ConsoleSettings, RouteTable } from './route.ts'
 
@@ -78,6 +79,8 @@ export interface ConsoleEnvironment {
    */
   readonly observer: Identity | null
   optionsOf(identity: Identity): ClientOptions
+  /** Connects to the node's schema registry, if it has one, which authorizes each request. */
+  builtInRegistry?(identity: Identity): RegistryTransport | null
   /**
    * Verifies a password with the cluster, if the policy uses SASL. Returns null if it is rejected.
    */

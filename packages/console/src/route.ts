@@ -14,6 +14,7 @@
  */
 import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
+import type { RegistryTransport } from '@trimaran/registry/rest-client'
 import type { Fields, Input, Sent } from './input.ts'
 import type { PermissionCeiling, Permission } from './permissions.ts'
 
@@ -28,6 +29,8 @@ export interface ConsoleSettings {
   readonly isAlwaysOn: boolean
   readonly schemaRegistryUrl: string | null
   readonly schemaDir: string | null
+  /** Browsing schemas requires READ on this topic. */
+  readonly schemasTopic: string
 }
 
 /** The context of components that outlive a request, such as the sampler. */
@@ -59,6 +62,8 @@ export interface RequestContext extends Scope {
   readonly signal: AbortSignal
   readonly principal: string
   readonly ceiling: PermissionCeiling
+  /** Sends requests to the node's schema registry as this user; null if it has none. */
+  readonly builtInRegistry: RegistryTransport | null
   /**
    * Returns the message for a disabled button if the user lacks a permission; null if none is known
    * to be missing.

@@ -201,6 +201,7 @@ export class Router {
       settings: this.#environment.settings,
       principal: identity.principal,
       ceiling: identity.ceiling,
+      builtInRegistry: this.#environment.builtInRegistry?.(identity) ?? null,
       isTrimaran: () => scope().isTrimaran(),
       moreEvents: () => scope().moreEvents(),
       shared: create => scope().shared(create),

@@ -11,6 +11,7 @@ import { recordRoutes } from './records/routes.ts'
 import type { labRoutes } from './lab.ts'
 import type { ResponseFrom, PathOf, PreviewFrom, RouteTable, Scope, SentTo } from './route.ts'
 import { createSampler } from './sampler.ts'
+import { schemaRoutes } from './schemas/routes.ts'
 import { settingRoutes } from './settings/routes.ts'
 import { topicRoutes } from './topics/routes.ts'
 
@@ -19,6 +20,7 @@ export const routes = {
   ...overviewRoutes,
   ...whyRoutes,
   ...recordRoutes,
+  ...schemaRoutes,
   ...groupRoutes,
   ...clientRoutes,
   ...reassignmentRoutes,

@@ -101,6 +101,7 @@ function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
       isAlwaysOn: false,
       schemaRegistryUrl: null,
       schemaDir: null,
+      schemasTopic: '_schemas',
       ...options.settings,
     },
     policy,

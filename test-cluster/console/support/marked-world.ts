@@ -31,6 +31,7 @@ import {
   patternTypes,
   resourceTypes,
 } from '@trimaran/protocol'
+import { httpTransport, RegistryClient } from '@trimaran/registry/rest-client'
 import { allowsHanging, hang } from '../../../packages/testkit/test/support/transactions.ts'
 import { commit, fill } from './admin-cluster.ts'
 
@@ -54,6 +55,8 @@ export const common = {
   aclHolder: 'holder_fig',
   scramUser: 'scram_fig',
   quotaClient: 'quota_fig',
+  subject: 'subject_fig',
+  schemaName: 'schema_fig',
   nodeSetting: '876543210',
 }
 
@@ -126,7 +129,13 @@ export async function markedWorld(userNames: readonly string[]) {
   const users = Object.fromEntries(userNames.map(name => [name, { acls: [] }]))
   const security = { protocol: 'SASL_PLAINTEXT', mechanism: 'PLAIN', users } as const
   const cluster = stack.use(
-    await startCluster({ nodes: 3, console: true, config: allowsHanging, security }),
+    await startCluster({
+      nodes: 3,
+      console: true,
+      registry: true,
+      config: allowsHanging,
+      security,
+    }),
   )
   const clientOf = async (user: string, clientId = 'test') => {
     const client = new ClusterClient({
@@ -156,6 +165,10 @@ export async function markedWorld(userNames: readonly string[]) {
     kept.defer(() => member.leave())
   }
   await markCluster(admin, cluster.leaderOf(common.movingTopic, 0)!)
+  const userInfo = `admin:${cluster.credentials().password}`
+  const registry = new RegistryClient(httpTransport(cluster.registryUrl, { userInfo }))
+  const schema = JSON.stringify({ type: 'fixed', name: common.schemaName, size: 1 })
+  await registry.register(common.subject, { schemaType: 'AVRO', schema, references: [] })
   const all = stack.move()
   return { cluster, admin, clientOf, [Symbol.asyncDispose]: () => all.disposeAsync() }
 }
@@ -238,10 +251,12 @@ export async function marksForKafkaClient(client: ClusterClient): Promise<Set<st
     await ask(apis.listPartitionReassignments, { timeoutMs: 1000, topics: null })
     for (const resource of [brokerResource(''), ...shops.map(({ topic }) => topicResource(topic))])
       await ask(apis.describeConfigs, { resources: [{ ...resource, configurationKeys: null }] })
-    for (const { topic, group, idleGroup, transactionalId } of shops) {
+    for (const { group, idleGroup, transactionalId } of shops) {
       await ask(apis.describeGroups, { groups: [group, idleGroup] })
       await ask(apis.offsetFetch, { groupId: idleGroup, topics: null }, 7)
       await ask(apis.describeTransactions, { transactionalIds: [transactionalId] })
+    }
+    for (const topic of ['_schemas', ...shops.map(shop => shop.topic)]) {
       const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100_000 }]
       const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 100_000, isolationLevel: 0 }
       await ask(apis.fetch, { ...limits, topics: [{ topic, partitions }] }, 12)

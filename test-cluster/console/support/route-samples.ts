@@ -16,6 +16,7 @@ const usualValues = ({ topic, group }: Shop): Record<string, unknown> => ({
   node: 1,
   cluster: 'any',
   type: 'KF',
+  subject: common.subject,
   part: 'value',
   format: 'jsonl',
 })

@@ -15,14 +15,6 @@ export interface Decoded {
 }
 
 /**
- * A schema is invalid, or data does not match it. The message is a lowercase clause for use in a
- * sentence.
- */
-export class DecodeError extends Error {
-  override readonly name = 'DecodeError'
-}
-
-/**
  * A parsed tree uses up to 30 times the size of its text, and the worker's heap is small. Kafka's
  * default message size limit is 1 MiB.
  */

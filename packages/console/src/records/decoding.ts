@@ -15,24 +15,35 @@ import {
   type RecordSchema,
   shareStateRecordSchemas,
 } from '@trimaran/protocol'
-import type { AvroType } from './avro-schema.ts'
-import { avroToJson, uuidText } from './avro.ts'
+import type { RegistryTransport, SchemaName } from '@trimaran/registry/rest-client'
+import { SchemaError } from '@trimaran/schema/format'
+import {
+  messageAt,
+  protobufToJson,
+  rawFields,
+  readMessageIndexes,
+} from '@trimaran/schema/protobuf-decoder'
+import {
+  decoderInput,
+  type Frame,
+  parseFrame,
+  type RecordPart as Part,
+} from '@trimaran/schema/wire-format'
 import type { StoredRecord } from './batches.ts'
-import { Content, DecodeError, parsedBytesMax, type Decoded } from './content.ts'
+import { Content, parsedBytesMax, type Decoded } from './content.ts'
 import type { FilterRecord } from './filter.ts'
-import { messageAt, protobufToJson, rawFields, readMessageIndexes } from './protobuf.ts'
-import { schemaText, type Schema, type SchemaName, type Schemas } from './schema-sources.ts'
-
-type Part = 'key' | 'value'
+import type { Schema } from './record-schema.ts'
+import { schemaText, type Schemas } from './schema-sources.ts'
 
 const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
 
-interface Frame {
+/** A key or value that references no schema, and uses the file named after its topic. */
+interface Unframed {
   readonly name: SchemaName
-  /** The Protobuf message indexes from a header. If null, they are at the start of the payload. */
-  readonly indexes: Buffer | null
   readonly payload: Buffer
 }
+
+type SchemaLoader = (name: SchemaName) => Promise<Schema>
 
 /**
  * Any binary value that starts with 0 looks like a schema ID, so limit the number and duration of
@@ -49,22 +60,26 @@ const notLookedUp: Schema = {
 
 /** Decodes the records of one topic for one request. */
 export class RecordDecoder {
-  readonly #schemas: Schemas
+  readonly #load: SchemaLoader
   readonly #topic: string
   readonly #topicSchemas: Readonly<Record<Part, Schema>>
   readonly #referencedSchemas = new Map<string, Schema>()
   #lookupMs = 0
 
-  private constructor(schemas: Schemas, topic: string, key: Schema, value: Schema) {
-    this.#schemas = schemas
+  private constructor(load: SchemaLoader, topic: string, key: Schema, value: Schema) {
+    this.#load = load
     this.#topic = topic
     this.#topicSchemas = { key, value }
   }
 
-  static async open(schemas: Schemas, topic: string): Promise<RecordDecoder> {
-    const of = (part: Part): Promise<Schema> =>
-      schemas.get({ by: 'subject', name: `${topic}-${part}` })
-    return new RecordDecoder(schemas, topic, await of('key'), await of('value'))
+  static async open(
+    schemas: Schemas,
+    topic: string,
+    builtInRegistry: RegistryTransport | null = null,
+  ): Promise<RecordDecoder> {
+    const load: SchemaLoader = name => schemas.get(name, builtInRegistry)
+    const of = (part: Part): Promise<Schema> => load({ by: 'subject', name: `${topic}-${part}` })
+    return new RecordDecoder(load, topic, await of('key'), await of('value'))
   }
 
   /** Returns a promise only for the few records that reference a new schema. */
@@ -97,7 +112,7 @@ export class RecordDecoder {
 
   async #lookUp(name: SchemaName): Promise<void> {
     const startMs = performance.now()
-    this.#referencedSchemas.set(name.name, await this.#schemas.get(name))
+    this.#referencedSchemas.set(name.name, await this.#load(name))
     this.#lookupMs += performance.now() - startMs
   }
 
@@ -116,50 +131,19 @@ export class RecordDecoder {
     }
     if (isAbsent(fallback)) return new Content(bytes)
     const name = { by: 'subject', name: `${this.#topic}-${part}` } as const
-    return new Content(bytes, () =>
-      decode(fallback, { name, indexes: firstMessage, payload: bytes }),
-    )
+    return new Content(bytes, () => decode(fallback, { name, payload: bytes }))
   }
 }
 
 const isAbsent = (schema: Schema): boolean => schema.format === 'none' && schema.isAbsent
-const firstMessage = Buffer.of(0)
-const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
+const hasFraming = (data: Frame | Unframed): data is Frame => data.name.by !== 'subject'
 
-function parseFrame(record: StoredRecord, part: Part): Frame | null {
-  const bytes = record[part]
-  if (bytes === null) return null
-  const header = record.headers.findLast(({ key }) => key === headerNames[part])?.value
-  if (header?.[0] === 1 && header.length >= 17) {
-    const name = { by: 'guid', name: uuidText(header.subarray(1, 17)) } as const
-    return { name, indexes: header.subarray(17), payload: bytes }
-  }
-  const inHeader = header ? readSchemaId(header) : null
-  if (header && inHeader) return { name: inHeader, indexes: header.subarray(5), payload: bytes }
-  const name = readSchemaId(bytes)
-  return name && { name, indexes: null, payload: bytes.subarray(5) }
-}
+const splitMessageIndexes = (data: Frame | Unframed): { indexes: number[]; rest: Buffer } =>
+  hasFraming(data)
+    ? readMessageIndexes(decoderInput(data, 'PROTOBUF'))
+    : { indexes: [0], rest: data.payload }
 
-function readSchemaId(bytes: Buffer): SchemaName | null {
-  const id = bytes[0] === 0 && bytes.length >= 5 ? bytes.readInt32BE(1) : 0
-  return id > 0 ? { by: 'id', name: String(id) } : null
-}
-
-function splitMessageIndexes({ indexes, payload }: Frame): { indexes: number[]; rest: Buffer } {
-  if (indexes === null) return readMessageIndexes(payload)
-  return {
-    indexes: indexes.length === 0 ? [0] : readMessageIndexes(indexes).indexes,
-    rest: payload,
-  }
-}
-
-/** Confluent's serializer writes a top-level `bytes` value without Avro's length prefix. */
-const avroTypeOf = (type: AvroType, { name, payload }: Frame): AvroType =>
-  type.kind === 'bytes' && name.by !== 'subject'
-    ? { ...type, kind: 'fixed', size: payload.length }
-    : type
-
-function decode(schema: Schema, frame: Frame): Decoded {
+function decode(schema: Schema, frame: Frame | Unframed): Decoded {
   const label = schemaText(frame.name)
   const { payload } = frame
   const failure = (problem: string): Decoded => ({
@@ -174,27 +158,30 @@ function decode(schema: Schema, frame: Frame): Decoded {
   const success = { format: schema.format, schema: label, problem: null }
   try {
     if (schema.format === 'json') return { ...success, json: payload.toString() }
-    if (schema.format === 'avro')
-      return { ...success, json: avroToJson(avroTypeOf(schema.type, frame), payload) }
+    if (schema.format === 'avro') {
+      const { avro } = schema
+      const json = hasFraming(frame) ? avro.decode(payload) : avro.decodeUnframed(payload)
+      return { ...success, json }
+    }
     const { indexes, rest } = splitMessageIndexes(frame)
     const type = schema.message ?? messageAt(schema.files, indexes)
     const json = protobufToJson(schema.files, type, rest)
     return { ...success, json, schema: `${label}, ${type.typeName}` }
   } catch (error) {
-    if (!(error instanceof DecodeError)) throw error
+    if (!(error instanceof SchemaError)) throw error
     return failure(`The data does not match ${label}: ${error.message}.`)
   }
 }
 
 /** Decodes without a schema, which works for JSON and, by field number, for Protobuf. */
-function decodeWithoutSchema(frame: Frame): Partial<Decoded> {
+function decodeWithoutSchema(frame: Frame | Unframed): Partial<Decoded> {
   const plain = new Content(frame.payload)
   if (plain.format === 'json') return { format: 'json', json: plain.text, problem: null }
   try {
     const json = rawFields(splitMessageIndexes(frame).rest)
     return json === null ? {} : { format: 'protobuf', json }
   } catch (error) {
-    if (error instanceof DecodeError) return {}
+    if (error instanceof SchemaError) return {}
     throw error
   }
 }

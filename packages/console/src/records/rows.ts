@@ -63,7 +63,7 @@ export function buildExcerpt(content: Content, bytesMax = excerptBytes): Excerpt
 const createSchemas = ({ settings }: Scope): Schemas => new Schemas(settings)
 
 export const openDecoder = (context: RequestContext, topic: string): Promise<RecordDecoder> =>
-  RecordDecoder.open(context.shared(createSchemas), topic)
+  RecordDecoder.open(context.shared(createSchemas), topic, context.builtInRegistry)
 
 /**
  * Applies a filter during a scan. It counts records whose fields could not be decoded, since

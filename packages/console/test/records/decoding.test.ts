@@ -1,8 +1,8 @@
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
@@ -11,140 +11,9 @@ import {
   encodeOffsetCommitKey,
   shareUpdateRecord,
 } from '@trimaran/protocol'
-import avsc from 'avsc'
-import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
-import { parseAvroSchema } from '../../src/records/avro-schema.ts'
-import { avroToJson } from '../../src/records/avro.ts'
-import { DecodeError } from '../../src/records/content.ts'
 import { RecordDecoder } from '../../src/records/decoding.ts'
-import { rawFields } from '../../src/records/protobuf.ts'
 import { Schemas } from '../../src/records/schema-sources.ts'
-
-const seeded = { seed: 38, numRuns: 120 }
-const avro = (schema: unknown, bytes: Uint8Array) =>
-  avroToJson(parseAvroSchema(JSON.stringify(schema)), Buffer.from(bytes))
-const long = (value: bigint) => Buffer.from(new BinaryWriter().sint64(value).finish())
-
-/** Generates a schema with an arbitrary for its values. Named types are named afterwards. */
-const { typed } = fc.letrec(tie => ({
-  leaf: fc.constantFrom(
-    ['boolean', fc.boolean()],
-    ['int', fc.integer()],
-    ['long', fc.integer({ min: -(2 ** 51), max: 2 ** 51 })],
-    ['double', fc.double({ noNaN: true, noDefaultInfinity: true })],
-    ['string', fc.string({ unit: 'grapheme' })],
-    ['bytes', fc.uint8Array().map(bytes => Buffer.from(bytes))],
-    [{ type: 'enum', name: '?', symbols: ['A', 'B'] }, fc.constantFrom('A', 'B')],
-    [{ type: 'fixed', name: '?', size: 2 }, fc.constant(Buffer.of(1, 255))],
-  ),
-  record: fc.array(tie('typed'), { maxLength: 3 }).map(fields => [
-    { type: 'record', name: '?', fields: fields.map(([type], at) => ({ name: `f${at}`, type })) },
-    fc.record(Object.fromEntries(fields.map(([, values], at) => [`f${at}`, values])), {
-      noNullPrototype: true,
-    }),
-  ]),
-  typed: fc.oneof(
-    { maxDepth: 3 },
-    tie('leaf'),
-    tie('record'),
-    tie('typed').map(([items, values]) => [
-      { type: 'array', items },
-      fc.array(values, { maxLength: 3 }),
-    ]),
-    tie('typed').map(([type, values]) => [
-      { type: 'map', values: type },
-      values.map(value => ({ 'a"': value, b: value })),
-    ]),
-    fc
-      .oneof(tie('leaf'), tie('record'))
-      .map(([type, values]) => [['null', type], fc.option(values)]),
-  ),
-}))
-const sample = typed.chain(([schema, values]) => {
-  let names = 0
-  return fc.tuple(
-    fc.constant(JSON.parse(JSON.stringify(schema).replaceAll('?', () => `n.T${names++}`))),
-    values,
-  )
-})
-const plain = value =>
-  Buffer.isBuffer(value)
-    ? value.toString('base64')
-    : Array.isArray(value)
-      ? value.map(plain)
-      : typeof value === 'object' && value !== null
-        ? Object.fromEntries(Object.entries(value).map(([key, each]) => [key, plain(each)]))
-        : value
-
-test('decodes Avro written by avsc', () => {
-  fc.assert(
-    fc.property(sample, ([schema, value]) => {
-      expect(JSON.parse(avro(schema, avsc.Type.forSchema(schema).toBuffer(value)))).toEqual(
-        plain(value),
-      )
-    }),
-    seeded,
-  )
-})
-
-test('any schema with any bytes gives JSON or a DecodeError', () => {
-  const broken = fc.record({
-    type: fc.constantFrom('record', 'enum', 'fixed', 'map', 'bytes', 'long'),
-    name: fc.jsonValue(),
-    fields: fc.jsonValue(),
-    size: fc.jsonValue(),
-    scale: fc.jsonValue(),
-    logicalType: fc.constantFrom('decimal', 'date', 'timestamp-nanos'),
-  })
-  const isSound = (schema: unknown, bytes: Uint8Array) => {
-    try {
-      return JSON.parse(avro(schema, bytes)) !== undefined
-    } catch (error) {
-      return error instanceof DecodeError
-    }
-  }
-  fc.assert(
-    fc.property(
-      fc.oneof(
-        sample.map(([schema]) => schema),
-        broken,
-        fc.jsonValue(),
-      ),
-      fc.uint8Array(),
-      (schema, bytes) => {
-        expect(isSound(schema, bytes)).toBe(true)
-        expect(() => JSON.parse(rawFields(bytes))).not.toThrow()
-      },
-    ),
-    { ...seeded, numRuns: 300 },
-  )
-})
-
-test.each([
-  ['long', long(7314510714175488123n), '7314510714175488123'],
-  ['long', long(-(2n ** 63n)), '-9223372036854775808'],
-  ['float', Buffer.from('cdcccc3d', 'hex'), '0.1'],
-  ['double', Buffer.from('000000000000f87f', 'hex'), '"NaN"'],
-  [{ type: 'bytes', logicalType: 'decimal', scale: 2 }, Buffer.of(6, 0x01, 0xe7, 0xe4), '1249.00'],
-  [{ type: 'bytes', logicalType: 'decimal', scale: 3 }, Buffer.of(2, 0xfb), '-0.005'],
-  [{ type: 'int', logicalType: 'date' }, long(20_000n), '"2024-10-04"'],
-  [{ type: 'long', logicalType: 'timestamp-micros' }, long(-1n), '"1969-12-31T23:59:59.999999Z"'],
-  [{ type: 'long', logicalType: 'timestamp-millis' }, long(2n ** 62n), '4611686018427387904'],
-  [{ type: 'array', items: 'int' }, Buffer.of(3, 4, 2, 4, 2, 6, 0), '[1,2,3]'],
-])('Avro decoding preserves precision and supports logical types (%#)', (schema, bytes, json) => {
-  expect(avro(schema, bytes)).toBe(json)
-})
-
-test('unbounded Avro data is rejected, and names in a schema are never evaluated', () => {
-  expect(() => avro({ type: 'array', items: 'null' }, long(2n ** 60n))).toThrow(/more than 2 MB/)
-  const loop = { type: 'record', name: 'L', namespace: 'n', fields: [{ name: 'next', type: 'L' }] }
-  expect(() => avro(loop, Buffer.of())).toThrow(/nested more than 200 deep/)
-  const name = '");throw 1;//'
-  expect(
-    JSON.parse(avro({ type: 'record', name, fields: [{ name, type: 'null' }] }, Buffer.of())),
-  ).toEqual({ [name]: null })
-})
 
 const field = (name: string, number: number, type: number, more = {}) => ({
   name,
@@ -185,6 +54,17 @@ const orderFile = {
     },
   ],
 }
+const orderText = `syntax = "proto3";
+  package shop;
+  import "money.proto";
+  import "google/protobuf/timestamp.proto";
+  message Order {
+    int64 order_id = 1;
+    Money total = 2;
+    google.protobuf.Timestamp at = 3;
+    repeated Order parts = 4;
+    message Note { string text = 1; }
+  }`
 const descriptor = (file: object) =>
   Buffer.from(
     toBinary(FileDescriptorProtoSchema, create(FileDescriptorProtoSchema, file)),
@@ -242,13 +122,12 @@ test('loads Avro, Protobuf and JSON schemas with references from a registry, by 
       schema: '["null","Colour"]',
       references: [{ name: 'Colour', subject: 'colour', version: 1 }],
     },
-    '/r/subjects/colour/versions/1?deleted=true&': {
+    '/r/subjects/colour/versions/1?deleted=true': {
       schema: '{"type":"enum","name":"Colour","symbols":["RED"]}',
     },
-    '/r/schemas/ids/2': { ...protobuf, schema: 'syntax = "proto3";' },
-    '/r/schemas/ids/2?format=serialized': protobuf,
+    '/r/schemas/ids/2': { ...protobuf, schema: orderText },
     [`/r/schemas/guids/${guid}`]: protobuf,
-    '/r/subjects/a%2Fb/versions/2?deleted=true&format=serialized': {
+    '/r/subjects/a%2Fb/versions/2?deleted=true': {
       schema: descriptor(moneyFile),
     },
     '/r/schemas/ids/3': { schemaType: 'JSON', schema: '{}' },
@@ -296,18 +175,18 @@ test('registry errors never reveal the password, and redirects are not followed'
     '/r/schemas/ids/3': response => response.end('<html>'),
     '/r/schemas/ids/4': { schema: ' '.repeat(1_100_000) },
     '/r/schemas/ids/5': { schema: '"string"' },
-    '/r/schemas/ids/6': { schemaType: 'PROTOBUF', schema: 'syntax = "proto3";' },
+    '/r/schemas/ids/6': { schemaType: 'PROTOBUF', schema: 'message {' },
   })
   const problems = []
   for (const id of [1, 2, 3, 4, 5, 6, 7])
     problems.push((await decoded(registry, framed(id, Buffer.of(99)))).problem)
   expect(problems).toEqual([
     'The schema 1 cannot be used: the registry responded with status 302, and redirects are not followed.',
-    'The schema 2 cannot be used: "A" has no list of fields.',
+    'The schema 2 cannot be used: record A needs "fields", an array of objects.',
     "The schema 3 cannot be used: the registry's response is not JSON.",
-    'The schema 4 cannot be used: it is larger than 1 MB.',
+    "The schema 4 cannot be used: the registry's response is larger than 1 MB.",
     'The data does not match schema 5: it ends in the middle of a field.',
-    expect.stringContaining('the registry does not return descriptors'),
+    expect.stringMatching(/^The schema 6 cannot be used: .*line 1/),
     'The schema 7 is not in the registry.',
   ])
   expect(registry.asked.map(([url]) => url)).not.toContain('/elsewhere')
@@ -324,7 +203,7 @@ test('a schema has at most 50 references', async () => {
     version,
   }))
   const referred = references.map(({ version }) => [
-    `/r/subjects/s/versions/${version}?deleted=true&`,
+    `/r/subjects/s/versions/${version}?deleted=true`,
     { schema: '"int"' },
   ])
   const registry = await registryOf({
@@ -342,26 +221,72 @@ test('records that each appear to reference a different schema cause at most 50 
   expect(registry.asked).toHaveLength(50)
 })
 
+test('an external schema is cached once it exists, but its absence is not', async () => {
+  const responses = {}
+  const registry = await registryOf(responses)
+  const schemas = new Schemas(registry)
+  const format = async () => (await schemas.get({ by: 'id', name: '1' }, null)).format
+  expect(await format()).toBe('none')
+  responses['/r/schemas/ids/1'] = { schema: '"int"' }
+  expect([await format(), await format()]).toEqual(['avro', 'avro'])
+  expect(registry.asked).toHaveLength(2)
+})
+
+function directoryOf(files: Record<string, string | Uint8Array>): string {
+  const directory = mkdtempSync(join(tmpdir(), 'schemas-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true })
+    writeFileSync(join(directory, name), content)
+  }
+  return directory
+}
+
 test('loads schemas from a directory by ID and by topic', async () => {
-  const schemaDir = mkdtempSync(join(tmpdir(), 'schemas-'))
-  onTestFinished(() => rmSync(schemaDir, { recursive: true }))
-  const files = {
+  const schemaDir = directoryOf({
     '7.avsc': '"int"',
     '8.desc': 'broken',
-    '9.proto': '',
+    'blobs-value.avsc': '"bytes"',
+    'orders-value.proto': 'ignored',
     'orders-value.desc': descriptorSet,
     'notes-value@shop.Order.Note.desc': descriptorSet,
-  }
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(schemaDir, name), content)
+  })
   expect((await decoded({ schemaDir }, framed(7, Buffer.of(6)))).json).toBe('3')
   expect((await decoded({ schemaDir }, Buffer.from(order))).json).toBe(orderJson)
   expect((await decoded({ schemaDir }, note, { topic: 'notes' })).json).toBe('{"text":"hi"}')
   expect((await decoded({ schemaDir }, framed(8), { topic: 'a' })).problem).toMatch(
     /^The schema 8 cannot be used/,
   )
-  expect((await decoded({ schemaDir }, framed(9), { topic: 'a' })).problem).toMatch(
-    /compile it with protoc/,
-  )
+  expect((await decoded({ schemaDir }, Buffer.of(2, 255), { topic: 'blobs' })).json).toBe('"/w=="')
+})
+
+test('loads .proto files and their imports from a directory', async () => {
+  const schemaDir = directoryOf({
+    'orders-value.proto': `\ufeff${orderText.replaceAll('\n', ' // comment\r\n')}`,
+    'notes-value@shop.Order.Note.proto': orderText,
+    'money.proto': 'import public "shop/types.proto";',
+    'shop/types.proto': 'syntax = "proto3"; package shop; message Money { int64 cents = 1; }',
+  })
+  expect((await decoded({ schemaDir }, Buffer.from(order))).json).toBe(orderJson)
+  expect((await decoded({ schemaDir }, note, { topic: 'notes' })).json).toBe('{"text":"hi"}')
+})
+
+const importChain = Array.from({ length: 51 }, (_, at) => [
+  `${at + 2}.proto`,
+  `import "${at + 3}.proto";`,
+])
+
+test.each([
+  [/2.proto is invalid: .*line 1/, { '2.proto': 'message {' }],
+  [/2.proto has an import with "\.\."/, { '2.proto': 'import "shop/../3.proto";' }],
+  [/2.proto is larger than 1 MB/, { '2.proto': ' '.repeat(1_000_001) }],
+  [/1.proto has more than 50 imports/, Object.fromEntries(importChain)],
+  [/is undefined.*2.proto/, {}],
+  [/is undefined/, { '2.proto': 'import "2.proto";' }],
+])('reports an unusable import: %s', async (problem, files) => {
+  const main = 'import "2.proto"; message A { optional B b = 1; }'
+  const schemaDir = directoryOf({ '1.proto': main, ...files })
+  expect((await decoded({ schemaDir }, framed(1))).problem).toMatch(problem)
 })
 
 test('a missing schema shows its ID and the raw fields, and a long is not taken for a schema ID', async () => {

@@ -1,13 +1,14 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymous, siblingModuleUrl } from '@trimaran/common'
+import { anonymous, must, siblingModuleUrl } from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
+import { Settings } from '@trimaran/metadata'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../inner/connections.ts'
-import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+import type { Chunk, FromWorker, Head, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchdogIntervalMs = 5000
@@ -41,6 +42,7 @@ function createWorkerData(
       isAlwaysOn,
       schemaRegistryUrl,
       schemaDir,
+      schemasTopic: new Settings(config.properties).text('schema.registry.topic') || '_schemas',
     },
     policy: {
       admits,
@@ -53,6 +55,7 @@ function createWorkerData(
     memory: sessions,
     mechanisms,
     bootstrapServers: formatAddress(endpoint ?? anyBroker),
+    hasRegistry: host.registry !== null,
   }
 }
 
@@ -155,12 +158,18 @@ export class ConsoleThread {
     try {
       if (message.kind === 'dial')
         serveConnection({ config, host, listenerName: consoleConfig.listenerName }, message)
+      else if (message.kind === 'registry') this.#forwardToRegistry(message)
       else if (message.kind === 'memory') this.#sessions = message.memory
       else if (message.kind === 'internalError')
         logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
     } catch (err) {
       logEvent('error', 'console request failed', { err })
     }
+  }
+
+  #forwardToRegistry({ identity, request, port }: RegistryMessage): void {
+    const registry = must(this.#node.host.registry, 'the schema registry is disabled')
+    void registry.request(identity, request).then(response => port.postMessage(response))
   }
 
   async #forward(request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {

@@ -2,17 +2,21 @@
  * The console's worker thread. An infinite loop or an unhandled error here terminates only this
  * thread.
  */
-import { type MessagePort, parentPort, workerData } from 'node:worker_threads'
+import { once } from 'node:events'
+import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assets } from '@trimaran/console/assets'
 import { isBuffered, type HttpRequest } from '@trimaran/console/exchange'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
+import type { RegistryResponse } from '@trimaran/registry/exchange'
+import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
 import { connect, yieldToClients } from '../../inner/dial.ts'
 import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
 
-const { settings, policy, memory, mechanisms, bootstrapServers } = workerData as WorkerData
+const { settings, policy, memory, mechanisms, bootstrapServers, hasRegistry } =
+  workerData as WorkerData
 const parent = must(parentPort, 'the console must run in a worker thread')
 const send = (message: FromWorker): void => parent.postMessage(message)
 
@@ -21,6 +25,23 @@ const observer: Identity = {
   principal: 'User:trimaran-console',
   address: '127.0.0.1',
   ceiling: null,
+}
+
+function registryTransport({ principal, address, ceiling }: Identity): RegistryTransport {
+  const identity = { principal, address, ceiling }
+  return async (request, signal) => {
+    const { port1: responses, port2: port } = new MessageChannel()
+    parent.postMessage({ kind: 'registry', identity, request, port } satisfies FromWorker, [port])
+    try {
+      const [response] = await once(responses, 'message', { signal })
+      return response as RegistryResponse
+    } catch (error) {
+      if (signal?.aborted !== true) throw error
+      throw new RegistryClientError('unreachable', 'the request to the schema registry timed out')
+    } finally {
+      responses.close()
+    }
+  }
 }
 
 const router = new Router({
@@ -35,6 +56,7 @@ const router = new Router({
     const caller = { principal, address, ceiling, isObserver: identity === observer }
     return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, caller) }
   },
+  builtInRegistry: identity => (hasRegistry ? registryTransport(identity) : null),
   async logIn(account, address) {
     let login: Login | null = null
     const caller = { principal: null, address, ceiling: [], isObserver: false }

@@ -8,7 +8,9 @@ import type { HttpRequest, HttpResponse } from '@trimaran/console/exchange'
 import type { SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
+import type { RegistryRequest } from '@trimaran/registry/exchange'
 import type { DialMessage } from '../../inner/dial.ts'
+import type { RegistryIdentity } from '../../registry/service.ts'
 
 export interface WorkerData {
   readonly settings: ConsoleSettings
@@ -17,6 +19,15 @@ export interface WorkerData {
   readonly mechanisms: ConsoleConfig['mechanisms']
   /** The bootstrap address of the console's Kafka clients. */
   readonly bootstrapServers: string
+  readonly hasRegistry: boolean
+}
+
+/** A user's request to the node's schema registry. `port` receives the response. */
+export interface RegistryMessage {
+  readonly kind: 'registry'
+  readonly identity: RegistryIdentity
+  readonly request: RegistryRequest
+  readonly port: MessagePort
 }
 
 export type ToWorker =
@@ -25,6 +36,7 @@ export type ToWorker =
 
 export type FromWorker =
   | DialMessage
+  | RegistryMessage
   | { readonly kind: 'memory'; readonly memory: SessionStore }
   | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
