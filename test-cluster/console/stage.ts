@@ -5,6 +5,7 @@
 import { type LocalCluster, startCluster } from 'trimaran'
 import type { Browser } from 'playwright-core'
 import { fillWithSample } from './sample.ts'
+import { registerSampleSchemas } from './sample-schemas.ts'
 import { launch, Viewer } from './viewer.ts'
 
 export interface Stage extends AsyncDisposable {
@@ -16,9 +17,10 @@ export interface Stage extends AsyncDisposable {
 
 export async function setStage(): Promise<Stage> {
   await using stack = new AsyncDisposableStack()
-  const cluster = stack.use(await startCluster({ nodes: 3, console: true }))
+  const cluster = stack.use(await startCluster({ nodes: 3, console: true, registry: true }))
   const browser = stack.use(await launch())
   await fillWithSample(cluster)
+  await registerSampleSchemas(cluster.registryUrl)
   const viewer = await Viewer.at(browser, cluster.consoleLink(1))
   const kept = stack.move()
   return { cluster, browser, viewer, [Symbol.asyncDispose]: () => kept.disposeAsync() }

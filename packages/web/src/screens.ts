@@ -8,6 +8,7 @@ export const sections = [
   ['', 'Overview'],
   ['why', 'Why'],
   ['topics', 'Topics'],
+  ['schemas', 'Schemas'],
   ['groups', 'Groups'],
   ['nodes', 'Nodes'],
   ['clients', 'Clients'],
@@ -28,6 +29,9 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   'topics/:topic/:tab?': lazy(async () => (await import('./topics/topic.tsx')).Topic),
   nodes: lazy(async () => (await import('./nodes/nodes.tsx')).Nodes),
   'nodes/:id/:tab?': lazy(async () => (await import('./nodes/node.tsx')).Node),
+  // Schemas
+  schemas: lazy(async () => (await import('./schemas/schemas.tsx')).Schemas),
+  'schemas/:subject': lazy(async () => (await import('./schemas/subject.tsx')).Subject),
   // Groups, Clients, Reassignments and Access
   groups: lazy(async () => (await import('./groups/groups.tsx')).Groups),
   'groups/:id': lazy(async () => (await import('./groups/group.tsx')).Group),

@@ -33,6 +33,9 @@ walk(
         /salaries|has failed|Internal error|Page not found/,
       )
     }
+    await viewer.open('#/schemas')
+    await viewer.sees('No schema registry is configured')
+    await viewer.sees('schema.registry.listener=')
     await viewer.open('#/topics/orders/records')
     await viewer.sees('for bob')
     await viewer.open('#/topics/salaries/records')

@@ -25,6 +25,7 @@ const Records = lazy(async () => (await import('../records/records.tsx')).Record
 const Replicas = lazy(async () => (await import('./replicas.tsx')).Replicas)
 const GroupList = lazy(async () => (await import('../groups/groups.tsx')).GroupList)
 const Producers = lazy(async () => (await import('../clients/transactions.tsx')).TopicProducers)
+const SubjectList = lazy(async () => (await import('../schemas/schemas.tsx')).SubjectList)
 const Settings = lazy(async () => (await import('../settings/settings.tsx')).Settings)
 const Acls = lazy(async () => (await import('../access/acls.tsx')).Acls)
 const WhyTab = lazy(async () => (await import('../why/why.tsx')).WhyTab)
@@ -77,6 +78,7 @@ const tabs: readonly (readonly [
   ['traffic', 'Traffic', topic => <Traffic topic={topic} />],
   ['groups', 'Groups', ({ name }) => <GroupList topic={name} />],
   ['producers', 'Producers', ({ name }) => <Producers topic={name} />],
+  ['schemas', 'Schemas', ({ name }) => <SubjectList topic={name} />],
   ['settings', 'Settings', ({ name }) => <Settings of="topic" name={name} />],
   ['access', 'Access', ({ name }) => <Acls topic={name} />],
   ['why', 'Why', ({ name }) => <WhyTab topic={name} />],
