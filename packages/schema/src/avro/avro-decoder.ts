@@ -126,7 +126,7 @@ class AvroReader {
     for (let shift = 0n; shift < 70n; shift += 7n) {
       const byte = this.#bytes[this.#at++] ?? this.#throwTruncated()
       raw |= BigInt(byte & 0x7f) << shift
-      if (byte < 0x80) return BigInt.asIntN(64, (raw >> 1n) ^ -(raw & 1n))
+      if (byte < 0x80 && raw >> 64n === 0n) return (raw >> 1n) ^ -(raw & 1n)
     }
     throw new SchemaError(`the number before byte ${this.#at} has more than 64 bits`)
   }

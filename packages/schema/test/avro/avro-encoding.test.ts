@@ -233,3 +233,8 @@ test('encoding limits depth, output and backtracking', () => {
   const ambiguous = single(['Order', { ...single(['Order', 'B']), name: 'B' }])
   expect(() => parse(ambiguous).encode(nested(60))).toThrow('more than 4000000 steps')
 })
+
+test('decoding rejects a 10-byte number that overflows, instead of truncating it', () => {
+  const bytes = Buffer.from('80808080808080808004', 'hex')
+  expect(() => parse('long').decode(bytes)).toThrow('more than 64 bits')
+})
