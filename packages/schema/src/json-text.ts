@@ -3,6 +3,17 @@
  * change a schema's stored text and therefore its GUID.
  */
 import { schemaDepthMax, SchemaError } from './format.ts'
+import { LimitCounter } from './limit-counter.ts'
+
+/** An object takes up to 1 KB once loaded. A realistic schema of 1 MB has fewer than 60,000. */
+const containersMax = 100_000
+
+/** Returns the counter that a schema shares with its references. */
+export const createContainerCounter = (): LimitCounter =>
+  new LimitCounter(
+    containersMax,
+    `the schema and its references have more than ${containersMax} JSON objects and arrays`,
+  )
 
 /** A number as it was written. */
 export class JsonNumber {
@@ -21,6 +32,8 @@ interface ParseOptions {
   readonly allowsComments?: boolean
   /** The maximum nesting of arrays and objects. Defaults to `schemaDepthMax`. */
   readonly depthMax?: number
+  /** Limits the number of objects and arrays, which is unlimited by default. */
+  readonly containers?: LimitCounter
 }
 
 interface PrintOptions {
@@ -38,12 +51,14 @@ class JsonParser {
   readonly #text: string
   readonly #allowsComments: boolean
   readonly #depthMax: number
+  readonly #containers: LimitCounter | undefined
   #position = 0
 
   constructor(text: string, options: ParseOptions) {
     this.#text = text.startsWith('\uFEFF') ? text.slice(1) : text
     this.#allowsComments = options.allowsComments ?? false
     this.#depthMax = options.depthMax ?? schemaDepthMax
+    this.#containers = options.containers
   }
 
   parse(): JsonValue {
@@ -59,6 +74,7 @@ class JsonParser {
       if (depth >= this.#depthMax) {
         throw this.#error(`it is nested more than ${this.#depthMax} levels deep`)
       }
+      this.#containers?.spend()
       this.#position++
       return first === '{' ? this.#object(depth + 1) : this.#array(depth + 1)
     }

@@ -1,4 +1,4 @@
-import { SchemaError } from '../format.ts'
+import { LimitCounter } from '../limit-counter.ts'
 
 /**
  * Every type in a namespace repeats it in its full name, so long names would multiply the memory
@@ -13,26 +13,11 @@ export const valueDepthMax = 200
 export const outputBytesMax = 2_000_000
 
 /** Bounds work that unions and named types can make quadratic or exponential. */
-export class StepBudget {
-  readonly #stepsMax: number
-  readonly #activity: string
-  #steps = 0
-
+export class StepBudget extends LimitCounter {
   constructor(stepsMax: number, activity: string) {
-    this.#stepsMax = stepsMax
-    this.#activity = activity
-  }
-
-  get spent(): number {
-    return this.#steps
-  }
-
-  spend(steps = 1): void {
-    this.#steps += steps
-    if (this.#steps <= this.#stepsMax) return
-    throw new SchemaError(
-      `${this.#activity} takes more than ${this.#stepsMax} steps; ` +
-        `use fewer or smaller unions and records`,
+    super(
+      stepsMax,
+      `${activity} takes more than ${stepsMax} steps; use fewer or smaller unions and records`,
     )
   }
 }

@@ -4,6 +4,7 @@
  */
 import { schemaDepthMax, SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
+import type { LimitCounter } from '../limit-counter.ts'
 import { readDefault, validateDefaults } from './avro-defaults.ts'
 import { nameLengthMax } from './avro-limits.ts'
 import { describeValue } from './avro-messages.ts'
@@ -67,9 +68,9 @@ export interface AvroDocument {
 export function parseDocument(
   text: string,
   defined: Map<string, NamedType>,
-  { isStrict }: { readonly isStrict: boolean },
+  { isStrict, containers }: { readonly isStrict: boolean; readonly containers: LimitCounter },
 ): AvroDocument {
-  const json = parseJson(text, { allowsComments: true, depthMax: jsonDepthMax })
+  const json = parseJson(text, { allowsComments: true, depthMax: jsonDepthMax, containers })
   return new AvroParser(defined, isStrict).parse(json)
 }
 

@@ -5,6 +5,7 @@ import {
   SchemaError,
   type SchemaSource,
 } from '../format.ts'
+import { createContainerCounter } from '../json-text.ts'
 import { findIncompatibilities } from './avro-compatibility.ts'
 import { decodeAvro } from './avro-decoder.ts'
 import { encodeAvro } from './avro-encoder.ts'
@@ -21,21 +22,27 @@ interface ParsedAvro extends ParsedSchema {
 /** @throws SchemaError */
 export function parseAvro({ text, references, isRegistered = false }: SchemaSource): ParsedAvro {
   const defined = new Map<string, NamedType>()
+  const containers = createContainerCounter()
   for (const reference of references) {
     try {
-      parseDocument(reference.text, defined, { isStrict: false })
+      parseDocument(reference.text, defined, { isStrict: false, containers })
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error
       const message = `the reference ${describeValue(reference.name)} is invalid: ${error.message}`
       throw new SchemaError(message, { cause: error })
     }
   }
-  const document = parseDocument(text, new Map(defined), { isStrict: !isRegistered })
+  const document = parseDocument(text, new Map(defined), { isStrict: !isRegistered, containers })
   const schema = new AvroSchema(document)
   if (isRegistered || !document.hasForwardReferences) return schema
   // The stored text defines each type at its first use, where it could exceed the depth limit or
   // shadow a type in the null namespace.
-  const stored = new AvroSchema(parseDocument(schema.canonical(), defined, { isStrict: false }))
+  const stored = new AvroSchema(
+    parseDocument(schema.canonical(), defined, {
+      isStrict: false,
+      containers: createContainerCounter(),
+    }),
+  )
   if (stored.equivalenceKey() === schema.equivalenceKey()) return schema
   throw new SchemaError(
     'a type without a namespace has the same name as one that is used before its definition; ' +

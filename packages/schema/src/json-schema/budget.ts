@@ -1,6 +1,7 @@
 import { Pattern, PatternError } from '@trimaran/common/patterns'
 import { SchemaError } from '../format.ts'
 import type { JsonValue } from '../json-text.ts'
+import { LimitCounter } from '../limit-counter.ts'
 import { excerpt, valueKey } from './values.ts'
 
 /** A step, such as reading a character, takes up to about 100 ns, so this is a few seconds. */
@@ -10,22 +11,14 @@ const stepsMax = 30_000_000
 export const costs = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
 
 /** Bounds one operation on a schema, and performs the work whose cost depends on the input. */
-export class Budget {
-  readonly #operation: string
+export class Budget extends LimitCounter {
   readonly #patterns = new Map<string, Pattern>()
-  #steps = 0
 
   constructor(operation: string) {
-    this.#operation = operation
-  }
-
-  spend(steps: number): void {
-    this.#steps += steps
-    if (this.#steps > stepsMax)
-      throw new SchemaError(
-        `${this.#operation} takes more than ${stepsMax} steps; ` +
-          'use fewer alternatives or simpler patterns',
-      )
+    super(
+      stepsMax,
+      `${operation} takes more than ${stepsMax} steps; use fewer alternatives or simpler patterns`,
+    )
   }
 
   keyOf(value: JsonValue): string {
@@ -63,7 +56,7 @@ export class Budget {
   }
 
   #compile(source: string): Pattern {
-    const pattern = new Pattern(source, stepsMax - this.#steps, 'ecmascript')
+    const pattern = new Pattern(source, stepsMax - this.spent, 'ecmascript')
     this.spend((pattern.size + source.length) * costs.patternState)
     this.spend((source.match(/\\p/gi)?.length ?? 0) * costs.unicodeClass)
     this.#patterns.set(source, pattern)

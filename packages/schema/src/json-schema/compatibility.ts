@@ -57,8 +57,7 @@ export function findIncompatibilities(
   return [
     {
       path: '$',
-      problem:
-        `the ${reader} schema does not accept a recursive alternative ` + `of the ${writer} schema`,
+      problem: `the ${reader} schema does not accept a recursive alternative of the ${writer} schema`,
       fix: 'restore the alternatives of the old schema',
     },
   ]

@@ -7,7 +7,8 @@ import {
   SchemaError,
   type SchemaSource,
 } from '../format.ts'
-import { type JsonValue, parseJson, printJson } from '../json-text.ts'
+import { createContainerCounter, type JsonValue, parseJson, printJson } from '../json-text.ts'
+import type { LimitCounter } from '../limit-counter.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { loadSchema } from './loader.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -19,19 +20,20 @@ const storedText = { depthMax: 500 }
 
 export function parseJsonSchema(source: SchemaSource): ParsedSchema {
   const isRegistered = source.isRegistered ?? false
-  const json = parseJson(source.text, isRegistered ? storedText : {})
+  const containers = createContainerCounter()
+  const json = parseJson(source.text, isRegistered ? { ...storedText, containers } : { containers })
   const references = new Map(
-    source.references.map(({ name, text }) => [name, parseReference(name, text)]),
+    source.references.map(({ name, text }) => [name, parseReference(name, text, containers)]),
   )
   return new JsonSchema(loadSchema(json, references, isRegistered))
 }
 
-function parseReference(name: string, text: string): JsonValue {
+function parseReference(name: string, text: string, containers: LimitCounter): JsonValue {
   try {
-    return parseJson(text, storedText)
+    return parseJson(text, { ...storedText, containers })
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
-    throw new SchemaError(`the reference ${excerpt(name)} has ${error.message}`)
+    throw new SchemaError(`the reference ${excerpt(name)} cannot be loaded: ${error.message}`)
   }
 }
 

@@ -6,8 +6,6 @@ import { annotations, type Draft, draftOf, isSchema, type Syntax, syntaxOf } fro
 import { type Resource, SchemaNode, type Subschemas } from './schema-node.ts'
 import { excerpt, shorten } from './values.ts'
 
-/** Each takes under 1 KB. A realistic schema of 1 MB, the size of a batch, has about 20,000. */
-const subschemasMax = 100_000
 /** Confluent's registry also assumes this draft if `$schema` is missing or unknown. */
 const defaultDraft: Draft = 7
 /** Makes relative names resolvable in a document without an absolute `$id`. */
@@ -42,8 +40,10 @@ class Loader {
     }
     const [path] = splitUri(name)
     const uri = this.#absolute(path, scope.uri)
-    const node = this.#load(json, this.#addResource(json, { ...scope, uri }, null), `${path}#`)
-    this.#resources.set(path, node.resource).set(uri, node.resource)
+    const resource = this.#addResource(json, { ...scope, uri }, null)
+    // Boolean schemas share their nodes, so `node.resource` can belong to another document.
+    const node = this.#load(json, resource, `${path}#`)
+    this.#resources.set(path, resource).set(uri, resource)
     return node
   }
 
@@ -84,10 +84,6 @@ class Loader {
   #load(json: JsonObject | boolean, outer: Resource, location: string): SchemaNode {
     const known = this.#nodesByJson.get(json)
     if (known !== undefined) return known
-    if (this.#nodes.length === subschemasMax)
-      throw new SchemaError(
-        `the schema and its references have more than ${subschemasMax} subschemas`,
-      )
     const resource = startsResource(json, outer) ? this.#addResource(json, outer, outer) : outer
     const node = new SchemaNode(json, new Map(), resource, location)
     this.#nodes.push(node)

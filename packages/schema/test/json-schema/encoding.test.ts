@@ -84,3 +84,9 @@ test('decoding requires JSON, but not a valid value', () => {
   expect(() => schema.decode(Buffer.from('{'))).toThrow('invalid JSON')
   expect(() => schema.decode(Buffer.of(0x22, 0xff, 0x22))).toThrow('not valid UTF-8')
 })
+
+test('a reference whose text is a boolean does not resolve to the referring schema', () => {
+  const root = { type: 'object', properties: { a: { $ref: 'any.json' }, b: true } }
+  const schema = parse(root, { 'any.json': true })
+  expect(Buffer.from(schema.encode('{"a":1}')).toString()).toBe('{"a":1}')
+})

@@ -74,7 +74,9 @@ test.each<[string, object, object?]>([
 })
 
 test('names a reference that is not JSON', () => {
-  expect(() => parse({}, { a: 'message A {}' })).toThrow('the reference "a" has invalid JSON')
+  expect(() => parse({}, { a: 'message A {}' })).toThrow(
+    'the reference "a" cannot be loaded: invalid JSON',
+  )
 })
 
 test('a registered schema stays usable despite invalid keywords and a dangling $ref', () => {
@@ -89,5 +91,5 @@ test('limits nesting, numbers and the number of subschemas', () => {
   expect(() => parse(deep)).toThrow('more than 100 levels')
   expect(parse(deep, {}, true).canonical()).toBe(deep)
   expect(() => parse(`{"maximum":${'1'.repeat(1001)}}`)).toThrow('more than 1000 characters')
-  expect(() => parse(`{"allOf":[${'{},'.repeat(99_999)}{}]}`)).toThrow('100000 subschemas')
+  expect(() => parse(`{"allOf":[${'{},'.repeat(99_999)}{}]}`)).toThrow('100000 JSON objects')
 })
