@@ -227,7 +227,7 @@ const focuses = {
   /** Nodes have several disks. The faults and checks are in `log-dirs/`. */
   logDirs: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
 
-  /** Schema registries race while leaders fail, their topic is compacted and producer IDs expire. */
+  /** Registries race while leaders fail, their topic is compacted and producer IDs expire. */
   registry: swarm => {
     const base = hurried(swarm, {
       'log.cleaner.backoff.ms': 50,

@@ -10,7 +10,7 @@ import {
   type VersionSelector,
 } from './versions.ts'
 
-/** With the longest subject and two spellings of each key, their tombstones still fit in a batch. */
+/** With the longest subject and two spellings of each key, the tombstones fit in a batch. */
 const keysPerBatchMax = 200
 
 /** A soft-deleted schema still decodes records, so its references must not be removed. */

@@ -12,7 +12,7 @@ export const subjectBytesMax = 1000
 export const referenceCountMax = 1000
 /** A schema is parsed together with its references, which takes about 30 times their size. */
 export const referencedBytesMax = 4_000_000
-/** Stored schemas that one request may parse. This takes a few seconds, during which others wait. */
+/** Stored schemas that one request may parse. Other requests wait for these few seconds. */
 export const parsedBytesPerRequestMax = 32_000_000
 /** Subjects with their own configuration, or their own mode. They need not have any versions. */
 export const settingCountMax = 50_000

@@ -50,7 +50,7 @@ export class TopicReader {
   readonly #events: ReaderEvents
   #running: Promise<unknown> = Promise.resolve()
   #next: Promise<void> | null = null
-  /** An interrupted load. It resumes only on the same leader, since replicas compact independently. */
+  /** An interrupted load resumes only on the same leader: replicas compact independently. */
   #loading: { readonly view: View; readonly leaderEpoch: number } | null = null
 
   constructor(topic: SchemaTopic, events: ReaderEvents) {
