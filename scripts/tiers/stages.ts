@@ -77,9 +77,9 @@ export const purePackages =
   'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,diagnostics,broker}/test/**/*'
 const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
 const slowServer =
-  'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent}'
+  'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent,registry/*}'
 const slowLibrary =
-  'packages/{client,testkit}/test/{producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
+  'packages/{client,listener,registry,testkit}/test/{connection-limits,store,registry,producer,transactional-producer,testkit-*,cluster-clock,cluster-faults,voters}'
 const slowCli =
   'packages/{cli,kafka-scripts,perf}/test/{cluster-here,cluster-operations,find-cluster,perf,perf-commands,quorum-recover,server,secure-tools}'
 const corruption = 'test-cluster/hostile/{corruption,quorum-corruption}'
