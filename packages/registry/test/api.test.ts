@@ -14,6 +14,10 @@ test('a schema has one ID in all subjects, which it lists (kafka-ui#1701)', asyn
   expect(await add('a', nth(1))).toMatchObject({ id: 1, version: 1 })
   expect(await add('b%2Fc', nth(2))).toMatchObject({ id: 2, version: 1 })
   expect(await call('GET /schemas/ids/2/subjects')).toEqual(['a', 'b/c'])
+  expect(await call('GET /schemas/ids/2?subject=b%2Fc')).toMatchObject({
+    subject: 'b/c',
+    version: 1,
+  })
   expect(await call('GET /subjects/?offset=1&limit=-1')).toEqual(['b/c'])
   expect(await call('GET /schemas?latestOnly=True')).toMatchObject([{ id: 2 }, { id: 2 }])
 })

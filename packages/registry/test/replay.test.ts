@@ -78,7 +78,10 @@ test('of two stored schemas with one ID, the second gets a new ID when registere
   ])
   expect(warnings).toEqual([expect.stringMatching(/contexts/), expect.stringMatching(/ID 1/)])
   expect(await call('GET /schemas/ids/1')).toMatchObject(nth(1))
+  expect(await call('GET /subjects/b/versions/latest')).toEqual(failure(50001, /Register/))
+  expect(await call('GET /subjects/b/versions/1')).toMatchObject(nth(2))
   expect(await add('b', nth(2))).toMatchObject({ id: 2 })
+  expect(await call('GET /subjects/b/versions/latest')).toMatchObject({ id: 2 })
 })
 
 test.for([0, 100])(

@@ -16,7 +16,7 @@ import {
   updateConfig,
   updateMode,
 } from '../core/settings.ts'
-import { requireVersions, selectVersion } from '../core/versions.ts'
+import { describeVersion, requireVersions, selectVersion } from '../core/versions.ts'
 import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
 import { type Input, requireValidSubject, withoutContext } from './input.ts'
 
@@ -78,10 +78,17 @@ function requireSchema(version: Version | undefined, name: string): Version {
 }
 
 const byId: Handler<Version> = ({ state }, input) => {
-  // The subject only selects a context, in which the ID would mean another schema.
+  // The subject can name a context, in which the ID would mean another schema.
   withoutContext(input.query.get('subject') ?? '')
   const id = input.parameter('id')
   return requireSchema(/^\d+$/.test(id) ? state.byId.first(Number(id)) : undefined, id)
+}
+
+const getSchemaById: Handler = (catalog, input) => {
+  const found = byId(catalog, input)
+  const subject = input.query.get('subject')
+  const use = catalog.state.versions(subject ?? '', true).find(each => each.id === found.id)
+  return { subject: use?.subject, version: use?.version, ...schemaJson(catalog, input, found) }
 }
 
 const byGuid: Handler<Version> = ({ state }, input) =>
@@ -89,7 +96,14 @@ const byGuid: Handler<Version> = ({ state }, input) =>
 
 const byVersion: Handler<Version> = ({ state }, input) => {
   const { subject, version } = input
-  return selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
+  const found = selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
+  // Producers would write this ID into records. References use a version number, and no ID.
+  if (version === 'latest' && !state.ownsId(found))
+    throw new RegistryError(
+      'storeFailed',
+      `ID ${found.id} of ${describeVersion(found)} belongs to a different schema, because two registries assigned it. Register that version again to get a new ID.`,
+    )
+  return found
 }
 
 const byContent: Handler<Version> = (catalog, input) =>
@@ -193,7 +207,7 @@ export const routes: Readonly<Record<string, Route>> = {
 
   'GET /schemas': read(listSchemas),
   'GET /schemas/types': immutable(() => schemaTypes),
-  'GET /schemas/ids/:id': immutable(show(byId, schemaJson)),
+  'GET /schemas/ids/:id': immutable(getSchemaById),
   'GET /schemas/ids/:id/schema': immutable(show(byId, schemaText)),
   'GET /schemas/ids/:id/subjects': read((catalog, input) =>
     input.page(unique(versionsWithId(catalog, input).map(each => each.subject))),

@@ -14,8 +14,8 @@ import { versionKey } from './records.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion } from './versions.ts'
 
-/** The total source size of cached schemas, which take up to 100 times as much memory. */
-const cachedBytesMax = 1_000_000
+/** The total source size of cached schemas, which take up to 250 times as much memory. */
+const cachedBytesMax = 500_000
 const cacheEntryOverheadBytes = 500
 
 /** Hashes that identify a schema's spellings, and are small enough to keep for every version. */

@@ -46,7 +46,7 @@ export function register(catalog: Catalog, request: Registration): Decision<Vers
   if (isImport)
     throw new RegistryError(
       'notPermitted',
-      `Subject '${subject}' is in import mode. Specify the schema's id, or set the mode to READWRITE.`,
+      `Subject '${subject}' is in import mode. Set the mode to READWRITE, or send an "id" in the REST request.`,
     )
   if (id !== null)
     throw new RegistryError(
@@ -152,7 +152,7 @@ function importVersion(
   if (owner !== undefined && !findSameContent(catalog, content, [owner]))
     throw new RegistryError(
       'notPermitted',
-      `ID ${id} already belongs to a different schema, ${describeVersion(owner)}. Import this schema with another ID.`,
+      `ID ${id} already belongs to a different schema, ${describeVersion(owner)}. Import into an empty registry: with another ID, existing records would be decoded with the wrong schema.`,
     )
   const version =
     typeof requested === 'number'

@@ -147,13 +147,13 @@ export class SchemaStore {
   async #readToEnd(deadlineMs: number): Promise<void> {
     const { clock } = this.#ports
     const remainingMs = deadlineMs - clock.monotonicMs()
-    if (remainingMs <= 0) throw new TransientError('other writes took too long')
+    if (remainingMs <= 0) throw new TransientError('timed out waiting for other writes')
     const isDone = await within(
       clock,
       remainingMs,
       this.#reader.readToEnd().then(() => true),
     )
-    if (isDone !== true) throw new TransientError('reading it is taking too long')
+    if (isDone !== true) throw new TransientError('the read timed out')
   }
 
   async #retry<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
