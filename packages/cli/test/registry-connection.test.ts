@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { selectRegistry } from '../src/schemas/which-registry.ts'
 import { closedPort, scratchDirectory } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 
@@ -85,6 +86,33 @@ test('TRIMARAN_COMMAND_CONFIG applies to TRIMARAN_REGISTRY_URL, but not to --reg
   vi.stubEnv('TRIMARAN_COMMAND_CONFIG', properties('basic.auth.user.info=app:a'))
   expect(await sent()).toBe('app:a')
   expect(await sent(`--registry ${url} ${trust}`)).toBe('anonymous')
+})
+
+test("TRIMARAN_REGISTRY_URL uses Kafka's credentials and CA only on a broker's host", async () => {
+  const file = write(
+    'kafka.properties',
+    'security.protocol=SASL_SSL',
+    'sasl.mechanism=PLAIN',
+    'sasl.username=kafka',
+    'sasl.password=s3cret',
+    'ssl.ca.location=ca.pem',
+  )
+  vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', brokers)
+  expect(await sent(`--command-config ${file}`)).toBe('kafka:s3cret')
+  const trusting = `--command-config ${file} ${trust}`
+  expect(await sent(`${trusting} --registry ${url}`)).toBe('anonymous')
+  expect(await sent(`${trusting} -X bootstrap.servers=other.invalid:9092`)).toBe('anonymous')
+  vi.stubEnv('TRIMARAN_REGISTRY_URL', `${url},${url.replace('https', 'http')}`)
+  expect(await sent(trusting)).toBe('anonymous')
+})
+
+test.each([
+  ['https://kafka.shop.svc:8081', true],
+  ['https://kafka.shop:8081', false],
+])('%s is on the host of a Kubernetes bootstrap service: %s', async (registry, isBuiltIn) => {
+  vi.stubEnv('TRIMARAN_BOOTSTRAP_SERVER', 'kafka.shop.svc.cluster.local:9092')
+  vi.stubEnv('TRIMARAN_REGISTRY_URL', registry)
+  expect(await selectRegistry({})).toMatchObject({ isBuiltIn })
 })
 
 const withLogin = (userInfo: string): string => `--registry ${url.replace('//', `//${userInfo}@`)}`

@@ -26,14 +26,14 @@ const withoutPrefix = (key: string): string =>
 export async function registrySecurity({
   urls,
   properties,
-  isLocal,
+  isBuiltIn,
 }: SelectedRegistry): Promise<HttpTransportOptions> {
   const usesTls = urls.some(url => /^https:/i.test(url))
   warnAboutIgnoredKeys([...properties.keys()].filter(isRegistryProperty), usesTls)
-  const local = isLocal && usesTls ? await clientSecurityOf(properties, process.env) : {}
+  const kafka = isBuiltIn && usesTls ? await clientSecurityOf(properties, process.env) : {}
   const hasTlsKeys = [...properties.keys()].some(isTlsKey)
-  const tls = usesTls && hasTlsKeys ? await loadTls(properties) : local.tls
-  return { userInfo: await readUserInfo(properties, local), tls: tls && buildTlsOptions(tls) }
+  const tls = usesTls && hasTlsKeys ? await loadTls(properties) : kafka.tls
+  return { userInfo: await readUserInfo(properties, kafka), tls: tls && buildTlsOptions(tls) }
 }
 
 function warnAboutIgnoredKeys(keys: readonly string[], usesTls: boolean): void {
@@ -62,7 +62,7 @@ async function loadTls(properties: ClientProperties): Promise<ClientTls | undefi
 /** Errors never quote a value, because a password could be under the wrong key. */
 async function readUserInfo(
   properties: ClientProperties,
-  local: ClientSecurity,
+  kafka: ClientSecurity,
 ): Promise<string | undefined> {
   const isSelected = (key: string): boolean => [userInfoKey, sourceKey].includes(withoutPrefix(key))
   const resolved = resolveClientProperties(properties, isSelected, { isStrict: true })
@@ -71,7 +71,7 @@ async function readUserInfo(
   const userInfo = read(userInfoKey)
   switch (read(sourceKey)?.toUpperCase() ?? (userInfo && 'USER_INFO')) {
     case undefined:
-      return saslUserInfo(local)
+      return saslUserInfo(kafka)
     case 'URL':
       return undefined
     case 'USER_INFO':

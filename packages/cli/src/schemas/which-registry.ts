@@ -21,8 +21,8 @@ import {
 export interface SelectedRegistry {
   readonly urls: readonly string[]
   readonly properties: ClientProperties
-  /** The registry is part of the selected local cluster, so it has the same users and CA. */
-  readonly isLocal: boolean
+  /** The registry is part of the selected cluster, so it has the same users and CA. */
+  readonly isBuiltIn: boolean
 }
 
 type Urls = readonly string[]
@@ -58,7 +58,20 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
     ...(areAmong(urls, clusterUrls) ? inherited : []),
     ...explicitProperties,
   ])
-  return { urls, properties, isLocal: areAmong(urls, localUrls) }
+  const builtInUrls = [
+    ...(localUrls ?? []),
+    ...(variableUrls ?? []).filter(url => isFromVariables && isHttpsOnBrokerHost(url, brokers)),
+  ]
+  return { urls, properties, isBuiltIn: areAmong(urls, builtInUrls) }
+}
+
+/** TLS verifies that such a registry is on a host that Kafka's credentials are meant for. */
+function isHttpsOnBrokerHost(text: string, brokers: string | undefined): boolean {
+  const url = parseRegistryUrl(text)?.url
+  const hosts = splitList(brokers).map(address => address.replace(/:\d+$/, ''))
+  // The Helm chart's registry URL omits the cluster domain.
+  const serviceNames = hosts.map(host => host.replace(/\.svc\..+/, '.svc'))
+  return url?.protocol === 'https:' && [...hosts, ...serviceNames].includes(url.hostname)
 }
 
 /** Returns null unless the cluster is running, has a registry, and is the one `brokers` names. */
