@@ -225,6 +225,10 @@ describe('produce and consume', () => {
       code: 3,
       stdout: '',
     })
+    const wrongPath = `--registry ${cluster.registryUrl}/wrong`
+    expect(await run(`${consume} --skip-undecodable ${wrongPath}`)).toMatchObject(
+      failure(1, /registry URL is correct/),
+    )
     expect(await run(consume)).toMatchObject({
       ...failure(1, /offset 1 of mixed-0/),
       stdout: '1\n',

@@ -83,21 +83,30 @@ export class RegistryClient {
     return listOf(await this.#request('GET', url), isInteger)
   }
 
-  /** Returns null if the schema does not exist. */
+  /** Returns null for any 404, because older registries have no route for GUIDs. */
   async schema(name: SchemaName, options: ReadOptions = {}): Promise<RegisteredSchema | null> {
+    return this.#fetchSchema(name, options).catch((error: unknown) => {
+      if (error instanceof RegistryClientError && error.status === 404) return null
+      throw error
+    })
+  }
+
+  async #fetchSchema(name: SchemaName, options: ReadOptions): Promise<RegisteredSchema> {
     const url =
       name.by === 'subject'
         ? versionPath(name.name, name.version ?? 'latest') + query({ deleted: options.deleted })
         : `/schemas/${name.by}s/${segment(name.name)}`
     const response = await this.#transport({ method: 'GET', url, body: '' }, options.signal)
-    if (response.status === 404) return null
     const schema = toSchema(parseResponse(response))
     return name.by === 'id' ? { ...schema, id: Number(name.name) } : schema
   }
 
-  /** Like `schema`, but also fetches the references. `signal` applies to all the requests. */
+  /**
+   * Fetches a schema and its references. `signal` applies to all the requests. Returns null only if
+   * the registry reports the schema as missing, so that a wrong URL cannot cause skipped records.
+   */
   async load(name: SchemaName, options: LoadOptions = {}): Promise<LoadedSchema | null> {
-    const schema = await this.schema(name, options)
+    const schema = await this.#fetchSchema(name, options).catch(nullIfNotFound)
     if (schema === null) return null
     const references = await this.loadReferences(schema.references, options)
     return { ...schema, source: { text: schema.schema, references, isRegistered: true } }
@@ -164,6 +173,9 @@ export class RegistryClient {
     const { is_compatible: isCompatible, messages } = body
     if (typeof isCompatible !== 'boolean')
       throw invalid("the registry's response contains no compatibility result")
+    // A verbose check reports an invalid schema as incompatible, whereas this one rejects it.
+    if (!isCompatible)
+      await this.#request('POST', `/compatibility${path}${query({ normalize })}`, content)
     return { isCompatible, messages: listOf(messages ?? [], isString) }
   }
 
