@@ -13,11 +13,13 @@ import {
   FieldDescriptorProto_Label as Label,
   FieldDescriptorProto_Type as FieldType,
 } from '@bufbuild/protobuf/wkt'
-import type { CompatibilityOptions, Incompatibility } from '../format.ts'
+import { type CompatibilityOptions, type Incompatibility, SchemaError } from '../format.ts'
 import { findField } from './fields.ts'
 
 /** Bounds the size of a response. */
 const incompatibilitiesMax = 100
+/** A message can be compared with one of the same name in each imported package. */
+const stepsMax = 1_000_000
 
 /** Types in the same group have the same encoding. Enums belong to the first. */
 const scalarGroups = [
@@ -40,9 +42,11 @@ function typeName(field: DescField): string {
   return field.proto.type === FieldType.GROUP ? `group ${value}` : value
 }
 
-/** Equal for fields whose types are interchangeable. */
+/** Equal for fields whose types are interchangeable. The package of a message is ignored. */
 function encodingOf(field: DescField): string {
-  const value = field.message?.toString() ?? scalarEncoding(field.scalar ?? ScalarType.INT32)
+  const value = field.message
+    ? `message ${pathOf(field.message)}`
+    : scalarEncoding(field.scalar ?? ScalarType.INT32)
   if (field.fieldKind === 'map') return `map ${scalarEncoding(field.mapKey)} ${value}`
   return field.proto.type === FieldType.GROUP ? `group ${value}` : value
 }
@@ -59,6 +63,18 @@ function pathOf({ typeName: name, file }: DescMessage, member?: { name: string }
   return member === undefined ? path : `${path}.${member.name}`
 }
 
+/** A whole oneof can be removed, but renaming it must not hide the removal of some fields. */
+function missingCases(
+  { fields }: DescOneof,
+  reader: DescMessage,
+  readerOneof: DescOneof | undefined,
+): DescField[] {
+  if (readerOneof !== undefined)
+    return fields.filter(field => findField(reader, field.number)?.oneof !== readerOneof)
+  const removed = fields.filter(field => findField(reader, field.number) === undefined)
+  return removed.length < fields.length ? removed : []
+}
+
 export const findIncompatibilities = (
   current: DescFile,
   old: DescFile,
@@ -68,8 +84,10 @@ export const findIncompatibilities = (
 class Comparison {
   readonly #isBackward: boolean
   readonly #found: Incompatibility[] = []
-  /** New messages with their old versions. Each is compared once, so recursive types terminate. */
-  readonly #pairs = new Map<DescMessage, DescMessage>()
+  readonly #queue: [current: DescMessage, old: DescMessage][] = []
+  /** Each pair is compared once, so recursive types terminate. */
+  readonly #oldVersions = new Map<DescMessage, Set<DescMessage>>()
+  #steps = 0
 
   constructor(isBackward: boolean) {
     this.#isBackward = isBackward
@@ -83,8 +101,19 @@ class Comparison {
       return [{ path: 'package', problem, fix }]
     }
     this.#matchMessages(current.messages, old.messages)
-    for (const [message, oldMessage] of this.#pairs) this.#compareMessages(message, oldMessage)
+    for (const [message, oldMessage] of this.#queue) this.#compareMessages(message, oldMessage)
     return this.#found
+  }
+
+  #enqueue(current: DescMessage, old: DescMessage): void {
+    const versions = this.#oldVersions.get(current) ?? new Set()
+    if (versions.has(old)) return
+    this.#oldVersions.set(current, versions.add(old))
+    this.#queue.push([current, old])
+    for (const { fields, nestedMessages } of [current, old])
+      this.#steps += 1 + fields.length + nestedMessages.length
+    if (this.#steps > stepsMax)
+      throw new SchemaError(`comparing the schemas takes more than ${stepsMax} steps`)
   }
 
   #report(path: string, problem: string, fix: string): void {
@@ -96,7 +125,7 @@ class Comparison {
     for (const message of current) {
       const oldMessage = unmatched.get(message.name)
       unmatched.delete(message.name)
-      if (oldMessage !== undefined) this.#pairs.set(message, oldMessage)
+      if (oldMessage !== undefined) this.#enqueue(message, oldMessage)
       else if (!this.#isBackward)
         this.#report(
           pathOf(message),
@@ -132,12 +161,11 @@ class Comparison {
           'keep the field',
         )
     const [reader, writer] = this.#isBackward ? [current, old] : [old, current]
-    const writerOneofs = new Map(writer.oneofs.map(oneof => [oneof.name, oneof]))
-    for (const oneof of reader.oneofs) {
-      this.#checkExclusive(oneof, writer)
-      for (const field of writerOneofs.get(oneof.name)?.fields ?? [])
-        if (findField(reader, field.number)?.oneof !== oneof) this.#reportMissingCase(field, oneof)
-    }
+    for (const oneof of reader.oneofs) this.#checkExclusive(oneof, writer)
+    const readerOneofs = new Map(reader.oneofs.map(oneof => [oneof.name, oneof]))
+    for (const oneof of writer.oneofs)
+      for (const field of missingCases(oneof, reader, readerOneofs.get(oneof.name)))
+        this.#reportMissingCase(field, oneof)
     this.#matchMessages(current.nestedMessages, old.nestedMessages)
   }
 
@@ -152,7 +180,7 @@ class Comparison {
       return reportChange('type', typeName(current), typeName(old))
     if (current.message !== undefined && old.message !== undefined) {
       // The type can be in a reference whose version has changed.
-      this.#pairs.set(current.message, old.message)
+      this.#enqueue(current.message, old.message)
       return
     }
     // Repeated numbers can be packed, which a singular field cannot read.

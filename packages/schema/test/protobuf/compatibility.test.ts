@@ -56,6 +56,9 @@ test.each([
   ['group to message', v2('optional group G = 1 {}'), v2('optional G g = 1; message G {}'), ''],
   ['field added to a oneof', v3(`oneof o { ${a} }`), v3(`oneof o { ${a + b} }`), 'B'],
   ['oneof renamed', v3(`oneof o { ${a + b} }`), v3(`oneof p { ${a + b} }`), 'BF'],
+  ['field added to a renamed oneof', v3(`oneof o { ${a} }`), v3(`oneof p { ${a + b} }`), 'B'],
+  ['field joined by a new one in a oneof', v3(a), v3(`oneof o { ${a + b} }`), 'B'],
+  ['oneof added', v3(''), v3(`oneof o { ${a + b} }`), 'BF'],
   ['one field moved to a new oneof', v3(a), v3(`oneof o { ${a} }`), 'BF'],
   ['two fields moved to a new oneof', v3(a + b), v3(`oneof o { ${a + b} }`), 'F'],
   ['field moved to an existing oneof', v3(`oneof o { ${a} } ${b}`), v3(`oneof o { ${a + b} }`), ''],
@@ -76,6 +79,35 @@ test.each(['backward', 'forward'])('%s: explains a change in a recursive referen
       fix: 'keep the type string, or use a new field number and reserve 2',
     },
   ])
+})
+
+test('an imported type can move to another package if its fields remain compatible', () => {
+  const importing = (...files: [name: string, body: string][]) =>
+    parse(
+      v3(
+        files.map(([name], index) => `${name}.T t${index} = ${index + 1};`).join(''),
+        [...new Map(files).keys()].map(name => `import "${name}";`).join(''),
+      ),
+      Object.fromEntries(
+        files.map(([name, body]) => [name, proto3(`package ${name}; message T { ${body} }`)]),
+      ),
+    )
+  const current = importing(['z', a], ['z', a])
+  expect(compare(importing(['x', a], ['y', b]), current)).toEqual([])
+  const old = importing(['x', 'string a = 1;'], ['y', a])
+  expect(compare(old, current)).toMatchObject([{ path: 'T.a' }])
+})
+
+test('limits the comparison of many types that have the same name', () => {
+  const indexes = Array.from({ length: 40 }, (_, index) => index)
+  const fields = (count: number, typeOf) =>
+    Array.from({ length: count }, (_, at) => `${typeOf(at)} f${at} = ${at + 1};`).join('')
+  const body = `message T { ${fields(350, () => 'bool')} }`
+  const files = Object.fromEntries(indexes.map(at => [at, proto3(`package p${at}; ${body}`)]))
+  const imports = indexes.map(at => `import "${at}";`).join('')
+  const schema = typeOf => parse(v3(fields(1600, typeOf), imports), files)
+  const [old, current] = [schema(at => `p${at % 40}.T`), schema(at => `p${Math.floor(at / 40)}.T`)]
+  expect(() => compare(old, current)).toThrow('more than 1000000 steps')
 })
 
 test('reports at most 100 incompatibilities', () => {
