@@ -3,10 +3,11 @@
  * generates no code.
  */
 import { isUtf8 } from 'node:buffer'
-import { type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
+import { type DescFile, type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
+import { isMapEntry, qualify } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { countFields, recordLimits } from './field-count.ts'
 import { buildSchema, linkFiles, type ProtobufSchema } from './linker.ts'
@@ -35,19 +36,31 @@ export function readMessageIndexes(bytes: Buffer): { indexes: number[]; rest: Bu
   })
 }
 
-export function messageAt(
-  { registry, file }: ProtobufSchema,
-  indexes: readonly number[],
-): DescMessage {
-  // The indexes also count map entry types, which the library's message lists omit.
-  let siblings = file.proto.messageType
-  let name = file.proto.package
-  for (const index of indexes) {
-    const message = siblings[index]
-    name = `${name}${name === '' ? '' : '.'}${message?.name ?? '?'}`
-    siblings = message?.nestedType ?? []
+/** As in Confluent's Java client, a file that only re-exports another has that file's messages. */
+export function fileWithMessages({ file }: ProtobufSchema): DescFile {
+  const isWrapper = file.messages.length === 0 && file.proto.publicDependency.length === 1
+  const [imported, ...others] = file.dependencies
+  return isWrapper && imported !== undefined && others.length === 0 ? imported : file
+}
+
+/**
+ * Most clients count map entry types in the indexes. Confluent's JavaScript client does not, nor
+ * does its Java client when it normalizes, so that numbering is the fallback.
+ */
+export function messageAt(schema: ProtobufSchema, indexes: readonly number[]): DescMessage {
+  const { proto } = fileWithMessages(schema)
+  const find = (countsMapEntries: boolean): DescMessage | undefined => {
+    let siblings = proto.messageType
+    let name = proto.package
+    for (const index of indexes) {
+      const type = (countsMapEntries ? siblings : siblings.filter(each => !isMapEntry(each)))[index]
+      if (type === undefined || isMapEntry(type)) return undefined
+      name = qualify(name, type.name)
+      siblings = type.nestedType
+    }
+    return schema.registry.getMessage(name)
   }
-  const message = registry.getMessage(name)
+  const message = find(true) ?? find(false)
   if (message === undefined)
     throw new SchemaError(`there is no message at the indexes ${indexes.join(', ')}`)
   return message

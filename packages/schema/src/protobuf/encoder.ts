@@ -10,6 +10,7 @@ import { nestedTypes } from '@bufbuild/protobuf/reflect'
 import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
+import { fileWithMessages } from './decoder.ts'
 import { qualify } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
 import { recordLimits, typeOfUrl } from './field-count.ts'
@@ -30,12 +31,13 @@ export function jsonToProtobuf(schema: ProtobufSchema, json: string, name?: stri
   return writer.raw(bytes).finish()
 }
 
-function findMessage({ registry, file }: ProtobufSchema, name: string | undefined): DescMessage {
+function findMessage(schema: ProtobufSchema, name: string | undefined): DescMessage {
+  const file = fileWithMessages(schema)
   const [first] = file.messages
   if (first === undefined) throw new SchemaError('the schema defines no message')
   if (name === undefined) return first
   const found = [name.replace(/^\./, ''), qualify(file.proto.package, name)]
-    .map(fullName => registry.getMessage(fullName))
+    .map(fullName => schema.registry.getMessage(fullName))
     .find(message => message?.file === file)
   if (found !== undefined) return found
   const messages = [...nestedTypes(file)].filter(type => type.kind === 'message')

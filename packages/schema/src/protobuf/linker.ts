@@ -16,7 +16,7 @@ import { defaultJsonName, importsOf, isSet, qualify, scopesOf, setImports } from
 import { orSchemaError } from './errors.ts'
 import { type Definition, type Resolve, type SymbolKind, SymbolTable } from './symbols.ts'
 
-/** A file and all its imports. A record's message indexes are relative to `file`. */
+/** A file and all its imports. */
 export interface ProtobufSchema {
   readonly registry: FileRegistry
   readonly file: DescFile

@@ -3,7 +3,7 @@ import { BinaryWriter } from '@bufbuild/protobuf/wire'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 import { expect, test } from 'vitest'
 import { parseDescriptorSet, protobufToJson, rawFields } from '../../src/protobuf/decoder.ts'
-import { descriptorOf, parse, proto2, proto3 } from './support/schemas.ts'
+import { descriptorOf, library, parse, proto2, proto3 } from './support/schemas.ts'
 
 const schema = parse(
   proto2(`package shop; import "google/protobuf/any.proto"; import "google/protobuf/struct.proto";
@@ -26,6 +26,17 @@ test.each([
 ])('encodes and decodes the message %s with its indexes', (name, json, hex) => {
   expect(Buffer.from(schema.encode(json, name)).toString('hex')).toBe(hex)
   expect(schema.decode(Buffer.from(hex, 'hex'))).toBe(json)
+})
+
+test('decodes indexes that skip map entries, as the JavaScript and Java clients write them', () => {
+  expect(schema.decode(Buffer.from('0400000a026869', 'hex'))).toBe('{"text":"hi"}')
+})
+
+test('a schema that only re-exports a file has the messages of that file', () => {
+  const wrapper = parse(proto3('package other; import public "money.proto";'), library)
+  expect(wrapper.decode(Buffer.of(0, 8, 7))).toBe('{"cents":"7"}')
+  expect([...wrapper.encode('{"cents":7}', 'Money')]).toEqual([0, 8, 7])
+  expect(() => parse(library['private.proto'], library).encode('{}')).toThrow('defines no message')
 })
 
 test('64-bit integers keep their precision, and numbers in a Struct remain numbers', () => {
