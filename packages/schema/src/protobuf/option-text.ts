@@ -29,7 +29,11 @@ export function addValues(
   aggregate.set(key, entry)
 }
 
-export function parseOption(tokens: Tokenizer): Option {
+/**
+ * Confluent's Java client also accepts and prints `name = [a, b]`. It becomes one option per item,
+ * which `protoc` and the other clients can parse.
+ */
+export function parseOptionAssignment(tokens: Tokenizer): Option[] {
   const parsePart = (): string => {
     if (!tokens.accept('(')) return tokens.identifier('an option name')
     const name = tokens.reference('an option name')
@@ -43,7 +47,18 @@ export function parseOption(tokens: Tokenizer): Option {
       throw tokens.error(`the option is nested more than ${schemaDepthMax} deep`)
   }
   tokens.expect('=')
-  return { path, value: parseValue(tokens) }
+  if (!tokens.isAt('[')) return [{ path, value: parseValue(tokens) }]
+  const values = parseList(tokens)
+  tokens.budget.spend(values.length * (path.length - 1))
+  return values.map(value => ({ path, value }))
+}
+
+function parseList(tokens: Tokenizer): OptionValue[] {
+  tokens.expect('[')
+  const values = tokens.isAt(']') ? [] : tokens.list(() => parseValue(tokens))
+  if (values.length === 0) tokens.budget.spend()
+  tokens.expect(']')
+  return values
 }
 
 function parseValue(tokens: Tokenizer): OptionValue {
@@ -61,12 +76,8 @@ export function parseAggregate(tokens: Tokenizer, close: string): Aggregate {
   while (!tokens.accept(close)) {
     const key = parseKey(tokens)
     if (!['{', '<', '['].some(bracket => tokens.isAt(bracket))) tokens.expect(':')
-    if (tokens.accept('[')) {
-      const values = tokens.isAt(']') ? [] : tokens.list(() => parseValue(tokens))
-      if (values.length === 0) tokens.budget.spend()
-      addValues(aggregate, key, values, true)
-      tokens.expect(']')
-    } else addValues(aggregate, key, [parseValue(tokens)])
+    if (tokens.isAt('[')) addValues(aggregate, key, parseList(tokens), true)
+    else addValues(aggregate, key, [parseValue(tokens)])
     if (!tokens.accept(',')) tokens.accept(';')
   }
   return aggregate

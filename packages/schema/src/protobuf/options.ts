@@ -8,6 +8,7 @@ import {
   type Message,
   mergeFromBinary,
   type Registry,
+  ScalarType,
   toBinary,
 } from '@bufbuild/protobuf'
 import { fromText, toText } from '@bufbuild/protobuf/txtpb'
@@ -168,13 +169,14 @@ const isRepeated = (field: DescField | DescExtension): boolean =>
 /** Returns a copy with full extension names, lists for repeated fields and sorted maps. */
 function normalizeValue(
   value: OptionValue,
-  field: Partial<Pick<DescField, 'fieldKind' | 'message' | 'enum'>> | undefined,
+  field: Partial<Pick<DescField, 'fieldKind' | 'message' | 'enum' | 'scalar'>> | undefined,
   context: Context,
 ): OptionValue {
   const type = field?.message
   context.budget.spend(scanCost(1, field?.enum?.values.length ?? 0))
   context.budget.spend(Math.max(1, (type?.fields.length ?? 0) / fieldsPerElement))
-  if (typeof value === 'string' || type === undefined) return value
+  if (typeof value === 'string') return restoreUnsigned(value, field?.scalar)
+  if (type === undefined) return value
   const result: Aggregate = new Map()
   for (const [key, { values, isList }] of value) {
     const isMapEntry = field?.fieldKind === 'map'
@@ -187,6 +189,21 @@ function normalizeValue(
     addValues(result, keyOf(inner, key), sorted, isList || (!!inner && isRepeated(inner)))
   }
   return result
+}
+
+const unsignedBits = new Map([
+  [ScalarType.UINT32, 32],
+  [ScalarType.FIXED32, 32],
+  [ScalarType.UINT64, 64],
+  [ScalarType.FIXED64, 64],
+])
+
+/** Confluent's Java client prints unsigned values as signed, such as -1 for the maximum. */
+function restoreUnsigned(literal: string, type: ScalarType | undefined): string {
+  const bits = type && unsignedBits.get(type)
+  if (bits === undefined || !/^-[1-9]\d*$/.test(literal)) return literal
+  const value = BigInt(literal)
+  return BigInt.asIntN(bits, value) === value ? String(BigInt.asUintN(bits, value)) : literal
 }
 
 const mapKeyText = (entry: OptionValue): string =>

@@ -13,7 +13,7 @@ import {
   type SourceFile,
 } from './descriptors.ts'
 import { type ElementBudget, elementsPerType } from './limits.ts'
-import { type Option, parseOption } from './option-text.ts'
+import { type Option, parseOptionAssignment } from './option-text.ts'
 import { numberMaxOf } from './ranges.ts'
 import { Tokenizer } from './tokenizer.ts'
 
@@ -97,7 +97,7 @@ class Parser {
 
   #parseOption(owner: object): void {
     const options = this.#options.get(owner) ?? []
-    options.push(parseOption(this.#tokens))
+    for (const option of parseOptionAssignment(this.#tokens)) options.push(option)
     this.#options.set(owner, options)
   }
 
@@ -193,7 +193,7 @@ class Parser {
     )
     const { budget } = this.#tokens
     const remainingBefore = budget.remaining
-    const options = this.#parseBracketedOptions(() => parseOption(this.#tokens))
+    const options = this.#parseBracketedOptions(() => parseOptionAssignment(this.#tokens)).flat()
     // Each range has its own copy of the options.
     budget.spend((ranges.length - 1) * (remainingBefore - budget.remaining))
     for (const range of ranges) {

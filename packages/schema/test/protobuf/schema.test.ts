@@ -85,6 +85,26 @@ test.each(['import "confluent/meta.proto";', ''])('field tags survive serializat
   expect(parse(schema.formatted('serialized')).canonical()).toContain(option)
 })
 
+test("an option can be set to a list, as Confluent's Java client allows", () => {
+  const tags = '(confluent.field_meta).tags'
+  const textOf = options => parse(proto3(`message A { string a = 1 ${options}; }`)).canonical()
+  expect(textOf(`[${tags} = ["a", "b"]]`)).toBe(textOf(`[${tags} = "a", ${tags} = "b"]`))
+  expect(textOf(`[${tags} = []]`)).toBe(textOf(''))
+})
+
+test.each([
+  ['uint32', '4294967295'],
+  ['fixed32', '4294967295'],
+  ['uint64', '18446744073709551615'],
+  ['fixed64', '18446744073709551615'],
+])('accepts a large %s option, which Java prints as a negative number', (type, max) => {
+  const withLimit = value =>
+    parse(`import "google/protobuf/descriptor.proto"; option (limit) = ${value};
+      extend google.protobuf.FileOptions { optional ${type} limit = 5000; }`)
+  expect(withLimit(-1).normalized()).toContain(`option (limit) = ${max};`)
+  expect(() => withLimit(`-${max}`)).toThrow('the option (limit) of the file is invalid')
+})
+
 test('a map is equivalent to the entry type of generated code (schema-registry#3279)', () => {
   const keyOf = body => parse(proto3(`package p; message A { ${body} }`)).equivalenceKey()
   const generated = keyOf(`repeated .p.A.ByIdEntry by_id = 1 [json_name = "byId"];
@@ -152,6 +172,7 @@ describe('limits', () => {
   })
 
   test.each([
+    ['list items of a nested option', `option (a)${'.a'.repeat(99)} = [1${',1'.repeat(1000)}];`],
     ['types', times(20_001, at => `enum E${at} {}`)],
     [
       'options of ranges',
