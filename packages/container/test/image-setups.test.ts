@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loadConfig } from '@trimaran/config/server-config'
@@ -6,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { findBitnamiJaasFile } from '../src/image/environment.ts'
 import { dataDirectory } from '../src/image/mounts.ts'
 import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
+import { configure } from '../src/image/start.ts'
 
 function rootWith(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
@@ -94,7 +97,6 @@ test.each([
 })
 
 test.each([
-  ['', {}, 'http://0.0.0.0:8081'],
   ['--schema-registry-addr=:8085', {}, 'http://0.0.0.0:8085'],
   [
     '--schema-registry-addr internal://0.0.0.0:8081,external://0.0.0.0:18081',
@@ -102,16 +104,46 @@ test.each([
     'http://0.0.0.0:8081,http://0.0.0.0:18081',
   ],
   ['', { REDPANDA_SCHEMA_REGISTRY_ADDRESS: '[::1]' }, 'http://[::1]:8081'],
-  ['', { KAFKA_SCHEMA_REGISTRY_LISTENER: 'http://127.0.0.1:1' }, 'http://127.0.0.1:1'],
-  ['--set schema_registry.schema_registry_api[0].address=127.0.0.1', {}, undefined],
 ])('redpanda start %s with %j serves the schema registry at %s', (options, environment, urls) => {
   const { properties } = loadConfig({ ...translate(options, environment), environment })
   expect(properties.get('schema.registry.listener')).toBe(urls)
 })
 
-test('redpanda start opens no plaintext registry by default on a node with TLS', () => {
-  const { defaults } = translate('', { KAFKA_SSL_KEYSTORE_LOCATION: '/node.pem' })
-  expect(defaults['schema.registry.listener']).toBeUndefined()
+test.each([
+  ['', 8081],
+  ['--set schema_registry.schema_registry_api[0].address=127.0.0.1', null],
+])('the default registry port of redpanda start %s is %s', (options, port) => {
+  expect(translate(options).defaultRegistryPort).toBe(port)
+})
+
+async function configWith(options: string, environment, defaultRegistryPort: number) {
+  const command = { ...translate(options, environment), configFile: null, defaultRegistryPort }
+  return (await configure(command, environment)).config
+}
+
+test.each([
+  ['', {}, '0.0.0.0'],
+  ['--kafka-addr 127.0.0.1:9092', {}, '127.0.0.1'],
+  ['', { KAFKA_LISTENERS: 'PLAINTEXT://127.0.0.1:9092' }, '127.0.0.1'],
+  ['', { KAFKA_SCHEMA_REGISTRY_LISTENER: 'http://127.0.0.1:1' }, '127.0.0.1'],
+  ['', { KAFKA_SCHEMA_REGISTRY_LISTENER: '' }, undefined],
+  ['--kafka-addr SSL://:9092', { KAFKA_SSL_KEYSTORE_LOCATION: '/node.pem' }, undefined],
+])('the default registry of redpanda start %s with %j binds %s', async (options, env, host) => {
+  expect((await configWith(options, env, 0)).registryListener?.host).toBe(host)
+})
+
+test('a port conflict disables the default registry with a warning', async () => {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  for (const [options, reason] of [
+    ['--kafka-addr 127.0.0.1:9092', 'EADDRINUSE'],
+    [`--kafka-addr :${port}`, 'assigned to another listener'],
+  ]) {
+    const { registryListener, notices } = await configWith(options, {}, port)
+    expect(registryListener).toBeNull()
+    expect(notices.at(-1).fields.reason).toContain(reason)
+  }
 })
 
 test.each<[string, string, object?, object?]>([

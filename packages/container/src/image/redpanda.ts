@@ -10,6 +10,8 @@ export interface TranslatedCommand {
   readonly overrides: Readonly<Record<string, string>>
   /** Redpanda's defaults. `KAFKA_*` variables take precedence. */
   readonly defaults: Readonly<Record<string, string>>
+  /** The schema registry's port, if no option configures its listeners. */
+  readonly defaultRegistryPort: number | null
   readonly notices: readonly ConfigNotice[]
 }
 
@@ -145,20 +147,16 @@ function translateAddresses(
 function translateRegistry(
   options: readonly Option[],
   environment: Variables,
-): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
+): Pick<TranslatedCommand, 'overrides' | 'defaultRegistryPort'> {
   const key = 'schema.registry.listener'
   const urls = parseAddresses('--schema-registry-addr', options, environment).map(
     ({ host, port }) => `http://${host || '0.0.0.0'}:${port}`,
   )
-  if (urls.length > 0) return { overrides: { [key]: [...new Set(urls)].join(',') }, defaults: {} }
+  if (urls.length > 0)
+    return { overrides: { [key]: [...new Set(urls)].join(',') }, defaultRegistryPort: null }
   // These properties are ignored, and the default could bind a wider address than they specify.
   const hasProperties = options.some(([name]) => registryProperties.test(name))
-  // A node with TLS must not open a plaintext port that nobody asked for.
-  const hasTls = Object.keys(environment).some(name => /^KAFKA_.*SSL_KEYSTORE/.test(name))
-  return {
-    overrides: {},
-    defaults: hasProperties || hasTls ? {} : { [key]: `http://0.0.0.0:${registryPort}` },
-  }
+  return { overrides: {}, defaultRegistryPort: hasProperties ? null : registryPort }
 }
 
 /** Messages name options, never their values, which may be secrets. */
@@ -214,7 +212,8 @@ export function translateRedpanda(
   }
   return {
     overrides: { ...overrides, ...registry.overrides, ...Object.fromEntries(mapped) },
-    defaults: { ...defaults, ...registry.defaults },
+    defaults,
+    defaultRegistryPort: registry.defaultRegistryPort,
     notices: ignored.length === 0 ? [] : [notice],
   }
 }

@@ -90,6 +90,7 @@ interface Arguments {
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
   readonly defaults?: Readonly<Record<string, string>>
+  readonly defaultRegistryPort?: number | null
 }
 
 /**
@@ -115,7 +116,7 @@ function readArguments(args: readonly string[]): Arguments {
 
 /** Returns the configuration and its source: a file path or `environment`. */
 export async function configure(
-  { configFile, overrides, defaults }: Arguments,
+  { configFile, overrides, defaults, defaultRegistryPort = null }: Arguments,
   environment: Variables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
@@ -126,18 +127,25 @@ export async function configure(
   const location =
     configFile === null ? mountedConfig() : { file: configFile, overridesEnvironment: false }
   const file = location === null ? '' : readConfigFile(location.file)
-  const config = loadConfig({
-    defaults: {
-      'http.listener': httpDefault,
-      'log.dirs': dataDirectory(readMountPoints()),
-      ...defaults,
-    },
-    environment,
-    constrainedBytes: process.constrainedMemory(),
-    ...(location?.overridesEnvironment === true
-      ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
-      : { file, overrides }),
-  })
+  const load = (extraDefaults: Arguments['defaults'] = {}): ServerConfig =>
+    loadConfig({
+      defaults: {
+        'http.listener': httpDefault,
+        'log.dirs': dataDirectory(readMountPoints()),
+        ...defaults,
+        ...extraDefaults,
+      },
+      environment,
+      constrainedBytes: process.constrainedMemory(),
+      ...(location?.overridesEnvironment === true
+        ? { overrides: { ...Object.fromEntries(parseServerProperties(file)), ...overrides } }
+        : { file, overrides }),
+    })
+  let config = load()
+  if (defaultRegistryPort !== null) {
+    const { withDefaultRegistry } = await import('./default-registry.ts')
+    config = await withDefaultRegistry(config, defaultRegistryPort, load)
+  }
   const { httpListener } = config
   const isSpare =
     httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault

@@ -156,12 +156,10 @@ export function signal(pid: number, name: NodeJS.Signals): void {
 }
 
 /** Returns the error code from binding the port, or null if the port is free. */
-export function probePort(port: number): Promise<string | null> {
+export function probePort(port: number, host = '127.0.0.1'): Promise<string | null> {
   return new Promise(settle => {
     const probe = createServer()
     probe.once('error', (error: NodeJS.ErrnoException) => settle(error.code ?? error.message))
-    probe.listen({ port, host: '127.0.0.1', exclusive: true }, () =>
-      probe.close(() => settle(null)),
-    )
+    probe.listen({ port, host, exclusive: true }, () => probe.close(() => settle(null)))
   })
 }
