@@ -77,7 +77,7 @@ x-environment: &environment
   # For `docker exec trimaran-secure-1 trimaran … --command-config
   # /etc/trimaran/secrets/admin.properties`.
   TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
-  TRIMARAN_REGISTRY_URL: https://localhost:8081
+  TRIMARAN_REGISTRY_URL: https://trimaran-1:8081,https://trimaran-2:8081,https://trimaran-3:8081
 
 services:
   secrets:

@@ -50,6 +50,9 @@ describe.skipIf(!hasDocker)('the secured compose file', { timeout }, () => {
     const consume =
       'trimaran consume orders --from-beginning --exit-at-end --command-config /etc/trimaran/secrets/bob.properties'
     expect(await docker('exec', 'trimaran-secure-1', ...consume.split(' '))).toBe('one')
+    const list =
+      'trimaran schemas list --json --command-config /etc/trimaran/secrets/admin.properties'
+    expect(await docker('exec', 'trimaran-secure-1', ...list.split(' '))).toBe('[]')
     const stranger = await cluster.trimaran(['topics', 'list', '-b', cluster.brokers.join(',')])
     expect(stranger.stderr).toContain('TLS')
   })
