@@ -5,6 +5,7 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 /** The schema registry's own TLS settings are `listener.name.registry.ssl.*`. */
 export const registryListenerName = 'REGISTRY'
 const key = 'schema.registry.listener'
+const topicKey = 'schema.registry.topic'
 
 export interface RegistryListener extends HostPort {
   readonly hasTls: boolean
@@ -16,6 +17,9 @@ export const registryAddresses = (listener: RegistryListener): readonly HostPort
   listener,
   ...(listener.additional ?? []),
 ]
+
+export const schemasTopicOf = (properties: ReadonlyMap<string, string>): string =>
+  properties.get(topicKey)?.trim() || '_schemas'
 
 export const hasRegistryTls = (properties: ReadonlyMap<string, string>): boolean =>
   /^\s*https:/i.test(properties.get(key) ?? '')
@@ -31,8 +35,11 @@ export function parseRegistryListener(
 ): RegistryListener | null {
   const text = properties.get(key)?.trim() ?? ''
   if (text === '' || !isBroker) {
+    // The topic's ACLs also decide who can browse an external registry in the console.
+    const usedKey = properties.get('console.schema.registry.url') ? topicKey : null
     const keys = [...properties.keys()].filter(
-      each => each.startsWith('schema.registry.') && properties.get(each) !== '',
+      each =>
+        each.startsWith('schema.registry.') && each !== usedKey && properties.get(each) !== '',
     )
     const phrase = `configuration keys without effect: the registry needs ${key} and the broker role`
     if (keys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys } })

@@ -17,13 +17,20 @@ import { overloaded } from './responder.ts'
 const loginCacheMs = 30_000
 /** About 3 MB. */
 const loginsMax = 10_000
-/** Bounds the CPU time and the share of the request limit that unauthenticated clients can use. */
+/** Bounds the CPU time that unauthenticated clients can use. */
 const verificationsMax = 256
 const verificationsPerAddressMax = 32
+/** Requests that wait for another's verification. They must not use up the request limit. */
+const waitersMax = 1024
 
 const invalidCredentials = errorResponse(40_101, 'Authentication failed: invalid credentials.')
 
 type Outcome = VerifiedLogin | RegistryResponse
+
+function evictOldest(cache: Map<string, unknown> | Set<string>): void {
+  const [oldest = ''] = cache.keys()
+  if (cache.size > loginsMax) cache.delete(oldest)
+}
 
 export class Authenticator {
   /** The values of WWW-Authenticate. */
@@ -36,8 +43,10 @@ export class Authenticator {
   /** Keys are salted hashes of the client address and the credentials. */
   readonly #salt = randomUUID()
   readonly #logins = new Map<string, VerifiedLogin>()
+  readonly #rejectedKeys = new Set<string>()
   readonly #pending = new Map<string, { address: string; outcome: Promise<Outcome> }>()
   readonly #verifiedKeys = new WeakMap<Socket, string>()
+  #waiterCount = 0
 
   constructor(context: RegistryContext, thread: RegistryThread) {
     this.#context = context
@@ -58,8 +67,8 @@ export class Authenticator {
     if (login !== undefined) return login
     this.#verifiedKeys.delete(socket)
     const source = { address, forwardedFor: String(headers['x-forwarded-for'] ?? '') }
-    const outcome = await (this.#pending.get(key)?.outcome ??
-      this.#start(key, authorization, source))
+    const pending = this.#pending.get(key)?.outcome
+    const outcome = await (pending ? this.#join(pending) : this.#start(key, authorization, source))
     if ('principal' in outcome) this.#verifiedKeys.set(socket, key)
     return outcome
   }
@@ -70,6 +79,12 @@ export class Authenticator {
   }
 
   /** Concurrent requests with the same credentials share one attempt. */
+  async #join(pending: Promise<Outcome>): Promise<Outcome> {
+    if (this.#waiterCount >= waitersMax) return overloaded
+    this.#waiterCount++
+    return pending.finally(() => this.#waiterCount--)
+  }
+
   async #start(key: string, authorization: string, source: LoginSource): Promise<Outcome> {
     const { address } = source
     const [, name = '', value = ''] = /^(\w+) +(\S+)$/.exec(authorization) ?? []
@@ -107,11 +122,15 @@ export class Authenticator {
       address: source.address,
       mechanisms,
     }
+    // Repeating a rejected password is not a new guess. It is throttled separately, so that a
+    // client with an outdated password does not lock out the user's other clients at its address.
+    const throttleKey = this.#rejectedKeys.has(key) ? key : user
     try {
-      const attempt = this.#throttle.startAttempt(user, source, Date.now())
+      const attempt = this.#throttle.startAttempt(throttleKey, source, Date.now())
       if (attempt.delayMs > 0) await sleep(attempt.delayMs)
       const outcome = this.#cached(key) ?? this.#remember(key, await this.#thread.call(call))
       if ('principal' in outcome) attempt.succeeded()
+      else if (outcome === invalidCredentials) evictOldest(this.#rejectedKeys.add(key))
       return outcome
     } catch (error) {
       if (error instanceof HttpError) return errorResponse(42_901, error.message)
@@ -141,12 +160,12 @@ export class Authenticator {
   #remember(key: string, outcome: Outcome | null): Outcome {
     this.#logins.delete(key)
     if (outcome === null || !('principal' in outcome)) return outcome ?? invalidCredentials
+    this.#rejectedKeys.delete(key)
     this.#logins.set(key, {
       ...outcome,
       endsMs: Math.min(outcome.endsMs, Date.now() + loginCacheMs),
     })
-    const [oldest = ''] = this.#logins.keys()
-    if (this.#logins.size > loginsMax) this.#logins.delete(oldest)
+    evictOldest(this.#logins)
     return outcome
   }
 }

@@ -90,8 +90,9 @@ export async function openRegistry(options: RegistryOptions): Promise<NodeRegist
     await registry.close()
     throw error
   })
-  const { topic, listener } = policy
-  logEvent('info', 'schema registry listening', { ...listener, port: registry.port, topic })
+  const { topic, listener, authListenerName } = policy
+  const { port } = registry
+  logEvent('info', 'schema registry listening', { ...listener, port, topic, authListenerName })
   return registry
 }
 

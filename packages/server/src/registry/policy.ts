@@ -5,7 +5,11 @@
 import { internalTopics } from '@trimaran/broker'
 import { must, usesSasl, usesTls } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
-import { type RegistryListener, registryListenerName } from '@trimaran/config/registry-listener'
+import {
+  type RegistryListener,
+  registryListenerName,
+  schemasTopicOf,
+} from '@trimaran/config/registry-listener'
 import type { MechanismConfig } from '@trimaran/config/sasl'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { topicNameError } from '@trimaran/controller'
@@ -38,9 +42,12 @@ function describeListener({ securityProtocols, properties, links }: ServerConfig
 }
 
 function chooseAuthListener(config: ServerConfig): ReturnType<typeof describeListener> {
+  // A SASL listener without a supported mechanism rejects every client.
+  const isClosed = (name: string): boolean => config.sasl.get(name)?.mechanisms.length === 0
   const listeners = config.listeners
     .map(({ name }) => describeListener(config, name))
     .toSorted((a, b) => Number(a.isInterBroker) - Number(b.isInterBroker))
+    .toSorted((a, b) => Number(isClosed(a.name)) - Number(isClosed(b.name)))
   const configured = new Settings(config.properties).text(authListenerKey)?.toUpperCase() ?? ''
   const chosen =
     configured === ''
@@ -55,7 +62,8 @@ function chooseAuthListener(config: ServerConfig): ReturnType<typeof describeLis
 
 /**
  * Returns a Kafka listener's TLS settings in `source` under the registry's prefix, except those
- * that `configured` overrides. A store is overridden as a whole, with its type and passwords.
+ * that `configured` overrides. A store is overridden as a whole, with its type and passwords, but
+ * only by another store: without a trust store, the registry would trust every public CA.
  */
 export function inheritedTlsSettings(
   source: Properties,
@@ -64,12 +72,15 @@ export function inheritedTlsSettings(
 ): Map<string, string> {
   const [from, to] = [tlsPrefix(listenerName), tlsPrefix(registryListenerName)]
   const groupOf = (key: string): string => key.replace(/(\.ssl\.(?:key|trust))(?:store)?\..*/, '$1')
-  const overridden = new Set([...configured].flatMap(([key, value]) => (value ? groupOf(key) : [])))
+  const namesStore = (key: string): boolean => /store\.(?:location|key|certificates)$/.test(key)
+  const overridden = new Set(
+    [...configured].flatMap(([key, value]) => (value && namesStore(key) ? groupOf(key) : [])),
+  )
   return new Map(
     [...source]
       .filter(([key]) => key.startsWith(from))
       .map(([key, value]) => [to + key.slice(from.length), value] as const)
-      .filter(([key]) => !overridden.has(groupOf(key))),
+      .filter(([key]) => !configured.get(key) && !overridden.has(groupOf(key))),
   )
 }
 
@@ -77,11 +88,17 @@ export function inheritedTlsSettings(
 export function registryPolicy(config: ServerConfig): RegistryPolicy {
   const { properties } = config
   const listener = must(config.registryListener, 'the schema registry is disabled')
-  const topic = new Settings(properties).text('schema.registry.topic') || '_schemas'
+  const topic = schemasTopicOf(properties)
   const problem = internalTopics.has(topic)
     ? `${topic} is an internal topic`
     : topicNameError(topic)
   if (problem !== null) throw badConfig(`schema.registry.topic: ${problem}`)
+  if (listener.hasTls && config.securityProtocols.has(registryListenerName)) {
+    throw badConfig(
+      `schema.registry.listener: the registry would share ${tlsPrefix(registryListenerName)}* ` +
+        `with listener ${registryListenerName}; rename the Kafka listener`,
+    )
+  }
   const { name, hasSasl, clientAuth } = chooseAuthListener(config)
   if (clientAuth === 'required' && !listener.hasTls) {
     throw badConfig(

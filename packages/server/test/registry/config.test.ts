@@ -35,6 +35,15 @@ test.for([
   [{ 'schema.registry.auth.listener.name': 'controller' }, /client listeners \(CLIENT\)/],
   [{ ...mutualTls, [key]: 'http://:0' }, /requires client certificates/],
   [{ [key]: 'https://:0', 'listener.name.registry.ssl.client.auht': 'required' }, /grant access/],
+  [
+    {
+      ...mutualTls,
+      listeners: 'CLIENT://127.0.0.1:0,REGISTRY://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+      'listener.security.protocol.map': 'CLIENT:SSL,REGISTRY:PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'listener.name.registry.ssl.client.auth': 'none',
+    },
+    /rename the Kafka listener/,
+  ],
 ])('rejects invalid settings (%#)', async ([settings, message]) => {
   await expect(async () => checkExposure(configOf(settings))).rejects.toThrow(message)
 })
@@ -49,6 +58,13 @@ test('a controller-only node warns and serves no registry', () => {
   expect(notices).toContainEqual(
     expect.objectContaining({ level: 'warn', fields: { keys: [key] } }),
   )
+})
+
+test("schema.registry.topic is in effect for a console's external registry", () => {
+  const settings = { [key]: '', 'http.listener': '127.0.0.1:0', 'schema.registry.topic': 'a' }
+  const external = { ...settings, 'console.schema.registry.url': 'http://127.0.0.1:1' }
+  expect(JSON.stringify(configOf(settings).notices)).toContain('schema.registry.topic')
+  expect(JSON.stringify(configOf(external).notices)).not.toContain('schema.registry.topic')
 })
 
 test("the registry URLs of Confluent's images are ignored", () => {
@@ -67,6 +83,17 @@ test.for([
   ['SASL', scram, 'required', ['SCRAM-SHA-256'], ['unencrypted']],
   ['SASL beside an open listener', mixed, 'required', ['SCRAM-SHA-256'], ['unencrypted']],
   [
+    'SASL beside a listener that has no supported mechanism',
+    {
+      ...mixed,
+      ...withProtocol('SASL_PLAINTEXT,OPEN:SASL_PLAINTEXT'),
+      'listener.name.open.sasl.enabled.mechanisms': 'GSSAPI',
+    },
+    'required',
+    ['SCRAM-SHA-256'],
+    ['unencrypted'],
+  ],
+  [
     'the open listener selected',
     { ...mixed, 'schema.registry.auth.listener.name': 'open' },
     'none',
@@ -74,6 +101,13 @@ test.for([
     ['anonymous-access'],
   ],
   ['mTLS', { ...mutualTls, [key]: 'https://:0' }, 'required', ['mTLS'], []],
+  [
+    'mTLS with an override that names no trust store',
+    { ...mutualTls, [key]: 'https://:0', 'listener.name.registry.ssl.truststore.type': 'PEM' },
+    'required',
+    ['mTLS'],
+    [],
+  ],
   [
     'mTLS and SASL',
     { ...mutualTls, ...scram, ...withProtocol('SASL_SSL') },

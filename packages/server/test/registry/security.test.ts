@@ -1,3 +1,5 @@
+import { connect } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
 import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -16,7 +18,7 @@ import {
 
 vi.setConfig({ testTimeout: 60_000 })
 const modules = 'org.apache.kafka.common.security'
-const users = ['admin', 'reader', 'guessed', 'parallel', 'trimaran-registry']
+const users = ['admin', 'reader', 'guessed', 'parallel', 'rotated', 'trimaran-registry']
 const settings = {
   ...authorizer,
   ...withProtocol('SASL_PLAINTEXT'),
@@ -197,6 +199,22 @@ describe('authentication', () => {
       expect(await codeOf(host, 'GET /', { auth: `guessed:${guess}` })).toBe(40_101)
     expect(await codeOf(host, 'GET /', as('guessed'))).toBe(42_901)
     expect(await codeOf(host, 'GET /', as('admin'))).toBe(200)
+  })
+
+  test('a client that retries an outdated password throttles only itself', async () => {
+    freezeDate()
+    const retry = () => codeOf(host, 'GET /', { auth: 'rotated:outdated' })
+    for (let count = 0; count < 6; count++) await retry()
+    expect(await retry()).toBe(42_901)
+    expect(await codeOf(host, 'GET /', as('rotated'))).toBe(40_301)
+  })
+
+  test('requests that wait for one login cannot exhaust the request limit', async () => {
+    const head = (auth: string) => `GET / HTTP/1.1\r\nauthorization: Basic ${btoa(auth)}\r\n`
+    const socket = connect(host.registry.port, '127.0.0.1')
+    const waiting = `${head('a:b')}\r\n`.repeat(2048)
+    socket.write(`${waiting}${head('admin:secret')}connection: close\r\n\r\n`)
+    expect((await text(socket)).match(/HTTP\/1.1 \d+/g).at(-1)).toBe('HTTP/1.1 200')
   })
 
   test('a login is cached for 30 s', async () => {

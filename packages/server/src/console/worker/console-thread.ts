@@ -5,7 +5,7 @@ import { anonymous, must, siblingModuleUrl } from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
-import { Settings } from '@trimaran/metadata'
+import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../inner/connections.ts'
 import type { Chunk, FromWorker, Head, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
@@ -42,7 +42,7 @@ function createWorkerData(
       isAlwaysOn,
       schemaRegistryUrl,
       schemaDir,
-      schemasTopic: new Settings(config.properties).text('schema.registry.topic') || '_schemas',
+      schemasTopic: schemasTopicOf(config.properties),
     },
     policy: {
       admits,
