@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { type HostPort, type LogEvent, must } from '@trimaran/common'
 import type { Login } from '@trimaran/console/environment'
-import { errorResponse } from '@trimaran/registry/exchange'
+import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
 import { type Caller, connect, yieldToClients } from '../inner/dial.ts'
 import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
@@ -31,6 +31,16 @@ const registry = new Registry({
   onInvalidate: () => send({ kind: 'invalidate' }),
 })
 
+/** The main thread copies and encodes each response, and serves no Kafka requests meanwhile. */
+const responseBytesMax = 16_000_000
+const tooLarge = errorResponse(
+  42_209,
+  `The response exceeds ${responseBytesMax} bytes. Request it in pages, with offset and limit.`,
+)
+
+const limitSize = (response: RegistryResponse): RegistryResponse =>
+  Buffer.byteLength(response.body) > responseBytesMax ? tooLarge : response
+
 async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
   const { verifyPassword } = await import('@trimaran/console/password-login')
   const logins: Login[] = []
@@ -43,7 +53,7 @@ async function logIn({ account, address, mechanisms }: LoginCall): Promise<Resul
 
 async function execute(call: Call): Promise<Result> {
   try {
-    if (call.kind === 'request') return await registry.handle(call.request)
+    if (call.kind === 'request') return limitSize(await registry.handle(call.request))
     if (call.kind === 'login') return await logIn(call)
     await registry.clear()
     return null

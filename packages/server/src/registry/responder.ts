@@ -7,7 +7,7 @@ import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchang
 const contentType = 'application/vnd.schemaregistry.v1+json'
 /** Smaller responses fit in the socket's send buffer, and the connection limit bounds them. */
 const largeResponseBytes = 32 << 10
-/** Enough for a list of all schemas in a full registry. */
+/** Four responses of the maximum size. */
 const unsentBytesMax = 64 << 20
 
 export const internalError = errorResponse(

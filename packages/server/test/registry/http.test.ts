@@ -101,6 +101,13 @@ test('connection 1,025 evicts the least recently used one', async () => {
   expect(oldest.bytesRead).toBe(0)
 })
 
+test('a list of more than 16 MB must be requested in pages', async () => {
+  const schema = { type: 'int', note: 'x'.repeat(950_000) }
+  for (let count = 0; count < 17; count++) await register(`paged-${count}`, schema)
+  expect(await codeOf(host, 'GET /schemas?subjectPrefix=paged')).toBe(42_209)
+  expect(await codeOf(host, 'GET /schemas?subjectPrefix=paged&limit=16')).toBe(200)
+})
+
 test('a request waits for the node to be admitted, and fails if the node stops', async () => {
   const [starting, stopping] = await Promise.all([openHost(), openHost()])
   onTestFinished(() => starting.kill())
