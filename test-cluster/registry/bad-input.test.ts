@@ -34,3 +34,19 @@ test.for([
   expect(await response.text()).toContain(`{"error_code":${code}`)
   expect(cluster.complaints()).toEqual([])
 })
+
+test('concurrent large responses do not exhaust the heap', { timeout: 180_000 }, async () => {
+  const statusOf = async (path: string, options = {}) => {
+    const response = await fetch(cluster.registryUrls[0] + path, options)
+    await response.body.cancel()
+    return response.status
+  }
+  const schema = JSON.stringify({ type: 'int', note: '€'.padEnd(900_000) })
+  const registration = { method: 'POST', body: JSON.stringify({ schema }) }
+  for (let count = 0; count < 8; count++)
+    expect(await statusOf(`/subjects/large-${count}/versions`, registration)).toBe(200)
+  const statuses = await Promise.all(Array.from({ length: 40 }, () => statusOf('/schemas')))
+  // Status 503 is the limit on unread responses.
+  expect(new Set(statuses.filter(status => status !== 503))).toEqual(new Set([200]))
+  expect(cluster.complaints()).toEqual([])
+})

@@ -1,4 +1,5 @@
 /** Connects the registry to a cluster. */
+import { setImmediate } from 'node:timers/promises'
 import {
   ClientError,
   type ClientOptions,
@@ -46,6 +47,17 @@ const createRequestPort =
     }
   }
 
+/**
+ * Concurrent requests share one fetch. If they all resumed in the same task, all their responses
+ * would be in memory at once, and a large allocation beyond a worker's heap aborts the process.
+ */
+class YieldingStore extends SchemaStore {
+  override async catchUp(): Promise<void> {
+    await super.catchUp()
+    await setImmediate()
+  }
+}
+
 export class Registry {
   readonly #client: ClusterClient
   readonly #store: SchemaStore
@@ -63,7 +75,7 @@ export class Registry {
       requestTimeoutMs: 2 * brokerTimeoutMs,
     })
     const request = createRequestPort(this.#client)
-    this.#store = new SchemaStore(
+    this.#store = new YieldingStore(
       topic,
       { clock: systemClock, random: systemRandom(), logEvent, request },
       onInvalidate,
