@@ -37,10 +37,12 @@ export interface ConnectionContext {
   /** An upper bound on permissions, applied in addition to the ACLs. It never changes. */
   readonly ceiling?: PermissionCeiling | undefined
   /**
-   * True for the console's background sampler. It acts for no user, so only its ceiling applies,
-   * not the ACLs.
+   * True for the console's background sampler and for the schema registry. They act for no user,
+   * so only the ceiling applies, not the ACLs.
    */
   readonly isObserver?: boolean
+  /** True for the schema registry: throttling it would stall all of its clients. */
+  readonly isQuotaExempt?: boolean
   readonly remoteAddress: string
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */

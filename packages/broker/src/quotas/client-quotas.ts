@@ -67,6 +67,7 @@ export class ClientQuotas {
   of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
     const image = this.services.image()
     if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
+    if (connection.isQuotaExempt === true) return null
     const client = this.#resolveClient(connection, header.clientId ?? '', image)
     const isUnlimited = (client.produce ?? client.fetch ?? client.request) === null
     return isUnlimited && !client.hasMutationQuota

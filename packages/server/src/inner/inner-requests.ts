@@ -92,6 +92,7 @@ export class InnerRequests {
       principal,
       ceiling: ceilingOf(request),
       isObserver: isObserver || request.registryTopic !== null,
+      isQuotaExempt: request.registryTopic !== null,
     })
     const close = (): void => context.close()
     const timer = setTimeout(close, innerRequestTimeoutMs).unref()

@@ -155,6 +155,20 @@ describe("the registry's Kafka identity", () => {
     expect(await relay(registry, apis.fetch, 13, { topics })).toBe(rejection)
   })
 
+  test('is exempt from client quotas', async () => {
+    const entity = [{ entityType: 'user', entityName: null }]
+    const ops = ['producer', 'consumer'].map(role => ({
+      key: `${role}_byte_rate`,
+      value: 1024,
+      remove: false,
+    }))
+    await relay(admin, apis.alterClientQuotas, 1, { entries: [{ entity, ops }] })
+    for (const { node } of hosts) await node.whenImage(image => image.clientQuotas.size > 0)
+    const schema = JSON.stringify({ type: 'int', note: 'x'.repeat(50_000) })
+    expect(await codeOf(host, 'POST /subjects/q/versions', as('admin', { schema }))).toBe(200)
+    expect(await codeOf(hosts[1], 'GET /subjects/q/versions', as('admin'))).toBe(200)
+  })
+
   test('grants nothing by name, which is all that a client or an earlier release has', async () => {
     const { topics } = await relay(impostor, apis.metadata, 4, { topics: [{ name: 'schemas' }] })
     expect(topics).toMatchObject([{ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }])
