@@ -749,9 +749,6 @@ importers:
       '@trimaran/schema':
         specifier: workspace:*
         version: link:../schema
-      '@trimaran/security':
-        specifier: workspace:*
-        version: link:../security
     devDependencies:
       fast-check:
         specifier: 'catalog:'

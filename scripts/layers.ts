@@ -29,7 +29,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   coordinator: ['common', 'metadata', 'protocol'],
   journal: ['common', 'metadata'],
   perf: ['client', 'common', 'protocol'],
-  registry: ['client', 'common', 'protocol', 'runtime', 'schema', 'security'],
+  registry: ['client', 'common', 'protocol', 'runtime', 'schema'],
   runtime: ['common', 'log', 'metadata', 'protocol', 'security'],
   terminal: ['client', 'common', 'security'],
   broker: ['common', 'coordinator', 'journal', 'log', 'metadata', 'protocol'],

@@ -204,6 +204,7 @@ test('the size of a subject, a version and the registry, and the range of IDs, a
   expect(await add('a', padded(1_000_000))).toEqual(failure(42209, /limit is 1000000/))
   expect(await add('a', padded(998_000))).toEqual(failure(42209, /limit of 64000000/))
   expect(await add('a', referring(times(5, n => `s${n}`)))).toEqual(failure(42201, /4000000 bytes/))
+  expect(await call('GET /schemas')).toEqual(failure(42209, /in pages/))
   await call('DELETE /subjects/s1')
   await call('DELETE /subjects/s1?permanent=true')
   expect(await add('a', padded(998_000))).toMatchObject({ version: 1 })

@@ -15,6 +15,10 @@ export class LimitCounter {
     return this.#spent
   }
 
+  get remaining(): number {
+    return this.#limit - this.#spent
+  }
+
   spend(amount = 1): void {
     this.#spent += amount
     if (this.#spent > this.#limit) throw new SchemaError(this.#message)

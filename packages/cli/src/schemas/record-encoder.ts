@@ -58,7 +58,7 @@ function schemaNameOf(part: RecordPart, topic: string, options: EncoderOptions):
     throw new UsageError(`Specify only one of ${flag} and --${part}-encoding.`)
   const id = /^id:(.*)$/s.exec(schema)?.[1]
   if (id === undefined) {
-    const version = parseVersion(`Unless it is id:ID, ${flag}`, schema)
+    const version = parseVersion(flag, schema, 'latest, a version number or id:ID')
     return { by: 'subject', name: subject ?? `${topic}-${part}`, version }
   }
   if (subject !== undefined)

@@ -2,10 +2,14 @@ import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import type { RegistryClient, SchemaName, Version } from '@trimaran/registry/rest-client'
 
-export function parseVersion(label: string, text: string): Version {
+export function parseVersion(
+  label: string,
+  text: string,
+  choices = 'latest or a positive number',
+): Version {
   if (text === 'latest') return text
   if (/^[1-9]\d{0,9}$/.test(text)) return Number(text)
-  throw new UsageError(`${label} must be latest or a positive number, not "${printable(text)}".`)
+  throw new UsageError(`${label} must be ${choices}, not "${printable(text)}".`)
 }
 
 export const subjectText = (subject: string): string => `subject "${printable(subject)}"`

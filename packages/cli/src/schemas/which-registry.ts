@@ -1,4 +1,4 @@
-/** Selects the schema registry for a command, and the client properties that may be used with it. */
+/** Selects the schema registry for a command, and the client properties that apply to it. */
 import { resolveClientProperties } from '@trimaran/client/provider-references'
 import { UsageError } from '@trimaran/common/tool'
 import { findRunningBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'

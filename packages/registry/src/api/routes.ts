@@ -17,6 +17,7 @@ import {
   updateMode,
 } from '../core/settings.ts'
 import { describeVersion, requireVersions, selectVersion } from '../core/versions.ts'
+import { responseBytesMax, responseTooLargeMessage } from '../exchange.ts'
 import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
 import { type Input, requireValidSubject, withoutContext } from './input.ts'
 
@@ -143,7 +144,11 @@ const listSchemas: Handler = (catalog, input) => {
       .versions(subject, includesDeleted(input))
       .slice(input.flag('latestOnly') ? -1 : 0),
   )
-  return input.page(versions, schemasPerPage).map(each => versionJson(catalog, input, each))
+  const page = input.page(versions, schemasPerPage)
+  // Reject it before building it, because one huge string could exhaust the heap.
+  if (page.reduce((sum, each) => sum + catalog.state.recordBytes(each), 0) > responseBytesMax)
+    throw new RegistryError('tooLarge', responseTooLargeMessage)
+  return page.map(each => versionJson(catalog, input, each))
 }
 
 const listReferrers: Handler = ({ state }, input) => {

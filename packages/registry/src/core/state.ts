@@ -71,6 +71,10 @@ export class RegistryState {
       .sort((a, b) => a.version - b.version)
   }
 
+  recordBytes(version: Version): number {
+    return this.#recordBytes.get(version) ?? 0
+  }
+
   /** Whether a consumer that looks up the version's ID gets this version's schema. */
   ownsId(version: Version): boolean {
     return isSameContent(version, this.byId.first(version.id) ?? version)
@@ -170,7 +174,7 @@ export class RegistryState {
     this.byGuid.delete(removed.guid, removed)
     for (const reference of removed.references)
       this.referrers.delete(versionKey(reference), removed)
-    this.storedBytes -= this.#recordBytes.get(removed) ?? 0
+    this.storedBytes -= this.recordBytes(removed)
     this.#recordBytes.delete(removed)
     this.removalCount += 1
   }

@@ -221,7 +221,7 @@ class AvroWriter {
     const known = this.#preferredBranches.get(type)
     if (known !== undefined) return known
     const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
-    // Of the records that match, the smallest needs the fewest defaults.
+    // The smallest matching record needs the fewest defaults.
     const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)
     const branches = [...type.branches.entries()].sort(
       ([, a], [, b]) => rank(a) - rank(b) || size(a) - size(b),

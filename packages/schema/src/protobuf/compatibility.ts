@@ -13,7 +13,8 @@ import {
   FieldDescriptorProto_Label as Label,
   FieldDescriptorProto_Type as FieldType,
 } from '@bufbuild/protobuf/wkt'
-import { type CompatibilityOptions, type Incompatibility, SchemaError } from '../format.ts'
+import type { CompatibilityOptions, Incompatibility } from '../format.ts'
+import { LimitCounter } from '../limit-counter.ts'
 import { findField } from './fields.ts'
 
 /** Bounds the size of a response. */
@@ -87,7 +88,10 @@ class Comparison {
   readonly #queue: [current: DescMessage, old: DescMessage][] = []
   /** Each pair is compared once, so recursive types terminate. */
   readonly #oldVersions = new Map<DescMessage, Set<DescMessage>>()
-  #steps = 0
+  readonly #steps = new LimitCounter(
+    stepsMax,
+    `comparing the schemas takes more than ${stepsMax} steps`,
+  )
 
   constructor(isBackward: boolean) {
     this.#isBackward = isBackward
@@ -111,9 +115,7 @@ class Comparison {
     this.#oldVersions.set(current, versions.add(old))
     this.#queue.push([current, old])
     for (const { fields, nestedMessages } of [current, old])
-      this.#steps += 1 + fields.length + nestedMessages.length
-    if (this.#steps > stepsMax)
-      throw new SchemaError(`comparing the schemas takes more than ${stepsMax} steps`)
+      this.#steps.spend(1 + fields.length + nestedMessages.length)
   }
 
   #report(path: string, problem: string, fix: string): void {

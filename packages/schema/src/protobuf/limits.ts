@@ -1,4 +1,5 @@
 import { SchemaError } from '../format.ts'
+import { LimitCounter } from '../limit-counter.ts'
 
 /** A registry stores 1 MB per schema. Indentation and absolute type names can multiply that. */
 const textLengthMax = 4_000_000
@@ -23,18 +24,11 @@ export function checkTextLength(length: number): void {
 }
 
 /** Counts the declarations and option values of a schema together with its references. */
-export class ElementBudget {
-  #remaining = elementsMax
-
-  get remaining(): number {
-    return this.#remaining
-  }
-
-  spend(elements = 1): void {
-    this.#remaining -= elements
-    if (this.#remaining < 0)
-      throw new SchemaError(
-        `the schema and its references have more than ${elementsMax} declarations and options`,
-      )
+export class ElementBudget extends LimitCounter {
+  constructor() {
+    super(
+      elementsMax,
+      `the schema and its references have more than ${elementsMax} declarations and options`,
+    )
   }
 }

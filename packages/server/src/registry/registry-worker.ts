@@ -2,7 +2,12 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { type HostPort, type LogEvent, must } from '@trimaran/common'
 import type { Login } from '@trimaran/console/environment'
-import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
+import {
+  errorResponse,
+  type RegistryResponse,
+  responseBytesMax,
+  responseTooLargeMessage,
+} from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
 import { type Caller, connect, yieldToClients } from '../inner/dial.ts'
 import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
@@ -31,12 +36,7 @@ const registry = new Registry({
   onInvalidate: () => send({ kind: 'invalidate' }),
 })
 
-/** The main thread copies and encodes each response, and serves no Kafka requests meanwhile. */
-const responseBytesMax = 16_000_000
-const tooLarge = errorResponse(
-  42_209,
-  `The response exceeds ${responseBytesMax} bytes. Request it in pages, with offset and limit.`,
-)
+const tooLarge = errorResponse(42_209, responseTooLargeMessage)
 
 const limitSize = (response: RegistryResponse): RegistryResponse =>
   Buffer.byteLength(response.body) > responseBytesMax ? tooLarge : response
