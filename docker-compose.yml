@@ -1,6 +1,6 @@
 # Three nodes at localhost:9092, 9093 and 9094. Their settings are in deploy/docker-compose.yml.
-# The console is at http://localhost:19001, and the schema registry at http://localhost:19081.
-# All ports are published on loopback.
+# The console is at http://localhost:19001. All ports are published on loopback.
+# For the schema registry at http://localhost:8081, set TRIMARAN_REGISTRY_PORT_1=8081.
 #
 #   docker-compose up                  # or: docker compose up
 #   npx trimaran topics create orders --partitions 6 --replication-factor 3

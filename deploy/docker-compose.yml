@@ -3,8 +3,8 @@
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092.
 # The console is at http://localhost:19001 to 19003, on this machine only (override the ports with
 # TRIMARAN_CONSOLE_PORT_1 … _3).
-# The schema registry is at http://localhost:19081 to 19083 (TRIMARAN_REGISTRY_PORT_1 … _3), because
-# 8081 is often in use on the host. Other containers use http://trimaran-1:8081.
+# The schema registry gets a free host port unless you set TRIMARAN_REGISTRY_PORT_1 … _3, so that a
+# port conflict cannot stop the cluster. Other containers use http://trimaran-1:8081.
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
@@ -72,7 +72,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_1:-9092}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_1:-19081}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_1:-}:8081'
     volumes:
       - trimaran-1:/var/lib/trimaran
 
@@ -90,7 +90,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_2:-9093}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_2:-19082}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_2:-}:8081'
     volumes:
       - trimaran-2:/var/lib/trimaran
 
@@ -108,7 +108,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_3:-9094}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_3:-19083}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_3:-}:8081'
     volumes:
       - trimaran-3:/var/lib/trimaran
 

@@ -4,8 +4,8 @@
 # the same credentials.
 # The console is at http://localhost:19001 to 19003, on this machine only (override the ports with
 # TRIMARAN_CONSOLE_PORT_1 … _3).
-# The schema registry is at https://localhost:19081 to 19083 (TRIMARAN_REGISTRY_PORT_1 … _3), because
-# 8081 is often in use on the host. Other containers use https://trimaran-1:8081.
+# The schema registry gets a free host port unless you set TRIMARAN_REGISTRY_PORT_1 … _3, so that a
+# port conflict cannot stop the cluster. Other containers use https://trimaran-1:8081.
 # All ports are published on loopback. For Kafka clients on other machines, set
 # TRIMARAN_BIND_ADDRESS=0.0.0.0 and TRIMARAN_ADVERTISED_HOST to the name that they connect to.
 #
@@ -109,7 +109,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_1:-9092}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_1:-19001}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_1:-19081}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_1:-}:8081'
     volumes:
       - trimaran-1:/var/lib/trimaran
       - secrets:/etc/trimaran:ro
@@ -129,7 +129,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_2:-9093}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_2:-19002}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_2:-19082}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_2:-}:8081'
     volumes:
       - trimaran-2:/var/lib/trimaran
       - secrets:/etc/trimaran:ro
@@ -149,7 +149,7 @@ services:
     ports:
       - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_PORT_3:-9094}:9092'
       - '127.0.0.1:${TRIMARAN_CONSOLE_PORT_3:-19003}:8080'
-      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_3:-19083}:8081'
+      - '${TRIMARAN_BIND_ADDRESS:-127.0.0.1}:${TRIMARAN_REGISTRY_PORT_3:-}:8081'
     volumes:
       - trimaran-3:/var/lib/trimaran
       - secrets:/etc/trimaran:ro

@@ -53,6 +53,8 @@ describe.skipIf(!hasDocker)('the secured compose file', { timeout }, () => {
     const list =
       'trimaran schemas list --json --command-config /etc/trimaran/secrets/admin.properties'
     expect(await docker('exec', 'trimaran-secure-1', ...list.split(' '))).toBe('[]')
+    const fromHost = await cluster.trimaran(['schemas', 'list', '--json'])
+    expect(fromHost).toMatchObject({ stdout: '[]\n' })
     const stranger = await cluster.trimaran(['topics', 'list', '-b', cluster.brokers.join(',')])
     expect(stranger.stderr).toContain('TLS')
   })

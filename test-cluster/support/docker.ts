@@ -80,10 +80,6 @@ export class ComposeCluster {
     return this.nodeIds.map(nodeId => `localhost:${this.#port + nodeId}`)
   }
 
-  registryPortOf(nodeId: number): number {
-    return this.#port + 1000 + nodeId
-  }
-
   containerOf(nodeId: number): string {
     return `trimaran-${nodeId}`
   }
@@ -92,7 +88,6 @@ export class ComposeCluster {
     const ports = this.nodeIds.flatMap(id => [
       [`TRIMARAN_PORT_${id}`, String(this.#port + id)] as const,
       [`TRIMARAN_CONSOLE_PORT_${id}`, String(this.#port + 5 + id)] as const,
-      [`TRIMARAN_REGISTRY_PORT_${id}`, String(this.registryPortOf(id))] as const,
     ])
     const { file = 'deploy/docker-compose.yml', environment } = this.#options
     await dockerCompose(['-p', project, '-f', join(repositoryRoot, file), ...args], {

@@ -22,10 +22,11 @@ const composeLabels = {
 const clientPort = '9092/tcp'
 const registryPort = '8081/tcp'
 const defaultPorts = [9092, 9093, 9094]
-const defaultRegistryPorts = [19_081, 19_082, 19_083]
 /** Matches the health check's start period in the compose file. */
 const startTimeoutMs = 20_000
 const startPollIntervalMs = 300
+
+type PortBindings = Readonly<Record<string, readonly { HostPort: string }[] | null>> | null
 
 /** The fields of `docker inspect` output that this module uses. */
 interface Inspection {
@@ -43,9 +44,13 @@ interface Inspection {
   }
   readonly HostConfig: {
     readonly NetworkMode: string
-    readonly PortBindings: Readonly<Record<string, readonly { HostPort: string }[] | null>> | null
+    readonly PortBindings: PortBindings
   }
-  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, unknown>> | null }
+  readonly NetworkSettings: {
+    readonly Networks: Readonly<Record<string, unknown>> | null
+    /** Includes the ports that Docker chose, while the container runs. */
+    readonly Ports?: PortBindings
+  }
 }
 
 export interface NodeContainer extends NodeProcessState {
@@ -142,9 +147,9 @@ export async function findComposeBrokers(
     const fallbackAddresses = formatAddresses(ports.map(port => ({ port })))
     if (error.reason === 'timeout')
       process.stderr.write(`${error.message} Trying ${fallbackAddresses}.\n`)
-    const registryUrls = defaultRegistryPorts.map(
-      (port, at) => `http://localhost:${process.env[`TRIMARAN_REGISTRY_PORT_${at + 1}`] || port}`,
-    )
+    const registryUrls = ports
+      .flatMap((_, at) => process.env[`TRIMARAN_REGISTRY_PORT_${at + 1}`] || [])
+      .map(port => `http://localhost:${port}`)
     return { addresses: fallbackAddresses, clientProperties: null, registryUrls }
   }
 }
@@ -214,8 +219,8 @@ function toNodeContainer(inspection: Inspection): NodeContainer {
   }
 }
 
-function publishedRegistryUrl({ Config, HostConfig }: Inspection): string | null {
-  const port = Number(HostConfig.PortBindings?.[registryPort]?.[0]?.HostPort)
+function publishedRegistryUrl({ Config, NetworkSettings }: Inspection): string | null {
+  const port = Number(NetworkSettings.Ports?.[registryPort]?.[0]?.HostPort)
   const scheme = /^KAFKA_SCHEMA_REGISTRY_LISTENER=(https?):/m.exec(
     Config.Env?.join('\n') ?? '',
   )?.[1]
