@@ -63,3 +63,5 @@ export const uuidPattern: RegExp = /^[A-Za-z0-9_-]{21}[AQgw]$/
 
 export const partitionKey = (topicId: TopicId, partition: number): string =>
   `${topicId}/${partition}`
+
+export const registryClientId = 'trimaran-schema-registry'

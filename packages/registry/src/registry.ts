@@ -7,7 +7,7 @@ import {
   ConnectionError,
   RetriableError,
 } from '@trimaran/client'
-import type { LogEvent } from '@trimaran/common'
+import { type LogEvent, registryClientId } from '@trimaran/common'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
 import { dispatch } from './api/dispatch.ts'
@@ -68,7 +68,7 @@ export class Registry {
   constructor({ client, topic, logEvent, onInvalidate }: RegistryOptions) {
     this.#logEvent = logEvent
     this.#client = new ClusterClient({
-      clientId: 'trimaran-schema-registry',
+      clientId: registryClientId,
       ...client,
       // The store retries, within each request's deadline.
       retryTimeoutMs: 0,

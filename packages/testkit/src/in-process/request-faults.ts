@@ -1,5 +1,5 @@
 import type { ConnectionContext } from '@trimaran/broker'
-import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
+import { type Clock, ClusterError, type NodeId, pause, registryClientId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
@@ -12,8 +12,6 @@ import type { PauseGate } from './pause-gate.ts'
  * requests, because they are not under test.
  */
 export const testkitClientId = 'trimaran-testkit'
-/** The schema registry polls its topic, and would consume failures that are meant for the test. */
-const registryClientId = 'trimaran-schema-registry'
 
 const authenticationKeys = [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(
   ({ key }) => key,
@@ -123,6 +121,7 @@ export class RequestFaults {
     if (request === null || metadata === undefined) return null
     if (request.header.clientId === testkitClientId) return null
     for (const rule of rules) {
+      // The schema registry polls its topic, and would consume failures meant for the test.
       if (request.header.clientId === registryClientId && rule.topic === undefined) continue
       const split = splitRequest(rule, request.body, metadata)
       if (split === null) continue
