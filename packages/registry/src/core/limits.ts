@@ -6,6 +6,8 @@ export const int32Max = 2 ** 31 - 1
 export const versionBytesMax = 1_000_000
 /** Every node holds all versions in memory, and two copies while it reloads the topic. */
 export const storedBytesMax = 64_000_000
+/** A version takes about 1 KB of memory in the indexes, however small its schema is. */
+export const versionCountMax = 100_000
 /** Leaves room for a topic name of 249 characters followed by a qualified record name. */
 export const subjectBytesMax = 1000
 /** Direct and transitive references of one schema. */

@@ -2,7 +2,7 @@ import { SchemaError } from '@trimaran/schema/format'
 import { findConflicts } from './compatibility.ts'
 import { computeGuid, type Content, isSameContent, type Version } from './content.ts'
 import { RegistryError } from './errors.ts'
-import { int32Max, storedBytesMax, versionBytesMax } from './limits.ts'
+import { int32Max, storedBytesMax, versionBytesMax, versionCountMax } from './limits.ts'
 import {
   hasSameMetadata,
   inheritMetadata,
@@ -183,10 +183,10 @@ function storeVersion(state: RegistryState, version: Version): Decision<Version>
       'tooLarge',
       `The schema takes ${sizeBytes} bytes when stored, and the limit is ${versionBytesMax}. Move some of its types to referenced schemas.`,
     )
-  if (state.storedBytes + sizeBytes > storedBytesMax)
+  if (state.storedBytes + sizeBytes > storedBytesMax || state.versionCount >= versionCountMax)
     throw new RegistryError(
       'tooLarge',
-      `The registry has reached its limit of ${storedBytesMax} bytes of schemas. Permanently delete versions that no record uses.`,
+      `The registry has reached its limit of ${storedBytesMax} bytes or ${versionCountMax} versions. Permanently delete versions that no record uses.`,
     )
   return { records, result: version }
 }

@@ -71,6 +71,10 @@ export class RegistryState {
       .sort((a, b) => a.version - b.version)
   }
 
+  get versionCount(): number {
+    return this.#recordBytes.size
+  }
+
   recordBytes(version: Version): number {
     return this.#recordBytes.get(version) ?? 0
   }
