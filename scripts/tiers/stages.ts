@@ -76,6 +76,7 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 export const purePackages =
   'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,diagnostics,broker}/test/**/*'
 const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
+const morePackages = 'packages/{chaos,console,kafka-import,transport,zero-copy}/test/**/*'
 const slowServer =
   'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent,registry/*}'
 const slowLibrary =
@@ -137,7 +138,7 @@ export const stages: readonly Stage[] = [
     name: 'packages',
     about: 'the packages that use sockets, files and processes',
     files: ['packages/*/test/**/*'],
-    except: [purePackages, cli, slowServer, slowLibrary, measuring],
+    except: [purePackages, morePackages, cli, slowServer, slowLibrary, measuring],
     workers: 3,
   },
   {
@@ -189,6 +190,13 @@ export const stages: readonly Stage[] = [
     name: 'docs',
     about: 'the generated reference pages are current',
     command: ['node', 'scripts/docs/main.ts', '--check'],
+  },
+  {
+    tier: 'ci',
+    name: 'more-packages',
+    about: 'the package tests that do not fit in the first tier',
+    files: [morePackages],
+    workers: 3,
   },
   {
     tier: 'ci',
