@@ -195,7 +195,7 @@ importers:
     devDependencies:
       '@kafkajs/confluent-schema-registry':
         specifier: 'catalog:'
-        version: 4.1.0
+        version: 4.1.0(diff@10.0.1)
       '@platformatic/kafka':
         specifier: 'catalog:'
         version: 2.12.1
@@ -251,6 +251,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../tiering
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -961,6 +964,25 @@ importers:
         specifier: 'catalog:'
         version: 2.2.4
 
+  packages/tiering:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
   packages/transport:
     dependencies:
       '@grpc/grpc-js':
@@ -1191,6 +1213,9 @@ importers:
       '@trimaran/testkit':
         specifier: workspace:*
         version: link:../packages/testkit
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../packages/tiering
       '@trimaran/transport':
         specifier: workspace:*
         version: link:../packages/transport
@@ -3975,11 +4000,11 @@ snapshots:
 
   '@js-sdsl/ordered-map@4.4.2': {}
 
-  '@kafkajs/confluent-schema-registry@4.1.0':
+  '@kafkajs/confluent-schema-registry@4.1.0(diff@10.0.1)':
     dependencies:
       ajv: 8.20.0
       avsc: 5.7.9
-      mappersmith: 2.47.1
+      mappersmith: 2.47.1(diff@10.0.1)
       protobufjs: 7.6.6
     transitivePeerDependencies:
       - diff
@@ -5260,7 +5285,9 @@ snapshots:
       '@babel/types': 7.29.20
       source-map-js: 1.2.3
 
-  mappersmith@2.47.1: {}
+  mappersmith@2.47.1(diff@10.0.1):
+    optionalDependencies:
+      diff: 10.0.1
 
   maybe-combine-errors@1.0.0: {}
 

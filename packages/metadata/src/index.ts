@@ -54,3 +54,4 @@ export {
 } from './configs/dynamic-security.ts'
 export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'
+export * from './tier-types.ts'

@@ -1,0 +1,70 @@
+/**
+ * A chunk object holds complete batches, followed by every aborted transaction that overlaps them.
+ * A read_committed fetch therefore needs only one object.
+ */
+import type { Offset, ProducerId } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import { batchSizeBytes, crc32c, readBatchHeader } from '@trimaran/protocol'
+import { corruptObject, readObject } from './document.ts'
+import type { ChunkEntry } from './manifest.ts'
+
+export interface AbortedRange {
+  readonly producerId: ProducerId
+  readonly firstOffset: Offset
+  /** The offset of the marker, which may be beyond the chunk. */
+  readonly lastOffset: Offset
+}
+
+export interface Chunk {
+  readonly records: Uint8Array
+  /** In ascending order of the first offset. */
+  readonly aborted: readonly AbortedRange[]
+}
+
+/** Three big-endian int64 values, in the order of the fields of `AbortedRange`. */
+const abortedEntryBytes = 24
+
+export function encodeChunk(
+  { records, aborted }: Chunk,
+  baseOffset: Offset,
+  endOffset: Offset,
+): { readonly entry: ChunkEntry; readonly parts: readonly Uint8Array[] } {
+  const trailer = new Uint8Array(aborted.length * abortedEntryBytes)
+  const view = new DataView(trailer.buffer)
+  for (const [number, { producerId, firstOffset, lastOffset }] of aborted.entries()) {
+    const at = number * abortedEntryBytes
+    view.setBigInt64(at, BigInt(producerId))
+    view.setBigInt64(at + 8, BigInt(firstOffset))
+    view.setBigInt64(at + 16, BigInt(lastOffset))
+  }
+  let maxTimestampMs = -1
+  for (let at = 0; at < records.length; at += batchSizeBytes(records, at))
+    maxTimestampMs = Math.max(maxTimestampMs, readBatchHeader(records, at).maxTimestampMs)
+  const checksums = { recordsCrc: crc32c(records), abortedCrc: crc32c(trailer) }
+  return {
+    entry: { baseOffset, endOffset, sizeBytes: records.length, maxTimestampMs, ...checksums },
+    parts: aborted.length === 0 ? [records] : [records, trailer],
+  }
+}
+
+/** Verifies the object against its index entry. `location` names it in errors. */
+export function decodeChunk(bytes: Uint8Array, entry: ChunkEntry, location: string): Chunk {
+  const records = bytes.subarray(0, entry.sizeBytes)
+  const trailer = bytes.subarray(entry.sizeBytes)
+  if (records.length < entry.sizeBytes || trailer.length % abortedEntryBytes !== 0)
+    throw corruptObject(location, 'has the wrong size')
+  if (crc32c(records) !== entry.recordsCrc || crc32c(trailer) !== entry.abortedCrc)
+    throw corruptObject(location, 'fails its checksum')
+  const view = new DataView(trailer.buffer, trailer.byteOffset, trailer.length)
+  const int64 = (at: number): number => Number(view.getBigInt64(at))
+  const aborted: AbortedRange[] = []
+  for (let at = 0; at < trailer.length; at += abortedEntryBytes)
+    aborted.push({ producerId: int64(at), firstOffset: int64(at + 8), lastOffset: int64(at + 16) })
+  return { records, aborted }
+}
+
+export const readChunk = async (
+  store: ObjectStore,
+  key: string,
+  entry: ChunkEntry,
+): Promise<Chunk> => decodeChunk(await readObject(store, key), entry, store.location + key)
