@@ -174,7 +174,10 @@ export class ClusterNode {
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: broker,
-            ports: this.#ports,
+            ports: {
+              ...this.#ports,
+              ...(options.objectStore && { objectStore: options.objectStore }),
+            },
             logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),

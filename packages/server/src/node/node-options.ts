@@ -11,6 +11,7 @@ import type {
   Uuid,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ZeroCopyPort } from '@trimaran/log'
 import type { Endpoint, InitialSecurity } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
@@ -78,6 +79,8 @@ export interface ClusterNodeOptions {
   readonly threads?: Threads | undefined
   /** If absent, fetched records are always read into memory. */
   readonly zeroCopy?: ZeroCopyPort
+  /** The bucket of tiered storage. The caller closes it after the node has stopped. */
+  readonly objectStore?: ObjectStore | undefined
   /** Stores the partition logs, and the quorum checkpoint that every node keeps. */
   readonly disk: Disk | FormerDisk
   /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */
