@@ -1,8 +1,11 @@
-import { createHash } from 'node:crypto'
 import type { ListOptions, ObjectPage, ObjectStore, StoredObject } from '../object-store.ts'
 
-/** Like an S3 ETag, the version depends only on the content. */
-const versionOf = (bytes: Uint8Array): string => createHash('md5').update(bytes).digest('hex')
+/** Like an S3 ETag, the version depends only on the content. The hash is FNV-1a. */
+function versionOf(bytes: Uint8Array): string {
+  let hash = 0x811c9dc5
+  for (let at = 0; at < bytes.length; at++) hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x01000193)
+  return `${bytes.length}-${hash >>> 0}`
+}
 
 /** A deterministic bucket in memory. Each call takes effect before it returns. */
 export class MemoryObjectStore implements ObjectStore {
