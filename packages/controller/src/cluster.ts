@@ -66,6 +66,8 @@ export interface Cluster {
   readonly index: ClusterIndex
   readonly declinedLeaderships: DeclinedLeaderships
   readonly config: ControllerConfig
+  /** True in the term of the cluster's first controller. */
+  readonly isBootstrapping: boolean
   readonly random: Random
   readonly wallMs: () => number
   /** Offset of the decision's entry, which is the broker epoch of a registration. */

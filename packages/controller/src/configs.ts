@@ -12,6 +12,7 @@ import {
   Delta,
   dynamicSecurityProblem,
   effectiveBrokerConfig,
+  enablesTiering,
   type MetadataRecord,
   noConfigs,
   type CallOutcome,
@@ -79,7 +80,7 @@ function checkCrossConfigConstraints(
     const message = `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`
     return failure('INVALID_CONFIG', message)
   }
-  if (overrides.get('remote.storage.enable')?.trim().toLowerCase() === 'true') {
+  if (enablesTiering(overrides) && cluster.image.tier === null) {
     return failure('INVALID_CONFIG', 'Tiered storage is not supported.')
   }
   return success

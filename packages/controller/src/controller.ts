@@ -69,6 +69,7 @@ import {
   PeerObservations,
 } from './stamps/stamper.ts'
 import type { Kind, ParkedResponse, RequestOf, ResponseOf, Term } from './term.ts'
+import { decideTier } from './tier.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 
@@ -328,6 +329,7 @@ export class Controller {
       index: this.#index,
       declinedLeaderships: this.#declinedLeaderships,
       config: this.#config,
+      isBootstrapping: term.isBootstrapping,
       random: this.#random,
       wallMs: () => this.#clock.wallMs(),
       nextOffset: this.#log.nextOffset,
@@ -378,6 +380,13 @@ export class Controller {
         return removeRaftVoter(cluster, command.request)
       case 'describeQuorum':
         return { records: [], response: this.#config.describeQuorum() }
+      case 'createTier':
+      case 'commitRemoteLog':
+      case 'advanceRemoteStart':
+      case 'updateTier':
+      case 'adoptRemoteLogs':
+      case 'forgetTieredTopic':
+        return decideTier(cluster, command)
       default:
         return decideSecurity(cluster, command.kind, command.request)
     }
@@ -419,9 +428,7 @@ export class Controller {
         this.#writeStep(term, takeOver, electAfterUnfence(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, maintenance, {
-      records: upgradeFormatVersion(this.#cluster(term), term.isBootstrapping),
-    })
+    this.#write(term, maintenance, { records: upgradeFormatVersion(this.#cluster(term)) })
     this.#sweepTokens(term)
     return heartbeat(
       this.#cluster(term),

@@ -1,5 +1,6 @@
 import { assert } from '@trimaran/common'
 import {
+  defaultFormatVersion,
   formatVersionOf,
   type Image,
   type MetadataRecord,
@@ -17,7 +18,7 @@ export const isNewCluster = ({ formatVersion, configs, brokers }: Image): boolea
  * voters that have never connected; otherwise a new cluster would be missing features until all of
  * them had started.
  */
-function commonFormatVersion({ image, config }: Cluster, isBootstrapping: boolean): number {
+export function commonFormatVersion({ image, config, isBootstrapping }: Cluster): number {
   const reported = config.formatVersions()
   let common = newestFormatVersion
   for (const version of reported.values())
@@ -28,9 +29,9 @@ function commonFormatVersion({ image, config }: Cluster, isBootstrapping: boolea
 }
 
 /** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
-export function upgradeFormatVersion(cluster: Cluster, isBootstrapping: boolean): MetadataRecord[] {
-  if (cluster.image.formatVersion === newestFormatVersion) return []
-  const version = commonFormatVersion(cluster, isBootstrapping)
+export function upgradeFormatVersion(cluster: Cluster): MetadataRecord[] {
+  if (cluster.image.formatVersion >= defaultFormatVersion) return []
+  const version = Math.min(commonFormatVersion(cluster), defaultFormatVersion)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []
 }
 

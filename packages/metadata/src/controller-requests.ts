@@ -26,9 +26,11 @@ import { type ChangeOrigin, asker } from './change-origin.ts'
 import { outcome } from './call-outcome.ts'
 import { logDirState, topicPartitions } from './log-dir-state.ts'
 import { securityCalls } from './security-requests.ts'
+import { tierCalls } from './tier-requests.ts'
 
 export type { CallOutcome } from './call-outcome.ts'
 export type SecurityCall = keyof typeof securityCalls
+export type TierCall = keyof typeof tierCalls
 export type InitialSecurity = ControllerRequests['recordInitialSecurity']['request']
 
 const partitionOutcome = { ...outcome, topic: text(3), partition: int(4) }
@@ -467,6 +469,7 @@ export const controllerCalls = {
     response: outcome,
   },
   ...securityCalls,
+  ...tierCalls,
 } satisfies Record<string, ControllerCall>
 
 type Calls = typeof controllerCalls

@@ -76,5 +76,10 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
     ),
     configs: yield* changedKeys(from.configs, to.configs, isSameText),
     deletions: yield* changedKeys(from.deletions, to.deletions, (a, b) => a.state === b.state),
+    remoteLogs: yield* changedKeys(
+      from.remoteLogs,
+      to.remoteLogs,
+      (a, b) => a.sequence === b.sequence && a.startOffset === b.startOffset,
+    ),
   })
 }

@@ -1,7 +1,7 @@
-import { assert, must, runToCompletion } from '@trimaran/common'
+import { assert, must, partitionKey, runToCompletion } from '@trimaran/common'
 import type { BrokerId, Offset, Steps, TopicId } from '@trimaran/common'
 import { computeLocalChanges } from './local-changes.ts'
-import { configKey, createEditor, noConfigs } from './image.ts'
+import { configKey, createEditor, isTieredTopic, noConfigs, partitionOf } from './image.ts'
 import type {
   BrokerImage,
   Changes,
@@ -18,6 +18,7 @@ import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
 import { LiveSecurity } from './security-image.ts'
 import { internOverrides } from './intern.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
+import { emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
 
 /**
  * The image under construction: the base plus everything replayed so far. Reads are as cheap as on
@@ -33,6 +34,9 @@ class LiveView extends LiveSecurity implements Image {
   readonly configs: MapEditor<string, ReadonlyMap<string, string>>
   nextProducerId: number
   readonly deletions: MapEditor<string, ReplicaDeletionImage>
+  tier: Tier | null
+  readonly remoteLogs: MapEditor<string, RemoteLog>
+  readonly deletedTieredTopics: MapEditor<TopicId, string>
 
   constructor(base: Image) {
     super(base)
@@ -45,6 +49,9 @@ class LiveView extends LiveSecurity implements Image {
     this.configs = createEditor(base.configs)
     this.nextProducerId = base.nextProducerId
     this.deletions = createEditor(base.deletions)
+    this.tier = base.tier
+    this.remoteLogs = createEditor(base.remoteLogs)
+    this.deletedTieredTopics = createEditor(base.deletedTieredTopics)
   }
 
   freeze(endOffset: Offset): Image {
@@ -58,6 +65,9 @@ class LiveView extends LiveSecurity implements Image {
       configs: this.configs.freeze(),
       nextProducerId: this.nextProducerId,
       deletions: this.deletions.freeze(),
+      tier: this.tier,
+      remoteLogs: this.remoteLogs.freeze(),
+      deletedTieredTopics: this.deletedTieredTopics.freeze(),
       ...this.freezeSecurity(),
     })
   }
@@ -83,6 +93,7 @@ export class Delta {
     brokers: new Set(),
     configs: new Set(),
     deletions: new Set(),
+    remoteLogs: new Set(),
   }
   /** Topics that this delta has created or copied, and may change in place. */
   readonly #builders = new Map<TopicId, TopicBuilder>()
@@ -118,6 +129,10 @@ export class Delta {
   /** Keys of `Image.deletions`. */
   get changedDeletions(): ReadonlySet<string> {
     return this.#changes.deletions
+  }
+  /** Keys of `Image.remoteLogs`, including removed ones. */
+  get changedRemoteLogs(): ReadonlySet<string> {
+    return this.#changes.remoteLogs
   }
   /** A live view of the base plus everything replayed so far. */
   get view(): Image {
@@ -158,6 +173,17 @@ export class Delta {
         return
       case 'featureLevel':
         this.#live.featureLevels.set(record.name, record.level)
+        return
+      case 'tier':
+        this.#live.tier = record.tier
+        return
+      case 'remoteLog':
+        return this.#setRemoteLog(record.log)
+      case 'resetRemoteLogs':
+        return this.#resetRemoteLogs(record.topicId)
+      case 'deletedTieredTopic':
+        if (record.name === null) this.#live.deletedTieredTopics.delete(record.topicId)
+        else this.#live.deletedTieredTopics.set(record.topicId, record.name)
         return
       case 'noOp':
         return
@@ -249,6 +275,8 @@ export class Delta {
     assert(!this.#live.topicsById.has(topicId), `topic id ${topicId} is already in use`)
     assert(!this.#live.topicsByName.has(name), `topic ${name} already exists`)
     this.#setTopic({ id: topicId, name, partitions: [] })
+    // A restore reuses topic IDs, and the objects of a live topic must not be deleted.
+    this.#live.deletedTieredTopics.delete(topicId)
   }
 
   #setTopic(topic: TopicBuilder): void {
@@ -271,6 +299,7 @@ export class Delta {
   #removeTopic(topicId: TopicId): void {
     const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
     this.#log.topicRemoved(topic, this.#live)
+    if (this.#live.tier !== null) this.#removeRemoteLogs(topic)
     for (const { partition, replicas } of topic.partitions) {
       for (const brokerId of replicas) {
         const key = deletionKey(topicId, brokerId)
@@ -288,6 +317,33 @@ export class Delta {
     this.#live.topicsByName.delete(topic.name)
     const overrides = configKey('topic', topic.name)
     if (this.#live.configs.delete(overrides)) this.#changes.configs.add(overrides)
+  }
+
+  #setRemoteLog(log: RemoteLog): void {
+    const key = partitionKey(log.topicId, log.partition)
+    must(partitionOf(this.#live, log.topicId, log.partition), `partition ${key} does not exist`)
+    this.#live.remoteLogs.set(key, log)
+    this.#changes.remoteLogs.add(key)
+  }
+
+  /** Includes the partitions without a remote log, whose first upload may be in progress. */
+  #resetRemoteLogs(topicId: TopicId): void {
+    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
+    for (const { partition } of topic.partitions) {
+      const sequence = this.#live.remoteLogs.get(partitionKey(topicId, partition))?.sequence ?? 0
+      this.#setRemoteLog({ ...emptyRemoteLog(topicId, partition), sequence: sequence + 1 })
+    }
+  }
+
+  #removeRemoteLogs({ id, name, partitions }: TopicImage): void {
+    let mayHaveObjects = isTieredTopic(this.#live, name)
+    for (const { partition } of partitions) {
+      const key = partitionKey(id, partition)
+      if (!this.#live.remoteLogs.delete(key)) continue
+      this.#changes.remoteLogs.add(key)
+      mayHaveObjects = true
+    }
+    if (mayHaveObjects) this.#live.deletedTieredTopics.set(id, name)
   }
 
   #createPartition(topicId: TopicId, partition: PartitionImage): void {

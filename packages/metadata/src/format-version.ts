@@ -4,7 +4,13 @@ import type { MetadataRecord } from './records.ts'
  * The newest metadata format that this release supports. A node exits on a record that it cannot
  * read, so the controller writes a record only once all nodes have reported support for its format.
  */
-export const newestFormatVersion = 2
+export const newestFormatVersion = 3
+
+/** The format of tiered storage. A cluster enters it only when it creates its tier. */
+export const tierFormatVersion = 3
+
+/** A cluster enters this format as soon as all nodes support it. */
+export const defaultFormatVersion = 2
 
 /**
  * The format that introduced each record kind. A new kind, or a new field that must not be skipped,
@@ -33,6 +39,10 @@ const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
   initialized: 2,
   scramDecoyKey: 2,
   featureLevel: 2,
+  tier: 3,
+  remoteLog: 3,
+  resetRemoteLogs: 3,
+  deletedTieredTopic: 3,
 }
 
 /** The format that introduced consumer groups, share groups, group configs and feature levels. */

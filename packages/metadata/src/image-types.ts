@@ -17,6 +17,7 @@ import type {
   ScramCredential,
   ScramMechanism,
 } from './security-records.ts'
+import type { RemoteLog, Tier } from './tier-types.ts'
 
 /**
  * The read-only interface of a persistent map. Its iteration order depends only on its contents.
@@ -130,6 +131,12 @@ export interface Image extends SecurityImage {
   readonly nextProducerId: number
   /** The key is `${topicId}/${brokerId}`. */
   readonly deletions: ImageMap<string, ReplicaDeletionImage>
+  /** Null until tiered storage is first enabled. */
+  readonly tier: Tier | null
+  /** The key is `partitionKey(topicId, partition)`. */
+  readonly remoteLogs: ImageMap<string, RemoteLog>
+  /** The names of deleted topics that may still have objects in the bucket. */
+  readonly deletedTieredTopics: ImageMap<TopicId, string>
 }
 
 export interface Changes {
@@ -139,6 +146,7 @@ export interface Changes {
   readonly brokers: Set<BrokerId>
   readonly configs: Set<string>
   readonly deletions: Set<string>
+  readonly remoteLogs: Set<string>
 }
 
 export interface LocalChanges {

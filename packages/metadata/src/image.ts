@@ -25,6 +25,9 @@ export const emptyImage: Image = Object.freeze({
   configs: PersistentMap.empty<string, ReadonlyMap<string, string>>(),
   nextProducerId: 0,
   deletions: PersistentMap.empty<string, ReplicaDeletionImage>(),
+  tier: null,
+  remoteLogs: PersistentMap.empty<string, never>(),
+  deletedTieredTopics: PersistentMap.empty<string, never>(),
   acls: PersistentMap.empty<string, never>(),
   scramCredentials: PersistentMap.empty<string, never>(),
   clientQuotas: PersistentMap.empty<string, never>(),
@@ -58,6 +61,13 @@ export function groupsWithSettings({ configs }: Image): string[] {
     if (key.startsWith(prefix)) groupIds.push(key.slice(prefix.length))
   return groupIds
 }
+
+/** `remote.storage.enable` has no broker default, so a topic's overrides decide alone. */
+export const enablesTiering = (overrides: ReadonlyMap<string, string> | undefined): boolean =>
+  overrides?.get('remote.storage.enable')?.trim().toLowerCase() === 'true'
+
+export const isTieredTopic = (image: Image, topicName: string): boolean =>
+  enablesTiering(image.configs.get(configKey('topic', topicName)))
 
 export const partitionOf = (
   image: Image,

@@ -10,7 +10,9 @@ export {
   configKey,
   parseConfigResource,
   emptyImage,
+  enablesTiering,
   groupsWithSettings,
+  isTieredTopic,
   noConfigs,
   partitionOf,
 } from './image.ts'

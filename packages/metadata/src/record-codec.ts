@@ -18,6 +18,7 @@ import type {
 } from './records.ts'
 import { initialSubjects, toQuotaComponents, toQuotaEntity } from './security-records.ts'
 import { decodeStamp, encodeStamp } from './stamp.ts'
+import { tierStates } from './tier-types.ts'
 
 /**
  * A frame has its version and record count, followed by the key, version and body of each record.
@@ -296,6 +297,29 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       kind: 'initialized',
       subject: enumValueAt(initialSubjects, value.subject, 'subject'),
     }),
+  ),
+  tier: codec<'tier', (typeof schemas.tier)['request']>(
+    schemas.tier,
+    ({ tier }) => ({ ...tier, state: tierStates.indexOf(tier.state) }),
+    value => ({
+      kind: 'tier',
+      tier: { ...value, state: enumValueAt(tierStates, value.state, 'tier state') },
+    }),
+  ),
+  remoteLog: codec<'remoteLog', (typeof schemas.remoteLog)['request']>(
+    schemas.remoteLog,
+    ({ log }) => log,
+    log => ({ kind: 'remoteLog', log }),
+  ),
+  resetRemoteLogs: codec<'resetRemoteLogs', (typeof schemas.resetRemoteLogs)['request']>(
+    schemas.resetRemoteLogs,
+    record => record,
+    value => ({ kind: 'resetRemoteLogs', ...value }),
+  ),
+  deletedTieredTopic: codec<'deletedTieredTopic', (typeof schemas.deletedTieredTopic)['request']>(
+    schemas.deletedTieredTopic,
+    record => record,
+    value => ({ kind: 'deletedTieredTopic', ...value }),
   ),
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,

@@ -195,3 +195,33 @@ export const initialized = record(101, 'Initialized', {
   /** Index in `initialSubjects`. */
   subject: int8,
 })
+
+/** Kafka has no records for tiered storage, because it keeps that state in a topic. */
+export const tier = record(104, 'Tier', {
+  id: string,
+  /** Index in `tierStates`. */
+  state: int8,
+  inherited: array(struct({ id: string, isTakenOver: boolean })),
+  lease: struct({ counter: int64, token: nullable(string), nextToken: nullable(string) }),
+})
+
+export const remoteLog = record(105, 'RemoteLog', {
+  topicId: uuid,
+  partition: int32,
+  sequence: int64,
+  manifestKey: nullable(string),
+  startOffset: int64,
+  endOffset: int64,
+  sizeBytes: int64,
+  segmentCount: int64,
+  retentionTimestampMs: int64,
+  epochs: array(struct({ epoch: int32, startOffset: int64 })),
+  abortedProducerIds: array(int64),
+})
+
+export const resetRemoteLogs = record(106, 'ResetRemoteLogs', { topicId: uuid })
+
+export const deletedTieredTopic = record(107, 'DeletedTieredTopic', {
+  topicId: uuid,
+  name: nullable(string),
+})

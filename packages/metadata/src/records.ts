@@ -9,6 +9,7 @@ import type {
 import type { LogDirState } from './log-dir-state.ts'
 import type { SecurityRecord } from './security-records.ts'
 import type { Stamp } from './stamp.ts'
+import type { TierRecord } from './tier-types.ts'
 
 /**
  * The records from which all cluster metadata is derived. Each entry in the metadata log is a batch
@@ -30,6 +31,7 @@ export type MetadataRecord =
   | { readonly kind: 'producerIds'; readonly brokerId: BrokerId; readonly nextProducerId: number }
   | ReplicaDeletionRecord
   | SecurityRecord
+  | TierRecord
   /** All nodes support this format, so records that need it may follow. */
   | { readonly kind: 'formatVersion'; readonly version: number }
   /** An operator has set the level of a feature that can be turned off. */

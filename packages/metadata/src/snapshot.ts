@@ -51,6 +51,10 @@ export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   }
   for (const deletion of image.deletions.values()) yield { kind: 'replicaDeletion', ...deletion }
   yield* securityRecords(image)
+  if (image.tier !== null) yield { kind: 'tier', tier: image.tier }
+  for (const log of image.remoteLogs.values()) yield { kind: 'remoteLog', log }
+  for (const [topicId, name] of image.deletedTieredTopics)
+    yield { kind: 'deletedTieredTopic', topicId, name }
 }
 
 /**

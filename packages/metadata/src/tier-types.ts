@@ -34,3 +34,54 @@ export const hasRemoteRecords = (log: RemoteLog): boolean => log.endOffset > log
 
 /** Every record below this offset is in the object store, or has been deleted on purpose. */
 export const deletableOffset = (log: RemoteLog): Offset => Math.max(log.startOffset, log.endOffset)
+
+export const emptyRemoteLog = (topicId: TopicId, partition: number): RemoteLog => ({
+  topicId,
+  partition,
+  sequence: 0,
+  manifestKey: null,
+  startOffset: 0,
+  endOffset: 0,
+  sizeBytes: 0,
+  segmentCount: 0,
+  retentionTimestampMs: -1,
+  epochs: [],
+  abortedProducerIds: [],
+})
+
+/** Encoded by index, so new states must be appended. */
+export const tierStates = ['active', 'adopting', 'restoring'] as const
+
+/** The cluster's part of the bucket. */
+export interface Tier {
+  /** The random prefix of every key that this cluster writes. */
+  readonly id: string
+  /** Unless it is 'active', the bucket may be ahead of the metadata, and commits are rejected. */
+  readonly state: (typeof tierStates)[number]
+  /** Earlier IDs, oldest first. Their objects are read-only until they are taken over. */
+  readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
+  /** Mirrors the owner object in the bucket, to detect a cloned cluster. */
+  readonly lease: {
+    /** Increases with every update of the tier. */
+    readonly counter: number
+    /** The last token that is known to have been written, or null before the first. */
+    readonly token: string | null
+    /** Committed before it is written, so that a lost response is not taken for a conflict. */
+    readonly nextToken: string | null
+  }
+}
+
+export const newTier = (id: string): Tier => ({
+  id,
+  state: 'active',
+  inherited: [],
+  lease: { counter: 0, token: null, nextToken: null },
+})
+
+export type TierRecord =
+  | { readonly kind: 'tier'; readonly tier: Tier }
+  | { readonly kind: 'remoteLog'; readonly log: RemoteLog }
+  /** Discards the remote records of all partitions, and fences the uploads in progress. */
+  | { readonly kind: 'resetRemoteLogs'; readonly topicId: TopicId }
+  /** Adds an entry to `Image.deletedTieredTopics`, or removes it if the name is null. */
+  | { readonly kind: 'deletedTieredTopic'; readonly topicId: TopicId; readonly name: string | null }

@@ -82,7 +82,7 @@ remote.log.reader.threads | int | 10 | C | >=1 | Threads that read from remote s
 remote.log.storage.manager.class.name | string | null | R |  | Java class that implements remote storage.
 remote.log.storage.manager.class.path | string | null | R |  | Class path of the remote storage manager.
 remote.log.storage.manager.impl.prefix | string | rsm.config. | R |  | Prefix of the remote storage manager's config keys.
-remote.log.storage.system.enable | boolean | false | R |  | Tiered storage; not supported.
+remote.log.storage.system.enable | boolean | false | R |  | Enables tiered storage on this node.
 share.coordinator.append.linger.ms | int | -1 | R | >=-1 | How long the share coordinator batches records before writing them; -1 adapts to the load.
 share.coordinator.cached.buffer.max.bytes | int | 1048588 | C | >=524288 | Maximum size of a write buffer that the share coordinator caches.
 share.coordinator.load.buffer.size | int | 5242880 | R | >=1 | Bytes read at a time when a share coordinator loads its state.

@@ -45,6 +45,10 @@ node.link.security | string | auto | R |  | Whether nodes authenticate each othe
 node.listener | string | null | R |  | The host:port for connections from other nodes. Defaults to the controller listener's address.
 node.ordinal | string | null | R |  | The pod's ordinal in its StatefulSet, or the pod name that ends in it.
 producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | Interval between checks for producers that have been idle for producer.id.expiration.ms.
+remote.log.cache.bytes | long | 134217728 | R | >=1 | Memory for objects downloaded from tiered storage.
+remote.log.chunk.bytes | int | 4194304 | R | 1..67108864 | Size of a data object in tiered storage, unless one batch is larger.
+remote.log.delete.delay.ms | long | 600000 | R | >=0 | How long an unreferenced object stays in tiered storage.
+remote.log.recovery.point.ms | long | 600000 | R | >=1 | Target age of the oldest change that cannot yet be restored from tiered storage.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
@@ -53,6 +57,7 @@ silence.detection.enable | boolean | true | R |  | Enables failure detection: a 
 super.users | string | null | R |  | Principals that bypass authorization, separated by semicolons: User:a;User:b.
 test.faults | boolean | false | R |  | Lets any local process inject faults into the node through http.listener. For chaos tests only.
 test.peer.addresses | string | null | R |  | Overrides the addresses of other nodes (id@host:port,…), so that a proxy can simulate network partitions. Requires test.faults.
+test.remote.log.page.segments | int | 256 | R | >=1 | Segments per manifest page, so that tests fill pages quickly.
 test.transaction.first.epoch | int | 0 | R | 0..32766 | Initial producer epoch of a new transactional ID, so that tests reach epoch exhaustion quickly.
 test.transaction.version | int | 2 | R | 0..2 | Finalized level of transaction.version, for testing the older protocol. It must be the same on all nodes.
 v8.tuning | boolean | true | R |  | Whether a node that runs in its own process sets V8 flags and triggers garbage collections itself.

@@ -24,6 +24,10 @@ export interface TopicConfig {
   readonly followerReplicationThrottledReplicas: readonly string[]
   readonly indexIntervalBytes: number
   readonly leaderReplicationThrottledReplicas: readonly string[]
+  /** -2 stands for `retentionBytes`. */
+  readonly localRetentionBytes: number
+  /** -2 stands for `retentionMs`. */
+  readonly localRetentionMs: number
   readonly maxCompactionLagMs: number
   readonly maxMessageBytes: number
   readonly messageTimestampAfterMaxMs: number
@@ -33,6 +37,9 @@ export interface TopicConfig {
   readonly minCompactionLagMs: number
   readonly minInsyncReplicas: number
   readonly preallocate: boolean
+  readonly remoteLogCopyDisable: boolean
+  readonly remoteLogDeleteOnDisable: boolean
+  readonly remoteStorageEnable: boolean
   readonly retentionBytes: number
   readonly retentionMs: number
   readonly segmentBytes: number
@@ -45,11 +52,6 @@ export interface TopicConfig {
 /** Turns `retention.ms` into `retentionMs`. */
 const toCamelCase = (name: string): string =>
   name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
-
-/** The tiered storage keys, which have no `TopicConfig` property. */
-const notInTopicConfig: ReadonlySet<string> = new Set(
-  [...topicConfigs.keys()].filter(name => /^(?:remote|local)\./.test(name)),
-)
 
 const millisecondsPerUnit = (synonym: string): number =>
   synonym.endsWith('.hours') ? 3_600_000 : synonym.endsWith('.minutes') ? 60_000 : 1
@@ -74,7 +76,6 @@ function resolve(
 ): TopicConfig {
   const config: Record<string, ConfigValue> = base === null ? {} : { ...base }
   for (const [name, def] of topicConfigs) {
-    if (notInTopicConfig.has(name)) continue
     const override = overrides.get(name)
     if (override !== undefined) config[toCamelCase(name)] = checkedConfigValue(def, override)
     else if (base === null)

@@ -1,0 +1,201 @@
+/** Fences the changes to tiered storage. See docs/internals/tiered-storage.md. */
+import {
+  type BrokerId,
+  type LeaderEpoch,
+  partitionKey,
+  randomUuid,
+  type TopicId,
+} from '@trimaran/common'
+import {
+  type CallOutcome,
+  type ControllerRequests,
+  emptyRemoteLog,
+  type Image,
+  isTieredTopic,
+  type MetadataRecord,
+  newTier,
+  partitionOf,
+  remoteEpochsMax,
+  type RemoteLog,
+  type Tier,
+  type TierCall,
+  tierFormatVersion,
+  untilAllAreUpgraded,
+} from '@trimaran/metadata'
+import {
+  checkBrokerEpoch,
+  type Cluster,
+  type Command,
+  type Decision,
+  failure,
+  isFailure,
+  success,
+} from './cluster.ts'
+import { commonFormatVersion } from './format-version.ts'
+
+type Request<K extends TierCall> = ControllerRequests[K]['request']
+/** The records to write, or the reason for a rejection. */
+type Result = MetadataRecord[] | CallOutcome
+
+/** Only a tier raises the format, so that a cluster without one can still be downgraded. */
+function createTier(cluster: Cluster): Result {
+  const { image, random } = cluster
+  if (image.tier !== null) return []
+  if (commonFormatVersion(cluster) < tierFormatVersion)
+    return failure('UNSUPPORTED_VERSION', `Tiered storage is unavailable ${untilAllAreUpgraded}.`)
+  const record: MetadataRecord = { kind: 'tier', tier: newTier(randomUuid(random)) }
+  if (image.formatVersion >= tierFormatVersion) return [record]
+  return [{ kind: 'formatVersion', version: tierFormatVersion }, record]
+}
+
+const remoteLogOf = (image: Image, topicId: TopicId, partition: number): RemoteLog =>
+  image.remoteLogs.get(partitionKey(topicId, partition)) ?? emptyRemoteLog(topicId, partition)
+
+const staleTier = (tier: Tier | null): CallOutcome =>
+  failure(
+    'INVALID_UPDATE_VERSION',
+    tier === null
+      ? 'The cluster has no tier.'
+      : `The cluster's tier is ${tier.id}, in state ${tier.state} with lease counter ${tier.lease.counter}.`,
+  )
+
+function checkLeader(
+  image: Image,
+  { topicId, partition }: RemoteLog,
+  { brokerId, leaderEpoch }: { readonly brokerId: BrokerId; readonly leaderEpoch: LeaderEpoch },
+): CallOutcome {
+  const topic = image.topicsById.get(topicId)
+  if (topic === undefined) return failure('UNKNOWN_TOPIC_ID', `Topic ${topicId} does not exist.`)
+  const name = `${topic.name}-${partition}`
+  const current = topic.partitions[partition]
+  if (current === undefined)
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `Partition ${name} does not exist.`)
+  if (current.leaderEpoch !== leaderEpoch) {
+    const message = `${name} has leader epoch ${current.leaderEpoch}, the request has ${leaderEpoch}.`
+    return failure('FENCED_LEADER_EPOCH', message)
+  }
+  if (current.leader !== brokerId)
+    return failure('NOT_LEADER_OR_FOLLOWER', `Broker ${brokerId} is not the leader of ${name}.`)
+  if (!isTieredTopic(image, topic.name))
+    return failure('INVALID_REQUEST', `Tiered storage is disabled for topic ${topic.name}.`)
+  return image.tier?.state === 'active' ? success : staleTier(image.tier)
+}
+
+const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0
+
+/** Adopted logs come from the bucket, and a value that cannot be encoded would stop the node. */
+function checkValues(log: RemoteLog): CallOutcome {
+  const isValid =
+    [log.sequence, log.startOffset, log.endOffset, log.sizeBytes, log.segmentCount].every(
+      isCount,
+    ) &&
+    Number.isSafeInteger(log.retentionTimestampMs) &&
+    log.abortedProducerIds.every(isCount) &&
+    log.epochs.length <= remoteEpochsMax &&
+    log.epochs.every(({ epoch, startOffset }) => epoch === (epoch | 0) && isCount(startOffset))
+  const name = partitionKey(log.topicId, log.partition)
+  return isValid
+    ? success
+    : failure('INVALID_REQUEST', `The remote log of ${name} has a value that is out of range.`)
+}
+
+/** The start offset may have advanced since the manifest was written. */
+const replacement = (before: RemoteLog, log: RemoteLog): MetadataRecord => ({
+  kind: 'remoteLog',
+  log: { ...log, startOffset: Math.max(before.startOffset, log.startOffset) },
+})
+
+function commitRemoteLog(image: Image, request: Request<'commitRemoteLog'>): Result {
+  const { log, tierId } = request
+  const rejection = [checkLeader(image, log, request), checkValues(log)].find(isFailure)
+  if (rejection !== undefined) return rejection
+  if (image.tier?.id !== tierId) return staleTier(image.tier)
+  const before = remoteLogOf(image, log.topicId, log.partition)
+  if (log.sequence === before.sequence && log.manifestKey === before.manifestKey) return []
+  if (log.sequence !== before.sequence + 1) {
+    const message = `The next sequence number is ${before.sequence + 1}, the request has ${log.sequence}.`
+    return failure('INVALID_UPDATE_VERSION', message)
+  }
+  if (log.endOffset < before.endOffset) {
+    const message = `The tiered end offset cannot decrease from ${before.endOffset} to ${log.endOffset}.`
+    return failure('INVALID_REQUEST', message)
+  }
+  return [replacement(before, log)]
+}
+
+function advanceRemoteStart(image: Image, request: Request<'advanceRemoteStart'>): Result {
+  const before = remoteLogOf(image, request.topicId, request.partition)
+  const log = { ...before, startOffset: request.startOffset }
+  const rejection = [checkLeader(image, log, request), checkValues(log)].find(isFailure)
+  return rejection ?? (log.startOffset > before.startOffset ? [{ kind: 'remoteLog', log }] : [])
+}
+
+const fingerprint = ({ id, state, inherited, lease }: Tier): string =>
+  JSON.stringify([
+    id,
+    state,
+    inherited.map(each => [each.id, each.isTakenOver]),
+    lease.counter,
+    lease.token,
+    lease.nextToken,
+  ])
+
+function updateTier({ tier: before }: Image, request: Request<'updateTier'>): Result {
+  const { expectedId, expectedCounter, tier } = request
+  if (tier.id === expectedId && tier.lease.counter <= expectedCounter)
+    return failure('INVALID_REQUEST', 'An update of the tier must raise its lease counter.')
+  if (before !== null && fingerprint(before) === fingerprint(tier)) return []
+  if (before?.id !== expectedId || before.lease.counter !== expectedCounter)
+    return staleTier(before)
+  // Another cluster may still be writing under an inherited ID.
+  if ([...before.inherited, ...tier.inherited].some(({ id }) => id === tier.id))
+    return failure('INVALID_REQUEST', `The inherited tier ID ${tier.id} cannot be used again.`)
+  return [{ kind: 'tier', tier }]
+}
+
+function adoptRemoteLogs(image: Image, { tierId, logs }: Request<'adoptRemoteLogs'>): Result {
+  if (image.tier?.id !== tierId || image.tier.state === 'active') return staleTier(image.tier)
+  const rejection = logs.map(checkValues).find(isFailure)
+  if (rejection !== undefined) return rejection
+  const newest = new Map<string, MetadataRecord>()
+  for (const log of logs.toSorted((a, b) => a.sequence - b.sequence)) {
+    const { topicId, partition } = log
+    const before = remoteLogOf(image, topicId, partition)
+    if (partitionOf(image, topicId, partition) !== undefined && log.sequence > before.sequence)
+      newest.set(partitionKey(topicId, partition), replacement(before, log))
+  }
+  return [...newest.values()]
+}
+
+type TierCommand = Extract<Command, { kind: TierCall }>
+
+function dispatch(cluster: Cluster, { kind, request }: TierCommand): Result {
+  const { image } = cluster
+  switch (kind) {
+    case 'createTier':
+      return createTier(cluster)
+    case 'commitRemoteLog':
+      return commitRemoteLog(image, request)
+    case 'advanceRemoteStart':
+      return advanceRemoteStart(image, request)
+    case 'updateTier':
+      return updateTier(image, request)
+    case 'adoptRemoteLogs':
+      return adoptRemoteLogs(image, request)
+    case 'forgetTieredTopic':
+      if (!image.deletedTieredTopics.has(request.topicId)) return []
+      return [{ kind: 'deletedTieredTopic', topicId: request.topicId, name: null }]
+  }
+}
+
+export function decideTier(cluster: Cluster, command: TierCommand): Decision<CallOutcome> {
+  const epoch = checkBrokerEpoch(
+    cluster.image,
+    command.request.brokerId,
+    command.request.brokerEpoch,
+  )
+  const result = isFailure(epoch) ? epoch : dispatch(cluster, command)
+  return Array.isArray(result)
+    ? { records: result, response: success }
+    : { records: [], response: result }
+}

@@ -1,0 +1,90 @@
+/** The controller calls of tiered storage. Each can be repeated after a lost response. */
+import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import {
+  bool,
+  int,
+  ints,
+  list,
+  message,
+  nullable,
+  text,
+  word,
+} from '@trimaran/common/message-fields'
+import type { FieldsOf } from '@trimaran/common/message-fields'
+import { outcome } from './call-outcome.ts'
+import { type RemoteLog, type Tier, tierStates } from './tier-types.ts'
+
+const remoteLog: FieldsOf<RemoteLog> = {
+  topicId: text(1),
+  partition: int(2),
+  sequence: int(3),
+  manifestKey: nullable(text(4)),
+  startOffset: int(5),
+  endOffset: int(6),
+  sizeBytes: int(7),
+  segmentCount: int(8),
+  retentionTimestampMs: int(9),
+  epochs: list(10, { epoch: int(1), startOffset: int(2) }),
+  abortedProducerIds: ints(11),
+}
+
+const tier: FieldsOf<Tier> = {
+  id: text(1),
+  state: word(2, tierStates),
+  inherited: list(3, { id: text(1), isTakenOver: bool(2) }),
+  lease: message(4, { counter: int(1), token: nullable(text(2)), nextToken: nullable(text(3)) }),
+}
+
+const broker = { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }
+
+export const tierCalls = {
+  /** Fails with UNSUPPORTED_VERSION until all nodes support the format. */
+  createTier: { number: 50, request: broker, response: outcome },
+  /**
+   * Replaces a partition's manifest. Fails with INVALID_UPDATE_VERSION unless the tier is active
+   * and the sequence number is the next one. The start offset never decreases.
+   */
+  commitRemoteLog: {
+    number: 51,
+    request: {
+      ...broker,
+      tierId: text(3),
+      leaderEpoch: int<LeaderEpoch>(4),
+      log: message(5, remoteLog),
+    },
+    response: outcome,
+  },
+  /** Leaves the sequence number alone, so that an upload in progress can still be committed. */
+  advanceRemoteStart: {
+    number: 52,
+    request: {
+      ...broker,
+      topicId: text<TopicId>(3),
+      partition: int(4),
+      leaderEpoch: int<LeaderEpoch>(5),
+      startOffset: int<Offset>(6),
+    },
+    response: outcome,
+  },
+  /**
+   * A compare-and-set, which fails with INVALID_UPDATE_VERSION. The caller must raise
+   * `lease.counter`, or choose a new ID.
+   */
+  updateTier: {
+    number: 53,
+    request: { ...broker, expectedId: text(3), expectedCounter: int(4), tier: message(5, tier) },
+    response: outcome,
+  },
+  /** While the tier is not active, takes the logs of known partitions that have a newer manifest. */
+  adoptRemoteLogs: {
+    number: 54,
+    request: { ...broker, tierId: text(3), logs: list(4, remoteLog) },
+    response: outcome,
+  },
+  /** Acknowledges that the objects of a deleted topic are gone. */
+  forgetTieredTopic: {
+    number: 55,
+    request: { ...broker, topicId: text<TopicId>(3) },
+    response: outcome,
+  },
+}
