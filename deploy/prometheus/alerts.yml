@@ -65,6 +65,19 @@ groups:
           severity: critical
         annotations:
           summary: A disk is full.
+      - alert: TrimaranTierUnavailable
+        expr: max by (job, namespace) (trimaran_health_condition{rule="tierUnavailable"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Records in tiered storage cannot be read.
+      - alert: TrimaranTierConflict
+        expr: max by (job, namespace) (trimaran_health_condition{rule="tierConflict"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Another cluster uses the same tier in the object store.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m
@@ -79,6 +92,14 @@ groups:
           severity: warning
         annotations:
           summary: A consumer group has lag and commits no progress.
+      - alert: TrimaranTierFailing
+        expr: max by (job, namespace) (trimaran_health_condition{rule="tierFailing"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Uploads, backups or deletions in tiered storage fail.
+          description: Run "trimaran tier status" for the cause and the local and remote sizes.
       - alert: TrimaranDiskFillingUp
         expr: max by (job, namespace) (trimaran_health_condition{rule="soonFull"}) == 1
         for: 5m
@@ -106,6 +127,14 @@ groups:
           severity: warning
         annotations:
           summary: A node is down, or replicas are out of sync.
+      - alert: TrimaranTierLag
+        expr: max by (job, namespace) (trimaran_health_condition{rule="tierLag"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Tiered storage is behind its recovery point target.
+          description: Run "trimaran tier status" for the cause and the local and remote sizes.
       - alert: TrimaranNodeWarning
         expr: max by (job, namespace) (trimaran_health_condition{rule="warning"}) == 1
         for: 5m

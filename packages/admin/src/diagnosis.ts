@@ -219,6 +219,7 @@ function nodeSnapshots(
       warnings: securityError === undefined ? (nodeFacts?.warnings ?? []) : [securityError.message],
       replicaProblems: nodeFacts?.replicaProblems ?? [],
       logDirs: nodeFacts?.logDirs ?? [],
+      tier: nodeFacts?.tier ?? null,
       unreachable: nodeFacts?.unreachable ?? [],
     }
   })

@@ -70,7 +70,7 @@ export async function describeNode(
 function append(topics: NodeTopic[], next: NodeTopic): void {
   const last = topics.at(-1)
   if (last?.topicId !== next.topicId) return void topics.push(next)
-  const sum = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number =>
+  const sum = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords' | 'remoteBytes'): number =>
     last[key] < 0 || next[key] < 0 ? -1 : last[key] + next[key]
   topics[topics.length - 1] = {
     ...last,
@@ -80,6 +80,7 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
     sizeBytes: sum('sizeBytes'),
     leaderBytes: sum('leaderBytes'),
     leaderRecords: sum('leaderRecords'),
+    remoteBytes: sum('remoteBytes'),
     replicas: [...last.replicas, ...next.replicas],
   }
 }

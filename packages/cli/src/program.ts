@@ -17,6 +17,7 @@ import { schemas } from './program/schemas.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
 import { strays } from './program/strays.ts'
+import { tier } from './program/tier.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { CommandDefinition } from './program/define-command.ts'
@@ -52,6 +53,7 @@ const commands: readonly CommandDefinition[] = [
   quorum,
   elect,
   logDirs,
+  tier,
   rebalance,
   reassign,
   strays,

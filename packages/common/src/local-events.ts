@@ -228,6 +228,14 @@ export interface LocalFacts extends QuorumFacts {
     readonly records: number
   }
 
+  /**
+   * An operation of tiered storage keeps failing. `ownership` with the reason `notOwner` means that
+   * another cluster uses the same tier.
+   */
+  'tier.failing': { readonly operation: string; readonly reason: string }
+  /** The operation has succeeded, or this node no longer attempts it. Ends `tier.failing`. */
+  'tier.recovered': { readonly operation: string; readonly failedMs: number }
+
   /** A rebalance began. `generation` is the generation that ends. */
   'group.rebalancing': RebalanceFacts
   /**

@@ -35,6 +35,8 @@ export interface TopicStats {
   /** The total size of all replicas; `leaderBytes` counts only the leaders. */
   readonly sizeBytes: number | null
   readonly leaderBytes: number | null
+  /** The size in tiered storage. Also null if the topic is not tiered. */
+  readonly remoteBytes: number | null
   /**
    * The offsets between log start and high watermark. This overcounts because of compaction and
    * transaction markers.
@@ -290,11 +292,14 @@ export class AuthorizedView {
       if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
         underMinIsr.add(partitionIndex)
     }
+    // Every node reports the remote size of the whole topic.
+    const remoteBytes = Math.max(-1, ...parts.map(each => each.remoteBytes))
     return {
       minInSyncReplicas: isMinIsrVisible ? minimum : null,
       underMinIsr,
       sizeBytes: this.seesCluster ? total('sizeBytes') : null,
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
+      remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,
       records: total('leaderRecords'),
       rates: sumRates(parts.map(each => each.rates)),
       traffic: parts.flatMap(each => each.traffic ?? []),

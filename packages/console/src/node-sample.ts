@@ -24,6 +24,7 @@ export interface TopicSample extends Pick<
   | 'sizeBytes'
   | 'leaderBytes'
   | 'leaderRecords'
+  | 'remoteBytes'
   | 'traffic'
 > {
   /**
@@ -54,7 +55,7 @@ export async function sampleNode(connection: KafkaConnection): Promise<NodeSampl
   return {
     timeMs: Date.now(),
     // All users share the sample, including those who may not describe the affected topics.
-    facts: facts && { ...facts, replicaProblems: [] },
+    facts: facts && { ...facts, replicaProblems: [], tier: null },
     disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
     traffic,
     topics: new Map(reported.topics.map(topic => [topic.name, topic])),
@@ -97,6 +98,7 @@ export async function sampleBroker(
         sizeBytes: sumSizeBytes(replicas),
         leaderBytes: sumSizeBytes(replicas.filter(each => highWatermarks.has(each.partition))),
         leaderRecords: sum(counts),
+        remoteBytes: -1,
         traffic: null,
         highWatermarks,
       },

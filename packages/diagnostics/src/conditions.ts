@@ -18,6 +18,7 @@ export type ConditionKind =
   | 'stalled'
   | 'hanging'
   | 'moving'
+  | 'tierFailing'
 
 export interface Condition {
   readonly kind: ConditionKind
@@ -45,6 +46,7 @@ const endedByRestart: ReadonlySet<ConditionKind> = new Set([
   'refused',
   'stalled',
   'hanging',
+  'tierFailing',
 ])
 /** Conditions that end when the reporting node is fenced, because another leader takes over. */
 const endedByFencing: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
@@ -69,6 +71,7 @@ export class Conditions {
       this.#applyNodeEvent(event)
       this.#applyPartitionEvent(event)
       this.#applyClientEvent(event)
+      this.#applyTierEvent(event)
     }
   }
 
@@ -209,6 +212,13 @@ export class Conditions {
         return this.#end('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
       default:
     }
+  }
+
+  #applyTierEvent(event: HistoryEvent): void {
+    if (event.kind === 'tier.failing')
+      this.#start('tierFailing', `${event.node} ${event.facts.operation}`, event)
+    else if (event.kind === 'tier.recovered')
+      this.#end('tierFailing', `${event.node} ${event.facts.operation}`, event)
   }
 
   /** A partition that is already in this state keeps its earlier condition. */

@@ -14,6 +14,7 @@ import {
   warning,
   writesRejected,
 } from './findings/service.ts'
+import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
 import type { Remedies } from './remedies.ts'
 import type { ClusterState } from './cluster-state.ts'
 
@@ -30,12 +31,16 @@ const rules: Readonly<Record<Rule, HealthRule>> = {
   quarantined,
   unanswered: unresponsiveNodes,
   diskFull,
+  tierUnavailable,
+  tierConflict,
   hanging: hangingTransactions,
   stuck: stalledGroups,
+  tierFailing,
   soonFull,
   slowDisk,
   retention,
   fragile: reducedRedundancy,
+  tierLag,
   warning,
 }
 

@@ -3,6 +3,7 @@
  * a node's memory, without interpreting it.
  */
 import type { NodeId } from '@trimaran/common'
+import type { TierStatus } from '@trimaran/common/tier-status'
 
 export interface HealthSnapshot {
   readonly nowMs: number
@@ -51,6 +52,8 @@ export interface NodeSnapshot {
   readonly hasFullDisk: boolean
   /** Empty or absent if the node has one log directory, or has not described them. */
   readonly logDirs?: readonly LogDirSnapshot[]
+  /** Null or absent if tiered storage is disabled, or the node has not described it. */
+  readonly tier?: TierStatus | null
   /** The age of the oldest write that its disk has not finished. */
   readonly diskWaitMs: number
   /** The node's own messages, as in `/status`, or the TLS or SASL error that prevented a query. */

@@ -123,6 +123,7 @@ function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
     diskSlow: [nodeLane, 'disk slow'],
     diskHung: [nodeLane, 'disk hung'],
     diskOffline: [nodeLane, 'log directory offline'],
+    tierFailing: [nodeLane, 'tiered storage failing'],
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],

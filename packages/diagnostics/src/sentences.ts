@@ -5,6 +5,7 @@ import { clientDescribers } from './descriptions/clients.ts'
 import { faultDescribers } from './descriptions/faults.ts'
 import { nodeDescribers } from './descriptions/nodes.ts'
 import { partitionDescribers } from './descriptions/partitions.ts'
+import { tierDescribers } from './descriptions/tier.ts'
 import type { Describers, EventDescription, DescriptionDraft } from './descriptions/description.ts'
 import { displayName } from './words.ts'
 
@@ -17,6 +18,7 @@ const describers: Describers<HistoryEvent['kind']> = {
   ...clientDescribers,
   ...changeDescribers,
   ...faultDescribers,
+  ...tierDescribers,
 }
 
 /** Returns true for the event kinds that nodes emit. */

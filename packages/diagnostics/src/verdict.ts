@@ -134,8 +134,9 @@ function isImplied(
   chain: readonly Step[],
   { downNodes }: ClusterState,
 ): boolean {
-  // An offline directory does not explain a node that is down.
+  // Neither an offline directory nor the object store explains a node that is down.
   if (first.rule === 'logDirOffline' && other.rule === 'fragile') return downNodes.length === 0
+  if (first.rule.startsWith('tier') && other.rule === 'fragile') return false
   return (
     impliedRules.has(other.rule) ||
     other.symptoms.some(({ id }) => chain.some(({ event }) => event.id === id))

@@ -103,6 +103,8 @@ const logTemplates: {
       ? [levelOfLoss(details), 'partition continues without its missing records']
       : null,
   'segments.deleted': ['debug', 'segments deleted'],
+  'tier.failing': ['error', 'tiered storage keeps failing'],
+  'tier.recovered': ['info', 'tiered storage no longer fails'],
   'group.rebalancing': ['info', 'group rebalance begins'],
   'group.rebalanced': ({ members }) => ['info', members > 0 ? 'group is stable' : 'group is empty'],
   'group.stalled': ['warn', 'group commits no progress'],

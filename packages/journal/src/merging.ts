@@ -19,6 +19,8 @@ const minuteMs = 60_000
 const defaultRule = { separateCount: 5, windowMs: minuteMs }
 /** One cause may affect thousands of partitions, which are merged into one event per topic. */
 const mergeAll = { separateCount: 1, windowMs: minuteMs }
+/** An overloaded object store may fail and recover for days. */
+const flapping = { separateCount: 3, windowMs: 60 * minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
   'log.truncated': mergeAll,
@@ -29,6 +31,8 @@ const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {
   'replica.reset': mergeAll,
   'replica.salvaged': mergeAll,
   'segments.deleted': { separateCount: 1, windowMs: 60 * minuteMs },
+  'tier.failing': flapping,
+  'tier.recovered': flapping,
 }
 
 /** These facts are summed. All others are taken from the last repeat. */
@@ -36,7 +40,10 @@ const summedFacts = ['segments', 'bytes', 'records', 'acknowledgedRecords'] as c
 
 export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): MergeRule {
   const rule = rules[kind]
-  const { reason, state, logDirectory, sourceDirectory } = facts as Record<string, unknown>
+  const { reason, state, operation, logDirectory, sourceDirectory } = facts as Record<
+    string,
+    unknown
+  >
   const subject: unknown[] = [
     about.nodes,
     about.topics?.[0]?.name,
@@ -44,6 +51,7 @@ export function mergeRuleFor({ kind, about, facts, cause }: ClusterEvent): Merge
     about.transactionalId,
   ]
   if (logDirectory !== undefined) subject.push(logDirectory, sourceDirectory)
+  if (operation !== undefined) subject.push(operation)
   const key = JSON.stringify([kind, subject, reason, state, rule === undefined ? null : cause])
   return { key, ...(rule ?? defaultRule) }
 }

@@ -29,6 +29,8 @@ export interface TierProblem {
   readonly reason: ObjectStoreFailure | TierError['reason'] | 'localLog'
   readonly message: string
   readonly sinceWallMs: number
+  /** False while a retry may still succeed. Only persistent problems affect health. */
+  readonly isPersistent: boolean
 }
 
 interface MonitorPorts {
@@ -41,36 +43,131 @@ interface MonitorPorts {
 const keyOf = (operation: TierOperation, subject: TierSubject): string =>
   `${operation}/${subject?.topicName}/${subject?.partition}`
 
-/** Tracks the operations that are currently failing on one broker. */
+/** A failure is persistent if a retry fails this long after it. A failover takes less time. */
+const persistentAfterMs = 10_000
+/** Only clients retry reads, so nothing clears the problem after they have gone. */
+const readProblemMs = 300_000
+/** An outage fails every partition, so each operation and reason is logged once per interval. */
+const logIntervalMs = 60_000
+
+/** Retries do not help against these. */
+const needsOperator = (operation: TierOperation, reason: TierProblem['reason']): boolean =>
+  reason === 'denied' ||
+  reason === 'misconfigured' ||
+  (operation === 'ownership' && reason === 'notOwner')
+
+interface TrackedProblem extends TierProblem {
+  readonly firstMs: number
+  readonly lastMs: number
+}
+
+/** The time during which an operation has at least one persistent problem. */
+interface Incident {
+  readonly startMs: number
+  readonly problemKeys: Set<string>
+  readonly reasons: Set<TierProblem['reason']>
+}
+
+/** Tracks the operations that are failing on one broker, and journals those that persist. */
 export class TierMonitor {
   readonly #ports: MonitorPorts
-  readonly #problems = new Map<string, TierProblem>()
+  readonly #problems = new Map<string, TrackedProblem>()
+  readonly #incidents = new Map<TierOperation, Incident>()
+  readonly #loggedMs = new Map<string, number>()
 
   constructor(ports: MonitorPorts) {
     this.#ports = ports
   }
 
+  /** Oldest first. */
   get problems(): readonly TierProblem[] {
     return [...this.#problems.values()]
   }
 
-  /** Records an operational failure, and rethrows any other error. */
+  /** Records a failed attempt. Rethrows an error that is not an operational failure. */
   fail(operation: TierOperation, subject: TierSubject, error: unknown): void {
     const { reason, message } = classify(error)
+    const { clock } = this.#ports
     const key = keyOf(operation, subject)
     const known = this.#problems.get(key)
-    const sinceWallMs = known?.sinceWallMs ?? this.#ports.clock.wallMs()
-    this.#problems.set(key, { operation, subject, reason, message, sinceWallMs })
-    if (known?.reason === reason) return
-    const fields = { operation, topic: subject?.topicName, partition: subject?.partition }
-    this.#ports.logEvent('warn', 'tiered storage operation failed', { ...fields, reason, message })
+    const lastMs = clock.monotonicMs()
+    const firstMs = known?.firstMs ?? lastMs
+    const problem = {
+      operation,
+      // The subject may be a replica, which must not be retained after its removal.
+      subject: subject && { topicName: subject.topicName, partition: subject.partition },
+      reason,
+      message,
+      sinceWallMs: known?.sinceWallMs ?? clock.wallMs(),
+      isPersistent:
+        known?.isPersistent === true ||
+        needsOperator(operation, reason) ||
+        lastMs - firstMs >= persistentAfterMs,
+      firstMs,
+      lastMs,
+    }
+    this.#problems.set(key, problem)
+    this.#log(problem)
+    if (problem.isPersistent) this.#addToIncident(key, problem)
   }
 
   /** The operation has succeeded, or is no longer needed. */
   clear(operation: TierOperation, subject: TierSubject): void {
-    this.#problems.delete(keyOf(operation, subject))
+    if (this.#problems.size === 0) return
+    const key = keyOf(operation, subject)
+    this.#problems.delete(key)
+    const incident = this.#incidents.get(operation)
+    incident?.problemKeys.delete(key)
+    if (incident?.problemKeys.size !== 0) return
+    this.#incidents.delete(operation)
+    const { brokerId, clock, emit } = this.#ports
+    const failedMs = Math.round(clock.monotonicMs() - incident.startMs)
+    emit({ kind: 'tier.recovered', about: { nodes: [brokerId] }, facts: { operation, failedMs } })
+  }
+
+  /** Clears the problems of operations that are no longer retried. */
+  prune(isObsolete: (problem: TierProblem) => boolean): void {
+    const nowMs = this.#ports.clock.monotonicMs()
+    for (const problem of this.#problems.values()) {
+      const isExpired = problem.operation === 'read' && nowMs - problem.lastMs >= readProblemMs
+      if (isExpired || isObsolete(problem)) this.clear(problem.operation, problem.subject)
+    }
+  }
+
+  #log(problem: TrackedProblem): void {
+    const key = `${problem.operation}/${problem.reason}`
+    if (problem.lastMs - (this.#loggedMs.get(key) ?? -Infinity) < logIntervalMs) return
+    this.#loggedMs.set(key, problem.lastMs)
+    this.#ports.logEvent('warn', 'tiered storage operation failed', logFields(problem))
+  }
+
+  #addToIncident(key: string, problem: TrackedProblem): void {
+    const { operation, reason, firstMs } = problem
+    const incident = this.#incidents.get(operation) ?? {
+      startMs: firstMs,
+      problemKeys: new Set(),
+      reasons: new Set(),
+    }
+    this.#incidents.set(operation, incident)
+    incident.problemKeys.add(key)
+    if (incident.reasons.has(reason)) return
+    incident.reasons.add(reason)
+    // The message names the bucket and topics, so it goes only to the log.
+    this.#ports.emit({
+      kind: 'tier.failing',
+      about: { nodes: [this.#ports.brokerId] },
+      facts: { operation, reason },
+      details: logFields(problem),
+    })
   }
 }
+
+const logFields = ({ operation, subject, reason, message }: TierProblem) => ({
+  operation,
+  ...(subject && { topic: subject.topicName, partition: subject.partition }),
+  reason,
+  error: message,
+})
 
 function classify(error: unknown): Pick<TierProblem, 'reason' | 'message'> {
   if (error instanceof ObjectStoreError || error instanceof TierError) return error

@@ -1,5 +1,7 @@
 import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
 import { describeLogDirs, isOnline } from '@trimaran/admin/log-dirs'
+import { describeNodes } from '@trimaran/admin/nodes'
+import { remoteSizes } from '@trimaran/admin/tier-report'
 import { formatBytes } from '@trimaran/common/format'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 
@@ -14,6 +16,8 @@ interface TopicSize {
   readonly sizeBytes: number
   /** The size of one replica of the largest partition. */
   readonly largestPartitionBytes: number
+  /** The size in tiered storage. Only tiered topics have it. */
+  readonly remoteBytes: number | undefined
 }
 
 interface DiskSize {
@@ -62,6 +66,7 @@ export async function printSizes(
       totalBytes: sum('totalBytes'),
     })
   }
+  const remote = remoteSizes(await describeNodes(client, { topics: null }))
   const topics = shown
     .map(({ name, partitions }): TopicSize => {
       const { all = 0, largest = 0 } = sizes.get(name ?? '') ?? {}
@@ -70,6 +75,7 @@ export async function printSizes(
         partitions: partitions.length,
         sizeBytes: all,
         largestPartitionBytes: largest,
+        remoteBytes: remote.get(name ?? ''),
       }
     })
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes || (a.topic < b.topic ? -1 : 1))
@@ -78,14 +84,22 @@ export async function printSizes(
 }
 
 function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
+  const hasRemote = topics.some(each => each.remoteBytes !== undefined)
   printLine(
     table(
-      ['TOPIC', 'PARTITIONS', 'ALL REPLICAS', 'LARGEST PARTITION'],
+      [
+        'TOPIC',
+        'PARTITIONS',
+        'ALL REPLICAS',
+        'LARGEST PARTITION',
+        ...(hasRemote ? ['REMOTE'] : []),
+      ],
       topics.map(each => [
         each.topic,
         each.partitions,
         sizeText(each.sizeBytes),
         sizeText(each.largestPartitionBytes),
+        ...(hasRemote ? [each.remoteBytes === undefined ? '-' : sizeText(each.remoteBytes)] : []),
       ]),
     ),
   )

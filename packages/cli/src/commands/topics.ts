@@ -172,7 +172,7 @@ export async function describe(
 const isFiltered = (options: DescribeOptions): boolean =>
   options.unavailablePartitions === true || options.underReplicatedPartitions === true
 
-async function describedTopics(
+export async function describedTopics(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<readonly TopicMetadata[]> {

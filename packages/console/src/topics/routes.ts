@@ -16,6 +16,7 @@ const measures = {
   partitions: row => row.partitionCount,
   replicas: row => row.replicationFactor,
   size: row => row.sizeBytes,
+  remoteSize: row => row.remoteBytes,
   records: row => row.records,
   recordRate: row => row.rates.records,
   bytesIn: row => row.rates.bytesIn,
@@ -79,6 +80,7 @@ const topics = get({
       }))
     return {
       ...paginate(rows, input),
+      hasTieredTopics: all.some(row => row.remoteBytes !== null),
       hiddenCount: matching.length - rows.length,
       partitionCount: sum(rows.map(row => row.partitionCount)),
       rates: sumRates(rows.map(row => row.rates)),

@@ -33,6 +33,8 @@ export interface TopicRow {
   readonly minInSyncReplicas: number | null
   /** The total size of all replicas. */
   readonly sizeBytes: number | null
+  /** The size in tiered storage. Also null if the topic is not tiered. */
+  readonly remoteBytes: number | null
   /**
    * The offsets between start and high watermark, which count compacted records and markers too.
    */
@@ -78,6 +80,7 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
     ),
     minInSyncReplicas: stats.minInSyncReplicas,
     sizeBytes: stats.sizeBytes,
+    remoteBytes: stats.remoteBytes,
     records: stats.records,
     rates: stats.rates,
     curve: view.topicRateSeries(topic, sparkSpanMs, sparkPointCount).records,

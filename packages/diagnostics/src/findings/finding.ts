@@ -25,12 +25,16 @@ export type Rule =
   | 'quarantined'
   | 'unanswered'
   | 'diskFull'
+  | 'tierUnavailable'
+  | 'tierConflict'
   | 'hanging'
   | 'stuck'
+  | 'tierFailing'
   | 'soonFull'
   | 'slowDisk'
   | 'retention'
   | 'fragile'
+  | 'tierLag'
   | 'warning'
 
 export interface Finding {

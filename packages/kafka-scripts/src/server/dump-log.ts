@@ -21,12 +21,14 @@ export const dumpLog: Script = {
     'transaction-log-decoder': flag('Decode segments of __transaction_state.'),
     'cluster-metadata-decoder': flag('Decode a KRaft metadata log.'),
     'share-group-state-decoder': flag('Decode segments of __share_group_state.'),
-    'remote-log-metadata-decoder': flag('Not supported: Trimaran has no tiered storage.'),
+    'remote-log-metadata-decoder': flag(
+      'Not supported: Trimaran has no __remote_log_metadata topic.',
+    ),
   },
   run: options => {
     if (options.has('remote-log-metadata-decoder'))
       throw new CliError(
-        '--remote-log-metadata-decoder is not supported: Trimaran has no tiered storage.',
+        '--remote-log-metadata-decoder is not supported: Trimaran has no __remote_log_metadata topic.',
       )
     const numbers = { maxMessageSize: 'max-message-size', maxBytes: 'max-bytes' } as const
     const limits = Object.entries(numbers).flatMap(([key, name]) => {

@@ -64,6 +64,40 @@ const logDir = struct({
   incomingBytesRemaining: int64,
 })
 
+/** See `common/src/tier-status.ts` for these three. */
+const tierFailure = struct({
+  operation: string,
+  reason: string,
+  isPersistent: boolean,
+  sinceMs: int64,
+  partitionCount: int32,
+  topic: nullable(string),
+  partition: int32,
+  message: nullable(string),
+})
+
+const tier = struct({
+  tierId: nullable(string),
+  state: string,
+  inherited: array(struct({ id: string, isTakenOver: boolean })),
+  location: nullable(string),
+  recoveryPointTargetMs: int64,
+  pendingBytes: int64,
+  pendingAgeMs: int64,
+  delayedBy: nullable(string),
+  backupAgeMs: int64,
+  failures: array(tierFailure),
+})
+
+const tieredReplica = struct({
+  remoteBytes: int64,
+  remoteSegments: int64,
+  tieredEndOffset: int64,
+  localStartOffset: int64,
+  pendingBytes: int64,
+  pendingAgeMs: int64,
+})
+
 const node = struct({
   version: string,
   uptimeMs: int64,
@@ -108,6 +142,8 @@ const node = struct({
   hasHiddenStalls: tagged(4, '0+', boolean),
   /** Empty on a node with one log directory. */
   logDirs: tagged(5, '0+', array(logDir)),
+  /** Null while tiered storage is disabled. */
+  tier: tagged(6, '0+', nullable(tier), null),
 })
 
 const replica = struct({
@@ -129,6 +165,8 @@ const replica = struct({
   epochs: array(struct({ epoch: int32, startOffset: int64 })),
   /** The other replicas that have fetched in the current leader epoch. Set only on the leader. */
   followers: array(struct({ nodeId: int32, logEndOffset: int64 })),
+  /** Null if the topic is not tiered, or without DESCRIBE on the cluster. */
+  tier: tagged(0, '0+', nullable(tieredReplica), null),
 })
 
 const topic = struct({
@@ -161,6 +199,8 @@ const topic = struct({
     '0+',
     array(struct({ partition: int32, reason: string, nodes: array(int32) })),
   ),
+  /** The size in tiered storage, also of partitions on other nodes. −1 if it is not tiered. */
+  remoteBytes: tagged(21, '0+', int64, -1),
 })
 
 /** Connections, grouped by the first five fields. */

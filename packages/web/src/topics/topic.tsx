@@ -173,12 +173,14 @@ function TopicActions({
 }
 
 function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
-  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, state } = topic
+  const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes, state } =
+    topic
   const parts = [
     counted(partitionCount, 'partition'),
     counted(replicationFactor, 'replica'),
     minInSyncReplicas !== null && `min ISR ${minInSyncReplicas}`,
-    sizeBytes !== null && bytes(sizeBytes),
+    sizeBytes !== null && `${bytes(sizeBytes)}${remoteBytes === null ? '' : ' local'}`,
+    remoteBytes !== null && `${bytes(remoteBytes)} remote`,
   ]
   return (
     <span class="row">

@@ -74,8 +74,19 @@ const traffic: readonly Column<TopicRow>[] = [
     ...numeric('Records', 'records', row => count(row.records)),
     hint: 'Offsets between the log start and the high watermark, including compacted records and transaction markers',
   },
-  { ...numeric('Size', 'size', row => bytes(row.sizeBytes)), hint: 'Total across all replicas' },
 ]
+
+function sizeColumns({ hasTieredTopics }: List): Column<TopicRow>[] {
+  const local = {
+    ...numeric(hasTieredTopics ? 'Local' : 'Size', 'size', row => bytes(row.sizeBytes)),
+    hint: 'Total across all replicas',
+  }
+  const remote = {
+    ...numeric('Remote', 'remoteSize', row => bytes(row.remoteBytes)),
+    hint: 'Size in tiered storage',
+  }
+  return hasTieredTopics ? [local, remote] : [local]
+}
 
 const percentColumn = (
   title: string,
@@ -237,7 +248,11 @@ const Rows = ({ list, sort, view, checkboxColumn, empty }: RowsProps): VNode => 
         label="Topics"
         rows={list.rows}
         rowKey={row => row.name}
-        columns={[...general, ...(view === 'balance' ? balance : traffic), checkboxColumn]}
+        columns={[
+          ...general,
+          ...(view === 'balance' ? balance : [...traffic, ...sizeColumns(list)]),
+          checkboxColumn,
+        ]}
         sort={sort}
         onSort={({ by, isDescending }) =>
           setQuery({ sort: by, descending: isDescending || null, offset: null })

@@ -1,0 +1,104 @@
+import { describeNodes, type NodeDescriptions } from '@trimaran/admin/nodes'
+import { buildTierReport, type TierReport } from '@trimaran/admin/tier-report'
+import { printable } from '@trimaran/common/printable'
+import { CliError, exitCodes } from '@trimaran/common/tool'
+import { tierOperationText, tierReasonText } from '@trimaran/diagnostics/descriptions/tier'
+import { tierErrorText } from '@trimaran/diagnostics/findings/tier'
+import { duration } from '@trimaran/diagnostics/words'
+import { dim, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientCommandOptions } from '../program/options.ts'
+import { sizeText } from './topic-sizes.ts'
+import { describedTopics } from './topics.ts'
+
+const enableHint = (topic: string): string =>
+  `trimaran configs alter topic ${topic} --set remote.storage.enable=true`
+
+export async function status(
+  names: readonly string[],
+  options: ClientCommandOptions,
+): Promise<void> {
+  await withClient(options, async client => {
+    const topics = await describedTopics(client, names)
+    const query = { topics: names.length === 0 ? null : names, includeReplicas: true }
+    const described = await describeNodes(client, query)
+    const report = buildTierReport(described, topics)
+    if (report === null) throw new CliError(explainMissingReport(described))
+    const untiered = names.find(name => !report.topics.some(({ topic }) => topic === name))
+    if (untiered !== undefined)
+      throw new CliError(`Topic "${untiered}" is not tiered. To tier it: ${enableHint(untiered)}`)
+    if (options.json === true) printJson(report)
+    else printReport(report, names.length > 0)
+    for (const id of report.unavailableNodes)
+      printWarning(`Node ${id} did not report, so its replicas and backups are not included.`)
+    if (report.unavailableNodes.length > 0) process.exitCode = exitCodes.partly
+  })
+}
+
+function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
+  if (nodes.size === 0)
+    return unable.length > 0
+      ? 'This command needs a Trimaran cluster that supports tiered storage.'
+      : 'No broker responded in time. See: trimaran why'
+  return [...nodes.values()].some(({ node }) => node === null)
+    ? 'This command needs DESCRIBE on the cluster.'
+    : 'Tiered storage is disabled. Set remote.log.storage.system.enable=true and configure a bucket on every broker.'
+}
+
+function printReport(report: TierReport, listsPartitions: boolean): void {
+  const { tierId, state, location, recoveryPointAgeMs: ageMs, recoveryPointTargetMs } = report
+  const field = (name: string, value: string): void => printLine(name.padEnd(16) + printable(value))
+  if (location !== null) field('Store', location)
+  field('Tier', tierId === null ? 'not created yet' : `${tierId} (${state})`)
+  for (const { id, isTakenOver } of report.inherited)
+    field('Inherited tier', `${id} (${isTakenOver ? 'taken over' : 'read-only'})`)
+  const age = ageMs === null ? 'unknown' : ageMs === 0 ? 'current' : `${duration(ageMs)} ago`
+  field('Recovery point', `${age} (target ${duration(recoveryPointTargetMs)})`)
+  printLine()
+  if (report.topics.length === 0)
+    printLine(`No topic is tiered. To tier one: ${enableHint('NAME')}`)
+  else {
+    printLine(listsPartitions ? partitionTable(report) : topicTable(report))
+    const local = listsPartitions ? "the leader's replica" : 'all replicas'
+    printLine(
+      dim(`LOCAL is the size of ${local}. PENDING is not uploaded yet, and LAG is its age.`),
+    )
+  }
+  for (const failure of report.failures) {
+    const { nodeId, operation, reason } = failure
+    const summary = `Node ${nodeId}: ${tierOperationText(operation)} fail: ${tierReasonText(reason)}.`
+    const error = tierErrorText(failure)
+    printLine(`\n${red(summary)}${error === null ? '' : `\n  ${error}`}`)
+  }
+}
+
+type Sizes = Record<'localBytes' | 'remoteBytes' | 'pendingBytes' | 'pendingAgeMs', number | null>
+
+const sizeHeaders = ['LOCAL', 'REMOTE', 'PENDING', 'LAG']
+
+const sizeCells = ({ localBytes, remoteBytes, pendingBytes, pendingAgeMs }: Sizes): string[] => [
+  ...[localBytes, remoteBytes, pendingBytes].map(bytes => (bytes === null ? '-' : sizeText(bytes))),
+  pendingAgeMs === null ? '-' : duration(pendingAgeMs),
+]
+
+const topicTable = ({ topics }: TierReport): string =>
+  table(
+    ['TOPIC', 'PARTITIONS', ...sizeHeaders],
+    topics.map(each => [each.topic, each.partitions.length, ...sizeCells(each)]),
+  )
+
+const partitionTable = ({ topics }: TierReport): string =>
+  table(
+    ['PARTITION', 'LEADER', 'START', 'LOCAL START', 'TIERED END', 'END', ...sizeHeaders],
+    topics.flatMap(({ topic, partitions }) =>
+      partitions.map(each => [
+        `${topic}-${each.partition}`,
+        each.leader < 0 ? 'none' : each.leader,
+        each.logStartOffset ?? '-',
+        each.localStartOffset ?? '-',
+        each.tieredEndOffset ?? '-',
+        each.highWatermark ?? '-',
+        ...sizeCells(each),
+      ]),
+    ),
+  )

@@ -1,0 +1,64 @@
+/**
+ * Tiered storage as one broker reports it in DescribeNode and on `/status`. Enumerations are plain
+ * strings, because a later release may add values.
+ */
+
+/** The state of tiered storage on one broker. */
+export interface TierStatus {
+  /** Null until the controller has created the tier. */
+  readonly tierId: string | null
+  /** `creating`, `active`, `adopting` or `restoring` */
+  readonly state: string
+  /** The tiers that this cluster reads from after a restore, a quorum recovery or a fork. */
+  readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
+  /** The bucket and prefix. Null without DESCRIBE_CONFIGS on the cluster. */
+  readonly location: string | null
+  /** `remote.log.recovery.point.ms` */
+  readonly recoveryPointTargetMs: number
+  /** The bytes that this broker's leaders have yet to upload, and the age of the oldest. */
+  readonly pendingBytes: number
+  readonly pendingAgeMs: number
+  /**
+   * What delays the oldest pending record, other than a failure: `openTransaction`, `copyQuota` or
+   * null.
+   */
+  readonly delayedBy: string | null
+  /** The age of the oldest change that this broker has yet to back up. */
+  readonly backupAgeMs: number
+  readonly failures: readonly TierFailure[]
+}
+
+/** The current failures of one operation of tiered storage that have the same reason. */
+export interface TierFailure {
+  /** `upload`, `read`, `bootstrap`, `delete`, `ownership` or `backup` */
+  readonly operation: string
+  /**
+   * `unavailable`, `timeout`, `throttled`, `denied`, `misconfigured`, `missing`, `corrupt`,
+   * `notOwner`, `controller` or `localLog`
+   */
+  readonly reason: string
+  /** False while a retry may still succeed. */
+  readonly isPersistent: boolean
+  readonly sinceMs: number
+  /** 0 for work that covers the whole cluster. */
+  readonly partitionCount: number
+  /**
+   * One of the partitions, and its error. The texts are null if the caller is not authorized to
+   * see them.
+   */
+  readonly topic: string | null
+  readonly partition: number
+  readonly message: string | null
+}
+
+/** The state of one replica of a tiered partition. */
+export interface TieredReplicaStatus {
+  readonly remoteBytes: number
+  readonly remoteSegments: number
+  /** The offset after the last uploaded record. */
+  readonly tieredEndOffset: number
+  readonly localStartOffset: number
+  /** The bytes that are not uploaded yet, and the age of the oldest. */
+  readonly pendingBytes: number
+  readonly pendingAgeMs: number
+}

@@ -1,0 +1,56 @@
+/** Describes failures of tiered storage. */
+import { capital, displayName, duration } from '../words.ts'
+import type { Describers } from './description.ts'
+
+const operationTexts = new Map([
+  ['upload', 'uploads to tiered storage'],
+  ['read', 'reads from tiered storage'],
+  ['bootstrap', 'replica bootstraps from tiered storage'],
+  ['delete', 'deletions from tiered storage'],
+  ['ownership', 'ownership checks of tiered storage'],
+  ['backup', 'backups to tiered storage'],
+])
+
+const reasonTexts = new Map([
+  ['unavailable', 'the object store is unavailable'],
+  ['timeout', 'requests to the object store time out'],
+  ['throttled', 'the object store is throttling requests'],
+  ['denied', 'the object store denies access'],
+  ['misconfigured', 'the object store is misconfigured'],
+  ['missing', 'an object is missing'],
+  ['corrupt', 'an object is corrupt'],
+  ['notOwner', "the cluster's ownership of the tier is not confirmed"],
+  ['controller', 'requests to the controller fail'],
+  ['localLog', 'a local log has a storage error'],
+])
+
+/** Returns a plural noun phrase. */
+export const tierOperationText = (operation: string): string =>
+  operationTexts.get(operation) ?? `tiered storage operations (${displayName(operation)})`
+
+export const tierReasonText = (reason: string): string =>
+  reasonTexts.get(reason) ?? displayName(reason)
+
+export const isTierConflict = (failure: { operation: string; reason: string }): boolean =>
+  failure.operation === 'ownership' && failure.reason === 'notOwner'
+
+export const tierDescribers: Describers<'tier.failing' | 'tier.recovered'> = {
+  'tier.failing': ({ node, facts }) =>
+    isTierConflict(facts)
+      ? {
+          sentence: `Node ${node} detected another cluster that uses the same tier`,
+          severity: 'bad',
+          rule: 'No cluster deletes objects while two claim the tier.',
+        }
+      : {
+          sentence: `${capital(tierOperationText(facts.operation))} failed on node ${node}`,
+          detail: tierReasonText(facts.reason),
+          severity: 'warn',
+          next: 'They are retried automatically.',
+        },
+  'tier.recovered': ({ node, facts }) => ({
+    sentence: `${capital(tierOperationText(facts.operation))} no longer fail on node ${node}`,
+    detail: `after ${duration(facts.failedMs)}`,
+    severity: 'good',
+  }),
+}

@@ -1,0 +1,238 @@
+/** The rules for tiered storage. */
+import type { NodeId } from '@trimaran/common'
+import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
+import { activeConditions, type ClusterState } from '../cluster-state.ts'
+import { isTierConflict, tierOperationText, tierReasonText } from '../descriptions/tier.ts'
+import type { Remedies, Remedy } from '../remedies.ts'
+import { capital, counted, displayName, duration, nodes, sizeText } from '../words.ts'
+import { eventsOf, type Finding, type HealthRule } from './finding.ts'
+
+type NodeFailure = Omit<TierFailure, 'sinceMs'> & { readonly node: NodeId }
+
+/** Allows for an upload or a retry that is in progress when the target is reached. */
+const lagGraceMs = 60_000
+const messageLengthMax = 500
+
+/** The age of the oldest change on a broker that a restore from the bucket would lose. */
+export const recoveryPointAgeMs = (status: TierStatus): number =>
+  Math.max(status.pendingAgeMs, status.backupAgeMs)
+
+const tierStatuses = ({ snapshot, downNodes }: ClusterState) =>
+  (snapshot?.nodes ?? []).flatMap(({ id: node, tier }) =>
+    tier == null || downNodes.includes(node) ? [] : { ...tier, node },
+  )
+
+/** Prefers the nodes' current state, and falls back to events if there is no snapshot. */
+function persistentFailures(cluster: ClusterState): NodeFailure[] {
+  if (cluster.snapshot !== null)
+    return tierStatuses(cluster).flatMap(({ node, failures }) =>
+      failures.filter(each => each.isPersistent).map(each => ({ ...each, node })),
+    )
+  const unknown = { partitionCount: 0, topic: null, partition: -1, message: null }
+  return activeConditions(cluster.history, 'tierFailing').flatMap(({ node, latest }) =>
+    latest.kind === 'tier.failing' && !cluster.downNodes.includes(node)
+      ? { ...latest.facts, ...unknown, isPersistent: true, node }
+      : [],
+  )
+}
+
+/** Returns the error that a node reports, or null if it is hidden from the caller. */
+export function tierErrorText(failure: Omit<NodeFailure, 'node'>): string | null {
+  const { topic, partition, partitionCount, message } = failure
+  const others = partitionCount > 1 ? ` and ${counted(partitionCount - 1, 'other partition')}` : ''
+  const parts = [
+    topic === null ? [] : `${displayName(topic)}-${partition}${others}`,
+    message === null ? [] : displayName(message, messageLengthMax).replace(/\.$/, ''),
+  ]
+  return parts.flat().join(': ') || null
+}
+
+const checkConnection =
+  "Check the object store, and the brokers' network path to it. Requests are retried automatically."
+const repairObject =
+  'Restore the object from a version or a backup of the bucket, and check that no lifecycle rule expires objects.'
+
+const fixes = new Map([
+  ['unavailable', checkConnection],
+  ['timeout', checkConnection],
+  [
+    'throttled',
+    "Raise the object store's request limit, or lower remote.log.manager.copy.max.bytes.per.second.",
+  ],
+  [
+    'denied',
+    "Check that the brokers' credentials are valid, and may get, put, list and delete objects.",
+  ],
+  [
+    'misconfigured',
+    'Check the bucket, region and endpoint under rsm.config on every broker, and restart the brokers that you change.',
+  ],
+  ['missing', repairObject],
+  ['corrupt', repairObject],
+  ['controller', 'Check that the controller quorum has a leader, and that the node can reach it.'],
+  ['localLog', "Check the node's disk. Its log has the error."],
+])
+
+const showStatus = (remedies: Remedies): Remedy => ({
+  text: 'Show the state of each tiered topic.',
+  command: remedies.clientCommand('tier status', null),
+})
+
+function fixesFor({ operation, reason }: NodeFailure): Remedy[] {
+  const isLost = operation === 'read' && fixes.get(reason) === repairObject
+  const skip =
+    'If it cannot be restored, "trimaran topics truncate" lets consumers continue. That deletes its records and all earlier ones.'
+  return [fixes.get(reason) ?? [], isLost ? skip : []].flat().map(text => ({ text, command: null }))
+}
+
+/** Describes the first failure, together with those like it on other nodes. */
+function describeFailures(
+  first: NodeFailure,
+  cluster: ClusterState,
+  remedies: Remedies,
+): Pick<Finding, 'sentence' | 'why' | 'symptoms' | 'remedies'> {
+  const { operation, reason, node } = first
+  const ids = persistentFailures(cluster)
+    .filter(each => each.operation === operation && each.reason === reason)
+    .map(each => each.node)
+  const error = tierErrorText(first)
+  return {
+    sentence: `${capital(tierOperationText(operation))} fail on ${nodes(ids)}: ${tierReasonText(reason)}.`,
+    why: error && `Node ${node} reports: ${error}.`,
+    symptoms: eventsOf(activeConditions(cluster.history, 'tierFailing')).filter(
+      event =>
+        event.kind === 'tier.failing' &&
+        event.facts.operation === operation &&
+        ids.includes(event.node),
+    ),
+    remedies: [...fixesFor(first), showStatus(remedies)],
+  }
+}
+
+const affectsClients = ({ operation }: NodeFailure): boolean =>
+  operation === 'read' || operation === 'bootstrap'
+
+function inactiveTier(cluster: ClusterState, remedies: Remedies) {
+  const states = new Set(tierStatuses(cluster).map(({ state }) => state))
+  if (states.has('restoring')) {
+    const text = 'If the restore was interrupted, run it again to resume it.'
+    return {
+      sentence: 'A restore from tiered storage has not finished.',
+      remedies: [{ text, command: remedies.clientCommand('restore', null) }],
+    }
+  }
+  if (!states.has('adopting')) return null
+  return {
+    sentence: 'The cluster is reading the state of tiered storage after a quorum recovery.',
+    remedies: [...persistentFailures(cluster).flatMap(fixesFor), showStatus(remedies)],
+  }
+}
+
+export const tierUnavailable: HealthRule = (cluster, remedies) => {
+  const common = { rule: 'tierUnavailable', severity: 'bad', label: 'Tier unavailable' } as const
+  const inactive = inactiveTier(cluster, remedies)
+  if (inactive !== null)
+    return { ...common, ...inactive, symptoms: [], note: 'Tiered partitions are unavailable.' }
+  const first = persistentFailures(cluster).find(affectsClients)
+  if (first === undefined) return null
+  return {
+    ...common,
+    ...describeFailures(first, cluster, remedies),
+    note:
+      first.operation === 'read'
+        ? 'Consumers of the affected records retry, and skip nothing. Local records remain available.'
+        : 'The affected replicas cannot join the ISR or serve as leaders.',
+  }
+}
+
+export const tierConflict: HealthRule = (cluster, remedies) => {
+  const first = persistentFailures(cluster).find(isTierConflict)
+  if (first === undefined) return null
+  return {
+    ...describeFailures(first, cluster, remedies),
+    rule: 'tierConflict',
+    severity: 'bad',
+    label: 'Tier conflict',
+    sentence: 'Another cluster uses the same tier in the object store.',
+    note: 'Deletions from the bucket have stopped, and only one of the clusters uploads.',
+    remedies: [
+      {
+        text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, give the copy its own tier with "trimaran tier fork".',
+        command: null,
+      },
+      showStatus(remedies),
+    ],
+  }
+}
+
+function uploadLagText(cluster: ClusterState): string | null {
+  const statuses = tierStatuses(cluster)
+  const pendingBytes = statuses.reduce((sum, each) => sum + each.pendingBytes, 0)
+  if (pendingBytes === 0) return null
+  const ageMs = Math.max(...statuses.map(each => each.pendingAgeMs))
+  return `The upload lag is ${sizeText(pendingBytes)} and ${duration(ageMs)}. Local retention keeps these records, so disk usage grows.`
+}
+
+export const tierFailing: HealthRule = (cluster, remedies) => {
+  const all = persistentFailures(cluster)
+  const hasConflict = all.some(isTierConflict)
+  const failures = all.filter(
+    each => !affectsClients(each) && !(hasConflict && each.reason === 'notOwner'),
+  )
+  const first = failures.find(({ operation }) => operation === 'upload') ?? failures[0]
+  if (first === undefined) return null
+  return {
+    rule: 'tierFailing',
+    severity: 'warn',
+    label: 'Tiering fails',
+    ...describeFailures(first, cluster, remedies),
+    note: first.operation === 'upload' ? uploadLagText(cluster) : null,
+  }
+}
+
+function lagCause(
+  status: TierStatus & { readonly node: NodeId },
+  remedies: Remedies,
+): { readonly cause: string; readonly remedies: readonly Remedy[] } {
+  const { node, failures, delayedBy } = status
+  const operation = status.backupAgeMs > status.pendingAgeMs ? 'backup' : 'upload'
+  const failure = failures.find(each => each.operation === operation)
+  if (failure !== undefined)
+    return { cause: tierReasonText(failure.reason), remedies: fixesFor({ ...failure, node }) }
+  if (operation === 'upload' && delayedBy === 'openTransaction') {
+    const command = remedies.clientCommand('transactions list', null, '--open')
+    return {
+      cause: 'uploads stop at an open transaction',
+      remedies: [{ text: 'Find the transaction, and complete or abort it.', command }],
+    }
+  }
+  const [cause, text] =
+    delayedBy === 'copyQuota'
+      ? [
+          `the copy quota throttles ${operation}s`,
+          'Raise remote.log.manager.copy.max.bytes.per.second.',
+        ]
+      : [
+          `${operation}s have not caught up`,
+          'If the lag does not fall, check the bandwidth to the object store, or raise remote.log.manager.copier.thread.pool.size.',
+        ]
+  return { cause, remedies: [{ text, command: null }] }
+}
+
+export const tierLag: HealthRule = (cluster, remedies) => {
+  const [worst] = tierStatuses(cluster)
+    .filter(each => recoveryPointAgeMs(each) > each.recoveryPointTargetMs + lagGraceMs)
+    .sort((a, b) => recoveryPointAgeMs(b) - recoveryPointAgeMs(a))
+  if (worst === undefined) return null
+  const { cause, remedies: found } = lagCause(worst, remedies)
+  return {
+    rule: 'tierLag',
+    severity: 'warn',
+    label: 'Upload lag',
+    sentence: `Tiered storage is ${duration(recoveryPointAgeMs(worst))} behind on node ${worst.node}: ${cause}.`,
+    why: `The recovery point target is ${duration(worst.recoveryPointTargetMs)}.`,
+    symptoms: [],
+    note: uploadLagText(cluster),
+    remedies: [...found, showStatus(remedies)],
+  }
+}
