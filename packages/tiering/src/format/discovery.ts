@@ -1,0 +1,99 @@
+/** Finds a partition's state in the bucket when the metadata are stale or lost. */
+import type { TopicId } from '@trimaran/common'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import { listKeys } from './document.ts'
+import { chunkKey, manifestsPrefix, parseKey, partitionPrefix, snapshotKey } from './keys.ts'
+import { type Manifest, readIndex, readManifest, readPage, type SegmentEntry } from './manifest.ts'
+
+export async function hasObjects(store: ObjectStore, prefix: string): Promise<boolean> {
+  return (await listKeys(store, prefix).next()).done !== true
+}
+
+/** Yields the path components directly below the prefix, such as tier IDs or topic IDs. */
+export async function* listDirectories(store: ObjectStore, prefix: string): AsyncGenerator<string> {
+  for await (const key of listKeys(store, prefix, { isShallow: true }))
+    if (key.endsWith('/')) yield key.slice(prefix.length, -1)
+}
+
+/** Returns the last of the tiers that has any object. A tier has none until it is active. */
+export async function findLastWrittenTier(
+  store: ObjectStore,
+  tierIds: readonly string[],
+): Promise<string | null> {
+  for (const id of tierIds.toReversed()) if (await hasObjects(store, `${id}/`)) return id
+  return null
+}
+
+/**
+ * Returns the newest manifest in the last of `tierIds` (oldest first) that was written to. Earlier
+ * tiers are not searched: their clusters may have kept writing a different history.
+ *
+ * Callers keep the RemoteLog that they already have if the result is null or its sequence number is
+ * not higher, as after tiering was disabled. A corrupt manifest is an error, because falling back to
+ * an older one would silently lose records.
+ */
+export async function findNewestManifest(
+  store: ObjectStore,
+  tierIds: readonly string[],
+  topicId: TopicId,
+  partition: number,
+): Promise<Manifest | null> {
+  const tierId = tierIds.length === 1 ? tierIds[0] : await findLastWrittenTier(store, tierIds)
+  if (tierId === undefined || tierId === null) return null
+  const keys = await listCandidates(store, partitionPrefix(tierId, topicId, partition))
+  if (keys.length < 2) return keys[0] === undefined ? null : readManifest(store, keys[0])
+
+  // The leader retried, and any attempt may be the committed one. Replicas may have deleted what
+  // that one covers, so prefer the longest, unless it is an orphan that has been partly swept.
+  let best: { manifest: Manifest; isComplete: boolean } | null = null
+  for (const key of keys) {
+    const manifest = await readManifest(store, key)
+    const isLonger = best === null || reachesFurther(manifest, best.manifest)
+    if (best?.isComplete === true && !isLonger) continue
+    const isComplete = await hasOwnObjects(store, manifest)
+    if (isComplete || (isLonger && best?.isComplete !== true)) best = { manifest, isComplete }
+  }
+  return best?.manifest ?? null
+}
+
+const reachesFurther = ({ log }: Manifest, { log: other }: Manifest): boolean =>
+  (log.endOffset - other.endOffset || log.startOffset - other.startOffset) > 0
+
+/**
+ * Lists the manifests with the highest sequence number, and among those the highest leader epoch. A
+ * new leader reuses a sequence number only if its predecessor did not commit it.
+ */
+async function listCandidates(store: ObjectStore, prefix: string): Promise<string[]> {
+  let keys: string[] = []
+  let newest = { sequence: -1, leaderEpoch: -1 }
+  for await (const key of listKeys(store, manifestsPrefix(prefix))) {
+    const parsed = parseKey(key)
+    if (parsed?.reference !== key) continue
+    const order = parsed.sequence - newest.sequence || parsed.leaderEpoch - newest.leaderEpoch
+    if (order < 0) continue
+    if (order > 0) keys = []
+    keys.push(key)
+    newest = parsed
+  }
+  return keys
+}
+
+/** Checks the objects that were uploaded together with the manifest. */
+async function hasOwnObjects(store: ObjectStore, manifest: Manifest): Promise<boolean> {
+  const isOwn = ({ key }: SegmentEntry): boolean =>
+    parseKey(key)?.sequence === manifest.log.sequence
+  try {
+    for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)
+    for (const segment of manifest.segments.filter(isOwn)) {
+      const chunks = await readIndex(store, segment)
+      const missing = new Set(chunks.map((_, number) => chunkKey(segment.key, number)))
+      missing.add(snapshotKey(segment.key))
+      for await (const key of listKeys(store, segment.key)) missing.delete(key)
+      if (missing.size > 0) return false
+    }
+    return true
+  } catch (error) {
+    if (error instanceof ObjectStoreError && error.reason === 'missing') return false
+    throw error
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * After `quorum recover`, the metadata may lack commits whose records the replicas have already
+ * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can repeat
+ * it after a failure.
+ */
+import { partitionKey } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import {
+  effectiveTopicConfig,
+  emptyRemoteLog,
+  isTieredTopic,
+  noConfigs,
+  type RemoteLog,
+  type Tier,
+  type TopicImage,
+} from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { findLastWrittenTier, findNewestManifest, listDirectories } from '../format/discovery.ts'
+import { topicsPrefix } from '../format/keys.ts'
+import { TierError } from '../monitor.ts'
+import { readOwner } from './owner-object.ts'
+import { changeTier, requireAccepted, sender } from './tier-updates.ts'
+
+/** Partitions are offline meanwhile. At 50 ms per request, 10,000 of them take about a minute. */
+const partitionsPerBatch = 16
+
+interface Partition {
+  readonly topic: TopicImage
+  readonly partition: number
+}
+
+export async function adopt(context: TierContext, tier: Tier): Promise<void> {
+  const isAdopting = (current: Tier | null): boolean =>
+    current?.id === tier.id && current.state === 'adopting'
+  const sourceId = await findSource(context, tier)
+  if (sourceId !== null) {
+    await changeTier(context, current => {
+      if (!isAdopting(current) || current.inherited.some(({ id }) => id === sourceId)) return null
+      return { ...current, inherited: [{ id: sourceId, isTakenOver: false }, ...current.inherited] }
+    })
+    const partitions = await listPartitions(context, sourceId)
+    for (let at = 0; at < partitions.length; at += partitionsPerBatch) {
+      const batch = partitions.slice(at, at + partitionsPerBatch)
+      const found = await Promise.all(batch.map(each => findNewerLog(context, sourceId, each)))
+      if (!isAdopting(context.image().tier)) return
+      await commit(
+        context,
+        tier,
+        found.filter(log => log !== null),
+      )
+    }
+  }
+  await changeTier(context, current =>
+    isAdopting(current) ? { ...current, state: 'active' } : null,
+  )
+  context.logEvent('info', 'adopted the tiered data', { tier: tier.id, inheritedTier: sourceId })
+}
+
+/** Returns the tier that the cluster wrote to before it lost its quorum. */
+async function findSource(context: TierContext, { inherited }: Tier): Promise<string | null> {
+  const { store } = context
+  const sourceId = await findLastWrittenTier(
+    store,
+    inherited.map(({ id }) => id),
+  )
+  if (sourceId !== null) return sourceId
+  for (const { manifestKey } of context.image().remoteLogs.values()) {
+    if (manifestKey === null) continue
+    throw new ObjectStoreError(
+      'misconfigured',
+      `${store.location} has none of this cluster's objects, such as ${manifestKey}. Configure ` +
+        'the bucket and key prefix that the cluster used before `quorum recover`.',
+    )
+  }
+  return findForgottenTier(context)
+}
+
+/** The recovered metadata may predate the tier. Topic IDs are random, so they identify it. */
+async function findForgottenTier(context: TierContext): Promise<string | null> {
+  const { store } = context
+  const tierIds: string[] = []
+  for await (const tierId of listDirectories(store, '')) {
+    for await (const topicId of listDirectories(store, topicsPrefix(tierId))) {
+      if (!context.image().topicsById.has(topicId)) continue
+      // A tier that inherits another may belong to a restored copy of this cluster.
+      if (((await readOwner(store, tierId))?.inheritedIds.length ?? 0) === 0) tierIds.push(tierId)
+      break
+    }
+  }
+  if (tierIds.length < 2) return tierIds[0] ?? null
+  throw new TierError(
+    'notOwner',
+    `The tiers ${tierIds.join(' and ')} in ${store.location} have this cluster's topics. Move ` +
+      'those of other clusters to another key prefix, so that the right one can be adopted.',
+  )
+}
+
+async function listPartitions(context: TierContext, sourceId: string): Promise<Partition[]> {
+  const { topicsById, remoteLogs } = context.image()
+  const topicIds = new Set(Array.from(remoteLogs.values(), log => log.topicId))
+  for await (const topicId of listDirectories(context.store, topicsPrefix(sourceId)))
+    if (topicsById.has(topicId)) topicIds.add(topicId)
+  return [...topicsById.values()]
+    .filter(topic => topicIds.has(topic.id))
+    .flatMap(topic => topic.partitions.map(({ partition }) => ({ topic, partition })))
+}
+
+async function findNewerLog(
+  context: TierContext,
+  sourceId: string,
+  { topic, partition }: Partition,
+): Promise<RemoteLog | null> {
+  const empty = emptyRemoteLog(topic.id, partition)
+  const known = context.image().remoteLogs.get(partitionKey(topic.id, partition)) ?? empty
+  const newest = await findNewestManifest(context.store, [sourceId], topic.id, partition)
+  if (newest !== null && newest.log.sequence >= known.sequence)
+    return newest.log.sequence > known.sequence ? newest.log : null
+  const { manifestKey } = known
+  if (manifestKey === null || !manifestKey.startsWith(`${sourceId}/`)) return null
+  if ((await context.store.get(manifestKey)) !== null) return null
+  // The lost metadata disabled tiering or deleted the topic, and its objects have been swept.
+  const fields = { topic: topic.name, partition, manifest: manifestKey }
+  context.logEvent('warn', 'the tiered data was deleted before the quorum was recovered', fields)
+  return { ...empty, sequence: known.sequence + 1 }
+}
+
+async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Promise<void> {
+  if (logs.length === 0) return
+  // The config goes first, because a repeated adoption skips the logs that are already adopted.
+  for (const topicId of new Set(logs.map(log => log.topicId))) {
+    const name = context.image().topicsById.get(topicId)?.name
+    if (name !== undefined && !isTieredTopic(context.image(), name))
+      await enableTiering(context, name)
+  }
+  const request = { ...sender(context), tierId: tier.id, logs }
+  requireAccepted(await context.controller.request('adoptRemoteLogs', request), 'adopt remote logs')
+}
+
+/**
+ * The topic's total retention was lost with the change that enabled tiering. Its former retention
+ * could expire most of the adopted records, so that becomes the local retention.
+ */
+async function enableTiering(context: TierContext, topicName: string): Promise<void> {
+  const former = effectiveTopicConfig(context.image(), noConfigs, topicName, context.brokerId)
+  const limit = (value: number): string =>
+    String(Number.isSafeInteger(value) ? Math.max(value, -1) : -1)
+  const changes = Object.entries({
+    'remote.storage.enable': 'true',
+    'remote.log.copy.disable': 'false',
+    'cleanup.policy': 'delete',
+    'retention.ms': '-1',
+    'retention.bytes': '-1',
+    'local.retention.ms': limit(former.retentionMs),
+    'local.retention.bytes': limit(former.retentionBytes),
+  }).map(([name, value]) => ({ name, operation: 'set' as const, value }))
+  const { resources } = await context.controller.request('alterConfigs', {
+    validateOnly: false,
+    resources: [{ resourceType: 'topic', resourceName: topicName, changes }],
+    asker: null,
+  })
+  for (const outcome of resources)
+    requireAccepted(outcome, `enable tiered storage for topic ${topicName}`)
+  context.logEvent(
+    'warn',
+    'enabled tiered storage with unlimited retention; review the topic config',
+    { topic: topicName },
+  )
+}

@@ -1,0 +1,123 @@
+/**
+ * Detects a cluster that was cloned from the same disks, and so has the same tier ID.
+ *
+ * The owner object always holds the lease's `token` or `nextToken`. A renewal writes `nextToken` by
+ * conditional PUT, and then commits it as `token` together with a new random `nextToken`. Clones
+ * draw different tokens, so after two renewals one of them finds a token that it does not know.
+ */
+import { type BrokerId, randomUuid, Slots } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import type { Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { TierError } from '../monitor.ts'
+import {
+  encodeOwner,
+  type Owner,
+  ownerKey,
+  probeConditionalWrites,
+  readOwner,
+  type StoredOwner,
+} from './owner-object.ts'
+import { activeTier, contendedTier, replaceTier, updateAttemptsMax } from './tier-updates.ts'
+
+/** The broker that renewed the lease last. A token is `BROKER_ID:RANDOM`. */
+export const holderOf = ({ lease }: Tier): BrokerId | null =>
+  lease.nextToken === null ? null : Number.parseInt(lease.nextToken, 10)
+
+export class OwnershipConflict extends TierError {
+  readonly tierId: string
+
+  constructor(location: string, tierId: string, owner: Owner) {
+    const cause =
+      owner.tierId === tierId
+        ? `Another cluster, probably started from a copy of the same disks, owns ${location}${tierId}/.`
+        : `The cluster with tier ${owner.tierId} has taken over ${location}${tierId}/.`
+    super(
+      'notOwner',
+      `${cause} Uploads and deletions are stopped. If this cluster should own the data, run ` +
+        '`trimaran tier take-over`. Otherwise run `trimaran tier fork`.',
+    )
+    this.tierId = tierId
+  }
+}
+
+const missingOwner = ({ store, brokerId }: TierContext, tierId: string): ObjectStoreError =>
+  new ObjectStoreError(
+    'missing',
+    `Broker ${brokerId} cannot find ${store.location}${ownerKey(tierId)}. Check that all brokers ` +
+      'use the bucket and key prefix that the cluster started with. If the object was deleted, ' +
+      'run `trimaran tier take-over`.',
+  )
+
+interface LeaseState {
+  readonly tier: Tier
+  /** Null only before the first renewal. */
+  readonly owner: StoredOwner | null
+}
+
+export class Lease {
+  readonly #context: TierContext
+  readonly #renewals = new Slots(1)
+  #isProbed = false
+  /** The lease that is known to be lost, so that a lasting conflict writes no more metadata. */
+  #lost: Tier | null = null
+
+  constructor(context: TierContext) {
+    this.#context = context
+  }
+
+  /** Reads the owner object, and throws unless it matches the metadata. */
+  async check(): Promise<LeaseState> {
+    const context = this.#context
+    for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
+      const tier = activeTier(context)
+      const { token, nextToken } = tier.lease
+      const owner = await readOwner(context.store, tier.id)
+      if (owner === null && token !== null) throw missingOwner(context, tier.id)
+      if (owner === null || owner.token === token || owner.token === nextToken) {
+        this.#lost = null
+        return { tier, owner }
+      }
+      // This broker's image may just be stale. An empty update succeeds only if it was current.
+      const isKnown = this.#lost?.id === tier.id && this.#lost.lease.nextToken === nextToken
+      if (isKnown || (await replaceTier(context, tier, tier))) {
+        this.#lost = tier
+        throw new OwnershipConflict(context.store.location, tier.id, owner)
+      }
+    }
+    throw contendedTier()
+  }
+
+  /** Like `check`, but first creates the owner object if the tier is new. */
+  async verify(): Promise<void> {
+    if ((await this.check()).tier.lease.token === null) await this.renew(null)
+  }
+
+  /** Advances the lease beyond `token`, unless another broker does so first. */
+  renew(token: string | null): Promise<void> {
+    const isRenewed = (tier: Tier): boolean => ![token, null].includes(tier.lease.token)
+    return this.#renewals.run(async () => {
+      for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
+        const state = await this.check()
+        if (isRenewed(state.tier) || (await this.#advance(state))) return
+      }
+      throw contendedTier()
+    })
+  }
+
+  /** Returns true if a token was written and committed. */
+  async #advance({ tier, owner }: LeaseState): Promise<boolean> {
+    const context = this.#context
+    if (!this.#isProbed) await probeConditionalWrites(context, tier.id)
+    this.#isProbed = true
+    const token = tier.lease.nextToken
+    if (token !== null && owner?.token !== token) {
+      const bytes = encodeOwner(context, tier, token)
+      if (!(await context.store.putIf(ownerKey(tier.id), bytes, owner?.version ?? null)))
+        return false
+    }
+    const nextToken = `${context.brokerId}:${randomUuid(context.random)}`
+    const lease = { ...tier.lease, token, nextToken }
+    return (await replaceTier(context, tier, { ...tier, lease })) && token !== null
+  }
+}

@@ -1,0 +1,56 @@
+/** The mutable objects of a tier: `owner`, `conflict` and `probe`. */
+import { randomUuid } from '@trimaran/common'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import type { Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { decodeJson, encodeJson } from '../format/document.ts'
+
+export const ownerKey = (tierId: string): string => `${tierId}/owner`
+export const conflictKey = (tierId: string): string => `${tierId}/conflict`
+
+export interface Owner {
+  /** Never repeats, so neither does the object's version, and a late conditional PUT fails. */
+  readonly token: string
+  /** The writer's tier. It differs from the tier in the key after a takeover. */
+  readonly tierId: string
+  /** The tiers that the writer had inherited. */
+  readonly inheritedIds: readonly string[]
+  readonly writtenWallMs: number
+}
+
+export function encodeOwner({ clock }: TierContext, tier: Tier, token: string): Uint8Array {
+  const inheritedIds = tier.inherited.map(({ id }) => id)
+  const owner: Owner = { token, tierId: tier.id, inheritedIds, writtenWallMs: clock.wallMs() }
+  return encodeJson('owner', owner)
+}
+
+export type StoredOwner = Owner & { readonly version: string }
+
+export async function readOwner(store: ObjectStore, tierId: string): Promise<StoredOwner | null> {
+  const key = ownerKey(tierId)
+  const object = await store.get(key)
+  if (object === null) return null
+  const owner = decodeJson('owner', object.bytes, store.location + key) as Owner
+  return { ...owner, version: object.version }
+}
+
+/** Some S3-compatible stores ignore the conditions, which would let two clusters both renew. */
+export async function probeConditionalWrites(context: TierContext, tierId: string): Promise<void> {
+  const { store, random } = context
+  const key = `${tierId}/probe`
+  const write = (version: string | null): Promise<boolean> =>
+    store.putIf(key, encodeJson('probe', randomUuid(random)), version)
+
+  // Only writes that must fail are checked, because another broker may be probing too.
+  await write(null)
+  const object = await store.get(key)
+  if (object !== null) {
+    await write(object.version)
+    if (!(await write(object.version)) && !(await write(null))) return
+  }
+  throw new ObjectStoreError(
+    'misconfigured',
+    `The object store at ${store.location} does not enforce conditional writes. Tiered storage ` +
+      'needs If-Match and If-None-Match on PUT. Upgrade the store, or use another one.',
+  )
+}

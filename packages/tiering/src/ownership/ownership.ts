@@ -1,0 +1,129 @@
+import { backoffMs, nextRunMs, pause } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import type { Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { adopt } from './adoption.ts'
+import { ConflictMarkers, writeConflictMarker } from './conflict-markers.ts'
+import { type DeletionPermit, waitForPermit } from './deletion-permit.ts'
+import { holderOf, Lease, OwnershipConflict } from './lease.ts'
+import { currentTier, requireAccepted, sender, waitForImage } from './tier-updates.ts'
+
+/** The task intervals without a renewal after which the first other broker takes the lease. */
+const failoverIntervals = 3
+/** The first delay while the tier is not usable yet, because uploads or elections wait for it. */
+const startupPollMs = 100
+
+/** Creates or adopts the cluster's tier, and keeps proving that no other cluster writes to it. */
+export class Ownership {
+  readonly #context: TierContext
+  readonly #lease: Lease
+  readonly #markers: ConflictMarkers
+  /** When this broker first saw the tier's current ID, state and token. */
+  #progress = { key: '', sinceMs: 0 }
+
+  constructor(context: TierContext) {
+    this.#context = context
+    this.#lease = new Lease(context)
+    this.#markers = new ConflictMarkers(context)
+  }
+
+  /**
+   * True on the broker that does cluster-wide work. It is the one that last renewed the lease, so
+   * it can write to the store. Two brokers may briefly both see true.
+   */
+  get isCoordinator(): boolean {
+    const { brokerId } = this.#context
+    const { tier, brokers } = this.#context.image()
+    return (
+      tier?.state === 'active' &&
+      holderOf(tier) === brokerId &&
+      brokers.get(brokerId)?.fenced === false
+    )
+  }
+
+  start(): void {
+    void this.#run()
+  }
+
+  /** Rejects unless the tier is active and belongs to this cluster. It costs one GET. */
+  verify(): Promise<void> {
+    return this.#lease.verify()
+  }
+
+  /**
+   * Resolves when objects that are unreferenced now may be deleted. That takes at least the delete
+   * delay, and does not happen while the store is down or another cluster owns the tier.
+   */
+  waitForDeletionPermit(): Promise<DeletionPermit> {
+    return waitForPermit(this.#context, this.#lease)
+  }
+
+  async #run(): Promise<void> {
+    const context = this.#context
+    const { clock, monitor } = context
+    for (let polls = 0; !context.isStopped();) {
+      if (context.image().brokers.get(context.brokerId)?.fenced !== false) {
+        await pause(clock, startupPollMs)
+        continue
+      }
+      try {
+        await this.#step()
+        monitor.clear('ownership', null)
+      } catch (error) {
+        if (error instanceof ObjectStoreError) {
+          if (context.isStopped()) return
+          this.#markers.reset()
+        }
+        monitor.fail('ownership', null, error)
+      }
+      const { tier } = context.image()
+      const nowMs = clock.monotonicMs()
+      const delayMs = nextRunMs(nowMs, context.config().taskIntervalMs) - nowMs
+      const isClaimed = tier?.state === 'active' && tier.lease.token !== null
+      if (isClaimed) polls = 0
+      await pause(clock, isClaimed ? delayMs : backoffMs(startupPollMs, polls++, delayMs))
+    }
+  }
+
+  async #step(): Promise<void> {
+    const context = this.#context
+    if (context.image().tier === null) {
+      requireAccepted(
+        await context.controller.request('createTier', sender(context)),
+        'create the tier',
+      )
+      await waitForImage(context, image => image.tier !== null)
+    }
+    const tier = currentTier(context)
+    const isDue = this.#isDue(tier)
+    if (tier.state === 'adopting' && isDue) await adopt(context, tier)
+    if (tier.state !== 'active') return
+    try {
+      await (isDue ? this.#lease.renew(tier.lease.token) : this.#lease.check())
+    } catch (error) {
+      if (error instanceof OwnershipConflict) await writeConflictMarker(context, error.tierId)
+      throw error
+    }
+    if (this.isCoordinator) await this.#markers.check(currentTier(context))
+    else this.#markers.reset()
+  }
+
+  /** If the holder makes no progress, the other brokers step in, one more in each interval. */
+  #isDue(tier: Tier): boolean {
+    const { brokerId, clock } = this.#context
+    const key = `${tier.id}/${tier.state}/${tier.lease.token}`
+    if (this.#progress.key !== key) this.#progress = { key, sinceMs: clock.monotonicMs() }
+    const holder = holderOf(tier)
+    if (holder === brokerId) return true
+    let intervals = 0
+    for (const { id, fenced } of this.#context.image().brokers.values()) {
+      if (fenced) continue
+      if (id === holder) intervals += failoverIntervals
+      else if (id < brokerId) intervals++
+    }
+    return (
+      clock.monotonicMs() - this.#progress.sinceMs >=
+      intervals * this.#context.config().taskIntervalMs
+    )
+  }
+}
