@@ -9,7 +9,11 @@ export type { MissingPrefix } from './directory/missing-prefixes.ts'
 export type { RecordPosition } from './segment/lookups.ts'
 
 export type { PartitionLog } from './partition-log.ts'
-export { findDuplicate, type ProducerEntry } from './producers/producer-state.ts'
+export {
+  findDuplicate,
+  type ProducerEntry,
+  type ProducerStates,
+} from './producers/producer-state.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 
 export {

@@ -32,9 +32,9 @@ import {
   type RecoveryReport,
   writeCaches,
 } from './log-state.ts'
-import type { AppendOptions, ProducerEntry } from './producers/producer-state.ts'
+import type { AppendOptions, ProducerEntry, ProducerStates } from './producers/producer-state.ts'
 import { writeSnapshot } from './producers/snapshots.ts'
-import { removableCount } from './retention.ts'
+import { removableCount, removeOldest } from './retention.ts'
 import { isRollDue } from './rolling.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
@@ -101,7 +101,7 @@ export class PartitionLog {
     return this.#context.room
   }
 
-  /** For moves between log directories. Null until the first append. */
+  /** For moves between log directories and for tiering. Null until the first append. */
   get fileState(): LogState | null {
     return this.#state.segments === null ? null : this.#state
   }
@@ -367,11 +367,15 @@ export class PartitionLog {
 
   /**
    * Removes all records and restarts the log at `offset`, for when the leader's log does not
-   * continue this one.
+   * continue this one. `producers` is the state at `offset`, if it is known.
    */
-  truncateFullyAndStartAt(offset: Offset, quarantine: QuarantinedTail | null = null): void {
+  truncateFullyAndStartAt(
+    offset: Offset,
+    quarantine: QuarantinedTail | null = null,
+    producers?: ProducerStates,
+  ): void {
     const state = this.#writable()
-    failDirectoryOnError(state, () => truncateFully(state, offset, quarantine?.commit()))
+    failDirectoryOnError(state, () => truncateFully(state, offset, quarantine?.commit(), producers))
   }
 
   /**
@@ -439,9 +443,7 @@ export class PartitionLog {
       const count = readSync(removableCount(state, highWatermark, nowWallMs))
       if (count === 0) return 0
       if (count === state.segments.all.length) this.roll()
-      state.compactionPass++
-      state.segments.removeOldest(count, this.config.fileDeleteDelayMs)
-      state.sizeBytes = state.segments.sizeBytes
+      removeOldest(state, count)
       this.incrementLogStartOffset(Math.max(state.logStartOffset, state.segments.first.baseOffset))
       return count
     })

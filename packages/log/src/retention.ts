@@ -4,6 +4,16 @@ import type { Reading } from './segment/reading.ts'
 import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 
+/** −1 means unlimited. */
+export interface RetentionLimits {
+  readonly retentionMs: number
+  readonly retentionBytes: number
+  /** A segment with a timestamp in the future ages from its last write instead. */
+  readonly ignoresFutureTimestamps?: boolean
+}
+
+const unlimited: RetentionLimits = { retentionMs: -1, retentionBytes: -1 }
+
 /**
  * Returns how many of the oldest segments can be deleted because of time retention, size retention
  * or the log start offset. None of them extends past the high watermark. If all can be deleted, the
@@ -13,13 +23,10 @@ export function* removableCount(
   state: LogState,
   highWatermark: Offset,
   nowWallMs: number,
+  limits: RetentionLimits = state.log.config.cleanupDelete ? state.log.config : unlimited,
 ): Reading<number> {
   const { segments } = state
-  const { config } = state.log
-  let excessBytes =
-    config.cleanupDelete && config.retentionBytes >= 0
-      ? segments.sizeBytes - config.retentionBytes
-      : 0
+  let excessBytes = limits.retentionBytes >= 0 ? segments.sizeBytes - limits.retentionBytes : 0
   let count = 0
   for (const segment of segments.all) {
     const endOffset = segments.endOffset(count, state.logEndOffset)
@@ -27,17 +34,29 @@ export function* removableCount(
     if (endOffset > highWatermark) break
     const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes
     const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active
-    if (!isExcess && !isBelowStart && !(yield* isExpired(segments, segment, nowWallMs))) break
+    if (!isExcess && !isBelowStart && !(yield* isExpired(segments, segment, nowWallMs, limits)))
+      break
     excessBytes -= segment.sizeBytes
     count++
   }
   return count
 }
 
-function* isExpired(segments: Segments, segment: Segment, nowWallMs: number): Reading<boolean> {
-  const { config } = segments.log
-  if (!config.cleanupDelete || config.retentionMs < 0) return false
+function* isExpired(
+  segments: Segments,
+  segment: Segment,
+  nowWallMs: number,
+  limits: RetentionLimits,
+): Reading<boolean> {
+  if (limits.retentionMs < 0) return false
   const largestMs = yield* segments.largestTimestampMs(segment)
-  const sinceMs = largestMs >= 0 ? largestMs : yield* segments.writtenAtMs(segment)
-  return nowWallMs - sinceMs > config.retentionMs
+  const isUsable = largestMs >= 0 && (largestMs <= nowWallMs || !limits.ignoresFutureTimestamps)
+  const sinceMs = isUsable ? largestMs : yield* segments.writtenAtMs(segment)
+  return nowWallMs - sinceMs > limits.retentionMs
+}
+
+export function removeOldest(state: LogState, count: number): void {
+  state.compactionPass++
+  state.segments.removeOldest(count, state.log.config.fileDeleteDelayMs)
+  state.sizeBytes = state.segments.sizeBytes
 }

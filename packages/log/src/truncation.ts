@@ -1,7 +1,7 @@
 import type { Offset } from '@trimaran/common'
 import { type LogState, prefetch } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'
-import { removeSnapshots } from './producers/snapshots.ts'
+import { removeSnapshots, writeDurableSnapshot } from './producers/snapshots.ts'
 import { withTruncationMarker } from './recovery/truncation-marker.ts'
 import { type Reading, readSync } from './segment/reading.ts'
 import type { Segment, SegmentTruncation } from './segment/segment.ts'
@@ -96,17 +96,28 @@ export function truncateFully(
   state: LogState,
   offset: Offset,
   quarantine?: QuarantineTarget,
+  producers?: ProducerStates,
 ): void {
   const { context, segments } = state
   withTruncationMarker(segments, () => {
     segments.removeFrom(0, state.log.config.fileDeleteDelayMs, quarantine)
+    if (producers !== undefined) {
+      // The snapshot must be durable before the segment, or a crash would lose the producer state.
+      segments.ensureDirectory()
+      const { directory } = segments
+      writeDurableSnapshot(context.disk, { directory, offset, states: producers, epochsCrc: null })
+    }
     segments.create(offset)
     state.flusher.markDirectoryDirty()
     state.flusher.syncDirectories()
     state.logStartOffset = offset
     state.epochs.clear()
-    removeSnapshots(context.disk, segments.directory, () => true)
-    state.producers = new ProducerStates()
+    removeSnapshots(
+      context.disk,
+      segments.directory,
+      at => at !== offset || producers === undefined,
+    )
+    state.producers = producers ?? new ProducerStates()
     truncateDerivedState(state, offset)
   })
   state.flusher.restartedAt(offset)

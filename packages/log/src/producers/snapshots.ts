@@ -64,8 +64,13 @@ export function writeSnapshot(
 
 /** Durably removes the segment summary from a snapshot, keeping its producer state. */
 export function clearSegmentSummary(disk: ServingDisk, preserved: PreservedSnapshot): void {
+  if (disk.exists(snapshotPath(preserved.directory, preserved.offset)))
+    writeDurableSnapshot(disk, preserved)
+}
+
+/** Atomically writes a snapshot that has no segment summary. */
+export function writeDurableSnapshot(disk: ServingDisk, preserved: PreservedSnapshot): void {
   const path = snapshotPath(preserved.directory, preserved.offset)
-  if (!disk.exists(path)) return
   const bytes = encodeProducerSnapshot(preserved.states, {
     summary: null,
     epochsCrc: preserved.epochsCrc,

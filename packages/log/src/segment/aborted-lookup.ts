@@ -15,7 +15,7 @@ export function* abortedBetween(
   from: Offset,
   to: Offset,
 ): Reading<{ producerId: ProducerId; firstOffset: Offset }[]> {
-  return (yield* inMarkerOrder(segments, from, to))
+  return (yield* abortedInMarkerOrder(segments, from, to))
     .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
     .sort((a, b) => a.firstOffset - b.firstOffset)
 }
@@ -24,7 +24,7 @@ export function* abortedBetween(
  * Loading indexes is slow, so the search stops once all transactions that overlap the range have
  * completed.
  */
-function* inMarkerOrder(
+export function* abortedInMarkerOrder(
   segments: Segments,
   from: Offset,
   to: Offset,

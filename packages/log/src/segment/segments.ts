@@ -135,7 +135,7 @@ export class Segments implements SegmentOwner {
 
   create(baseOffset: Offset): Segment {
     const { files, disk } = this.context
-    this.#ensureDirectory()
+    this.ensureDirectory()
     const path = this.#segmentPath(baseOffset)
     const sealed = this.#list.at(-1)
     if (sealed !== undefined || this.startMarker.offset !== null)
@@ -155,7 +155,7 @@ export class Segments implements SegmentOwner {
     const file = PooledFile.pending(context.files, path, {
       queue: context.pendingFiles,
       open: () => {
-        this.#ensureDirectory()
+        this.ensureDirectory()
         return context.disk.open(path, { create: true })
       },
       fail: error => context.fail(error, directory),
@@ -163,7 +163,7 @@ export class Segments implements SegmentOwner {
     this.#push(0, file)
   }
 
-  #ensureDirectory(): void {
+  ensureDirectory(): void {
     if (!this.#isOnDisk) this.context.events.directoryNeeded(this.directory, this.log)
     this.#isOnDisk = true
   }

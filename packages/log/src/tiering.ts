@@ -1,0 +1,132 @@
+/** The operations on a local log that only tiered storage needs. */
+import { ClusterError, must, type Offset } from '@trimaran/common'
+import type { EpochStart } from './leader-epochs.ts'
+import { failDirectoryOnError, type LogState } from './log-state.ts'
+import type { PartitionLog } from './partition-log.ts'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
+import { ProducerStates } from './producers/producer-state.ts'
+import { writeDurableSnapshot } from './producers/snapshots.ts'
+import { removableCount, removeOldest, type RetentionLimits } from './retention.ts'
+import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
+import type { AbortedTransaction } from './segment/transaction-index.ts'
+
+const stateOf = (log: PartitionLog): LogState => must(log.fileState, 'the log has no segments')
+
+export const epochStartsOf = (log: PartitionLog): readonly EpochStart[] =>
+  log.fileState?.epochs.starts ?? []
+
+/** Returns the first end offset of a sealed segment that is above `offset`, or null. */
+export function sealedEndAbove(log: PartitionLog, offset: Offset): Offset | null {
+  const segments = log.fileState?.segments
+  return segments?.all[Math.max(0, segments.floor(offset)) + 1]?.baseOffset ?? null
+}
+
+interface TailSize {
+  /** The bytes of the segments that start at or above the offset. */
+  readonly bytesMin: number
+  /** Includes an estimate for the segment that contains the offset. */
+  readonly bytes: number
+  /** Like `bytes`, without the active segment. */
+  readonly sealedBytes: number
+  readonly sealedSegments: number
+}
+
+/** Measures the log from `offset` on, without reading it. */
+export function measureTail(log: PartitionLog, offset: Offset): TailSize {
+  const size = { bytesMin: 0, bytes: 0, sealedBytes: 0, sealedSegments: 0 }
+  const segments = log.fileState?.segments
+  if (segments === undefined) return size
+  for (let number = Math.max(0, segments.floor(offset)); number < segments.all.length; number++) {
+    const { baseOffset, sizeBytes } = segments.at(number)
+    const endOffset = segments.endOffset(number, log.logEndOffset)
+    if (endOffset <= offset) continue
+    const share = baseOffset >= offset ? 1 : (endOffset - offset) / (endOffset - baseOffset)
+    if (baseOffset >= offset) size.bytesMin += sizeBytes
+    size.bytes += Math.ceil(sizeBytes * share)
+    if (number === segments.all.length - 1) break
+    size.sealedBytes = size.bytes
+    size.sealedSegments++
+  }
+  return size
+}
+
+/** Returns the aborted transactions that overlap [from, to), ascending by first offset. */
+export async function readAborted(
+  log: PartitionLog,
+  from: Offset,
+  to: Offset,
+): Promise<AbortedTransaction[]> {
+  const { segments } = stateOf(log)
+  const aborted = await segments.readAsync(() => abortedInMarkerOrder(segments, from, to))
+  return aborted.sort((a, b) => a.firstOffset - b.firstOffset)
+}
+
+const encodeProducers = (states: ProducerStates): Uint8Array =>
+  encodeProducerSnapshot(states, { summary: null, epochsCrc: null })
+
+/** Returns the producer state at the log end offset. */
+export const currentProducerSnapshot = (log: PartitionLog): Uint8Array =>
+  encodeProducers(stateOf(log).producers)
+
+/** Returns the producer state at `offset`. Unless a segment starts there, this needs a scan. */
+export async function producerSnapshotAt(log: PartitionLog, offset: Offset): Promise<Uint8Array> {
+  const { segments } = stateOf(log)
+  return encodeProducers(await segments.readAsync(() => segments.producersAt(offset)))
+}
+
+/** Decodes a snapshot for `truncateFullyAndStartAt`. */
+export function restoreProducers(bytes: Uint8Array, offset: Offset): ProducerStates {
+  const snapshot = decodeProducerSnapshot(bytes)
+  if (snapshot === null)
+    throw new ClusterError('CORRUPT', `The producer snapshot at offset ${offset} is invalid.`)
+  const states = new ProducerStates()
+  states.restore(snapshot.entries, snapshot.unreplicated, offset)
+  return states
+}
+
+/**
+ * Returns the end offset of the oldest segments that exceed the limits and end at or below
+ * `endOffset`. Returns null if that would not advance the log start offset.
+ */
+export async function expiredEndOffset(
+  log: PartitionLog,
+  endOffset: Offset,
+  limits: RetentionLimits,
+): Promise<Offset | null> {
+  const state = log.fileState
+  if (state === null) return null
+  const { segments, context } = state
+  return segments.readAsync(function* () {
+    const { first } = segments
+    const count = yield* removableCount(state, endOffset, context.clock.wallMs(), limits)
+    // The count is meaningless if segments were removed during a read.
+    if (count === 0 || segments.first !== first) return null
+    const offset = segments.endOffset(count - 1, state.logEndOffset)
+    return offset > state.logStartOffset && offset <= endOffset ? offset : null
+  })
+}
+
+/**
+ * Deletes the segments that end at or below `offset`. The producer state at the new start is made
+ * durable first, because it can no longer be rebuilt from the batches.
+ */
+export async function deleteSegmentsBelow(
+  log: PartitionLog,
+  offset: Offset,
+  isStillSafe: () => boolean,
+): Promise<void> {
+  const state = stateOf(log)
+  const { segments } = state
+  const isUnchanged = (): boolean => !log.isClosed && state.context.failed === null && isStillSafe()
+  if (!isUnchanged()) return
+  if (offset === log.logEndOffset) log.roll()
+  if (segments.floor(offset) <= 0) return
+  const { baseOffset } = segments.at(segments.floor(offset))
+  const snapshot = await segments.readAsync(() => segments.preservedSnapshotAt(baseOffset))
+  if (!isUnchanged() || segments.floor(baseOffset) <= 0) return
+  failDirectoryOnError(state, () => {
+    writeDurableSnapshot(state.context.disk, snapshot)
+    removeOldest(state, segments.floor(baseOffset))
+  })
+  log.incrementLogStartOffset(baseOffset)
+}
