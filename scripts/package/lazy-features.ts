@@ -31,6 +31,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'server/src/node/{secondary-disk,open-log-dirs,log-dir-monitor}.ts',
     'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
   ],
+  tiering: ['broker/src/replication/tier/*.ts'],
   'inner-requests': ['server/src/inner/inner-requests.ts'],
   'registry-policy': ['server/src/{exposure/registry,registry/policy}.ts'],
   health: ['server/src/health/health-metrics.ts'],

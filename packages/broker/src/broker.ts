@@ -12,6 +12,7 @@ import {
   type EmitEvent,
   type Threads,
 } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
@@ -64,6 +65,7 @@ export interface BrokerOptions {
     readonly threads: Threads
     readonly checkStores?: CheckStores | undefined
     readonly inspection: Inspection
+    readonly objectStore?: ObjectStore | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -354,6 +356,7 @@ function createReplicaManager(
     emit,
     metrics: metrics.replication,
     lease: options.lease,
+    tier: { clusterId: options.clusterId, store: ports.objectStore, properties: config.properties },
     brokerEpoch: () => lifecycle.brokerEpoch,
     hungDisk: {
       isHung: () => options.hungDisk?.stall?.isHung === true,

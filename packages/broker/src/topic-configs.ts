@@ -67,6 +67,28 @@ function replicaConfig(topic: TopicConfig, expirationMs: number): TopicReplicaCo
     minInsyncReplicas: topic.minInsyncReplicas,
     allowsUncleanElection: topic.uncleanLeaderElectionEnable,
     ...(leader.size + follower.size > 0 && { throttledReplicas: { leader, follower } }),
+    ...(topic.remoteStorageEnable && tieredConfig(topic, log)),
+  }
+}
+
+/** The value of `local.retention.*` that stands for the total retention. */
+const sameAsTotal = -2
+
+/** The log itself deletes nothing, because it does not know which records are uploaded. */
+function tieredConfig(topic: TopicConfig, log: LogConfig): Partial<TopicReplicaConfig> {
+  const unlimited = { retentionMs: -1, retentionBytes: -1 }
+  const { retentionMs, retentionBytes } = log.cleanupDelete ? log : unlimited
+  const { localRetentionMs, localRetentionBytes } = topic
+  return {
+    log: { ...log, ...unlimited, cleanupCompact: false },
+    tiering: {
+      isCopyDisabled: topic.remoteLogCopyDisable,
+      retentionMs,
+      retentionBytes,
+      localRetentionMs: localRetentionMs === sameAsTotal ? log.retentionMs : localRetentionMs,
+      localRetentionBytes:
+        localRetentionBytes === sameAsTotal ? log.retentionBytes : localRetentionBytes,
+    },
   }
 }
 

@@ -20,6 +20,7 @@ import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
 import type { StalledDirs } from './stalled-dirs.ts'
 import type { StorageErrors } from './storage-errors.ts'
+import type { Tiering } from './tier/tiering.ts'
 import type { HungDiskEffects, ReplicaConfig } from './types.ts'
 
 /** Shared by all replication components of one broker. */
@@ -34,6 +35,8 @@ export interface ReplicationContext {
   /** Null if the broker has only one log directory. */
   readonly jbod: LogDirs | null
   readonly stalledDirs: StalledDirs | null
+  /** Null while neither this broker nor the cluster uses tiered storage. */
+  tier: Tiering | null
   readonly storageErrors: StorageErrors
   readonly hungDisk: HungDiskEffects | undefined
   readonly dueFetches: DueFetches

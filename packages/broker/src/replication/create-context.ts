@@ -8,6 +8,7 @@ import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEvents } from './partition-events.ts'
 import { StalledDirs } from './stalled-dirs.ts'
 import { StorageErrors } from './storage-errors.ts'
+import { type TierHooks, Tiering } from './tier/tiering.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
 type ManagerParts = 'table' | 'dueFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
@@ -31,6 +32,7 @@ export function createContext(
     hungDisk: options.hungDisk,
     disks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
     jbod,
+    tier: null,
     stalledDirs: jbod && new StalledDirs(clock, jbod),
     throttles: {
       leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
@@ -43,4 +45,16 @@ export function createContext(
     brokerEpoch: options.brokerEpoch,
     ...parts,
   }
+}
+
+/** A broker without an object store must also respect the remote logs of a tiered cluster. */
+export function startTierIfUsed(
+  context: ReplicationContext,
+  { tier }: ReplicaManagerOptions,
+  hooks: TierHooks,
+): void {
+  if (context.tier !== null || tier === undefined) return
+  if (tier.store === undefined && context.table.image.tier === null) return
+  context.tier = new Tiering(context, tier, hooks)
+  context.tier.start()
 }

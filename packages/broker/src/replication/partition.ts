@@ -7,12 +7,13 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import type { EpochStart, PartitionLog, ProducerEntry } from '@trimaran/log'
-import type { PartitionImage } from '@trimaran/metadata'
+import { hasRemoteRecords, type PartitionImage, type RemoteLog } from '@trimaran/metadata'
 import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
 import type { FollowerState } from './follower/follower-state.ts'
 import type { FollowerPosition } from './leader/follower-position.ts'
 import type { LeaderState } from './leader/leader-state.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
+import { remoteEpochAt, withRemoteEpochs } from './tier/remote-epochs.ts'
 import type { CurrentLeader, HostedPartition, TopicReplicaConfig } from './types.ts'
 
 const noPositions: readonly FollowerPosition[] = []
@@ -28,6 +29,8 @@ export class Partition implements HostedPartition {
   readonly #checkpointDue: Set<Partition>
   image: PartitionImage
   config: TopicReplicaConfig
+  /** The committed state in tiered storage. Null if the partition was never tiered. */
+  remote: RemoteLog | null = null
   leading: LeaderState | null = null
   following: FollowerState | null = null
   /**
@@ -130,8 +133,11 @@ export class Partition implements HostedPartition {
   get lastStableOffset(): Offset {
     return this.log.lastStableOffset(this.#highWatermark)
   }
+  /** The start that clients see. `log.logStartOffset` is higher if older records are tiered. */
   get logStartOffset(): Offset {
-    return this.log.logStartOffset
+    const { remote, log } = this
+    if (remote === null || !hasRemoteRecords(remote)) return log.logStartOffset
+    return Math.min(remote.startOffset, log.logStartOffset)
   }
   get logEndOffset(): Offset {
     return this.log.logEndOffset
@@ -195,8 +201,9 @@ export class Partition implements HostedPartition {
   }
 
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd {
-    const { leading, log } = this
-    return leading ? endOffsetAtLeader(epoch, log, leading) : log.endOffsetForEpoch(epoch)
+    const { leading, log, remote } = this
+    const local = leading ? endOffsetAtLeader(epoch, log, leading) : log.endOffsetForEpoch(epoch)
+    return remote === null ? local : withRemoteEpochs(remote, log, epoch, local)
   }
 
   /**
@@ -204,7 +211,9 @@ export class Partition implements HostedPartition {
    * it is unknown.
    */
   leaderEpochAt(offset: Offset): LeaderEpoch {
-    const { leading, log } = this
+    const { leading, log, remote } = this
+    if (remote !== null && offset < log.logStartOffset && offset < remote.endOffset)
+      return remoteEpochAt(remote, offset)
     return leading && offset >= leading.epochStartOffset
       ? leading.leaderEpoch
       : log.leaderEpochAt(offset)

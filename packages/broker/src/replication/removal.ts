@@ -1,5 +1,5 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import type { StrayReason } from '@trimaran/log'
+import type { BrokerLogs, StrayReason } from '@trimaran/log'
 import { deletionKey, type Image } from '@trimaran/metadata'
 import type { Partition } from './partition.ts'
 
@@ -27,6 +27,18 @@ export function removalAction(
   return isRedundant || replica.sizeBytes === 0 ? 'delete' : 'moved'
 }
 
+/** A corrupt log is not open, and is quarantined instead of deleted. */
+export function removeLog(
+  logs: BrokerLogs,
+  topicId: TopicId,
+  partition: number,
+  action: 'delete' | StrayReason,
+): void {
+  if (action !== 'delete') logs.quarantine(topicId, partition, action)
+  else if (logs.log(topicId, partition)) logs.delete(topicId, partition)
+  else logs.quarantine(topicId, partition)
+}
+
 export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
   // The replica with the oldest records usually leads, but not if its disk is full or hung.
   const { leading, mayHaveLastCopyOfPrefix } = replica
@@ -34,6 +46,8 @@ export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly Brok
   const others = leading.progress.filter(each => remaining.includes(each.brokerId))
   return (
     others.some(each => each.lacksPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix)) &&
-    !others.some(each => each.logStartOffset >= 0 && each.logStartOffset <= replica.logStartOffset)
+    !others.some(
+      each => each.logStartOffset >= 0 && each.logStartOffset <= replica.log.logStartOffset,
+    )
   )
 }

@@ -25,7 +25,7 @@ import { MissingRecords } from './repair/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { DueFetches } from './due-fetches.ts'
-import { createContext } from './create-context.ts'
+import { createContext, startTierIfUsed } from './create-context.ts'
 import { connectLogDirs } from './jbod.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
@@ -38,9 +38,10 @@ import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
 import { aboutReplica, replicaOffline } from './replica-events.ts'
-import { removalAction } from './removal.ts'
+import { removalAction, removeLog } from './removal.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { StepRunner } from './step-runner.ts'
+import type { Tiering } from './tier/tiering.ts'
 import type {
   DeleteRecordsResult,
   HostedPartition,
@@ -52,7 +53,12 @@ import type {
 import { DeletedTopics } from './maintenance/deleted-topics.ts'
 import { Housekeeping } from './maintenance/housekeeping.ts'
 import { compactNow, retentionStartOffset } from './maintenance/on-demand.ts'
-import { findAllReplicas, findReplicaChanges, type ReplicaDelta } from './replica-changes.ts'
+import {
+  findAllReplicas,
+  findOneReplica,
+  findReplicaChanges,
+  type ReplicaDelta,
+} from './replica-changes.ts'
 
 /**
  * At about 20 µs per replica, one event loop iteration takes a few milliseconds, however large the
@@ -136,7 +142,7 @@ export class ReplicaManager {
       // The log start offset may have moved.
       this.#leaderSide.wakeReaders(partition)
       this.#followerSide.refetch(partition)
-      this.#reapplyPartition(partition.topicId, partition.topicName, partition.partition)
+      this.#reapplyPartition(partition.topicId, partition.partition)
     })
     this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
       this.#corruption.has(topicId, partition),
@@ -177,13 +183,13 @@ export class ReplicaManager {
 
   /** A diverged replica can never join the ISR, so it can be rebuilt without waiting for that. */
   #rebuildDiverged(partition: Partition, error: ClusterError): boolean {
-    const { topicId, topicName, partition: number } = partition
+    const { topicId, partition: number } = partition
     this.#onCorruption(topicId, number, error)
     if (!this.#corruption.has(topicId, number)) return false
     this.#followerSide.unfollow(partition)
     // Defer, because the fetcher is in the middle of applying a response.
     const { clock } = this.#context
-    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, topicName, number))
+    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, number))
     return true
   }
 
@@ -192,11 +198,18 @@ export class ReplicaManager {
   onMetadata(delta: ReplicaDelta, image: Image): void {
     if (this.#isStopped) return
     this.#table.image = image
-    if (!this.#isStarted) {
-      this.#startWhenRegistered()
-      return
-    }
+    if (!this.#isStarted) return this.#startWhenRegistered()
+    this.#startTierIfUsed()
+    this.tier?.onRemoteLogsChange(delta.changedRemoteLogs)
     this.#work.run(this.#applyDelta(delta))
+  }
+
+  #startTierIfUsed(): void {
+    startTierIfUsed(this.#context, this.#options, {
+      wakeReaders: partition => this.#leaderSide.wakeReaders(partition),
+      refetch: partition => this.#followerSide.refetch(partition),
+      reapply: each => this.#reapplyPartition(each.topicId, each.partition),
+    })
   }
 
   *#applyDelta(delta: ReplicaDelta): Generator<void> {
@@ -218,6 +231,7 @@ export class ReplicaManager {
       return
     }
     this.#isStarted = true
+    this.#startTierIfUsed()
     this.#work.run(this.#start(image))
   }
 
@@ -228,17 +242,13 @@ export class ReplicaManager {
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
     }
-    const hosted = new Set<string>()
-    for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) {
-      hosted.add(partitionKey(topicId, partition.partition))
-    }
+    const isAssigned = (topicId: TopicId, partition: number): boolean =>
+      partitionOf(image, topicId, partition)?.replicas.includes(this.#context.brokerId) === true
     const { logs } = this.#options
-    this.#missing.forgetUnassigned((topicId, partition) =>
-      hosted.has(partitionKey(topicId, partition)),
-    )
+    this.#missing.forgetUnassigned(isAssigned)
     const stored = this.#context.jbod?.placements() ?? [...logs.logs(), ...logs.corruptLogs()]
     for (const { topicId, partition } of stored) {
-      if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
+      if (!isAssigned(topicId, partition)) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
     configureThrottles(this.#context)
@@ -288,23 +298,28 @@ export class ReplicaManager {
     this.#leaderless.onMetadata(topicId, image)
     const partition = this.#host(topicId, topicName, image)
     if (!partition) return
+    const isNewEpoch = partition.leading?.leaderEpoch !== image.leaderEpoch
+    const tier = isNewEpoch && this.tier?.appliesTo(partition) === true ? this.tier : null
+    if (tier !== null && !partition.failure) {
+      this.#dropRole(partition)
+      if (!tier.prepareLeader(partition, image)) return
+    }
     const hasLostRecords = this.#missing.beforeLead(partition, image)
+    const hasNewMarkers = tier?.bootstrap.completeTieredTransactions(partition) === true
     if (partition.failure) {
       partition.image = image
       this.#lost.leaveIsr(topicId, image.partition)
       return
     }
-    if (partition.leading?.leaderEpoch === image.leaderEpoch) {
+    if (!isNewEpoch) {
       this.#leaderSide.onMetadata(partition, image)
       this.#corruption.leaveIsrIfNeeded(partition)
       return
     }
-    this.#followerSide.unfollow(partition)
-    // If this broker was already the leader, parked produces belong to the old epoch and their
-    // outcome is unknown.
-    this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
+    this.#dropRole(partition)
     this.#leaderSide.lead(partition, image)
-    if (hasLostRecords) this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
+    if (hasLostRecords || hasNewMarkers)
+      this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
     this.#corruption.leaveIsrIfNeeded(partition)
     this.#context.events.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
@@ -377,6 +392,7 @@ export class ReplicaManager {
       highWatermark: logs.highWatermark(topicName, number, topicId) ?? 0,
     })
     this.#table.add(partition)
+    this.tier?.onHosted(partition)
     this.#leaderSide.sessions.onHosted(partition)
     this.#missing.onHosted(partition)
     return partition
@@ -415,20 +431,15 @@ export class ReplicaManager {
     this.#missing.salvage(topicId, image, () => {
       const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
       this.#context.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
-      this.#reapplyPartition(topicId, topicName, image.partition)
+      this.tier?.onSalvaged(topicId, image.partition)
+      this.#reapplyPartition(topicId, image.partition)
     })
   }
 
-  #reapplyPartition(topicId: TopicId, topicName: string, number: number): void {
-    const current = partitionOf(this.#table.image, topicId, number)
-    const { brokerId } = this.#context
-    if (current?.replicas.includes(brokerId) !== true) return
+  #reapplyPartition(topicId: TopicId, number: number): void {
+    const changes = findOneReplica(this.#table.image, this.#context.brokerId, topicId, number)
     // Queued behind the deltas that led to the current metadata.
-    const local = [{ topicId, topicName, image: current }]
-    const [leaders, followers] = current.leader === brokerId ? [local, []] : [[], local]
-    this.#work.run(
-      this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
-    )
+    if (changes !== null) this.#work.run(this.#apply(changes, new Set(), false))
   }
 
   /** `err` is passed only if the corruption has not been logged yet. */
@@ -447,8 +458,7 @@ export class ReplicaManager {
   #unhost(topicId: TopicId, number: number): void {
     const partition = this.#table.get(topicId, number)
     if (!partition) return
-    this.#followerSide.unfollow(partition)
-    this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
+    this.#dropRole(partition)
     this.#table.remove(partition)
     this.#leaderSide.sessions.onUnhosted(partition)
     this.reads.purgatory.wake(partition)
@@ -461,11 +471,14 @@ export class ReplicaManager {
     this.#leaderless.forget(topicId, number)
     this.#corruption.forget(topicId, number)
     this.#unhost(topicId, number)
-    const { logs } = this.#options
-    if (action !== 'delete') logs.quarantine(topicId, number, action)
-    else if (logs.log(topicId, number)) logs.delete(topicId, number)
-    else logs.quarantine(topicId, number)
+    removeLog(this.#options.logs, topicId, number, action)
     this.#context.jbod?.forget(topicId, number)
+  }
+
+  /** Parked produces fail even if this broker leads again, because their outcome is unknown. */
+  #dropRole(partition: Partition, errorCode: number = errorCodes.NOT_LEADER_OR_FOLLOWER): void {
+    this.#followerSide.unfollow(partition)
+    this.#resign(partition, errorCode)
   }
 
   #resign(partition: Partition, errorCode: number): void {
@@ -481,8 +494,7 @@ export class ReplicaManager {
     if (partition.failure) return
     partition.failure = error
     this.#context.emit(replicaOffline(this.#context.brokerId, partition, error))
-    this.#followerSide.unfollow(partition)
-    this.#resign(partition, this.#context.storageErrors.codeForOffline(partition))
+    this.#dropRole(partition, this.#context.storageErrors.codeForOffline(partition))
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
     this.#lost.leaveIsr(partition.topicId, partition.partition)
@@ -492,6 +504,10 @@ export class ReplicaManager {
 
   partition(topicId: TopicId, partition: number): HostedPartition | undefined {
     return this.#table.get(topicId, partition)
+  }
+
+  get tier(): Tiering | null {
+    return this.#context.tier
   }
 
   partitions(): Iterable<HostedPartition> {
@@ -564,6 +580,7 @@ export class ReplicaManager {
     this.#isStopped = true
     this.#cancelRegistrationCheck?.()
     this.#work.stop()
+    this.tier?.stop()
     this.#context.jbod?.moves.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()

@@ -10,6 +10,7 @@ import type {
   VolumeSize,
   EmitEvent,
 } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import type {
   Fetched,
   EpochStart,
@@ -45,6 +46,14 @@ export interface ReplicaManagerOptions {
    */
   readonly replicasPerTurn?: number
   readonly hungDisk?: HungDiskEffects
+  readonly tier?: TierOptions
+}
+
+export interface TierOptions {
+  readonly clusterId: string
+  /** Undefined if tiered storage is off on this broker. */
+  readonly store: ObjectStore | undefined
+  readonly properties: ReadonlyMap<string, string>
 }
 
 export interface HungDiskEffects {
@@ -104,6 +113,14 @@ export interface TopicReplicaConfig {
    */
   readonly minInsyncReplicas: number
   readonly allowsUncleanElection?: boolean
+  /** Present if the topic is tiered. `log` then has no retention limits. −1 means unlimited. */
+  readonly tiering?: {
+    readonly isCopyDisabled: boolean
+    readonly retentionMs: number
+    readonly retentionBytes: number
+    readonly localRetentionMs: number
+    readonly localRetentionBytes: number
+  }
   /**
    * The entries of `leader.replication.throttled.replicas` and
    * `follower.replication.throttled.replicas`. Absent if both are empty.
@@ -154,6 +171,7 @@ export interface HostedPartition {
   readonly effectiveMinIsr: number
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
+  /** Includes the records in tiered storage. */
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   /** A follower's lag behind the leader's high watermark at the last fetch response, in records. */

@@ -189,6 +189,14 @@ export class FollowerSide {
           offset: action.atOffset,
           leaderLogStartOffset: action.atOffset,
         })
+      case 'bootstrap': {
+        follower.matchesLeaderLog = false
+        const restart = this.#context.tier?.bootstrap.planRestart(
+          partition,
+          action.leaderLocalStartOffset,
+        )
+        return restart ? this.#truncate(partition, follower, restart) : 'backOff'
+      }
       case 'append':
         return this.#append(partition, follower, action)
     }

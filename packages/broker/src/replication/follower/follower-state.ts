@@ -23,6 +23,8 @@ export type FollowerAction =
    * leader's log start offset.
    */
   | { readonly kind: 'restart'; readonly atOffset: Offset }
+  /** The follower's next records are only in tiered storage, so it restarts at the tiered end. */
+  | { readonly kind: 'bootstrap'; readonly leaderLocalStartOffset: Offset }
   /** `records` may be empty. `highWatermark` is the leader's. */
   | {
       readonly kind: 'append'
@@ -91,6 +93,9 @@ export class FollowerState {
     const isOfThisEpoch = result.leaderEpoch === this.leaderEpoch
     if (result.errorCode === errorCodes.OFFSET_OUT_OF_RANGE && isOfThisEpoch) {
       return { kind: 'restart', atOffset: result.logStartOffset }
+    }
+    if (result.errorCode === errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE && isOfThisEpoch) {
+      return { kind: 'bootstrap', leaderLocalStartOffset: result.logStartOffset }
     }
     if (result.errorCode !== errorCodes.NONE) return { kind: 'error', errorCode: result.errorCode }
     if (!isOfThisEpoch) return { kind: 'discard' }

@@ -1,5 +1,5 @@
 import { ClusterError, type Offset } from '@trimaran/common'
-import type { TruncationOptions, QuarantinedTail } from '@trimaran/log'
+import type { ProducerStates, TruncationOptions, QuarantinedTail } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
@@ -14,6 +14,8 @@ export interface TruncationRequest {
   readonly kind: 'truncate' | 'restart' | 'rebuild'
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
+  /** The producer state at `offset`, for a restart at the tiered end. */
+  readonly producers?: ProducerStates
 }
 
 const reasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compacted' } as const
@@ -57,7 +59,7 @@ export class LogTruncator {
     this.#quarantines.delete(partition)
     const from = partition.logEndOffset
     if (isPartial) partition.log.truncateTo(truncation.offset, quarantine)
-    else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine)
+    else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine, truncation.producers)
     this.#emitTruncated(partition, truncation, from, quarantine)
     if (quarantine !== null) this.#report(partition, quarantine)
     return 'done'

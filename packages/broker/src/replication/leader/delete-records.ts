@@ -34,7 +34,8 @@ export class RecordDeletions {
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)
       return failed(errorCodes.OFFSET_OUT_OF_RANGE)
-    this.#advanceLogStart(partition, offset)
+    const tier = partition.config.tiering === undefined ? null : this.#context.tier
+    if (tier === null) this.#advanceLogStart(partition, offset)
     const waiters = partition.ensureWaiters()
     return new Promise(resolve => {
       const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
@@ -52,6 +53,8 @@ export class RecordDeletions {
       waiters.addDeletion(deletion)
       this.#leaderSide.deleting.add(partition)
       settleDeletions(partition, table.image)
+      if (offset > partition.logStartOffset)
+        void tier?.deleteRecords(partition, offset, () => waiters.deletions?.has(deletion) === true)
     })
   }
 

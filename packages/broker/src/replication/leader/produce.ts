@@ -151,7 +151,7 @@ export class Produces {
         baseOffset: appended.baseOffset,
         lastOffset: appended.lastOffset,
         logAppendTimeMs: appended.logAppendTimeMs,
-        logStartOffset: log.logStartOffset,
+        logStartOffset: partition.logStartOffset,
       }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error

@@ -107,7 +107,10 @@ export class ReplicaFetches {
     const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
     const found =
       diverging === 'outOfRange'
-        ? { errorCode: outOfRangeError(partition, position) }
+        ? {
+            errorCode: outOfRangeError(partition, position),
+            logStartOffset: partition.log.logStartOffset,
+          }
         : { diverging }
     return buildResult(position, partition, { ...found, missingFromOffset })
   }
@@ -147,13 +150,16 @@ export class ReplicaFetches {
     }
     // Followers delete everything below this offset, and may have the last copy of a missing
     // prefix.
-    const logStartOffset = this.#context.missingPrefixes.of(log)?.fromOffset ?? log.logStartOffset
+    const missingPrefix = this.#context.missingPrefixes.of(log)
+    const logStartOffset = missingPrefix?.fromOffset ?? partition.logStartOffset
     const hasChanged =
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||
       position.sentLogStartOffset !== logStartOffset
     if (!hasChanged) return 'nothingNew'
-    const followerHasMore = Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
+    const followerHasMore =
+      missingPrefix !== null &&
+      Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
     const missingFromOffset = followerHasMore ? logStartOffset : null
     return buildResult(position, partition, { records, logStartOffset, missingFromOffset })
   }
@@ -225,7 +231,13 @@ function isBehind(partition: Partition, position: FollowerPosition): boolean {
  * While a leadership transfer is pending, an out-of-sync follower gets a retriable error instead of
  * having to reset its log, because the next leader may have the records that it needs.
  */
-function outOfRangeError({ servingMode, isr }: Partition, { session }: FollowerPosition): number {
+function outOfRangeError(
+  { servingMode, isr, remote, log }: Partition,
+  { session }: FollowerPosition,
+): number {
+  const { logStartOffset } = log
+  if (remote !== null && remote.startOffset < logStartOffset && logStartOffset <= remote.endOffset)
+    return errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE
   const mayWait = servingMode !== 'full' && !isr.includes(session.replicaId)
   return mayWait ? errorCodes.OFFSET_NOT_AVAILABLE : errorCodes.OFFSET_OUT_OF_RANGE
 }
@@ -262,19 +274,21 @@ function findDivergence(
  * log. If it only deleted them, it would keep their producer state, and a transaction among them
  * could stay open forever.
  */
-function isUnverifiable({ log, leading }: Partition, position: FollowerPosition): boolean {
+function isUnverifiable(partition: Partition, position: FollowerPosition): boolean {
+  const { log, leading } = partition
   const { fetchOffset, session } = position
   return (
     fetchOffset === log.logStartOffset &&
     position.logStartOffset < fetchOffset &&
-    position.lastFetchedEpoch !== expectedLastFetchedEpoch(log) &&
+    position.lastFetchedEpoch !== expectedLastFetchedEpoch(partition) &&
     leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
   )
 }
 
-/** The epoch before the log start offset is known only after a missing prefix. */
-function expectedLastFetchedEpoch(log: PartitionLog): LeaderEpoch {
-  const previous = log.leaderEpochAt(log.logStartOffset - 1)
+/** The epoch before the log start offset is known only after a missing prefix or from the tier. */
+function expectedLastFetchedEpoch(partition: Partition): LeaderEpoch {
+  const { log } = partition
+  const previous = partition.leaderEpochAt(log.logStartOffset - 1)
   return previous === noEpoch ? log.leaderEpochAt(log.logStartOffset) : previous
 }
 

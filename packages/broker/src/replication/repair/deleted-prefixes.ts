@@ -129,7 +129,7 @@ export class DeletedPrefixes {
     return leading.progress
       .filter(
         ({ brokerId, logStartOffset }) =>
-          logStartOffset < partition.logStartOffset &&
+          logStartOffset < partition.log.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
           nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
           !this.#context.disks.isFull(brokerId, partition),

@@ -1,0 +1,108 @@
+import { type Clock, pause, TokenBucket } from '@trimaran/common'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
+import type { TierConfig, TierContext } from '@trimaran/tiering/context'
+import { TierMonitor } from '@trimaran/tiering/monitor'
+import type { ReplicationContext } from '../context.ts'
+import type { TierOptions } from '../types.ts'
+
+export function createTierContext(
+  replication: ReplicationContext,
+  options: TierOptions,
+  isStopped: () => boolean,
+): TierContext {
+  const { brokerId, random, controller, logEvent, emit, brokerEpoch, table } = replication
+  const clock = stoppableClock(replication)
+  let cached: { readonly configs: Image['configs']; readonly config: TierConfig } | undefined
+  const config = (): TierConfig => {
+    const { image } = table
+    if (cached?.configs !== image.configs)
+      cached = { configs: image.configs, config: readTierConfig(image, options, brokerId) }
+    return cached.config
+  }
+  return {
+    brokerId,
+    clusterId: options.clusterId,
+    clock,
+    random,
+    store: options.store ?? unconfiguredStore(brokerId),
+    controller,
+    monitor: new TierMonitor({ brokerId, clock, logEvent, emit }),
+    logEvent,
+    emit,
+    image: () => table.image,
+    config,
+    brokerEpoch,
+    isStopped,
+    throttleCopy: copyThrottle(clock, config),
+  }
+}
+
+function readTierConfig(image: Image, { properties }: TierOptions, brokerId: number): TierConfig {
+  const settings = new Settings(properties)
+  const dynamic = (key: string): number =>
+    Number(effectiveBrokerConfig(image, properties, brokerId, key))
+  return {
+    taskIntervalMs: settings.number('remote.log.manager.task.interval.ms'),
+    recoveryPointMs: settings.number('remote.log.recovery.point.ms'),
+    deleteDelayMs: settings.number('remote.log.delete.delay.ms'),
+    chunkBytes: settings.number('remote.log.chunk.bytes'),
+    cacheBytes: settings.number('remote.log.cache.bytes'),
+    segmentsPerPage: settings.number('test.remote.log.page.segments'),
+    uploadsMax: dynamic('remote.log.manager.copier.thread.pool.size'),
+    downloadsMax: dynamic('remote.log.reader.threads'),
+    copyBytesPerSecond: dynamic('remote.log.manager.copy.max.bytes.per.second'),
+    fetchBytesPerSecond: dynamic('remote.log.manager.fetch.max.bytes.per.second'),
+    fetchWaitMaxMs: dynamic('remote.fetch.max.wait.ms'),
+    listOffsetsTimeoutMs: dynamic('remote.list.offsets.request.timeout.ms'),
+  }
+}
+
+/** Uses the replica manager's timer queue, which is cleared at shutdown. */
+const stoppableClock = ({ clock, timers }: ReplicationContext): Clock => ({
+  monotonicMs: () => clock.monotonicMs(),
+  wallMs: () => clock.wallMs(),
+  wakeAt(deadlineMs, wake) {
+    const timer = timers.at(deadlineMs, wake)
+    return () => timers.cancel(timer)
+  },
+})
+
+/** A throttled upload rechecks the quota this often, so that raising it takes effect. */
+const quotaCheckMs = 1_000
+
+function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['throttleCopy'] {
+  const bucket = new TokenBucket(1, 0, clock.monotonicMs())
+  const acquire = async (sizeBytes: number): Promise<void> => {
+    for (;;) {
+      const rate = config().copyBytesPerSecond
+      if (rate >= Number.MAX_SAFE_INTEGER) return
+      bucket.setRate(rate, rate, clock.monotonicMs())
+      const waitMs = bucket.waitMs(clock.monotonicMs())
+      if (waitMs === 0) return bucket.take(sizeBytes, clock.monotonicMs())
+      await pause(clock, Math.min(waitMs, quotaCheckMs))
+    }
+  }
+  // Callers are served in order, so that none starves.
+  let queue = Promise.resolve()
+  return sizeBytes => (queue = queue.then(() => acquire(sizeBytes)))
+}
+
+/** A broker without a store in a tiered cluster behaves as during an outage, and loses nothing. */
+function unconfiguredStore(brokerId: number): ObjectStore {
+  const message =
+    `The cluster uses tiered storage, but node ${brokerId} has no object store. Give it the ` +
+    'same remote.log.storage.system.enable and rsm.config.* settings as the other nodes.'
+  const reject = (): Promise<never> =>
+    Promise.reject(new ObjectStoreError('misconfigured', message))
+  const close = (): Promise<void> => Promise.resolve()
+  return {
+    location: '',
+    put: reject,
+    putIf: reject,
+    get: reject,
+    list: reject,
+    delete: reject,
+    close,
+  }
+}

@@ -1,0 +1,158 @@
+import { assert, ClusterError, must, type Offset, Slots } from '@trimaran/common'
+import { restoreProducers } from '@trimaran/log/tiering'
+import { deletableOffset, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
+import { encodeMarkerBatch } from '@trimaran/protocol'
+import type { TierContext } from '@trimaran/tiering/context'
+import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
+import type { ReplicationContext } from '../context.ts'
+import { FollowerState } from '../follower/follower-state.ts'
+import { LogTruncator, type TruncationRequest } from '../follower/log-truncator.ts'
+import type { Partition } from '../partition.ts'
+import { findDivergence } from './remote-epochs.ts'
+
+/** A new broker needs a snapshot for each of its replicas. */
+const downloadsMax = 8
+
+interface Download {
+  readonly remote: RemoteLog
+  /** Null while the download is in progress. */
+  snapshot: Uint8Array | null
+}
+
+/** Restarts local logs at the tiered end offset, with the producer state that was uploaded. */
+export class ReplicaBootstrap {
+  readonly #replication: ReplicationContext
+  readonly #context: TierContext
+  readonly #resume: (partition: Partition) => void
+  readonly #truncator: LogTruncator
+  readonly #slots = new Slots(downloadsMax)
+  readonly #downloads = new Map<Partition, Download>()
+  readonly #failed = new Set<Partition>()
+
+  /** `resume` is called when a replica that had to wait should try again. */
+  constructor(
+    replication: ReplicationContext,
+    context: TierContext,
+    resume: (partition: Partition) => void,
+  ) {
+    this.#replication = replication
+    this.#context = context
+    this.#resume = resume
+    this.#truncator = new LogTruncator(replication, resume)
+  }
+
+  /**
+   * Returns the truncation that restarts the log at a tiered end of at least `offsetMin`. Returns
+   * null while the metadata or the producer snapshot is outstanding.
+   */
+  planRestart(partition: Partition, offsetMin: Offset): TruncationRequest | null {
+    const { remote, log } = partition
+    if (remote === null || !hasRemoteRecords(remote) || remote.endOffset < offsetMin) return null
+    const download = this.#downloads.get(partition)
+    if (download?.snapshot === null) return null
+    if (
+      download === undefined ||
+      download.remote.endOffset < offsetMin ||
+      download.remote.endOffset > remote.endOffset
+    ) {
+      void this.#download(partition, { remote, snapshot: null })
+      return null
+    }
+    const offset = download.remote.endOffset
+    // Local records that differ from the tier's are quarantined, and the others dropped.
+    const keptFrom = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
+    const producers = restoreProducers(download.snapshot, offset)
+    return { kind: 'restart', offset, leaderLogStartOffset: keptFrom, producers }
+  }
+
+  async #download(partition: Partition, download: Download): Promise<void> {
+    const { store, monitor } = this.#context
+    this.#downloads.set(partition, download)
+    try {
+      download.snapshot = await this.#slots.run(async () => {
+        const { segments } = await readManifest(store, download.remote.manifestKey as string)
+        return readProducerSnapshot(store, must(segments.at(-1), 'the manifest has no segments'))
+      })
+    } catch (error) {
+      this.#downloads.delete(partition)
+      this.#failed.add(partition)
+      return monitor.fail('bootstrap', partition, error)
+    }
+    if (!this.#context.isStopped()) this.#resume(partition)
+  }
+
+  /** Releases what is kept for replicas that have caught up or were removed. */
+  forgetFinished(): void {
+    for (const partition of [...this.#downloads.keys(), ...this.#failed]) {
+      const { log, leading, following } = partition
+      if (!log.isClosed && leading === null && following?.matchesLeaderLog !== true) continue
+      this.#downloads.delete(partition)
+      this.#failed.delete(partition)
+      this.#context.monitor.clear('bootstrap', partition)
+    }
+  }
+
+  /**
+   * Makes the log of an elected replica continue the tier, which is committed history. Returns
+   * false if the replica must wait.
+   */
+  prepareLeader(partition: Partition): boolean {
+    const { remote, log } = partition
+    if (remote === null) return true
+    const offset = deletableOffset(remote)
+    if (log.logEndOffset < offset || findDivergence(remote, log) !== null) {
+      const restart: TruncationRequest | null = hasRemoteRecords(remote)
+        ? this.planRestart(partition, offset)
+        : { kind: 'restart', offset, leaderLogStartOffset: offset }
+      if (restart === null || !this.#restart(partition, restart)) return false
+    }
+    partition.raiseHighWatermark(Math.max(offset, partition.highWatermark))
+    return true
+  }
+
+  /** The replica no longer waits to lead. */
+  cancel(partition: Partition): void {
+    this.#truncator.cancel(partition)
+  }
+
+  #restart(partition: Partition, restart: TruncationRequest): boolean {
+    // The leader follows the tier here, so the truncation is reported like a follower's.
+    const follower = new FollowerState(partition.leader, partition.leaderEpoch)
+    try {
+      if (this.#truncator.truncate(partition, follower, restart) !== 'done') return false
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#replication.takeOffline(partition, error)
+      return false
+    }
+    partition.clampHighWatermark()
+    return true
+  }
+
+  /**
+   * Transactions that start in the tier were complete when it was uploaded. If a new leader lacks
+   * their markers, it writes them again with the same outcomes. Returns true if it wrote any.
+   */
+  completeTieredTransactions(partition: Partition): boolean {
+    const { remote, log, leaderEpoch } = partition
+    if (remote === null || !hasRemoteRecords(remote) || partition.failure) return false
+    const open = [...log.openTransactions()].filter(
+      entry => entry.currentTransactionFirstOffset < remote.endOffset,
+    )
+    try {
+      for (const { producerId, producerEpoch, coordinatorEpoch } of open) {
+        const isCommit = !remote.abortedProducerIds.includes(producerId)
+        const marker = { producerId, producerEpoch, coordinatorEpoch, isCommit }
+        const { kind } = log.appendAsLeader(
+          encodeMarkerBatch(marker, this.#context.clock.wallMs()),
+          leaderEpoch,
+        )
+        assert(kind === 'appended', 'the log must accept the marker of an open transaction')
+      }
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#replication.takeOffline(partition, error)
+    }
+    return open.length > 0
+  }
+}

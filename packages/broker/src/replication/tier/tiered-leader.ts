@@ -1,0 +1,267 @@
+import { backoffMs, ClusterError, type Offset } from '@trimaran/common'
+import {
+  currentProducerSnapshot,
+  expiredEndOffset,
+  measureTail,
+  sealedEndAbove,
+} from '@trimaran/log/tiering'
+import {
+  deletableOffset,
+  emptyRemoteLog,
+  hasRemoteRecords,
+  type RemoteLog,
+} from '@trimaran/metadata'
+import type { TierContext } from '@trimaran/tiering/context'
+import { readManifest, type SegmentEntry } from '@trimaran/tiering/format/manifest'
+import { isOperational } from '@trimaran/tiering/operational-error'
+import {
+  advanceStartOffset,
+  type Leadership,
+  ManifestUpdate,
+} from '@trimaran/tiering/upload/manifest-update'
+import {
+  type Expiry,
+  findOldestRetained,
+  isExpired,
+} from '@trimaran/tiering/upload/remote-retention'
+import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { findDivergence } from './remote-epochs.ts'
+
+const retryFirstMs = 100
+const retryMaxMs = 5_000
+
+/**
+ * Decides what the leader of one tiered partition uploads and expires, for one leader epoch. It
+ * keeps no manifest in memory, so its size does not depend on the number of remote segments.
+ */
+export class TieredLeader {
+  readonly leadership: Leadership
+  readonly #replication: ReplicationContext
+  readonly #context: TierContext
+  readonly #partition: Partition
+  #update: ManifestUpdate | null = null
+  /** True while the committed `#update` has not reached this broker's metadata. */
+  #isCommitted = false
+  #failures = 0
+  #retryAtMs = 0
+  #retentionAtMs = 0
+  /** What the last retention check found. While both still hold, a check reads no object. */
+  #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
+  /** Log end offsets that are not uploaded yet, with the time at which each was first seen. */
+  #pending: { readonly sinceMs: number; endOffset: Offset }[] = []
+  /** A point in the active segment that waits for the last stable offset to reach it. */
+  #checkpoint: Omit<UploadRange, 'baseOffset'> | null = null
+
+  constructor(
+    replication: ReplicationContext,
+    context: TierContext,
+    partition: Partition,
+    leadership: Leadership,
+  ) {
+    this.#replication = replication
+    this.#context = context
+    this.#partition = partition
+    this.leadership = leadership
+  }
+
+  get #remote(): RemoteLog {
+    const { remote, topicId, partition } = this.#partition
+    return remote ?? emptyRemoteLog(topicId, partition)
+  }
+
+  get #nextOffset(): Offset {
+    return Math.max(deletableOffset(this.#remote), this.#partition.logStartOffset)
+  }
+
+  /** The age of the oldest record that is not uploaded, counted from this leader's election. */
+  get pendingAgeMs(): number {
+    const next = this.#nextOffset
+    const oldest = this.#pending.find(({ endOffset }) => endOffset > next)
+    return oldest === undefined ? 0 : this.#context.clock.monotonicMs() - oldest.sinceMs
+  }
+
+  /** Notes when records arrive. Their timestamps are set by clients, and may be anything. */
+  trackAppends(): void {
+    const { clock, config } = this.#context
+    const { logEndOffset } = this.#partition
+    const next = this.#nextOffset
+    while ((this.#pending[0]?.endOffset ?? Infinity) <= next) this.#pending.shift()
+    const last = this.#pending.at(-1)
+    if (logEndOffset <= (last?.endOffset ?? next)) return
+    // The spacing grows with the backlog's age, so the list stays short during a long outage.
+    const spacingMs = Math.max(config().recoveryPointMs, this.pendingAgeMs) / 16
+    if (last !== undefined && clock.monotonicMs() - last.sinceMs < spacingMs)
+      last.endOffset = logEndOffset
+    else this.#pending.push({ sinceMs: clock.monotonicMs(), endOffset: logEndOffset })
+  }
+
+  get hasWork(): boolean {
+    if (this.#update?.isPending === true && this.#isCommitted) return false
+    if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
+    return this.#failures > 0 || this.#isRetentionDue || this.#nextRange() !== null
+  }
+
+  /** Performs one retention check and one manifest update, as far as they are due. */
+  async work(): Promise<void> {
+    const { monitor, clock, config } = this.#context
+    if (this.#update?.isPending === false) this.#update = null
+    const needsTrim = this.#isRetentionDue && (await this.#expireRemoteSegments())
+    try {
+      if (!this.leadership.isCurrent()) return
+      const update = (this.#update ??= this.#planUpdate(needsTrim))
+      this.#isCommitted = false
+      this.#isCommitted = (await update?.run()) === true
+      if (!this.#isCommitted) this.#update = null
+      if (!this.#isCommitted) this.#retryAtMs = clock.monotonicMs() + retryFirstMs
+      this.#failures = 0
+      monitor.clear('upload', this.#partition)
+    } catch (error) {
+      const delayMaxMs = Math.min(retryMaxMs, config().taskIntervalMs)
+      this.#retryAtMs = clock.monotonicMs() + backoffMs(retryFirstMs, this.#failures++, delayMaxMs)
+      this.#report('upload', error)
+    }
+  }
+
+  /** Failures that follow from the loss of leadership are expected. */
+  #report(operation: 'upload' | 'retention', error: unknown): void {
+    if (this.leadership.isCurrent() || !isOperational(error))
+      this.#context.monitor.fail(operation, this.#partition, error)
+  }
+
+  #planUpdate(needsTrim: boolean): ManifestUpdate | null {
+    const { tier } = this.#context.image()
+    const range = this.#nextRange()
+    if (tier?.state !== 'active' || (range === null && !needsTrim)) return null
+    if (range !== null) this.#checkContinuity(range)
+    return new ManifestUpdate(this.#context, this.leadership, {
+      tierId: tier.id,
+      base: this.#remote,
+      range,
+    })
+  }
+
+  #checkContinuity({ baseOffset }: UploadRange): void {
+    const { log, topicName: topic, partition } = this.#partition
+    if (findDivergence(this.#remote, log) !== null) {
+      const message = `${log.directory} differs from the uploaded records. Restart this node or elect another leader.`
+      throw new ClusterError('CORRUPT', message)
+    }
+    if (this.#replication.missingPrefixes.of(log) !== null) {
+      const message = `${log.directory} lacks its oldest segments, which another replica may have. Start all replicas, or discard the records with kafka-delete-records.`
+      throw new ClusterError('CORRUPT', message)
+    }
+    if (baseOffset >= log.logStartOffset) return
+    this.#context.logEvent('error', 'records were lost before they were uploaded', {
+      topic,
+      partition,
+      firstOffset: baseOffset,
+      endOffset: log.logStartOffset,
+    })
+  }
+
+  #nextRange(): UploadRange | null {
+    const { log, lastStableOffset, config } = this.#partition
+    const baseOffset = this.#nextOffset
+    // Consumers cannot get past lost offsets until the tier records them as a gap.
+    if (baseOffset < log.logStartOffset)
+      return { baseOffset, endOffset: log.logStartOffset, producers: null }
+    if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
+    const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
+    const sealedEnd = sealedEndAbove(log, endOffsetMin - 1)
+    if (sealedEnd !== null && sealedEnd <= lastStableOffset)
+      return { baseOffset, endOffset: sealedEnd, producers: null }
+    if (this.#checkpoint !== null && this.#checkpoint.endOffset <= baseOffset)
+      this.#checkpoint = null
+    // The other half of the recovery point is for open transactions, the upload and retries.
+    if (this.pendingAgeMs >= this.#context.config().recoveryPointMs / 2)
+      this.#checkpoint ??= { endOffset: log.logEndOffset, producers: currentProducerSnapshot(log) }
+    const checkpoint = this.#checkpoint
+    if (checkpoint === null || checkpoint.endOffset > lastStableOffset) return null
+    return endOffsetMin === Infinity ? null : { baseOffset, ...checkpoint }
+  }
+
+  /**
+   * Before a topic is tiered, each replica applies retention by itself. The first upload must reach
+   * the start of every follower's log, or a failover would leave a gap after it.
+   */
+  #highestFollowerStart(): Offset {
+    const { leading } = this.#partition
+    if (leading === null || hasRemoteRecords(this.#remote)) return 0
+    let highest = 0
+    for (const { brokerId, logStartOffset } of leading.progress) {
+      if (logStartOffset < 0 && leading.isrState.isr.has(brokerId)) return Infinity
+      highest = Math.max(highest, logStartOffset)
+    }
+    return highest
+  }
+
+  #expiry(): Expiry {
+    const { log, config } = this.#partition
+    const { retentionMs = -1, retentionBytes = -1 } = config.tiering ?? {}
+    const remote = this.#remote
+    const totalBytes = remote.sizeBytes + measureTail(log, remote.endOffset).bytesMin
+    return {
+      startOffset: remote.startOffset,
+      excessBytes: retentionBytes < 0 ? 0 : totalBytes - retentionBytes,
+      cutoffWallMs: retentionMs < 0 ? -Infinity : this.#context.clock.wallMs() - retentionMs,
+    }
+  }
+
+  get #isRetentionDue(): boolean {
+    const { manifestKey, startOffset, segmentCount } = this.#remote
+    if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
+      return false
+    if (this.#checked?.startOffset !== startOffset) return true
+    const { oldest } = this.#checked
+    return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
+  }
+
+  /** Returns true if the manifest must be rewritten, because the start offset has advanced. */
+  async #expireRemoteSegments(): Promise<boolean> {
+    const { store, clock, config, monitor } = this.#context
+    const remote = this.#remote
+    const { startOffset, manifestKey } = remote
+    this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
+    this.#checked = null
+    // The manifest is not read if all its segments are deleted, because it may be missing.
+    if (!hasRemoteRecords(remote) && remote.segmentCount > 0) return true
+    try {
+      const manifest = await readManifest(store, manifestKey as string)
+      const { tiering } = this.#partition.config
+      const oldest = await findOldestRetained(store, manifest, this.#expiry())
+      const isUnchanged =
+        this.#remote.sequence === remote.sequence && this.#partition.config.tiering === tiering
+      if (!this.leadership.isCurrent() || !isUnchanged) return false
+      const retainedFrom = oldest?.baseOffset ?? remote.endOffset
+      if (retainedFrom > startOffset)
+        await advanceStartOffset(this.#context, this.leadership, retainedFrom)
+      else if (manifest.log.startOffset === startOffset) this.#checked = { startOffset, oldest }
+      monitor.clear('retention', this.#partition)
+      return manifest.log.startOffset < startOffset
+    } catch (error) {
+      this.#report('retention', error)
+      return false
+    }
+  }
+
+  /**
+   * Applies total retention as far as it can be decided without the object store, so that expired
+   * records do not fill the disk during an outage.
+   */
+  async expireLocalSegments(): Promise<void> {
+    const { log, config, highWatermark } = this.#partition
+    if (config.tiering === undefined) return
+    const remote = this.#remote
+    const isTierExpired =
+      !hasRemoteRecords(remote) || remote.retentionTimestampMs < this.#expiry().cutoffWallMs
+    const { retentionMs, retentionBytes } = config.tiering
+    const limits = { retentionMs: isTierExpired ? retentionMs : -1, retentionBytes }
+    const localEnd = await expiredEndOffset(log, highWatermark, limits)
+    const offset = Math.max(localEnd ?? 0, isTierExpired ? remote.endOffset : 0)
+    const isUnchanged = this.leadership.isCurrent() && this.#partition.config === config
+    if (isUnchanged && offset > this.#partition.logStartOffset)
+      await advanceStartOffset(this.#context, this.leadership, offset)
+  }
+}

@@ -1,0 +1,237 @@
+import { nextRunMs, type Offset, partitionKey, pause, type TopicId } from '@trimaran/common'
+import { measureTail } from '@trimaran/log/tiering'
+import {
+  deletableOffset,
+  hasRemoteRecords,
+  type PartitionImage,
+  partitionOf,
+} from '@trimaran/metadata'
+import type { TierContext } from '@trimaran/tiering/context'
+import { isOperational } from '@trimaran/tiering/operational-error'
+import { Ownership } from '@trimaran/tiering/ownership/ownership'
+import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
+import type { ReplicationContext } from '../context.ts'
+import { settleDeletions } from '../leader/delete-records.ts'
+import type { Partition } from '../partition.ts'
+import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import type { PartitionName, TierOptions } from '../types.ts'
+import { createTierContext } from './create-tier-context.ts'
+import { applyLocalRetention } from './local-retention.ts'
+import { ReplicaBootstrap } from './replica-bootstrap.ts'
+import { Uploads } from './uploads.ts'
+
+/** Sealed segments are found this soon, so that a small disk does not fill between two tasks. */
+const checkIntervalMaxMs = 500
+/** At a few microseconds per replica, a check blocks the event loop for about a millisecond. */
+const replicasPerIteration = 250
+const deleteRetryMs = 200
+
+export interface TierHooks {
+  readonly wakeReaders: (partition: Partition) => void
+  readonly refetch: (partition: Partition) => void
+  /** Applies the partition's current metadata again. */
+  readonly reapply: (partition: Partition) => void
+}
+
+export interface TieredPartitionStatus {
+  readonly remoteBytes: number
+  readonly remoteSegments: number
+  readonly tieredEndOffset: Offset
+  readonly localStartOffset: Offset
+  /** The local bytes that are not uploaded. */
+  readonly pendingBytes: number
+  /** Like `pendingBytes`, without the active segment. */
+  readonly lagBytes: number
+  readonly lagSegments: number
+  /** 0 on a follower. */
+  readonly pendingAgeMs: number
+}
+
+/** Connects tiered storage to the replicas of one broker. */
+export class Tiering {
+  readonly context: TierContext
+  readonly ownership: Ownership
+  readonly bootstrap: ReplicaBootstrap
+  readonly #replication: ReplicationContext
+  readonly #hooks: TierHooks
+  readonly #uploads: Uploads
+  /** Elected replicas that cannot lead yet. */
+  readonly #waiting = new Set<Partition>()
+  readonly #retaining = new Set<Partition>()
+  readonly #salvaged = new Set<string>()
+  #isStopped = false
+
+  constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
+    const context = createTierContext(replication, options, () => this.#isStopped)
+    this.context = context
+    this.#replication = replication
+    this.#hooks = hooks
+    this.ownership = new Ownership(context)
+    this.#uploads = new Uploads(replication, context, () => this.ownership.verify())
+    this.bootstrap = new ReplicaBootstrap(replication, context, partition =>
+      this.#resume(partition),
+    )
+  }
+
+  start(): void {
+    this.ownership.start()
+    void this.#checkPeriodically()
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    for (const partition of this.#waiting) this.bootstrap.cancel(partition)
+  }
+
+  /** Returns null unless this broker has a replica of the partition and its topic is tiered. */
+  statusOf(name: PartitionName): TieredPartitionStatus | null {
+    const partition = this.#replication.table.get(name.topicId, name.partition)
+    if (partition?.config.tiering === undefined) return null
+    const { remote, log } = partition
+    const tail = measureTail(log, remote === null ? log.logStartOffset : deletableOffset(remote))
+    return {
+      remoteBytes: remote?.sizeBytes ?? 0,
+      remoteSegments: remote?.segmentCount ?? 0,
+      tieredEndOffset: remote?.endOffset ?? 0,
+      localStartOffset: log.logStartOffset,
+      pendingBytes: tail.bytes,
+      lagBytes: tail.sealedBytes,
+      lagSegments: tail.sealedSegments,
+      pendingAgeMs: this.#uploads.leaderOf(partition)?.pendingAgeMs ?? 0,
+    }
+  }
+
+  onHosted(partition: Partition): void {
+    const key = partitionKey(partition.topicId, partition.partition)
+    partition.remote = this.context.image().remoteLogs.get(key) ?? null
+    this.#applyRemoteLog(partition)
+  }
+
+  onRemoteLogsChange(keys: Iterable<string>): void {
+    const { table } = this.#replication
+    for (const key of keys) {
+      const remote = table.image.remoteLogs.get(key)
+      const partition = remote && table.get(remote.topicId, remote.partition)
+      if (remote === undefined || partition === undefined) continue
+      partition.remote = remote
+      this.#applyRemoteLog(partition)
+      this.#hooks.wakeReaders(partition)
+      settleDeletions(partition, table.image)
+      this.#uploads.check(partition)
+      void this.#retain(partition)
+    }
+  }
+
+  /** Followers advance their start offset when the leader sends it, once their logs match. */
+  #applyRemoteLog(partition: Partition): void {
+    const { remote, log } = partition
+    if (remote === null || partition.failure) return
+    // Segments that were deleted manually are not missing if the tier has them.
+    shrinkMissingPrefix(this.#replication, partition, deletableOffset(remote))
+    if (partition.leading)
+      log.incrementLogStartOffset(Math.min(remote.startOffset, partition.highWatermark))
+  }
+
+  /** True if the partition must pass `prepareLeader` before it leads in a new epoch. */
+  appliesTo({ remote, config }: Partition): boolean {
+    if (this.context.image().tier?.state === 'restoring') return true
+    return config.tiering !== undefined || (remote !== null && hasRemoteRecords(remote))
+  }
+
+  /** Returns false if the elected replica cannot lead yet. It is then retried. */
+  prepareLeader(partition: Partition, image: PartitionImage): boolean {
+    const latest = this.context.image()
+    const { log, remote } = partition
+    partition.image = image
+    this.#waiting.add(partition)
+    // The remote log comes from the latest metadata, and may be the work of a later leader.
+    const isLatest =
+      partitionOf(latest, log.topicId, log.partition)?.leaderEpoch === image.leaderEpoch
+    if (!isLatest || latest.tier?.state !== 'active') return false
+    if (!this.bootstrap.prepareLeader(partition)) return false
+    this.#stopWaiting(partition)
+    if (remote === null) return true
+    // A salvaged log has gaps, so the tier must serve the records that it has.
+    const mayHaveGaps =
+      this.#salvaged.delete(partitionKey(log.topicId, log.partition)) || image.recovering
+    log.incrementLogStartOffset(mayHaveGaps ? deletableOffset(remote) : remote.startOffset)
+    return true
+  }
+
+  onSalvaged(topicId: TopicId, partition: number): void {
+    this.#salvaged.add(partitionKey(topicId, partition))
+  }
+
+  /** Commits a DeleteRecords offset, and retries while `isWanted` is true. */
+  async deleteRecords(
+    partition: Partition,
+    offset: Offset,
+    isWanted: () => boolean,
+  ): Promise<void> {
+    const leader = this.#uploads.leaderOf(partition)
+    while (leader?.leadership.isCurrent() === true && isWanted()) {
+      try {
+        return await advanceStartOffset(this.context, leader.leadership, offset)
+      } catch (error) {
+        // The client gets a timeout if no attempt succeeds.
+        if (!isOperational(error)) throw error
+        await pause(this.context.clock, deleteRetryMs)
+      }
+    }
+  }
+
+  #resume(partition: Partition): void {
+    const isElected =
+      partition.leader === this.context.brokerId && !partition.leading && !partition.failure
+    if (this.#waiting.has(partition) && isElected && !partition.log.isClosed)
+      return this.#hooks.reapply(partition)
+    this.#stopWaiting(partition)
+    this.#hooks.refetch(partition)
+  }
+
+  #stopWaiting(partition: Partition): void {
+    if (this.#waiting.delete(partition)) this.bootstrap.cancel(partition)
+  }
+
+  async #checkPeriodically(): Promise<void> {
+    const { clock, config } = this.context
+    let retentionAtMs = 0
+    while (!this.#isStopped) {
+      const { taskIntervalMs } = config()
+      const nowMs = clock.monotonicMs()
+      const isRetentionDue = nowMs >= retentionAtMs
+      const { retentionCheckIntervalMs } = this.#replication.config
+      if (isRetentionDue) retentionAtMs = nowMs + Math.min(taskIntervalMs, retentionCheckIntervalMs)
+      this.#uploads.forgetResigned()
+      this.bootstrap.forgetFinished()
+      for (const partition of Array.from(this.#waiting)) this.#resume(partition)
+      let count = 0
+      for (const partition of this.#replication.table) {
+        if (partition.config.tiering === undefined) continue
+        if (++count % replicasPerIteration === 0) await pause(clock, 0)
+        this.#uploads.check(partition)
+        if (isRetentionDue || partition.log.room.isLow) void this.#retain(partition)
+      }
+      const nextMs = nextRunMs(clock.monotonicMs(), Math.min(taskIntervalMs, checkIntervalMaxMs))
+      await pause(clock, nextMs - clock.monotonicMs())
+    }
+  }
+
+  async #retain(partition: Partition): Promise<void> {
+    const { log } = partition
+    const isUsable = (): boolean => !this.#isStopped && !log.isClosed && !partition.failure
+    if (this.#retaining.has(partition) || !isUsable()) return
+    if (this.#replication.stalledDirs?.isHung(log) === true) return
+    this.#retaining.add(partition)
+    try {
+      await applyLocalRetention(partition)
+      if (isUsable()) await this.#uploads.leaderOf(partition)?.expireLocalSegments()
+    } catch (err) {
+      if (!isOperational(err)) throw err
+      const fields = { topic: log.topicName, partition: log.partition, err }
+      if (isUsable()) this.context.logEvent('warn', 'retention failed and will be retried', fields)
+    } finally {
+      this.#retaining.delete(partition)
+    }
+  }
+}

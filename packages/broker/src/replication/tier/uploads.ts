@@ -1,0 +1,83 @@
+import type { TierContext } from '@trimaran/tiering/context'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { TieredLeader } from './tiered-leader.ts'
+
+/** Schedules the work of the tiered partitions that this broker leads, in round-robin order. */
+export class Uploads {
+  readonly #replication: ReplicationContext
+  readonly #context: TierContext
+  readonly #verifyOwnership: () => Promise<void>
+  readonly #leaders = new Map<Partition, TieredLeader>()
+  readonly #queued = new Set<TieredLeader>()
+  readonly #running = new Set<TieredLeader>()
+
+  constructor(
+    replication: ReplicationContext,
+    context: TierContext,
+    verifyOwnership: () => Promise<void>,
+  ) {
+    this.#replication = replication
+    this.#context = context
+    this.#verifyOwnership = verifyOwnership
+  }
+
+  /** Returns null unless this broker leads the partition and its topic is tiered. */
+  leaderOf(partition: Partition): TieredLeader | null {
+    const known = this.#leaders.get(partition)
+    if (known?.leadership.isCurrent() === true) return known
+    if (known !== undefined) this.#forget(partition)
+    const { leading, log } = partition
+    if (leading === null || partition.config.tiering === undefined) return null
+    const leader: TieredLeader = new TieredLeader(this.#replication, this.#context, partition, {
+      log,
+      leaderEpoch: leading.leaderEpoch,
+      isCurrent: () =>
+        this.#leaders.get(partition) === leader &&
+        partition.leading === leading &&
+        partition.config.tiering !== undefined,
+      verifyOwnership: this.#verifyOwnership,
+    })
+    this.#leaders.set(partition, leader)
+    return leader
+  }
+
+  forgetResigned(): void {
+    for (const [partition, { leadership }] of this.#leaders)
+      if (!leadership.isCurrent()) this.#forget(partition)
+  }
+
+  /** Starts or queues the partition's work, if it has any. */
+  check(partition: Partition): void {
+    const leader = this.leaderOf(partition)
+    if (leader === null) return
+    leader.trackAppends()
+    // Its reads would hang, and occupy the upload slots of the healthy log directories.
+    if (this.#replication.stalledDirs?.isHung(partition.log) === true) return
+    if (!this.#running.has(leader)) this.#enqueue(leader)
+  }
+
+  #enqueue(leader: TieredLeader): void {
+    if (leader.leadership.isCurrent() && leader.hasWork) this.#queued.add(leader)
+    for (const next of this.#queued) {
+      if (this.#running.size >= this.#context.config().uploadsMax) return
+      this.#queued.delete(next)
+      if (next.leadership.isCurrent()) void this.#run(next)
+    }
+  }
+
+  async #run(leader: TieredLeader): Promise<void> {
+    this.#running.add(leader)
+    await leader.work()
+    this.#running.delete(leader)
+    this.#enqueue(leader)
+  }
+
+  #forget(partition: Partition): void {
+    // Free its slot, because its read may hang on a failed disk.
+    this.#running.delete(this.#leaders.get(partition) as TieredLeader)
+    this.#leaders.delete(partition)
+    this.#context.monitor.clear('upload', partition)
+    this.#context.monitor.clear('retention', partition)
+  }
+}

@@ -1,0 +1,7 @@
+import { ClusterError } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { TierError } from './monitor.ts'
+
+/** True for failures that a retry may overcome. Any other error is a bug, and must propagate. */
+export const isOperational = (error: unknown): boolean =>
+  error instanceof ObjectStoreError || error instanceof TierError || error instanceof ClusterError

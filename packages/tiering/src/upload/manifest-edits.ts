@@ -1,0 +1,77 @@
+/** Derives the segment list of a partition's next manifest from the committed one. */
+import { assert, must, type Offset } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import { encodeJson } from '../format/document.ts'
+import {
+  type Extent,
+  type Manifest,
+  type PageEntry,
+  readPage,
+  type SegmentEntry,
+} from '../format/manifest.ts'
+
+export type SegmentList = Pick<Manifest, 'pages' | 'segments'>
+
+export interface PageWriter {
+  readonly store: ObjectStore
+  readonly newPageKey: () => string
+}
+
+export const combineExtents = (extents: readonly Extent[]): Extent => ({
+  baseOffset: must(extents[0], 'there are no extents to combine').baseOffset,
+  endOffset: (extents.at(-1) as Extent).endOffset,
+  sizeBytes: extents.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+  maxTimestampMs: extents.reduce((max, { maxTimestampMs }) => Math.max(max, maxTimestampMs), -1),
+})
+
+export function totalsOf({
+  pages,
+  segments,
+}: SegmentList): Pick<PageEntry, 'sizeBytes' | 'segmentCount' | 'retentionTimestampMs'> {
+  const entries = [...pages, ...segments]
+  return {
+    sizeBytes: entries.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    segmentCount: pages.reduce((sum, { segmentCount }) => sum + segmentCount, segments.length),
+    retentionTimestampMs: entries.reduce(
+      (max, each) => Math.max(max, each.retentionTimestampMs),
+      -1,
+    ),
+  }
+}
+
+async function writePage(
+  { store, newPageKey }: PageWriter,
+  segments: readonly SegmentEntry[],
+): Promise<PageEntry> {
+  const key = newPageKey()
+  await store.put(key, [encodeJson('page', segments)])
+  return { key, ...combineExtents(segments), ...totalsOf({ pages: [], segments }) }
+}
+
+export async function appendSegment(
+  writer: PageWriter,
+  { pages, segments }: SegmentList,
+  segment: SegmentEntry,
+  segmentsPerPage: number,
+): Promise<SegmentList> {
+  const endOffset = segments.at(-1)?.endOffset ?? segment.baseOffset
+  assert(segment.baseOffset === endOffset, 'remote segments must have no gap or overlap (S4)')
+  if (segments.length < segmentsPerPage) return { pages, segments: [...segments, segment] }
+  return { pages: [...pages, await writePage(writer, segments)], segments: [segment] }
+}
+
+/** Pages that end below the offset are not read, so DeleteRecords can skip a corrupt one. */
+export async function dropSegmentsBelow(
+  writer: PageWriter,
+  list: SegmentList,
+  offset: Offset,
+): Promise<SegmentList> {
+  const isLive = ({ endOffset }: Extent): boolean => endOffset > offset
+  const pages = list.pages.filter(isLive)
+  const [first] = pages
+  if (first !== undefined && first.baseOffset < offset) {
+    const live = (await readPage(writer.store, first)).filter(isLive)
+    if (live.length < first.segmentCount) pages[0] = await writePage(writer, live)
+  }
+  return { pages, segments: list.segments.filter(isLive) }
+}

@@ -1,0 +1,131 @@
+import { emptyBytes, free, type Offset, type ProducerId } from '@trimaran/common'
+import { offsetAfter, type PartitionLog } from '@trimaran/log'
+import { producerSnapshotAt, readAborted } from '@trimaran/log/tiering'
+import type { TierContext } from '../context.ts'
+import { encodeChunk } from '../format/chunk.ts'
+import { encodeDocument, encodeJson } from '../format/document.ts'
+import { chunkKey, indexKey, snapshotKey } from '../format/keys.ts'
+import type { ChunkEntry, SegmentEntry } from '../format/manifest.ts'
+import { combineExtents } from './manifest-edits.ts'
+
+export interface UploadRange {
+  readonly baseOffset: Offset
+  /** At or below the last stable offset, and at a batch boundary. */
+  readonly endOffset: Offset
+  /** The producer state at `endOffset`, or null to read it from the log. */
+  readonly producers: Uint8Array | null
+}
+
+export interface UploadedSegment {
+  readonly entry: SegmentEntry
+  readonly abortedProducerIds: readonly ProducerId[]
+}
+
+interface EncodedChunk {
+  readonly entry: ChunkEntry
+  readonly parts: readonly Uint8Array[]
+}
+
+/** One connection to S3 carries about 80 MB/s, which a single partition can exceed. */
+const chunksInFlightMax = 2
+
+/**
+ * Copies one range of a leader's log to the object store. After a failure, `run` resumes with the
+ * chunks that are not stored yet. It writes the same bytes to each key again, so a PUT that
+ * completes after its timeout is harmless.
+ */
+export class SegmentUpload {
+  readonly range: UploadRange
+  readonly #context: TierContext
+  readonly #log: PartitionLog
+  readonly #key: string
+  readonly #chunks: ChunkEntry[] = []
+  #storedCount = 0
+  #producers: Uint8Array | null
+
+  constructor(context: TierContext, log: PartitionLog, key: string, range: UploadRange) {
+    this.#context = context
+    this.#log = log
+    this.#key = key
+    this.range = range
+    this.#producers = range.producers
+  }
+
+  /** Resolves with null if the upload cannot be completed, because the log has changed. */
+  async run(isLeader: () => boolean): Promise<UploadedSegment | null> {
+    const { store, clock } = this.#context
+    const { baseOffset, endOffset } = this.range
+    this.#producers ??= await producerSnapshotAt(this.#log, endOffset)
+    const lastAborted = await readAborted(this.#log, endOffset - 1, endOffset)
+    while ((this.#chunks[this.#storedCount - 1]?.endOffset ?? baseOffset) < endOffset)
+      if (!(await this.#storeNextChunks(isLeader))) return null
+    await allSettled([
+      store.put(indexKey(this.#key), [encodeJson('index', this.#chunks)]),
+      store.put(snapshotKey(this.#key), [encodeDocument('producers', this.#producers)]),
+    ])
+    const extent = combineExtents(this.#chunks)
+    const retentionTimestampMs = extent.maxTimestampMs < 0 ? clock.wallMs() : extent.maxTimestampMs
+    return {
+      entry: { key: this.#key, ...extent, retentionTimestampMs },
+      abortedProducerIds: lastAborted
+        .filter(({ lastOffset }) => lastOffset >= endOffset)
+        .map(({ producerId }) => producerId),
+    }
+  }
+
+  async #storeNextChunks(isLeader: () => boolean): Promise<boolean> {
+    const { store, throttleCopy } = this.#context
+    const chunks: EncodedChunk[] = []
+    while (
+      chunks.length < chunksInFlightMax &&
+      chunks.at(-1)?.entry.endOffset !== this.range.endOffset
+    ) {
+      const chunk = await this.#readChunk(this.#storedCount + chunks.length)
+      // A follower may have truncated the log.
+      if (chunk === null || !isLeader()) return false
+      chunks.push(chunk)
+    }
+    await allSettled(
+      chunks.map(async ({ entry, parts }, at) => {
+        await throttleCopy(entry.sizeBytes)
+        await store.put(chunkKey(this.#key, this.#storedCount + at), parts)
+        free(parts[0] as Uint8Array)
+      }),
+    )
+    this.#storedCount += chunks.length
+    return true
+  }
+
+  async #readChunk(number: number): Promise<EncodedChunk | null> {
+    const log = this.#log
+    const previous = this.#chunks[number]
+    const from = this.#chunks[number - 1]?.endOffset ?? this.range.baseOffset
+    const { version, logStartOffset } = log
+    const limits = {
+      endOffset: previous?.endOffset ?? this.range.endOffset,
+      maxBytes: this.#context.config().chunkBytes,
+      minOneBatch: true,
+      reader: 'replica',
+    } as const
+    // Offsets below the local start were deleted or lost, and are uploaded as a gap.
+    const readFrom = Math.max(from, logStartOffset)
+    const records =
+      readFrom < limits.endOffset ? (await log.fetchAsync(readFrom, limits)).records : emptyBytes
+    const to = records.length === 0 ? limits.endOffset : offsetAfter(records, readFrom)
+    const aborted = await readAborted(log, from, to)
+    if (log.version !== version || log.logStartOffset > readFrom) return null
+    const chunk = encodeChunk({ records, aborted }, from, to)
+    if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null
+    this.#chunks[number] = chunk.entry
+    return chunk
+  }
+}
+
+const isSameChunk = (a: ChunkEntry, b: ChunkEntry): boolean =>
+  a.endOffset === b.endOffset && a.recordsCrc === b.recordsCrc && a.abortedCrc === b.abortedCrc
+
+/** Like `Promise.all`, but leaves no call in flight when it rejects, which bounds memory. */
+async function allSettled(calls: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(calls)
+  await Promise.all(calls)
+}
