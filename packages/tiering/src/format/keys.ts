@@ -6,6 +6,8 @@ export const topicsPrefix = (tierId: string): string => `${tierId}/topics/`
 export const partitionPrefix = (tierId: string, topicId: TopicId, partition: number): string =>
   `${topicsPrefix(tierId)}${topicId}/${partition}/`
 
+export const isInTier = (key: string, tierId: string): boolean => key.startsWith(`${tierId}/`)
+
 const digits = (value: number, count: number): string => String(value).padStart(count, '0')
 
 /** Sorts below the names of this sequence number, and above those of all earlier ones. */

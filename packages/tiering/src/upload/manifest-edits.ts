@@ -2,6 +2,7 @@
 import { assert, must, type Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { encodeJson } from '../format/document.ts'
+import { isInTier } from '../format/keys.ts'
 import {
   type Extent,
   type Manifest,
@@ -74,4 +75,20 @@ export async function dropSegmentsBelow(
     if (live.length < first.segmentCount) pages[0] = await writePage(writer, live)
   }
   return { pages, segments: list.segments.filter(isLive) }
+}
+
+/** The cluster that owns an inherited tier may still be running, and replace its pages. */
+export async function copyInheritedPages(
+  writer: PageWriter,
+  list: SegmentList,
+  tierId: string,
+): Promise<SegmentList> {
+  const pages: PageEntry[] = []
+  for (const page of list.pages)
+    pages.push(
+      isInTier(page.key, tierId)
+        ? page
+        : await writePage(writer, await readPage(writer.store, page)),
+    )
+  return { pages, segments: list.segments }
 }

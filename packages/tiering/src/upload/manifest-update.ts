@@ -19,7 +19,13 @@ import {
 } from '../format/keys.ts'
 import { type Manifest, readManifest } from '../format/manifest.ts'
 import { TierError } from '../monitor.ts'
-import { appendSegment, dropSegmentsBelow, type SegmentList, totalsOf } from './manifest-edits.ts'
+import {
+  appendSegment,
+  copyInheritedPages,
+  dropSegmentsBelow,
+  type SegmentList,
+  totalsOf,
+} from './manifest-edits.ts'
 import { SegmentUpload, type UploadedSegment, type UploadRange } from './segment-upload.ts'
 
 const controllerTimeoutMs = 5_000
@@ -116,6 +122,7 @@ export class ManifestUpdate {
         await readManifest(store, base.manifestKey),
         startOffset,
       )
+    list = await copyInheritedPages(writer, list, this.#tierId)
     if (uploaded !== null && uploaded.entry.endOffset > startOffset)
       list = await appendSegment(writer, list, uploaded.entry, config().segmentsPerPage)
     const log: RemoteLog = {

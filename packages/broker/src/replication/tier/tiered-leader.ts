@@ -12,6 +12,7 @@ import {
   type RemoteLog,
 } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
+import { isInTier } from '@trimaran/tiering/format/keys'
 import { readManifest, type SegmentEntry } from '@trimaran/tiering/format/manifest'
 import { isOperational } from '@trimaran/tiering/operational-error'
 import {
@@ -107,10 +108,10 @@ export class TieredLeader {
   async work(): Promise<void> {
     const { monitor, clock, config } = this.#context
     if (this.#update?.isPending === false) this.#update = null
-    const needsTrim = this.#isRetentionDue && (await this.#expireRemoteSegments())
+    const needsRewrite = this.#isRetentionDue && (await this.#expireRemoteSegments())
     try {
       if (!this.leadership.isCurrent()) return
-      const update = (this.#update ??= this.#planUpdate(needsTrim))
+      const update = (this.#update ??= this.#planUpdate(needsRewrite))
       this.#isCommitted = false
       this.#isCommitted = (await update?.run()) === true
       if (!this.#isCommitted) this.#update = null
@@ -130,10 +131,10 @@ export class TieredLeader {
       this.#context.monitor.fail(operation, this.#partition, error)
   }
 
-  #planUpdate(needsTrim: boolean): ManifestUpdate | null {
+  #planUpdate(needsRewrite: boolean): ManifestUpdate | null {
     const { tier } = this.#context.image()
     const range = this.#nextRange()
-    if (tier?.state !== 'active' || (range === null && !needsTrim)) return null
+    if (tier?.state !== 'active' || (range === null && !needsRewrite)) return null
     if (range !== null) this.#checkContinuity(range)
     return new ManifestUpdate(this.#context, this.leadership, {
       tierId: tier.id,
@@ -209,16 +210,25 @@ export class TieredLeader {
     }
   }
 
+  get #isInherited(): boolean {
+    const { manifestKey } = this.#remote
+    const { tier } = this.#context.image()
+    return manifestKey !== null && tier !== null && !isInTier(manifestKey, tier.id)
+  }
+
   get #isRetentionDue(): boolean {
     const { manifestKey, startOffset, segmentCount } = this.#remote
     if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
       return false
-    if (this.#checked?.startOffset !== startOffset) return true
+    if (this.#checked?.startOffset !== startOffset || this.#isInherited) return true
     const { oldest } = this.#checked
     return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
   }
 
-  /** Returns true if the manifest must be rewritten, because the start offset has advanced. */
+  /**
+   * Returns true if the manifest must be rewritten: the start offset has advanced, or the manifest
+   * is in an inherited tier, whose owner may delete it.
+   */
   async #expireRemoteSegments(): Promise<boolean> {
     const { store, clock, config, monitor } = this.#context
     const remote = this.#remote
@@ -226,7 +236,7 @@ export class TieredLeader {
     this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
     this.#checked = null
     // The manifest is not read if all its segments are deleted, because it may be missing.
-    if (!hasRemoteRecords(remote) && remote.segmentCount > 0) return true
+    if (!hasRemoteRecords(remote) && (remote.segmentCount > 0 || this.#isInherited)) return true
     try {
       const manifest = await readManifest(store, manifestKey as string)
       const { tiering } = this.#partition.config
@@ -235,11 +245,12 @@ export class TieredLeader {
         this.#remote.sequence === remote.sequence && this.#partition.config.tiering === tiering
       if (!this.leadership.isCurrent() || !isUnchanged) return false
       const retainedFrom = oldest?.baseOffset ?? remote.endOffset
+      const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
       if (retainedFrom > startOffset)
         await advanceStartOffset(this.#context, this.leadership, retainedFrom)
-      else if (manifest.log.startOffset === startOffset) this.#checked = { startOffset, oldest }
+      else if (!isOutdated) this.#checked = { startOffset, oldest }
       monitor.clear('retention', this.#partition)
-      return manifest.log.startOffset < startOffset
+      return isOutdated
     } catch (error) {
       this.#report('retention', error)
       return false
