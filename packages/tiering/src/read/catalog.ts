@@ -1,0 +1,166 @@
+import { must, type Offset } from '@trimaran/common'
+import { corruptObject } from '../format/document.ts'
+import { chunkKey, indexKey } from '../format/keys.ts'
+import {
+  type ChunkEntry,
+  type Extent,
+  type PageEntry,
+  readIndex,
+  readManifest,
+  readPage,
+  type SegmentEntry,
+} from '../format/manifest.ts'
+import { BoundedMap } from './bounded-map.ts'
+import type { Downloads } from './downloads.ts'
+import { type ReadContext, type RemoteSource, sourceKey } from './source.ts'
+
+/** The part of `remote.log.cache.bytes` for manifests, pages and indexes. */
+export const catalogShare = 1 / 8
+/** A read needs its segment entry and index at the same time, however small the cache is. */
+const catalogBytesMin = 2 * 1024 * 1024
+/** Estimates of the heap size of a key, and of a parsed entry without one. */
+const keyBytes = 200
+const entryBytes = 120
+/** A block takes 10 KiB, where a manifest and a page can take 300 KiB. */
+const segmentsPerBlock = 32
+/** Allows as many consumers at distant offsets of one partition. */
+const blocksPerPartitionMax = 64
+
+export interface ChunkLocation {
+  readonly key: string
+  readonly entry: ChunkEntry
+}
+
+/** Metadata that must be downloaded before a chunk can be located. */
+export interface CatalogMiss {
+  readonly key: string
+  readonly load: () => Promise<unknown>
+  /** Null if not even the segment is known. */
+  readonly segment: SegmentEntry | null
+}
+
+type Entries = readonly (PageEntry | SegmentEntry)[]
+
+export const isPage = (entry: SegmentEntry): entry is PageEntry => 'segmentCount' in entry
+
+/** Returns the position of the extent that contains the offset, or −1. */
+function findExtent(extents: readonly Extent[], offset: Offset): number {
+  for (let low = 0, high = extents.length; low < high;) {
+    const middle = (low + high) >>> 1
+    const { baseOffset, endOffset } = extents[middle] as Extent
+    if (offset >= endOffset) low = middle + 1
+    else if (offset < baseOffset) high = middle
+    else return middle
+  }
+  return -1
+}
+
+/** Caches manifests, pages and indexes, and maps offsets to chunks. */
+export class Catalog {
+  readonly #context: ReadContext
+  readonly #downloads: Downloads
+  readonly #documents: BoundedMap<Entries>
+  readonly #indexes: BoundedMap<readonly ChunkEntry[]>
+  /**
+   * For each partition, blocks of consecutive segments around the offsets being read. They stay
+   * valid when an upload replaces the manifest.
+   */
+  readonly #blocks: BoundedMap<readonly Entries[]>
+
+  constructor(context: ReadContext, downloads: Downloads) {
+    this.#context = context
+    this.#downloads = downloads
+    const bytesMax = (): number =>
+      Math.max(context.config().cacheBytes * catalogShare, catalogBytesMin)
+    this.#documents = new BoundedMap(() => bytesMax() / 4)
+    this.#blocks = new BoundedMap(() => bytesMax() / 4)
+    this.#indexes = new BoundedMap(() => bytesMax() / 2)
+  }
+
+  /** Uses only the cache. The offset must be in the remote log. */
+  locate(source: RemoteSource, offset: Offset): ChunkLocation | CatalogMiss {
+    const segment = this.#findSegment(source, offset)
+    if (segment === null) {
+      const key = `${sourceKey(source)}@${offset}`
+      return { key, segment, load: () => this.#loadBlock(source, offset) }
+    }
+    const key = indexKey(segment.key)
+    const index = this.#indexes.get(key)
+    if (index === undefined) return { key, segment, load: () => this.#loadIndex(source, segment) }
+    const number = findExtent(index, offset)
+    const entry = must(index[number], 'an index covers its segment')
+    return { key: chunkKey(segment.key, number), entry }
+  }
+
+  /** Returns the manifest's pages and segments in offset order. */
+  manifest(source: RemoteSource): Promise<Entries> {
+    const key = must(source.log.manifestKey, 'a remote log with records has a manifest')
+    return this.#document(key, source, async () => {
+      const { pages, segments } = await readManifest(this.#context.store, key)
+      return [...pages, ...segments]
+    })
+  }
+
+  page(source: RemoteSource, page: PageEntry): Promise<Entries> {
+    return this.#document(page.key, source, () => readPage(this.#context.store, page))
+  }
+
+  async index(source: RemoteSource, segment: SegmentEntry): Promise<readonly ChunkEntry[]> {
+    const key = indexKey(segment.key)
+    const load = (): Promise<ChunkEntry[]> => this.#loadIndex(source, segment)
+    return this.#indexes.get(key) ?? this.#downloads.run(key, source, load)
+  }
+
+  #findSegment(source: RemoteSource, offset: Offset): SegmentEntry | null {
+    for (const block of this.#blocks.get(sourceKey(source)) ?? []) {
+      const at = findExtent(block, offset)
+      if (at >= 0) return block[at] as SegmentEntry
+    }
+    return null
+  }
+
+  async #document(
+    key: string,
+    source: RemoteSource,
+    read: () => Promise<Entries>,
+  ): Promise<Entries> {
+    const load = async (): Promise<Entries> => {
+      const entries = await this.#downloads.request(key, source, read)
+      this.#documents.set(key, entries, (entries.length + 1) * (keyBytes + entryBytes))
+      return entries
+    }
+    return this.#documents.get(key) ?? this.#downloads.run(key, source, load)
+  }
+
+  async #loadBlock(source: RemoteSource, offset: Offset): Promise<void> {
+    const entries = await this.manifest(source)
+    const entry = entries[findExtent(entries, offset)]
+    const segments = entry && isPage(entry) ? await this.page(source, entry) : entries
+    const at = findExtent(segments, offset)
+    if (at < 0) {
+      const key = String(source.log.manifestKey)
+      const problem = `lists no segment for offset ${offset}`
+      const error = corruptObject(this.#context.store.location + key, problem)
+      this.#downloads.reportFailure(key, source, error)
+      throw error
+    }
+    const older = this.#blocks.get(sourceKey(source))?.slice(0, blocksPerPartitionMax - 1) ?? []
+    const blocks = [segments.slice(at, at + segmentsPerBlock), ...older]
+    const count = blocks.reduce((sum, block) => sum + block.length, 1)
+    this.#blocks.set(sourceKey(source), blocks, count * (keyBytes + entryBytes))
+  }
+
+  #loadIndex(source: RemoteSource, segment: SegmentEntry): Promise<ChunkEntry[]> {
+    const { store } = this.#context
+    const key = indexKey(segment.key)
+    return this.#downloads.request(key, source, async () => {
+      const index = await readIndex(store, segment)
+      // The index of another segment, copied to this key, would pass its checksum.
+      const bounds = [segment.baseOffset, segment.endOffset - 1]
+      if (bounds.some(offset => findExtent(index, offset) < 0))
+        throw corruptObject(store.location + key, 'does not cover the offsets of its segment')
+      this.#indexes.set(key, index, keyBytes + (index.length + 1) * entryBytes)
+      return index
+    })
+  }
+}

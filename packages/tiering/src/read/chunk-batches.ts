@@ -1,0 +1,58 @@
+/** Selects batches from a verified chunk by their headers. */
+import { emptyBytes, type Offset } from '@trimaran/common'
+import { type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
+import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import type { Chunk } from '../format/chunk.ts'
+
+/**
+ * Finds the first batch that has records and ends at or after `offset`. Batches that compaction has
+ * emptied are skipped, as in local reads, because they stall some clients.
+ */
+export function seekBatch(
+  { records }: Chunk,
+  offset: Offset,
+): { readonly position: number; readonly emptyBatch: Uint8Array } {
+  let position = 0
+  for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
+    if (batchBaseOffset(records, at) > offset) break
+    position = at
+  }
+  let emptyBatch: Uint8Array = emptyBytes
+  while (position < records.length) {
+    const { lastOffset, recordCount, sizeBytes } = readBatchHeader(records, position)
+    if (lastOffset >= offset) {
+      if (recordCount > 0) break
+      emptyBatch = records.subarray(position, position + sizeBytes)
+    }
+    position += sizeBytes
+  }
+  return { position, emptyBatch }
+}
+
+/** Returns a view of the batches from `position` that fit. `nextOffset` is −1 if none does. */
+export function takeBatches(
+  { records, aborted }: Chunk,
+  position: number,
+  limits: FetchLimits,
+): { readonly fetched: Fetched; readonly nextOffset: Offset } {
+  let end = position
+  let last = -1
+  while (end < records.length && batchBaseOffset(records, end) < limits.endOffset) {
+    const next = end + batchSizeBytes(records, end)
+    if (next - position > limits.maxBytes && !(limits.minOneBatch && last < 0)) break
+    last = end
+    end = next
+  }
+  if (last < 0) return { fetched: nothingFetched(limits), nextOffset: -1 }
+  const baseOffset = batchBaseOffset(records, position)
+  const nextOffset = readBatchHeader(records, last).lastOffset + 1
+  // Listing a transaction whose marker precedes these batches would make the client drop the
+  // producer's later, committed records.
+  const abortedTransactions =
+    limits.reader === 'readCommitted'
+      ? aborted
+          .filter(range => range.lastOffset >= baseOffset && range.firstOffset < nextOffset)
+          .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
+      : null
+  return { fetched: { records: records.subarray(position, end), abortedTransactions }, nextOffset }
+}

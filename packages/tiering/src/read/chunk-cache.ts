@@ -1,0 +1,188 @@
+import { TokenBucket } from '@trimaran/common'
+import { type Chunk, readChunk } from '../format/chunk.ts'
+import { catalogShare, type ChunkLocation } from './catalog.ts'
+import type { Downloads } from './downloads.ts'
+import type { ReadContext, RemoteSource } from './source.ts'
+
+/**
+ * A new chunk is not evicted for this long, unless it was read to its end. Otherwise more consumers
+ * than the cache has chunks would evict each other's downloads before reading them.
+ */
+const pinMs = 2000
+/** A chunk that no fetch has wanted for this long may be evicted for a prefetch. */
+export const abandonedMs = 10_000
+/** Unused chunks are dropped after one to two such periods, to release their memory. */
+const expiryMs = 60_000
+/** How often queued downloads recheck pins and the quota, which is dynamic. */
+const admissionIntervalMs = 100
+/** Admission scans the cache, so small chunks are charged enough to limit their number. */
+const chunksMax = 1024
+/** The heap size of a decoded aborted transaction, plus its encoded size. */
+const abortedRangeBytes = 100
+
+interface CachedChunk {
+  readonly chunk: Chunk
+  readonly sizeBytes: number
+  readonly loadedMs: number
+  usedMs: number
+  /** The last read reached the end of the chunk. */
+  isConsumed: boolean
+}
+
+/**
+ * Holds downloaded chunks. A download starts only when its memory is reserved and the fetch quota
+ * allows it. A chunk that is larger than the cache is admitted alone.
+ */
+export class ChunkCache {
+  readonly #context: ReadContext
+  readonly #downloads: Downloads
+  /** Least recently used first. */
+  readonly #chunks = new Map<string, CachedChunk>()
+  readonly #queue: { readonly location: ChunkLocation; readonly admit: (bytes: number) => void }[] =
+    []
+  #quota: TokenBucket | null = null
+  #sizeBytes = 0
+  #isAdmissionScheduled = false
+  #isExpiryScheduled = false
+
+  constructor(context: ReadContext, downloads: Downloads) {
+    this.#context = context
+    this.#downloads = downloads
+  }
+
+  /** Includes the reservations of running downloads. */
+  get sizeBytes(): number {
+    return this.#sizeBytes
+  }
+
+  get bytesMax(): number {
+    return this.#context.config().cacheBytes * (1 - catalogShare)
+  }
+
+  get(key: string): Chunk | undefined {
+    const cached = this.#chunks.get(key)
+    if (cached === undefined) return undefined
+    cached.usedMs = this.#context.clock.monotonicMs()
+    this.#chunks.delete(key)
+    this.#chunks.set(key, cached)
+    return cached.chunk
+  }
+
+  setConsumed(key: string, isConsumed: boolean): void {
+    const cached = this.#chunks.get(key)
+    if (cached !== undefined) cached.isConsumed = isConsumed
+    if (isConsumed) this.#admit()
+  }
+
+  /** Queues the download of a chunk that is not cached. */
+  request(source: RemoteSource, location: ChunkLocation): void {
+    this.#downloads.start(location.key, source, () => this.#load(source, location))
+  }
+
+  /** Returns a chunk for a single use. */
+  async readOnce(source: RemoteSource, location: ChunkLocation): Promise<Chunk> {
+    const load = async (): Promise<Chunk> => {
+      const chunk = await this.#load(source, location)
+      this.setConsumed(location.key, true)
+      return chunk
+    }
+    return this.get(location.key) ?? this.#downloads.run(location.key, source, load)
+  }
+
+  /** True if a download would start now, and leave at most `share` of the cache in use. */
+  canPrefetch(sizeBytes: number, share: number): boolean {
+    if (this.#queue.length > 0 || !this.#downloads.hasIdleSlot || this.#isThrottled()) return false
+    const nowMs = this.#context.clock.monotonicMs()
+    let neededBytes = this.#sizeBytes + this.#chargeFor(sizeBytes)
+    for (const cached of this.#chunks.values())
+      if (isUnneeded(cached, nowMs)) neededBytes -= cached.sizeBytes
+    return neededBytes <= this.bytesMax * share
+  }
+
+  #chargeFor(sizeBytes: number): number {
+    return Math.max(sizeBytes, Math.ceil(this.bytesMax / chunksMax))
+  }
+
+  async #load(source: RemoteSource, location: ChunkLocation): Promise<Chunk> {
+    const { key, entry } = location
+    const { store, clock } = this.#context
+    const reservedBytes = await new Promise<number>(admit => {
+      this.#queue.push({ location, admit })
+      this.#admit()
+    })
+    try {
+      const chunk = await this.#downloads.request(key, source, () => readChunk(store, key, entry))
+      const sizeBytes = this.#chargeFor(entry.sizeBytes + chunk.aborted.length * abortedRangeBytes)
+      const nowMs = clock.monotonicMs()
+      this.#chunks.set(key, { chunk, sizeBytes, loadedMs: nowMs, usedMs: nowMs, isConsumed: false })
+      this.#sizeBytes += sizeBytes
+      this.#scheduleExpiry()
+      return chunk
+    } finally {
+      this.#sizeBytes -= reservedBytes
+      this.#admit()
+    }
+  }
+
+  #admit(): void {
+    for (let next; (next = this.#queue[0]);) {
+      const { sizeBytes } = next.location.entry
+      const chargedBytes = this.#chargeFor(sizeBytes)
+      if (this.#isThrottled() || !this.#evictFor(chargedBytes)) return this.#scheduleAdmission()
+      this.#queue.shift()
+      this.#quota?.take(sizeBytes, this.#context.clock.monotonicMs())
+      this.#sizeBytes += chargedBytes
+      next.admit(chargedBytes)
+    }
+  }
+
+  /** Returns false if pinned chunks and running downloads leave too little memory. */
+  #evictFor(sizeBytes: number): boolean {
+    const targetBytes = Math.max(this.bytesMax - sizeBytes, 0)
+    this.#evict(targetBytes, isUnneeded)
+    this.#evict(targetBytes, ({ loadedMs }, nowMs) => nowMs - loadedMs >= pinMs)
+    return this.#sizeBytes <= targetBytes
+  }
+
+  #evict(targetBytes: number, mayEvict: (cached: CachedChunk, nowMs: number) => boolean): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    for (const [key, cached] of this.#chunks) {
+      if (this.#sizeBytes <= targetBytes) return
+      if (!mayEvict(cached, nowMs)) continue
+      this.#chunks.delete(key)
+      this.#sizeBytes -= cached.sizeBytes
+    }
+  }
+
+  #isThrottled(): boolean {
+    const rate = this.#context.config().fetchBytesPerSecond
+    const nowMs = this.#context.clock.monotonicMs()
+    if (rate >= Number.MAX_SAFE_INTEGER) this.#quota = null
+    else (this.#quota ??= new TokenBucket(rate, rate, nowMs)).setRate(rate, rate, nowMs)
+    return this.#quota !== null && this.#quota.waitMs(nowMs) > 0
+  }
+
+  #scheduleAdmission(): void {
+    const { clock, isStopped } = this.#context
+    if (this.#isAdmissionScheduled || isStopped()) return
+    this.#isAdmissionScheduled = true
+    clock.wakeAt(clock.monotonicMs() + admissionIntervalMs, () => {
+      this.#isAdmissionScheduled = false
+      this.#admit()
+    })
+  }
+
+  #scheduleExpiry(): void {
+    const { clock, isStopped } = this.#context
+    if (this.#isExpiryScheduled || this.#chunks.size === 0 || isStopped()) return
+    this.#isExpiryScheduled = true
+    clock.wakeAt(clock.monotonicMs() + expiryMs, () => {
+      this.#isExpiryScheduled = false
+      this.#evict(0, ({ usedMs }, nowMs) => nowMs - usedMs >= expiryMs)
+      this.#scheduleExpiry()
+    })
+  }
+}
+
+const isUnneeded = ({ isConsumed, usedMs }: CachedChunk, nowMs: number): boolean =>
+  isConsumed || nowMs - usedMs >= abandonedMs

@@ -1,0 +1,145 @@
+import { type Offset, pause } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { BoundedMap } from './bounded-map.ts'
+import type { ReadContext, RemoteSource } from './source.ts'
+
+/** Clients retry at full speed, so a failure is cached for this long. */
+const retryBackoffMs = 1000
+/** A fetch queues one download at a time, so this allows about as many waiting consumers. */
+const pendingDownloadsMax = 1024
+/** Failures beyond these 1,024 are not cleared by a success, but expire in the monitor. */
+const problemBytes = 1024
+const allProblemsBytesMax = 1024 * problemBytes
+
+/** True if a retry may succeed without action by an operator. */
+export const isTransient = ({ reason }: ObjectStoreError): boolean =>
+  reason === 'unavailable' || reason === 'timeout' || reason === 'throttled'
+
+interface Download {
+  readonly result: Promise<unknown>
+  readonly waiters: Set<() => void>
+  error: ObjectStoreError | null
+}
+
+interface Problem {
+  readonly key: string
+  readonly error: ObjectStoreError
+  readonly startOffset: Offset
+}
+
+const problemKey = ({ topicName, log }: RemoteSource): string => `${topicName}/${log.partition}`
+
+/**
+ * Deduplicates and limits downloads. They are independent of the fetches that start them, so a
+ * store that is slower than a fetch's wait still makes progress.
+ */
+export class Downloads {
+  readonly #context: ReadContext
+  readonly #downloads = new Map<string, Download>()
+  readonly #problems = new BoundedMap<Problem>(() => allProblemsBytesMax)
+  /** `Slots` has a fixed size, but `remote.log.reader.threads` is dynamic. */
+  readonly #slotWaiters: (() => void)[] = []
+  #requestCount = 0
+  #pendingCount = 0
+
+  constructor(context: ReadContext) {
+    this.#context = context
+  }
+
+  get hasIdleSlot(): boolean {
+    return this.#pendingCount < this.#context.config().downloadsMax
+  }
+
+  /** Returns the state of a download, if there is one, and wakes the source when that changes. */
+  watch(key: string, { wake }: RemoteSource): 'pending' | ObjectStoreError | null {
+    const download = this.#downloads.get(key)
+    if (download === undefined) return null
+    if (wake !== undefined) download.waiters.add(wake)
+    return download.error ?? 'pending'
+  }
+
+  /** Runs `work` in the background, unless it is running, has just failed or the queue is full. */
+  start(key: string, source: RemoteSource, work: () => Promise<unknown>): void {
+    if (!this.#downloads.has(key) && this.#pendingCount < pendingDownloadsMax) {
+      this.#pendingCount++
+      const download: Download = { result: work(), waiters: new Set(), error: null }
+      this.#downloads.set(key, download)
+      void this.#track(key, download)
+    }
+    this.watch(key, source)
+  }
+
+  /** Like `start`, but waits for the result. */
+  run<T>(key: string, source: RemoteSource, work: () => Promise<T>): Promise<T> {
+    this.start(key, source, work)
+    const download = this.#downloads.get(key)
+    if (download !== undefined) return download.result as Promise<T>
+    const message = `${pendingDownloadsMax} downloads are already pending. Retry the read later.`
+    return Promise.reject(new ObjectStoreError('throttled', message))
+  }
+
+  /** Sends one request to the store when a slot is free, and reports its outcome. */
+  async request<T>(key: string, source: RemoteSource, send: () => Promise<T>): Promise<T> {
+    await new Promise<void>(resolve => {
+      this.#slotWaiters.push(resolve)
+      this.#grantSlots()
+    })
+    try {
+      const result = await send()
+      this.#reportSuccess(key, source)
+      return result
+    } catch (error) {
+      if (error instanceof ObjectStoreError) this.reportFailure(key, source, error)
+      throw error
+    } finally {
+      this.#requestCount--
+      this.#grantSlots()
+    }
+  }
+
+  reportFailure(key: string, source: RemoteSource, error: ObjectStoreError): void {
+    const { monitor, isStopped } = this.#context
+    if (isStopped()) return
+    const { partition, startOffset } = source.log
+    monitor.fail('read', { topicName: source.topicName, partition }, error)
+    this.#problems.set(problemKey(source), { key, error, startOffset }, problemBytes)
+  }
+
+  #reportSuccess(key: string, source: RemoteSource): void {
+    const problem = this.#problems.get(problemKey(source))
+    if (problem === undefined) return
+    // Reading another object does not show that a missing or corrupt one has been repaired.
+    const isAboutObject = problem.error.reason === 'missing' || problem.error.reason === 'corrupt'
+    if (isAboutObject && key !== problem.key && source.log.startOffset <= problem.startOffset)
+      return
+    this.#problems.delete(problemKey(source))
+    const subject = { topicName: source.topicName, partition: source.log.partition }
+    this.#context.monitor.clear('read', subject)
+  }
+
+  #grantSlots(): void {
+    if (this.#context.isStopped()) return
+    const freeCount = this.#context.config().downloadsMax - this.#requestCount
+    for (const grant of this.#slotWaiters.splice(0, freeCount)) {
+      this.#requestCount++
+      grant()
+    }
+  }
+
+  async #track(key: string, download: Download): Promise<void> {
+    try {
+      await download.result
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError)) throw error
+      download.error = error
+    }
+    this.#pendingCount--
+    if (this.#context.isStopped()) return
+    if (download.error !== null) {
+      for (const wake of download.waiters) wake()
+      await pause(this.#context.clock, retryBackoffMs)
+    }
+    this.#downloads.delete(key)
+    for (const wake of download.waiters) wake()
+  }
+}

@@ -1,0 +1,204 @@
+import type { Offset } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import type { Fetched, FetchLimits, RecordPosition } from '@trimaran/log'
+import type { Chunk } from '../format/chunk.ts'
+import { Catalog, type CatalogMiss, type ChunkLocation } from './catalog.ts'
+import { seekBatch, takeBatches } from './chunk-batches.ts'
+import { ChunkCache } from './chunk-cache.ts'
+import { type Cursor, Cursors } from './cursors.ts'
+import { Downloads, isTransient } from './downloads.ts'
+import type { ReadContext, RemoteSource } from './source.ts'
+import { type TimeQuery, TimeSearch } from './time-search.ts'
+
+export type { RemoteSource } from './source.ts'
+
+/**
+ * How much of the cache may be in use after a download that no fetch is blocked on: one for another
+ * partition of a fetch, or a read-ahead. The rest stays available to other consumers.
+ */
+const prefetchShare = 3 / 4
+const readAheadShare = 1 / 2
+/** Read-ahead is this multiple of what a consumer has read, so a single fetch causes none. */
+const readAheadFactor = 16
+/** Limits the work per fetch if chunks are small. It is three times the default concurrency. */
+const readAheadChunksMax = 30
+
+/** A fetch offset that is in the log, but below the local start offset. */
+export interface RemotePosition {
+  readonly source: RemoteSource
+  readonly fetchOffset: Offset
+  readonly localStartOffset: Offset
+}
+
+/** Every object was read up to `offset`, and none has records at or after the fetch offset. */
+interface Exhausted {
+  readonly kind: 'exhausted'
+  readonly offset: Offset
+  /** The last of the batches without records, if there were any. */
+  readonly emptyBatch: Uint8Array
+}
+
+export type RemoteRead =
+  /** The records are a view of a cached chunk. */
+  | { readonly kind: 'records'; readonly fetched: Fetched }
+  /** An object is not downloaded yet, possibly because of a transient failure. */
+  | { readonly kind: 'pending' }
+  | { readonly kind: 'failed'; readonly error: ObjectStoreError }
+  | Exhausted
+
+type Seek =
+  | {
+      readonly kind: 'hit'
+      readonly target: ChunkLocation
+      readonly chunk: Chunk
+      readonly at: number
+    }
+  | { readonly kind: 'miss'; readonly target: ChunkLocation | CatalogMiss }
+  | Exhausted
+
+const endOf = ({ source, localStartOffset }: RemotePosition): Offset =>
+  Math.min(source.log.endOffset, localStartOffset)
+
+/**
+ * Serves reads from a cache of remote objects. A fetch never waits here: it calls `read` for each
+ * partition and then `prefetch` once, and tries again when a source is woken.
+ */
+export class RemoteReader {
+  readonly #context: ReadContext
+  readonly #downloads: Downloads
+  readonly #catalog: Catalog
+  readonly #chunks: ChunkCache
+  readonly #cursors: Cursors
+
+  constructor(context: ReadContext) {
+    this.#context = context
+    this.#downloads = new Downloads(context)
+    this.#catalog = new Catalog(context, this.#downloads)
+    this.#chunks = new ChunkCache(context, this.#downloads)
+    this.#cursors = new Cursors(context.clock)
+  }
+
+  /** The memory of the chunks that are cached or being downloaded. */
+  get cachedBytes(): number {
+    return this.#chunks.sizeBytes
+  }
+
+  /** Returns batches of one cached chunk. It starts no download. */
+  read(position: RemotePosition, limits: FetchLimits): RemoteRead {
+    const { source, fetchOffset } = position
+    const cursor = this.#cursors.at(source, fetchOffset)
+    const found = this.#seek(position, cursor)
+    if (found.kind === 'exhausted') return found
+    if (found.kind === 'miss') {
+      const error = this.#downloads.watch(found.target.key, source)
+      const hasFailed = error instanceof ObjectStoreError && !isTransient(error)
+      return hasFailed ? { kind: 'failed', error } : { kind: 'pending' }
+    }
+    const { chunk, at, target } = found
+    const { fetched, nextOffset } = takeBatches(chunk, at, limits)
+    const sizeBytes = fetched.records.length
+    if (sizeBytes > 0) this.#cursors.save(source, { ...cursor, nextOffset, sizeBytes })
+    const isConsumed = at + sizeBytes === chunk.records.length || nextOffset >= endOf(position)
+    this.#chunks.setConsumed(target.key, isConsumed)
+    return { kind: 'records', fetched }
+  }
+
+  /** Returns the offset up to which earlier reads at the fetch offset have found no records. */
+  gapEndOffset({ source, fetchOffset }: RemotePosition): Offset {
+    return this.#cursors.at(source, fetchOffset).offset
+  }
+
+  /**
+   * Starts downloads for the remote partitions of a fetch, in order. Only a fetch with nothing to
+   * read may queue for memory, and only for one chunk. A consumer of more partitions than the cache
+   * has chunks therefore finishes the cached ones instead of evicting them.
+   */
+  prefetch(positions: readonly (RemotePosition & { readonly hasRecords: boolean })[]): void {
+    if (this.#context.isStopped()) return
+    const missing: { source: RemoteSource; target: ChunkLocation | CatalogMiss }[] = []
+    const active: { position: RemotePosition; from: Offset; cursor: Cursor }[] = []
+    let isBlocked = !positions.some(({ hasRecords }) => hasRecords)
+    for (const position of positions) {
+      const { source, fetchOffset } = position
+      const cursor = this.#cursors.at(source, fetchOffset)
+      if (cursor.offset >= endOf(position)) continue
+      const target = this.#catalog.locate(source, cursor.offset)
+      const state = this.#stateOf(source, target)
+      if (state instanceof ObjectStoreError) continue
+      // A chunk that was just read to its end may be evicted already, and is not needed again.
+      if (state !== null) isBlocked = false
+      else if (!position.hasRecords) missing.push({ source, target })
+      if ('entry' in target) active.push({ position, from: target.entry.endOffset, cursor })
+    }
+    for (const { source, target } of missing) {
+      if (!isBlocked && !this.#canPrefetch(target, prefetchShare)) return
+      this.#download(source, target)
+      isBlocked = false
+    }
+    const bytesMax = (this.#chunks.bytesMax * readAheadShare) / positions.length
+    for (const { position, from, cursor } of active)
+      this.#readAhead(position, from, Math.min(cursor.sequentialBytes * readAheadFactor, bytesMax))
+  }
+
+  /** Rejects with an `ObjectStoreError` if an object that could hold the match is unreadable. */
+  search(source: RemoteSource, query: TimeQuery): Promise<RecordPosition | null> {
+    return new TimeSearch(this.#catalog, this.#chunks, source, query).run()
+  }
+
+  /** Saves its progress through a gap, which may span more chunks than the cache holds. */
+  #seek(position: RemotePosition, cursor: Cursor): Seek {
+    const { source } = position
+    while (cursor.offset < endOf(position)) {
+      const target = this.#catalog.locate(source, cursor.offset)
+      if (!('entry' in target)) return { kind: 'miss', target }
+      if (target.entry.sizeBytes > 0) {
+        const chunk = this.#chunks.get(target.key)
+        if (chunk === undefined) return { kind: 'miss', target }
+        const { position: at, emptyBatch } = seekBatch(chunk, cursor.offset)
+        if (at < chunk.records.length) return { kind: 'hit', target, chunk, at }
+        if (emptyBatch.length > 0) cursor.emptyBatch = new Uint8Array(emptyBatch)
+        this.#chunks.setConsumed(target.key, true)
+      }
+      cursor.offset = target.entry.endOffset
+      this.#cursors.save(source, cursor)
+    }
+    return { kind: 'exhausted', offset: cursor.offset, emptyBatch: cursor.emptyBatch }
+  }
+
+  #readAhead(position: RemotePosition, from: Offset, sizeBytes: number): void {
+    const { source } = position
+    let offset = from
+    let remainingBytes = sizeBytes
+    let mayDownload = true
+    for (let count = 0; count < readAheadChunksMax; count++) {
+      if (remainingBytes <= 0 || offset >= endOf(position)) return
+      const target = this.#catalog.locate(source, offset)
+      // Continuing past a missing index lets the indexes of small segments load concurrently.
+      const extent = 'entry' in target ? target.entry : target.segment
+      const isEmpty = 'entry' in target && target.entry.sizeBytes === 0
+      if (!isEmpty && this.#stateOf(source, target) === null) {
+        mayDownload &&= this.#canPrefetch(target, readAheadShare)
+        if (mayDownload) this.#download(source, target)
+      }
+      if (extent === null) return
+      offset = extent.endOffset
+      remainingBytes -= extent.sizeBytes
+    }
+  }
+
+  #stateOf(
+    source: RemoteSource,
+    { key }: ChunkLocation | CatalogMiss,
+  ): 'cached' | 'pending' | ObjectStoreError | null {
+    return this.#chunks.get(key) === undefined ? this.#downloads.watch(key, source) : 'cached'
+  }
+
+  #canPrefetch(target: ChunkLocation | CatalogMiss, share: number): boolean {
+    return this.#chunks.canPrefetch('entry' in target ? target.entry.sizeBytes : 0, share)
+  }
+
+  #download(source: RemoteSource, target: ChunkLocation | CatalogMiss): void {
+    if ('entry' in target) this.#chunks.request(source, target)
+    else this.#downloads.start(target.key, source, target.load)
+  }
+}
