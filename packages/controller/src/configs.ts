@@ -1,3 +1,4 @@
+import { must } from '@trimaran/common'
 import {
   advertisedListenersKey,
   brokerConfigDef,
@@ -5,6 +6,7 @@ import {
   type ConfigDef,
   configDefOf,
   configKey,
+  type ConfigRecord,
   connectionLimitProblem,
   type ControllerRequests,
   cordonKey,
@@ -13,6 +15,7 @@ import {
   dynamicSecurityProblem,
   effectiveBrokerConfig,
   enablesTiering,
+  isTieredTopic,
   type MetadataRecord,
   noConfigs,
   type CallOutcome,
@@ -37,6 +40,7 @@ import {
   resolvePartitions,
   defaultTarget,
 } from './partition-changes.ts'
+import { checkTieredTopic, tierDefaultsProblem } from './tier-configs.ts'
 import { topicNameError } from './topic-names.ts'
 
 type AlterConfigs = ControllerRequests['alterConfigs']
@@ -49,6 +53,7 @@ const uncleanElectionKey = 'unclean.leader.election.enable'
 /** Validates a topic's config overrides: first each value, then the constraints between them. */
 export function checkTopicConfigs(
   cluster: Cluster,
+  topicName: string,
   configs: readonly { readonly name: string; readonly value: string | null }[],
 ): CallOutcome {
   for (const { name, value } of configs) {
@@ -61,8 +66,15 @@ export function checkTopicConfigs(
     if (!parsed.ok) return failure('INVALID_CONFIG', parsed.error)
   }
   const values = new Map(configs.map(({ name, value }) => [name, value ?? '']))
-  return checkCrossConfigConstraints(cluster, values)
+  const outcome = checkCrossConfigConstraints(cluster, values)
+  const isTiered = enablesTiering(values) || isTieredTopic(cluster.image, topicName)
+  return isTiered && !isFailure(outcome) ? checkTieredTopic(cluster, topicName, values) : outcome
 }
+
+export const requiresTier = (record: MetadataRecord): boolean =>
+  record.kind === 'config' &&
+  record.resourceType === 'topic' &&
+  enablesTiering(new Map([[record.key, record.value ?? '']]))
 
 function checkCrossConfigConstraints(
   cluster: Cluster,
@@ -79,9 +91,6 @@ function checkCrossConfigConstraints(
   if (min > max) {
     const message = `conflict topic config setting min.compaction.lag.ms (${min}) > max.compaction.lag.ms (${max})`
     return failure('INVALID_CONFIG', message)
-  }
-  if (enablesTiering(overrides) && cluster.image.tier === null) {
-    return failure('INVALID_CONFIG', 'Tiered storage is not supported.')
   }
   return success
 }
@@ -222,7 +231,7 @@ function alterResource(
   }
   const before = cluster.image.configs.get(configKey(resourceType, resourceName)) ?? noConfigs
   const after = new Map(before)
-  const records: MetadataRecord[] = []
+  const records: ConfigRecord[] = []
   for (const change of resource.changes) {
     const { name } = change
     const changed = changedValue(configDefOf(resourceType, name), change, before.get(name))
@@ -238,10 +247,11 @@ function alterResource(
     }
   }
   if (resourceType === 'broker') {
-    const [problem] = resource.changes.flatMap(
+    const [limitProblem] = resource.changes.flatMap(
       ({ name }) => connectionLimitProblem(name, after) ?? [],
     )
-    return problem === undefined
+    const problem = limitProblem ?? (cluster.image.tier && tierDefaultsProblem(cluster, records))
+    return problem === null
       ? { records, outcome: success }
       : rejected(failure('INVALID_REQUEST', problem))
   }
@@ -257,9 +267,13 @@ function alterResource(
   }
   const outcome = checkTopicConfigs(
     cluster,
+    resourceName,
     [...after].map(([name, value]) => ({ name, value })),
   )
-  return isFailure(outcome) ? rejected(outcome) : { records, outcome }
+  if (isFailure(outcome)) return rejected(outcome)
+  if (!enablesTiering(before) || enablesTiering(after)) return { records, outcome }
+  const topic = must(cluster.image.topicsByName.get(resourceName), 'the topic was checked')
+  return { records: [...records, { kind: 'resetRemoteLogs', topicId: topic.id }], outcome }
 }
 
 /** Yields the partitions that a change to `key` may affect. */

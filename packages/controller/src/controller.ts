@@ -44,7 +44,7 @@ import {
 } from './cluster.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { ClusterIndex } from './cluster-index.ts'
-import { alterConfigs, initialConfigRecords } from './configs.ts'
+import { alterConfigs, initialConfigRecords, requiresTier } from './configs.ts'
 import { DeclinedLeaderships } from './declined-leaderships.ts'
 import { sweepDelegationTokens } from './delegation-tokens.ts'
 import { replicasDeleted } from './deletion.ts'
@@ -69,7 +69,7 @@ import {
   PeerObservations,
 } from './stamps/stamper.ts'
 import type { Kind, ParkedResponse, RequestOf, ResponseOf, Term } from './term.ts'
-import { decideTier } from './tier.ts'
+import { decideTier, newTierRecords } from './tier.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 
@@ -286,6 +286,8 @@ export class Controller {
     }
     const command = { kind, request } as Command
     const decision = this.#decide(term, command)
+    if (term.view.tier === null && decision.records.some(requiresTier))
+      this.#write(term, maintenance, { records: newTierRecords(this.#cluster(term)) })
     const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
     const isWritten = this.#writeStep(term, command, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())

@@ -37,15 +37,22 @@ type Request<K extends TierCall> = ControllerRequests[K]['request']
 /** The records to write, or the reason for a rejection. */
 type Result = MetadataRecord[] | CallOutcome
 
+export const checkTierFormat = (cluster: Cluster): CallOutcome =>
+  commonFormatVersion(cluster) >= tierFormatVersion
+    ? success
+    : failure('UNSUPPORTED_VERSION', `Tiered storage is unavailable ${untilAllAreUpgraded}.`)
+
 /** Only a tier raises the format, so that a cluster without one can still be downgraded. */
-function createTier(cluster: Cluster): Result {
-  const { image, random } = cluster
-  if (image.tier !== null) return []
-  if (commonFormatVersion(cluster) < tierFormatVersion)
-    return failure('UNSUPPORTED_VERSION', `Tiered storage is unavailable ${untilAllAreUpgraded}.`)
+export function newTierRecords({ image, random }: Cluster): MetadataRecord[] {
   const record: MetadataRecord = { kind: 'tier', tier: newTier(randomUuid(random)) }
   if (image.formatVersion >= tierFormatVersion) return [record]
   return [{ kind: 'formatVersion', version: tierFormatVersion }, record]
+}
+
+function createTier(cluster: Cluster): Result {
+  if (cluster.image.tier !== null) return []
+  const format = checkTierFormat(cluster)
+  return isFailure(format) ? format : newTierRecords(cluster)
 }
 
 const remoteLogOf = (image: Image, topicId: TopicId, partition: number): RemoteLog =>

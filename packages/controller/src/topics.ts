@@ -124,7 +124,7 @@ function createTopic(
 } {
   const name = checkName(cluster, topic.name, created)
   if (isFailure(name)) return { records: [], outcome: name }
-  const configs = checkTopicConfigs(cluster, topic.configs)
+  const configs = checkTopicConfigs(cluster, topic.name, topic.configs)
   if (isFailure(configs)) return { records: [], outcome: configs }
   const planned =
     topic.assignments.length > 0
@@ -138,7 +138,8 @@ function createTopic(
   for (const [partition, replicas] of planned.assignments.entries()) {
     records.push(newPartitionRecord(cluster.image, topicId, partition, replicas))
   }
-  for (const { name: key, value } of topic.configs) {
+  // Only the last value of a repeated key was checked against the other keys.
+  for (const [key, value] of new Map(topic.configs.map(each => [each.name, each.value]))) {
     records.push({ kind: 'config', resourceType: 'topic', resourceName: topic.name, key, value })
   }
   return { records, outcome: success, planned }

@@ -1,4 +1,4 @@
-import { ClusterError, zeroUuid, type BrokerId, type Offset } from '@trimaran/common'
+import { ClusterError, Prng, zeroUuid, type BrokerId, type Offset } from '@trimaran/common'
 import {
   Delta,
   emptyImage,
@@ -7,9 +7,11 @@ import {
   type Image,
   type MetadataPublisher,
   type MetadataRecord,
+  type TierCall,
   type TopicImage,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { decideTier } from '../../../controller/src/tier.ts'
 import type { ControllerChannel } from '../../src/index.ts'
 
 type Requests = ControllerRequests
@@ -164,7 +166,22 @@ export class StandInController implements ControllerChannel {
     return { name: topic.name, ...fine, topicId, partitionCount, replicationFactor }
   }
 
+  /** Uses the real controller's fencing, which needs only the image. */
+  #decideTier(kind: TierCall, request: Requests[TierCall]['request']) {
+    const { image } = this
+    const cluster = { image, random: new Prng(1), config: { formatVersions: () => new Map() } }
+    const { records, response } = decideTier(cluster as never, { kind, request } as never)
+    if (records.length > 0) this.commit(records)
+    return response
+  }
+
   readonly #answers: Answers = {
+    createTier: request => this.#decideTier('createTier', request),
+    commitRemoteLog: request => this.#decideTier('commitRemoteLog', request),
+    advanceRemoteStart: request => this.#decideTier('advanceRemoteStart', request),
+    updateTier: request => this.#decideTier('updateTier', request),
+    adoptRemoteLogs: request => this.#decideTier('adoptRemoteLogs', request),
+    forgetTieredTopic: request => this.#decideTier('forgetTieredTopic', request),
     registerBroker: request => {
       const brokerEpoch = this.image.endOffset as number
       const {

@@ -84,9 +84,22 @@ function resolve(
   return Object.freeze(config) as unknown as TopicConfig
 }
 
+/** Applies overrides to a broker's defaults, without the cache. */
+export const withTopicOverrides = (
+  defaults: TopicConfig,
+  overrides: ReadonlyMap<string, string>,
+): TopicConfig => resolve(overrides, defaults, [])
+
+/** The controller cannot keep a tiered topic from inheriting compaction from a static default. */
+function withoutTieredCompaction(config: TopicConfig): TopicConfig {
+  if (!config.remoteStorageEnable) return config
+  const cleanupPolicy = config.cleanupPolicy.filter(policy => policy !== 'compact')
+  return Object.freeze({ ...config, cleanupPolicy })
+}
+
 const cache = new LayeredCache<TopicConfig>(
   layers => resolve(noConfigs, null, layers),
-  (overrides, defaults) => resolve(overrides, defaults, []),
+  (overrides, defaults) => withoutTieredCompaction(withTopicOverrides(defaults, overrides)),
 )
 
 /**
