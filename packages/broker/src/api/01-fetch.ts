@@ -6,6 +6,8 @@
  *   of the first partition with data is always returned in full (KIP-74). Partitions are served in
  *   request order, which clients rotate for fairness.
  * - When response memory is low, a response has fewer records or none (`fetch-memory.ts`).
+ * - Offsets below the local start are served from tiered storage (KIP-405). A partition is empty in
+ *   the response until its records are downloaded, so it never delays the others.
  * - Under a `consumer_byte_rate` quota, a response holds 100 ms worth of the quota, or one batch.
  * - v9+ checks leader epochs (KIP-320). v12+ reports divergence (KIP-595) and the current leader,
  *   and v16+ also its endpoint (KIP-951). v13+ identifies topics by id (KIP-516). v11+ consumers
@@ -105,9 +107,12 @@ export const fetch = handler({
       responseMaxBytes,
       quotaBytes,
     )
+    const requestedWaitMs = Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs)
+    const maxWaitMs =
+      context.replicas.tier?.fetches.extendWait(plan.reads, requestedWaitMs) ?? requestedWaitMs
     let results = await context.replicas.reads.fetch(
       {
-        maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
+        maxWaitMs: plan.hasRedirect ? 0 : maxWaitMs,
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
         maxBytes,
         batchBytesMax: plan.batchBytesMax,

@@ -13,8 +13,10 @@
  * INVALID_REQUEST. v4+ checks leader epochs (KIP-320). A new leader returns OFFSET_NOT_AVAILABLE
  * for the latest offset until its high watermark reaches the start of its epoch (KIP-207).
  *
- * Tiered storage is not supported, so −5 and −6 return offset −1, as Kafka does without it.
+ * −5 and −6 return offset −1 before the first upload. A search in tiered storage returns
+ * KAFKA_STORAGE_ERROR if it fails, and REQUEST_TIMED_OUT after the request's timeout (KIP-1075).
  */
+import { Slots } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
@@ -35,8 +37,8 @@ const sinceVersion: ReadonlyMap<number, number> = new Map([
   [-5, 9],
   [-6, 11],
 ])
-const earliestPendingUpload = -6
-const latestTiered = -5
+/** A search in tiered storage takes up to four round trips, so a request runs several at a time. */
+const tieredLookupsMax = 8
 
 export const listOffsets = handler({
   api: apis.listOffsets,
@@ -49,17 +51,24 @@ export const listOffsets = handler({
         partitions.map(p => `${name}-${p.partitionIndex}`),
       ),
     )
+    const deadlineMs = context.replicas.tier?.lookups.deadlineMs(request.timeoutMs)
+    const respond = (name: string, partition: PartitionRequest): Promise<PartitionResponse> =>
+      duplicates.has(`${name}-${partition.partitionIndex}`)
+        ? Promise.resolve(failed(partition.partitionIndex, errorCodes.INVALID_REQUEST))
+        : lookUp(name, partition, request, context, deadlineMs)
+    if (deadlineMs !== undefined) {
+      const slots = new Slots(tieredLookupsMax)
+      const pending = request.topics.map(async ({ name, partitions }) => ({
+        name,
+        partitions: await Promise.all(partitions.map(each => slots.run(() => respond(name, each)))),
+      }))
+      return { topics: await Promise.all(pending) }
+    }
     const topics = []
     // Look up sequentially, so that a request for many partitions reads one file at a time.
     for (const { name, partitions } of request.topics) {
       const responses: PartitionResponse[] = []
-      for (const partition of partitions) {
-        responses.push(
-          duplicates.has(`${name}-${partition.partitionIndex}`)
-            ? failed(partition.partitionIndex, errorCodes.INVALID_REQUEST)
-            : await lookUp(name, partition, request, context),
-        )
-      }
+      for (const partition of partitions) responses.push(await respond(name, partition))
       topics.push({ name, partitions: responses })
     }
     return { topics }
@@ -77,6 +86,7 @@ async function lookUp(
   { partitionIndex, timestamp, currentLeaderEpoch }: PartitionRequest,
   request: Request,
   context: HandlerContext,
+  deadlineMs: number | undefined,
 ): Promise<PartitionResponse> {
   const topic = context.image().topicsByName.get(topicName)
   if (topic === undefined || partitionOf(topic, partitionIndex) === undefined) {
@@ -88,13 +98,16 @@ async function lookUp(
   ) {
     return failed(partitionIndex, errorCodes.UNSUPPORTED_VERSION)
   }
-  const found = await context.replicas.reads.listOffsetAsync({
-    topicId: topic.id,
-    partition: partitionIndex,
-    timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
-    isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
-    currentLeaderEpoch,
-  })
+  const found = await context.replicas.reads.listOffsetAsync(
+    {
+      topicId: topic.id,
+      partition: partitionIndex,
+      timestamp,
+      isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
+      currentLeaderEpoch,
+    },
+    deadlineMs,
+  )
   return {
     partitionIndex,
     errorCode: found.errorCode,

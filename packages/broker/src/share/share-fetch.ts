@@ -48,9 +48,16 @@ interface Read {
   readonly range: AvailableRange
 }
 
+interface TriedRange extends AvailableRange {
+  readonly isStalled: boolean
+}
+
 /** True if nothing has changed between two available ranges of a partition. */
-const isSame = (a: AvailableRange | undefined, b: AvailableRange): boolean =>
-  a?.window === b.window && a.version === b.version && a.visibleEnd === b.visibleEnd
+const isSame = (a: TriedRange | undefined, b: AvailableRange): boolean =>
+  a?.window === b.window &&
+  a.version === b.version &&
+  a.visibleEnd === b.visibleEnd &&
+  (!a.isStalled || a.wakeCount === b.wakeCount)
 
 /** One share fetch, from its first attempt until it has records, an error, or no time left. */
 export class ShareFetch implements Waiter {
@@ -64,7 +71,7 @@ export class ShareFetch implements Waiter {
    * Partitions whose last read returned too little, with the range that was read. They are read
    * again after a change.
    */
-  readonly #tried = new Map<SharePartition, AvailableRange>()
+  readonly #tried = new Map<SharePartition, TriedRange>()
   readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
   #timer: Timer | null = null
   #phase: 'waiting' | 'reading' | 'responded' = 'waiting'
@@ -209,9 +216,11 @@ export class ShareFetch implements Waiter {
       !this.#isAbandoned && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
     let keptBytes = 0
     for (const [at, { partition, range }] of reads.entries()) {
-      const { errorCode, records } = results[at] as FetchResult
+      const { errorCode, records, isStalled = false } = results[at] as FetchResult
       const batches = allBatches[at] as ReadBatch[]
-      this.#tried.set(partition, range)
+      this.#tried.set(partition, { ...range, isStalled })
+      // An object store error waits for the deadline, because consumers retry without backoff.
+      if (isStalled && !this.#isDue) continue
       // If the log start offset has passed the fetch offset, the next attempt advances the window.
       if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
         this.#deliveries.set(partition, deliveryWithoutRecords(errorResult(errorCode)))

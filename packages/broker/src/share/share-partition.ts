@@ -56,6 +56,8 @@ export interface AvailableRange {
   /** The end of the records that the fetch could acquire. */
   readonly endOffset: Offset
   readonly visibleEnd: Offset
+  /** How often the replica has woken its readers, for example after a download. */
+  readonly wakeCount: number
 }
 
 /**
@@ -84,6 +86,7 @@ export class SharePartition {
   readonly #loadTimer = new Timer(() => this.wake())
   #leadership: Leadership | null = null
   #loadFailures = 0
+  #wakeCount = 0
   /** The log end when the current series of load attempts started, or −1. */
   #endOffsetAtFirstLoad: Offset = -1
 
@@ -178,7 +181,15 @@ export class SharePartition {
     if (window === null || !this.isReady) return null
     const { count: recordCount, endOffset } = window.availableRange(maxRecords, visibleEnd)
     const { version, nextOffset: offset } = window
-    return { window, version, offset, recordCount, endOffset, visibleEnd }
+    return {
+      window,
+      version,
+      offset,
+      recordCount,
+      endOffset,
+      visibleEnd,
+      wakeCount: this.#wakeCount,
+    }
   }
 
   /** Returns null if the state was unloaded since the range was computed. */
@@ -224,7 +235,10 @@ export class SharePartition {
     const { leaderEpoch } = replica
     const { clock, replicas, metrics, logEvent } = this.#context
     const { topicId, partition } = this.key
-    const unwatch = replicas.reads.watch(topicId, partition, () => this.#wakeSoon())
+    const unwatch = replicas.reads.watch(topicId, partition, () => {
+      this.#wakeCount++
+      this.#wakeSoon()
+    })
     const leadership: Leadership = {
       replica,
       leaderEpoch,

@@ -117,7 +117,8 @@ function countRecordsFrom(log: Log, offset: number, skipsAborted: boolean): numb
 
 /**
  * Counts transaction markers and aborted records. Consumers never receive them, so most do not
- * commit past trailing ones.
+ * commit past trailing ones. The count stops at remote records that are not downloaded yet, so the
+ * lag is an upper bound until a later call.
  */
 function countSkippedFrom(
   { broker, topicId, partition }: Log,

@@ -113,8 +113,8 @@ export class ConsumerReads {
 
   /**
    * Calls `changed` whenever the replica's parked fetches are woken by a change of its high
-   * watermark, log start offset or role. The call happens in the middle of that change. Returns a
-   * function that unsubscribes.
+   * watermark, log start offset or role, or by a download. The call happens in the middle of that
+   * change. Returns a function that unsubscribes.
    */
   watch(topicId: TopicId, partition: number, changed: () => void): () => void {
     const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
@@ -131,21 +131,29 @@ export class ConsumerReads {
       const { partition } = this.#find(part)
       if (!partition || !mayServe(partition, request)) continue
       const { log } = partition
-      const { fetchOffset } = part
+      const offset =
+        this.#context.tier?.fetches.skipGap(partition, part.fetchOffset) ?? part.fetchOffset
       const endOffset = visibleEndOffset(partition, request)
-      if (fetchOffset < log.logStartOffset || fetchOffset >= endOffset) continue
+      if (offset < log.logStartOffset || offset >= endOffset) continue
       if (this.#context.stalledDirs?.hasStalledRead(log) === true) continue
-      if (!log.isInMemory(fetchOffset, request.isolation)) diskReads.push({ part, log, endOffset })
+      if (!log.isInMemory(offset, request.isolation))
+        diskReads.push({ part, log, offset, endOffset })
     }
     return diskReads
   }
 
-  /** Serves a fetch synchronously, blocking on the disk if needed. For the test kit only. */
+  /**
+   * Serves a fetch synchronously, blocking on the disk if needed. Remote records are returned only
+   * by a later call, once they are downloaded. For the test kit only.
+   */
   peek(request: FetchRequest): readonly FetchResult[] {
     return this.#attempt({ request, hasCapacity: true, files: 'wait' }, true) ?? []
   }
 
-  /** A lookup by timestamp blocks on the disk, so request handlers use `listOffsetAsync`. */
+  /**
+   * A lookup by timestamp blocks on the disk and searches only the local log, so request handlers
+   * use `listOffsetAsync`.
+   */
   listOffset(request: ListOffsetRequest): ListOffsetResult {
     const { partition, errorCode } = this.#find(request)
     if (!partition) return listOffsetError(errorCode)
@@ -160,13 +168,19 @@ export class ConsumerReads {
     }
   }
 
-  async listOffsetAsync(request: ListOffsetRequest): Promise<ListOffsetResult> {
+  /** `deadlineMs` limits the wait for the object store. */
+  async listOffsetAsync(
+    request: ListOffsetRequest,
+    deadlineMs?: number,
+  ): Promise<ListOffsetResult> {
     const target = searchTimestamp(request)
     const { partition } = this.#find(request)
     const leading = partition?.leading
     if (target === null || !partition || !leading) return this.listOffset(request)
     try {
-      const found = await partition.log.offsetForTimestampAsync(target)
+      const found = await (this.#context.tier?.lookups.search(partition, target, deadlineMs) ??
+        partition.log.offsetForTimestampAsync(target))
+      if (found !== null && 'errorCode' in found) return listOffsetError(found.errorCode)
       // A leader never truncates its log, so the record still exists.
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
@@ -174,7 +188,7 @@ export class ConsumerReads {
       if (partition.leading === leading)
         return listOffsetError(this.#context.storageErrors.codeForReadError(partition, error))
     }
-    return this.listOffsetAsync(request)
+    return this.listOffsetAsync(request, deadlineMs)
   }
 
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult {
@@ -228,8 +242,12 @@ export class ConsumerReads {
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
       if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += fetchedBytes(result)
-      if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
+      // An object store error waits for the deadline, because some clients retry without backoff.
+      if ((result.errorCode !== errorCodes.NONE && !result.isStalled) || result.diverging)
+        isUrgent = true
     }
+    // Remote records do not wait for `minBytes`, because they could be evicted meanwhile.
+    if (this.#context.tier?.fetches.afterAttempt(request, results) === true) isUrgent = true
     // An empty request has nothing to wait for.
     if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
       return results
@@ -272,10 +290,11 @@ export class ConsumerReads {
     }
     const { log } = partition
     const { fetchOffset } = part
-    if (fetchOffset < log.logStartOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
+    if (fetchOffset < partition.logStartOffset)
+      return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     if (
       !partition.leading &&
-      (part.lastFetchedEpoch > log.latestEpoch || fetchOffset > log.logEndOffset)
+      (part.lastFetchedEpoch > partition.latestEpoch || fetchOffset > log.logEndOffset)
     ) {
       // The leader may have this offset already (KIP-392).
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
@@ -295,6 +314,8 @@ export class ConsumerReads {
       minOneBatch: isFirst,
       reader: request.isolation,
     }
+    const remote = this.#context.tier?.fetches.read(partition, fetchOffset, limits)
+    if (remote) return { ...emptyResult(partition), ...remote }
     try {
       const { records, region, abortedTransactions } = fetchFrom(log, part, limits, files)
       if (region !== undefined) return { ...emptyResult(partition), abortedTransactions, region }
@@ -377,7 +398,8 @@ function fetchFrom(
   limits: FetchLimits,
   files: Attempt['files'],
 ): Fetched {
-  const { fetchOffset } = part
+  // A lower fetch offset gets here only if tiered storage has no records after it.
+  const fetchOffset = Math.max(part.fetchOffset, log.logStartOffset)
   const hasCapacity = limits.minOneBatch || limits.maxBytes > 0
   if (fetchOffset >= limits.endOffset || !hasCapacity) return nothingFetched(limits)
   if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))

@@ -26,6 +26,8 @@ const nearlyFullShare = 15 / 16
 export interface DiskRead {
   readonly part: FetchPartition
   readonly log: PartitionLog
+  /** The fetch offset, or the local start offset after a gap in tiered storage. */
+  readonly offset: Offset
   readonly endOffset: Offset
 }
 
@@ -62,8 +64,8 @@ export class FileFetches {
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
     let coldBytes = 0
-    for (const { part, log } of inFiles)
-      if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
+    for (const { part, log, offset } of inFiles)
+      if (log.isCold(offset)) coldBytes += Math.max(part.maxBytes, 1)
     if (coldBytes === 0) return this.#load(pending.requester, reserveMemory(), respond)
     return this.#coldSlots.run(async () => {
       const fitted = reserveMemory()
@@ -124,10 +126,10 @@ async function loadParts(
       minOneBatch ? 1 : Math.min(countWithin(waiting, remainingBytes), readsPerResponseMax),
     )
     const waits: Promise<unknown>[] = []
-    const fetches = concurrentReads.map(({ part, log, endOffset }) => {
+    const fetches = concurrentReads.map(({ part, log, offset, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
       const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation, allowsRegion }
-      const fetch = new FileFetch(log, part.fetchOffset, limits)
+      const fetch = new FileFetch(log, offset, limits)
       loaded.set(part, fetch)
       waits.push(stalledDirs?.awaitRead(log, fetch.loaded) ?? fetch.loaded)
       return fetch

@@ -3,6 +3,9 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from '../partition.ts'
 import { type ListOffsetRequest, type ListOffsetResult, listOffsetTimestamps } from '../types.ts'
 
+/** The timestamp that asks for the first offset that is not uploaded yet (KIP-1023). */
+const earliestPendingUpload = -6
+
 const noOffset = { offset: -1, timestampMs: -1, leaderEpoch: -1 } as const
 
 export const listOffsetError = (errorCode: number): ListOffsetResult => ({ errorCode, ...noOffset })
@@ -34,17 +37,25 @@ export function listOffset(
     timestampMs,
     leaderEpoch,
   })
+  const withEpoch = (offset: number): ListOffsetResult =>
+    at(offset, partition.leaderEpochAt(offset))
+  const { logStartOffset } = partition
+  const tieredEndOffset = partition.remote?.endOffset ?? 0
   switch (request.timestamp) {
     case listOffsetTimestamps.latest:
       return isEndKnown
         ? at(end, leading.leaderEpoch)
         : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
     case listOffsetTimestamps.earliest:
+      return withEpoch(logStartOffset)
     case listOffsetTimestamps.earliestLocal:
-      return at(log.logStartOffset, partition.leaderEpochAt(log.logStartOffset))
+      return withEpoch(Math.max(logStartOffset, log.logStartOffset))
     case listOffsetTimestamps.latestTiered:
-      // Tiered storage is not supported.
-      return at(-1, -1)
+      return tieredEndOffset === 0 ? at(-1, -1) : withEpoch(tieredEndOffset - 1)
+    case earliestPendingUpload:
+      return tieredEndOffset === 0
+        ? at(-1, -1)
+        : withEpoch(Math.max(logStartOffset, tieredEndOffset))
     default: {
       const target = searchTimestamp(request)
       if (target === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION)

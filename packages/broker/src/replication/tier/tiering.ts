@@ -9,6 +9,7 @@ import {
 import type { TierContext } from '@trimaran/tiering/context'
 import { isOperational } from '@trimaran/tiering/operational-error'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
+import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
 import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
 import type { ReplicationContext } from '../context.ts'
 import { settleDeletions } from '../leader/delete-records.ts'
@@ -17,6 +18,8 @@ import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
 import { createTierContext } from './create-tier-context.ts'
 import { applyLocalRetention } from './local-retention.ts'
+import { RemoteFetches } from './remote-fetches.ts'
+import { RemoteLookups } from './remote-lookups.ts'
 import { ReplicaBootstrap } from './replica-bootstrap.ts'
 import { Uploads } from './uploads.ts'
 
@@ -51,6 +54,9 @@ export interface TieredPartitionStatus {
 export class Tiering {
   readonly context: TierContext
   readonly ownership: Ownership
+  readonly reader: RemoteReader
+  readonly fetches: RemoteFetches
+  readonly lookups: RemoteLookups
   readonly bootstrap: ReplicaBootstrap
   readonly #replication: ReplicationContext
   readonly #hooks: TierHooks
@@ -67,6 +73,9 @@ export class Tiering {
     this.#replication = replication
     this.#hooks = hooks
     this.ownership = new Ownership(context)
+    this.reader = new RemoteReader(context)
+    this.fetches = new RemoteFetches(this, replication.table, hooks.wakeReaders)
+    this.lookups = new RemoteLookups(context, this.reader)
     this.#uploads = new Uploads(replication, context, () => this.ownership.verify())
     this.bootstrap = new ReplicaBootstrap(replication, context, partition =>
       this.#resume(partition),
