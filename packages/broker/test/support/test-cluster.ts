@@ -8,6 +8,7 @@ import {
   Prng,
   writeThrough,
 } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import { emitToLog } from '@trimaran/journal/testing'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
@@ -29,6 +30,7 @@ export interface TestClusterOptions {
   readonly properties?: Readonly<Record<string, string>>
   readonly clusterId?: string
   readonly threads?: Threads
+  readonly objectStore?: ObjectStore
 }
 
 /** Brokers on simulated disks with one controller and no sockets. The test advances the clock. */
@@ -116,6 +118,7 @@ export class TestCluster {
       racks = [],
       clusterId = 'cluster-of-the-test',
       threads = noThreads,
+      objectStore,
     }: TestClusterOptions,
   ): void {
     const logEvent: LogEvent = (_level, phrase, fields) => this.events.push({ phrase, fields })
@@ -165,6 +168,7 @@ export class TestCluster {
         random: new Prng(nodeId),
         hashing: hashingWith(new Prng(nodeId)),
         threads,
+        objectStore,
         logEvent,
         emit: emitToLog(logEvent, this.told),
       },

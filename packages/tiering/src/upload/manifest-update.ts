@@ -1,13 +1,7 @@
 import { type LeaderEpoch, type Offset, partitionKey } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { epochStartsOf } from '@trimaran/log/tiering'
-import {
-  type CallOutcome,
-  hasRemoteRecords,
-  remoteEpochsMax,
-  type RemoteLog,
-} from '@trimaran/metadata'
-import { errorCodes } from '@trimaran/protocol'
+import { hasRemoteRecords, remoteEpochsMax, type RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { encodeJson } from '../format/document.ts'
 import {
@@ -18,7 +12,7 @@ import {
   segmentsPrefix,
 } from '../format/keys.ts'
 import { type Manifest, readManifest } from '../format/manifest.ts'
-import { TierError } from '../monitor.ts'
+import { requireAccepted } from '../ownership/tier-updates.ts'
 import {
   appendSegment,
   copyInheritedPages,
@@ -101,7 +95,10 @@ export class ManifestUpdate {
     await verifyOwnership()
     if (!isWanted()) return false
     const request = { brokerId, brokerEpoch: brokerEpoch(), tierId: this.#tierId, leaderEpoch, log }
-    requireAccepted(await controller.request('commitRemoteLog', request, controllerTimeoutMs))
+    requireAccepted(
+      await controller.request('commitRemoteLog', request, controllerTimeoutMs),
+      'commit an upload',
+    )
     return true
   }
 
@@ -179,13 +176,8 @@ export async function advanceStartOffset(
     leaderEpoch,
     startOffset,
   }
-  requireAccepted(await controller.request('advanceRemoteStart', request, controllerTimeoutMs))
-}
-
-function requireAccepted({ errorCode, errorMessage }: CallOutcome): void {
-  if (errorCode === errorCodes.NONE) return
-  throw new TierError(
-    'controller',
-    `The controller rejected the change: ${errorMessage ?? `error ${errorCode}`}`,
+  requireAccepted(
+    await controller.request('advanceRemoteStart', request, controllerTimeoutMs),
+    'advance the log start offset',
   )
 }

@@ -64,7 +64,11 @@ export class SegmentUpload {
       store.put(snapshotKey(this.#key), [encodeDocument('producers', this.#producers)]),
     ])
     const extent = combineExtents(this.#chunks)
-    const retentionTimestampMs = extent.maxTimestampMs < 0 ? clock.wallMs() : extent.maxTimestampMs
+    // Some producers send nanoseconds, which the metadata cannot represent.
+    const retentionTimestampMs =
+      extent.maxTimestampMs < 0
+        ? clock.wallMs()
+        : Math.min(extent.maxTimestampMs, Number.MAX_SAFE_INTEGER)
     return {
       entry: { key: this.#key, ...extent, retentionTimestampMs },
       abortedProducerIds: lastAborted
