@@ -39,7 +39,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'log-dir-requests': ['broker/src/replication/log-dir-requests.ts'],
   'log-dir-events': ['controller/src/stamps/log-dir-events.ts'],
   reassignments: ['controller/src/{reassignments,raft-voters}.ts'],
-  'tier-controller': ['controller/src/tier{,-configs}.ts'],
+  'tier-controller': ['controller/src/tier{,-configs,-elections}.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/sentences.ts'],
   'test-security': ['testkit/src/in-process/security.ts'],

@@ -39,6 +39,8 @@ export interface ControllerConfig {
   readonly deleteTopicEnable: boolean
   /** The users and ACLs to bootstrap a new cluster with. */
   readonly initialSecurity?: InitialSecurity | undefined
+  /** True if the metadata descends from a `quorum recover`, and so may have lost entries. */
+  readonly isRecovered?: () => boolean
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
   /**
    * The newest metadata format that each voter and observer supports; null if it has not fetched

@@ -40,7 +40,7 @@ import {
   resolvePartitions,
   defaultTarget,
 } from './partition-changes.ts'
-import { checkTieredTopic, tierDefaultsProblem } from './tier-configs.ts'
+import { checkEnablingOnLiveTopic, checkTieredTopic, tierDefaultsProblem } from './tier-configs.ts'
 import { topicNameError } from './topic-names.ts'
 
 type AlterConfigs = ControllerRequests['alterConfigs']
@@ -221,6 +221,7 @@ function alterResource(
   cluster: Cluster,
   resource: Resource,
   budget: GroupConfigBudget,
+  isFromClient: boolean,
 ): ResourceDecision {
   const rejected = (outcome: CallOutcome): ResourceDecision => ({ records: [], outcome })
   const exists = checkResource(cluster, resource)
@@ -271,7 +272,12 @@ function alterResource(
     [...after].map(([name, value]) => ({ name, value })),
   )
   if (isFailure(outcome)) return rejected(outcome)
-  if (!enablesTiering(before) || enablesTiering(after)) return { records, outcome }
+  if (enablesTiering(before) === enablesTiering(after)) return { records, outcome }
+  if (enablesTiering(after)) {
+    // Adoption itself enables the topics whose config was lost.
+    const allowed = isFromClient ? checkEnablingOnLiveTopic(cluster) : success
+    return isFailure(allowed) ? rejected(allowed) : { records, outcome }
+  }
   const topic = must(cluster.image.topicsByName.get(resourceName), 'the topic was checked')
   return { records: [...records, { kind: 'resetRemoteLogs', topicId: topic.id }], outcome }
 }
@@ -334,7 +340,7 @@ function withPartitionChanges(
  */
 export function alterConfigs(
   cluster: Cluster,
-  { resources, validateOnly }: AlterConfigs['request'],
+  { resources, validateOnly, asker = null }: AlterConfigs['request'],
 ): Decision<AlterConfigs['response']> {
   const records: MetadataRecord[] = []
   const responses: AlterConfigs['response']['resources'][number][] = []
@@ -345,7 +351,7 @@ export function alterConfigs(
     const { resourceType, resourceName } = resource
     const decided = duplicates.has(toResourceKey(resource))
       ? null
-      : alterResource(cluster, resource, budget)
+      : alterResource(cluster, resource, budget, asker !== null)
     const exceedsRecordLimit =
       records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
     if (decided !== null && !exceedsRecordLimit) records.push(...decided.records)

@@ -1,6 +1,11 @@
-import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
+import { type BrokerId, noLeader, partitionKey, type TopicId } from '@trimaran/common'
 import { isInOfflineLogDir } from '@trimaran/metadata'
-import type { MetadataRecord, PartitionChangeRecord, PartitionImage } from '@trimaran/metadata'
+import type {
+  Image,
+  MetadataRecord,
+  PartitionChangeRecord,
+  PartitionImage,
+} from '@trimaran/metadata'
 import {
   type Cluster,
   isAliveIn,
@@ -51,6 +56,7 @@ export interface PartitionTarget {
     partition: PartitionImage,
     brokerId: BrokerId,
   ) => ReplicaLog | null
+  readonly remoteLogs?: Image['remoteLogs'] | undefined
   /**
    * The new assignment when a reassignment starts or is cancelled. It includes every member of
    * `isr`.
@@ -207,6 +213,7 @@ export const electionRules = (
   unclean: target.unclean,
   preferred: target.preferred ?? false,
   reportedLog: id => target.reportedLog(topicId, partition, id),
+  remoteLog: target.remoteLogs?.get(partitionKey(topicId, partition.partition)),
 })
 
 /**
@@ -300,6 +307,7 @@ export function defaultTarget(
     isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
     minInsyncReplicas: config.minInsyncReplicas,
     unclean: config.uncleanLeaderElectionEnable,
+    remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
     reportedLog: (topicId, partition, brokerId) =>
       cluster.replicaReports.reportedLog(cluster.image, topicId, partition, brokerId),
   }

@@ -1,5 +1,5 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
-import type { ElectionBlocker, PartitionImage } from '@trimaran/metadata'
+import type { ElectionBlocker, PartitionImage, RemoteLog } from '@trimaran/metadata'
 import {
   recoveryElection,
   checkAgainstHighWatermarks,
@@ -42,6 +42,7 @@ export interface ElectionRules {
   readonly preferred: boolean
   /** Returns null if the broker has not reported on its replica. */
   readonly reportedLog: (brokerId: BrokerId) => ReplicaLog | null
+  readonly remoteLog?: RemoteLog | undefined
 }
 
 export type ElectablePartition = Pick<

@@ -3,6 +3,7 @@ import type { ElectionBlocker } from '@trimaran/metadata'
 import { divergenceOffset, shareAnEpoch } from './log-divergence.ts'
 import type { ElectablePartition, ElectionRules } from './partition-state-machine.ts'
 import type { ReplicaLog } from './replica-reports.ts'
+import { type ComparedLog, withRemoteRecords } from './tier-elections.ts'
 
 /**
  * Elections that compare the replicas' reported logs, for a partition where no replica is known to
@@ -11,7 +12,7 @@ import type { ReplicaLog } from './replica-reports.ts'
  * lost unsynced writes in an unclean shutdown.
  */
 
-interface Candidate extends ReplicaLog {
+interface Candidate extends ComparedLog {
   readonly id: BrokerId
   /** The replica is in the last known ELR: it had every committed record before it failed. */
   readonly isInDoubt: boolean
@@ -20,21 +21,29 @@ interface Candidate extends ReplicaLog {
 
 function reportedCandidates(
   { replicas, isr, lastKnownElr = [] }: ElectablePartition,
-  { isActive, reportedLog }: ElectionRules,
+  { isActive, reportedLog, remoteLog }: ElectionRules,
 ): Candidate[] {
   return replicas.flatMap(id => {
-    const log = isActive(id) ? reportedLog(id) : null
-    if (log === null) return []
+    const reported = isActive(id) ? reportedLog(id) : null
+    if (reported === null) return []
+    const log = remoteLog === undefined ? reported : withRemoteRecords(reported, remoteLog)
     return { id, isInDoubt: lastKnownElr.includes(id), isLastIsrMember: isr.includes(id), ...log }
   })
 }
 
 const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map(({ id }) => id)
 
-const hasRecords = (log: ReplicaLog): boolean => !log.isDamaged && log.logEndOffset > 0
+const hasRecords = (log: ComparedLog): boolean =>
+  !log.isDamaged && (log.supersededEndOffset ?? log.logEndOffset) > 0
+
+/** A replica in doubt that lost tiered records may also have lost later ones. */
+const isSuperseded = (log: ComparedLog): boolean => log.supersededEndOffset !== undefined
 
 const appearsComplete = (log: Candidate): boolean =>
-  log.isInDoubt && hasRecords(log) && log.previousEndOffset <= log.logEndOffset
+  log.isInDoubt &&
+  hasRecords(log) &&
+  !isSuperseded(log) &&
+  log.previousEndOffset <= log.logEndOffset
 
 /**
  * Elects a leader when no replica is known to have every committed record, or returns what blocks
@@ -109,6 +118,7 @@ function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
     (a, b) =>
       b.latestEpoch - a.latestEpoch ||
       b.logEndOffset - a.logEndOffset ||
+      Number(isSuperseded(a)) - Number(isSuperseded(b)) ||
       a.logStartOffset - b.logStartOffset,
   )
 }

@@ -11,7 +11,7 @@ import {
   withTopicOverrides,
 } from '@trimaran/metadata'
 import { type Cluster, failure, isFailure, resolveTopicConfig, success } from './cluster.ts'
-import { checkTierFormat } from './tier.ts'
+import { checkTierFormat, initialTierState } from './tier.ts'
 
 type Overrides = ReadonlyMap<string, string>
 
@@ -82,6 +82,16 @@ export function checkTieredTopic(
     return failure('INVALID_CONFIG', `The internal topic ${name} cannot use tiered storage.`)
   const problem = localRetentionProblem(config, '') ?? copyDisabledProblem(config)
   return problem === null ? success : failure('INVALID_CONFIG', problem)
+}
+
+/** Tiered partitions have no leader until the tier is active, so this would cause an outage. */
+export function checkEnablingOnLiveTopic(cluster: Cluster): CallOutcome {
+  const state = cluster.image.tier?.state ?? initialTierState(cluster)
+  if (state === 'active') return success
+  return failure(
+    'INVALID_CONFIG',
+    `Tiered storage cannot be enabled on an existing topic while the cluster is ${state} tiered data. Check the progress with: trimaran tier status`,
+  )
 }
 
 /** Checks only the changed broker defaults, because the others may predate the tier. */

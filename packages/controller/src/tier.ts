@@ -42,9 +42,15 @@ export const checkTierFormat = (cluster: Cluster): CallOutcome =>
     ? success
     : failure('UNSUPPORTED_VERSION', `Tiered storage is unavailable ${untilAllAreUpgraded}.`)
 
+/** Recovered metadata may predate an earlier tier, which the brokers then look for. */
+export const initialTierState = ({ config }: Cluster): Tier['state'] =>
+  config.isRecovered?.() === true ? 'adopting' : 'active'
+
 /** Only a tier raises the format, so that a cluster without one can still be downgraded. */
-export function newTierRecords({ image, random }: Cluster): MetadataRecord[] {
-  const record: MetadataRecord = { kind: 'tier', tier: newTier(randomUuid(random)) }
+export function newTierRecords(cluster: Cluster): MetadataRecord[] {
+  const { image, random } = cluster
+  const tier = { ...newTier(randomUuid(random)), state: initialTierState(cluster) }
+  const record: MetadataRecord = { kind: 'tier', tier }
   if (image.formatVersion >= tierFormatVersion) return [record]
   return [{ kind: 'formatVersion', version: tierFormatVersion }, record]
 }

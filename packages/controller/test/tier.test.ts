@@ -127,6 +127,19 @@ describe('creating the tier', () => {
 })
 
 describe('configs', () => {
+  test('only adoption enables an existing topic while the tier is not active', async () => {
+    const { cluster, update } = await withTieredTopic()
+    await cluster.topic('plain', [[1]])
+    await update({ state: 'adopting' })
+    const changes = [{ name: 'remote.storage.enable', operation: 'set', value: 'true' }]
+    const resources = [{ resourceType: 'topic', resourceName: 'plain', changes }]
+    const enable = async asker =>
+      (await cluster.ask('alterConfigs', { validateOnly: true, resources, asker })).resources[0]
+        .errorMessage
+    expect(await enable({ principal: 'User:admin', clientId: 'test' })).toContain('adopting')
+    expect(await enable(null)).toBeNull()
+  })
+
   test('responses match those of Kafka 4.3.1', async () => {
     const cluster = await start(enabled)
     const file = new URL('../testdata/kafka-4.3.1-tiered-configs.txt', import.meta.url)
@@ -309,4 +322,68 @@ test('an inactive tier adopts newer manifests and rejects commits', async () => 
   await adopt(log(3))
   expect(stored()).toEqual(log(5, { startOffset: 30 }))
   expect(cluster.image.remoteLogs.size).toBe(1)
+})
+
+describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {
+  const intact = (logEndOffset, ...starts) => {
+    const epochStarts = starts.map(([epoch, startOffset]) => ({ epoch, startOffset }))
+    return { logEndOffset, epochStarts, latestEpoch: epochStarts.at(-1)?.epoch ?? -1 }
+  }
+  const corrupt = logEndOffset => ({
+    logEndOffset,
+    isDamaged: true,
+    gaps: { firstOffset: 10, offsetCount: 1, needsUncleanElection: true },
+  })
+
+  /** Broker 1 is the last ISR member and in doubt. Broker 2 is out of sync, or down if null. */
+  async function elect(first, second, isUploaded) {
+    const { cluster, commit, log } = await withTieredTopic()
+    if (isUploaded) await commit(log(1))
+    cluster.kill(2, 1)
+    await cluster.start(1)
+    if (second !== null) {
+      await cluster.start(2)
+      await cluster.report(2, second)
+    }
+    const { blockers } = await cluster.report(1, first)
+    return (
+      blockers.find(each => each.partition === 0)?.reason ?? cluster.partition('orders', 0).leader
+    )
+  }
+
+  test.each([
+    ['a corrupt log within the tier blocks nothing', intact(0), corrupt(90), 'corrupt', 1],
+    ['a corrupt log beyond the tier blocks', intact(0), corrupt(110), 'corrupt', 'corrupt'],
+    [
+      'a branch that contradicts the tier loses',
+      intact(200, [0, 0], [1, 50]),
+      intact(120, [0, 0]),
+      1,
+      2,
+    ],
+    [
+      'a log that ends below the tier is a sign of loss',
+      intact(50, [0, 0]),
+      null,
+      1,
+      'recordsMayBeMissing',
+    ],
+    [
+      'a log that needs no download is preferred',
+      intact(50, [0, 0]),
+      { ...intact(100), logStartOffset: 100 },
+      1,
+      2,
+    ],
+    [
+      'an emptied log at the tiered end is complete',
+      { ...intact(100), logStartOffset: 100 },
+      null,
+      1,
+      1,
+    ],
+  ])('%s', async (_, first, second, withoutTier, withTier) => {
+    expect(await elect(first, second, false)).toBe(withoutTier)
+    expect(await elect(first, second, true)).toBe(withTier)
+  })
 })

@@ -79,7 +79,10 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
     remoteLogs: yield* changedKeys(
       from.remoteLogs,
       to.remoteLogs,
-      (a, b) => a.sequence === b.sequence && a.startOffset === b.startOffset,
+      (a, b) =>
+        a.sequence === b.sequence &&
+        a.manifestKey === b.manifestKey &&
+        a.startOffset === b.startOffset,
     ),
   })
 }

@@ -31,6 +31,8 @@ export const recoveredName = (previous: HistoryName, part: HistoryName, end: Log
 export const descendsFrom = (name: HistoryName, previous: HistoryName): boolean =>
   name.startsWith(`${previous}.`)
 
+export const isRecoveredHistory = (name: HistoryName): boolean => name.includes('.')
+
 export const shareBootstrap = (a: HistoryName, b: HistoryName): boolean =>
   a.split('.', 1)[0] === b.split('.', 1)[0]
 

@@ -21,6 +21,7 @@ import {
   liftLockdownCommand,
   lockdownAcls,
 } from '@trimaran/server/recovery/recovery-lockdown'
+import { Settings } from '@trimaran/metadata'
 import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
@@ -230,6 +231,7 @@ function toPlanJson(plan: RecoveryPlan) {
     users: [...image.scramCredentials.keys()].toSorted(),
     aclCount: image.acls.size - lockdownAcls.filter(({ id }) => image.acls.has(id)).length,
     isLockedDown: isLockedDown(image),
+    inheritedTierId: image.tier?.id ?? null,
     partitionsElsewhere: partitionsElsewhere(plan),
     otherVoters: otherVoters.map(({ nodeId }) => nodeId),
   }
@@ -240,6 +242,21 @@ const lockdownLines = [
   '        initial.acls is not reapplied, and initial users are recreated only if they are in super.users.',
   `        Review the users and ACLs, and then run: ${liftLockdownCommand}`,
 ]
+
+function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
+  const { tier } = survivor.image
+  const isEnabled = new Settings(place.properties).boolean('remote.log.storage.system.enable')
+  if (tier === null && !isEnabled) return []
+  return [
+    tier === null
+      ? 'Tier:   this metadata has no tier. The brokers will search the bucket for the objects of its topics.'
+      : `Tier:   the cluster gets a new tier ID and inherits the objects of ${tier.id}.`,
+    '        Tiered partitions are unavailable until their newest manifests have been read from the bucket.',
+    '        No inherited object is deleted until you run: trimaran tier take-over',
+    tier?.state === 'restoring' &&
+      '        A restore was in progress and cannot be resumed. Unless it had finished, restore into a new cluster.',
+  ]
+}
 
 function planText(plan: RecoveryPlan): string {
   const { nodeId, lastEpoch, endOffset, knownOffset, problem, topics, rebuiltTopics, ...rest } =
@@ -259,6 +276,7 @@ function planText(plan: RecoveryPlan): string {
     otherVoters.length > 0 &&
       '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Check within a week: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
+    ...tierLines(plan),
     elsewhere.length > 0 &&
       `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(

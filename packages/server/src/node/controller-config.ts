@@ -1,7 +1,7 @@
 import type { Clock } from '@trimaran/common'
 import type { ControllerConfig } from '@trimaran/controller'
 import type { Settings } from '@trimaran/metadata'
-import type { RaftDriver } from '@trimaran/raft'
+import { isRecoveredHistory, type RaftDriver } from '@trimaran/raft'
 import type { AddressBook } from './address-book.ts'
 import type { NodeConfig } from './node-options.ts'
 import { describeQuorum } from './node-status.ts'
@@ -24,6 +24,7 @@ export function buildControllerConfig(
       settings.number('leader.imbalance.check.interval.seconds') * 1000,
     deleteTopicEnable: settings.boolean('delete.topic.enable'),
     initialSecurity: config.initialSecurity,
+    isRecovered: () => raft.history !== null && isRecoveredHistory(raft.history),
     describeQuorum: () => describeQuorum(raft.status, clock, nodeId => addresses.addressOf(nodeId)),
     changeVoters: change => raft.changeVoters(change),
     formatVersions: () =>

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { shareGroupStateTopic } from '@trimaran/broker'
 import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
 import {
@@ -6,6 +7,7 @@ import {
   type Image,
   MetadataLoader,
   type MetadataRecord,
+  newTier,
   snapshotRecords,
 } from '@trimaran/metadata'
 import {
@@ -81,6 +83,7 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
   const { brokerId, stored, internalCounts } = options
   const delta = new Delta(image)
   const deleted = new Set([...image.deletions.values()].map(({ topicId }) => topicId))
+  for (const topicId of image.deletedTieredTopics.keys()) deleted.add(topicId)
   for (const [topicId, folders] of Map.groupBy(stored, folder => folder.topicId)) {
     const name = folders[0]?.topicName ?? ''
     const known = delta.view.topicsByName.get(name)
@@ -150,9 +153,22 @@ export function recoverQuorum(
     snapshot: {
       id: { endOffset, epoch },
       voters: encodeVoters({ voters: [voter], lost: others }),
-      state: encodeRecords(withMargins(survivor.image)),
+      state: encodeRecords(withMargins(withNewTier(survivor.image, history))),
     },
   }
+}
+
+/**
+ * The survivor may have missed commits, whose objects would then look unreferenced, and the lost
+ * quorum may still be running elsewhere. Under a new ID, all existing objects are read-only.
+ */
+function withNewTier(image: Image, history: HistoryName): Image {
+  const { tier } = image
+  if (tier === null) return image
+  const inherited = [...tier.inherited, tier].map(({ id }) => ({ id, isTakenOver: false }))
+  // The history ID is unique to this recovery. The result is as long as other tier IDs.
+  const newId = hash('sha256', `${tier.id} ${history}`).slice(0, 22)
+  return { ...image, tier: { ...newTier(newId), state: 'adopting', inherited } }
 }
 
 function withMargins(image: Image): MetadataRecord[] {

@@ -103,12 +103,14 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
         })
   const sizeBefore = (name: string) => read.image.topicsByName.get(name)?.partitions.length ?? 0
   const { voters, lost } = read.voters
+  // The recovery ends a restore, which may not have written all ACLs yet.
+  const mayLackAcls = isBehind || image.tier?.state === 'restoring'
   return {
     place,
     identity,
     survivor: {
       ...read,
-      image: isBehind && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
+      image: mayLackAcls && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
       epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
       history:
