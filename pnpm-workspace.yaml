@@ -7,6 +7,7 @@ packages:
 # One version of every dependency. The root manifest repeats those needed to build the package,
 # because npm does not support catalogs.
 catalog:
+  '@aws-sdk/client-s3': 3.1194.0
   '@axe-core/playwright': 4.14.1
   '@bufbuild/protobuf': 2.17.0
   '@grpc/grpc-js': 1.14.7

@@ -37,7 +37,9 @@ function findProcesses(): ReadonlyMap<string, string> {
   ])
   for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
     const text = readFileSync(file, 'utf8')
-    for (const [, name = ''] of text.matchAll(/siblingModuleUrl\(\s*import\.meta,\s*'([a-z-]+)'/g))
+    for (const [, name = ''] of text.matchAll(
+      /siblingModuleUrl\(\s*import\.meta,\s*'([a-z\d-]+)'/g,
+    ))
       found.set(name, join(dirname(file), `${name}.ts`))
   }
   return found

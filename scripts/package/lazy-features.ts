@@ -22,6 +22,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   ],
   transactions: ['coordinator/src/transaction/!(config|ports|requests).ts'],
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
+  'object-store-config': ['config/src/object-store-config.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',
@@ -42,12 +43,13 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'tier-controller': ['controller/src/tier{,-configs,-elections}.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/sentences.ts'],
+  'test-bucket': ['testkit/src/in-process/tiered-storage.ts'],
   'test-security': ['testkit/src/in-process/security.ts'],
 }
 
 /** The packages that run in a node. Tools import the features' modules directly. */
 const lazyImporter =
-  /packages[\\/](broker|controller|coordinator|listener|server|testkit|transport)[\\/]src/
+  /packages[\\/](broker|config|controller|coordinator|listener|server|testkit|transport)[\\/]src/
 
 function findModules(globs: readonly string[]): string[] {
   const cwd = join(root, 'packages')

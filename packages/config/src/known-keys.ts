@@ -28,14 +28,18 @@ export const rejectedKeys: readonly string[] = [
   'client.quota.callback.class',
 ]
 
-export type KeyKind = 'known' | 'zookeeper' | 'client' | 'unknown'
+export const storeKeyPrefix = (given: ReadonlyMap<string, string>): string =>
+  given.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
+
+export type KeyKind = 'known' | 'store' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {
   if (legacyKeys.has(key) || isProviderKey(key) || settingDef(key) !== undefined) return 'known'
+  if (key.startsWith('rsm.config.')) return 'store'
   if (key.startsWith('zookeeper.')) return 'zookeeper'
   // Kafka passes unknown keys to its plugins, so a file may contain client settings with these
   // prefixes.
-  if (/^(?:producer|consumer|admin|confluent|log4j)\./.test(key)) return 'client'
+  if (/^(?:producer|consumer|admin|confluent|log4j|rlmm)\./.test(key)) return 'client'
   return 'unknown'
 }
 
@@ -87,7 +91,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
     if (noEffectKind !== null) noEffectKeys[noEffectKind].push(key)
     const kind = kindOfKey(key)
     if (kind === 'client') clientKeys.push(key)
-    if (kind === 'unknown' && key !== 'cluster.id') {
+    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(storeKeyPrefix(given))) {
       const nearest = nearestKey(key)
       notices.push({
         level: 'warn',

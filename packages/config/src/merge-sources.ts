@@ -15,6 +15,8 @@ export interface MergedSources {
   /** The properties with their config provider references. The other fields are resolved. */
   readonly original: Properties
   readonly resolved: Properties
+  /** For the object store's keys, which are resolved only if tiered storage is enabled. */
+  readonly resolver: StaticResolver
   readonly fromEnvironment: FromEnvironment
   readonly addScram: readonly string[]
   readonly notices: readonly ConfigNotice[]
@@ -49,6 +51,7 @@ export function mergeSources(sources: ConfigSources): MergedSources {
   return {
     original,
     resolved,
+    resolver,
     fromEnvironment: resolveEnvironment(fromEnvironment, resolver),
     addScram: addScram.map(text => resolver.credential('--add-scram', text)),
     notices: [...notices, ...resolver.notices(resolved)],

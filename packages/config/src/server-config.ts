@@ -26,6 +26,7 @@ import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
 import { resolveCordon, resolveLogDirs } from './log-dirs.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { type ObjectStoreConfig, resolveObjectStore } from './object-store-config.ts'
 import { applyOrdinal } from './ordinal.ts'
 import { dropPlaceholders } from './placeholders.ts'
 import { type DiscoveryConfig, resolveDiscovery, zookeeperNotices } from './zookeeper.ts'
@@ -57,6 +58,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly httpListener: BindAddress | null
   /** Null if this node serves no schema registry. */
   readonly registryListener: RegistryListener | null
+  /** Null unless this node is a broker with tiered storage. It may contain credentials. */
+  readonly objectStore?: ObjectStoreConfig | null
   /**
    * If false, `clusterId` applies only to a new directory, because the voter list that it is
    * derived from may change.
@@ -144,6 +147,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const roles = parseRoles(given, nodeId, { voters, joins }, notices)
   const isStandalone = voters === null && joins.length === 0
   const addresses = resolveAddresses(given, { nodeId, roles, voters, joins, isStandalone }, notices)
+  const { listeners, isSecured } = addresses
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
   const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
   const isSoleVoter = roles.broker && voterSet.length === 1 && voterSet[0]?.nodeId === nodeId
@@ -152,13 +156,14 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
   const directories = resolveDirectories(given)
   notices.push(...resolveCordon(properties, directories.logDirs))
+  const node = { properties, isBroker: roles.broker, logDirs: directories.logDirs, notices }
+  const objectStore = hasStoreKeys(given) ? resolveObjectStore(merged, node) : null
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const nodeContext = { nodeId, isIdGiven: givenId !== null, isContainer, ...addresses }
   const multiNodeProperties = withoutSingleNodeDefaults(properties, given)
   const discovery = isStandalone ? resolveDiscovery(given, nodeContext, multiNodeProperties) : null
-  const zookeeper = zookeeperNotices(given, discovery)
   const httpListener = resolveHttpAddress(given, isHttpGiven, addresses)
   const { createTopics, createTopicsSeparator } = fromEnvironment
   const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
@@ -172,10 +177,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     discovery,
     sharedListenerName: null,
     ...addresses,
-    listeners:
-      isDerived && !addresses.isSecured
-        ? withLegacyDefaultPort(addresses.listeners)
-        : addresses.listeners,
+    listeners: isDerived && !isSecured ? withLegacyDefaultPort(listeners) : listeners,
     links: buildLinkPlan(given, {
       ...addresses,
       discovery,
@@ -184,6 +186,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     }),
     httpListener,
     sasl,
+    objectStore,
     jvmTrustStore: readJvmTrustStore(parseSystemProperties(fromEnvironment.variables)),
     ...directories,
     limits: readListenerLimits(settings, memory),
@@ -197,13 +200,17 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     initialSecurity: parseInitialSecurity(given, fromEnvironment.formatArguments, merged.addScram),
     notices: [
       ...notices,
-      ...zookeeper,
+      ...zookeeperNotices(given, discovery),
       ...authorizerNotices(given),
       ...checkIgnoredSecurity(given, fromEnvironment.variables, { ...addresses, sasl }),
       ...jmxNotices(sources.environment ?? {}, httpListener),
     ],
   }
 }
+
+/** Without one of these keys, the code that reads the object store's settings is not loaded. */
+const hasStoreKeys = (given: ReadonlyMap<string, string>): boolean =>
+  [...given.keys()].some(key => /^(?:rsm\.config|remote\.log\.storage)\./.test(key))
 
 function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const { fromEnvironment } = merged

@@ -4,6 +4,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 import { must, randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import { authorizerDigest } from '@trimaran/transport/authorizer-digest'
@@ -79,6 +80,8 @@ export interface NodeHostOptions {
   /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
   readonly faults?: PortFaults
+  /** Replaces the store that `config.objectStore` describes. */
+  readonly objectStore?: ObjectStore | undefined
   /** See NodeConfig. */
   readonly foundingDelayMs?: number
   /**
@@ -112,12 +115,14 @@ export class NodeHost {
   #readiness: Readiness | null = null
   #innerRequests: InnerRequests | null = null
   #registry: NodeRegistry | null = null
+  #objectStore: ObjectStore | undefined
 
   static async open(options: NodeHostOptions): Promise<NodeHost> {
     const { config, logEvent } = options
     const host = await NodeHost.#open(options)
-    if (config.registryListener === null) return host
     try {
+      host.#objectStore = await openStore(options)
+      if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
       host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
       return host
@@ -315,6 +320,7 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       random,
       threads: this.#threads,
+      objectStore: this.#objectStore,
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
@@ -362,6 +368,7 @@ export class NodeHost {
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
+    await this.#objectStore?.close()
     await this.#registry?.close()
     this.#threads.close()
     this.#zeroCopy.disable()
@@ -387,7 +394,7 @@ export class NodeHost {
     this.#links.close()
     this.#listener.destroy()
     this.#unwatch()
-    await this.#registry?.close()
+    await Promise.all([this.#registry?.close(), this.#objectStore?.close()])
     // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
     await this.#copyGuard?.flushed()
@@ -410,6 +417,16 @@ export class NodeHost {
 }
 
 const responseGraceMs = 250
+
+async function openStore(options: NodeHostOptions): Promise<ObjectStore | undefined> {
+  const { config, logEvent } = options
+  if (!config.objectStore) return undefined
+  const store =
+    options.objectStore ??
+    (await import('@trimaran/object-store/open-store')).openObjectStore(config.objectStore)
+  logEvent('info', 'tiered storage enabled', { location: store.location })
+  return store
+}
 
 async function openSasl(options: NodeHostOptions): Promise<SaslListeners | null> {
   const { config, clock, faults, logEvent } = options

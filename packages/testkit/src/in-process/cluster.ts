@@ -34,6 +34,7 @@ import { type Failure, RequestFaults, testkitClientId } from './request-faults.t
 import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
 import { awaitIdle } from './settled.ts'
+import { createBucket } from './tiered-storage.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
 import { Maintenance } from './maintenance.ts'
@@ -102,6 +103,7 @@ export class Cluster implements AsyncDisposable {
     this.#context = {
       clusterId: this.#clusterId,
       hasConsole: options.console === true,
+      objectStore: options.tieredStorage ? createBucket(options) : undefined,
       clock: this.#clock,
       random,
       logEvent: this.#securityFailures.wrapLogger(this.#logEvent),

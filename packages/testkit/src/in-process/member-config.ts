@@ -4,6 +4,7 @@ import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { memoryLogDirectory } from '@trimaran/server/node-storage'
 import { asText, type StartClusterOptions } from './options.ts'
 import type { ClusterSecurity } from './security.ts'
+import { tieredStorageSettings } from './tiered-storage.ts'
 
 export const loopbackHost = '127.0.0.1'
 
@@ -60,6 +61,7 @@ export function memberConfig(
       ...(options.registry === true && {
         'schema.registry.listener': `${usesTls(protocol) ? 'https' : 'http'}://${loopbackHost}:0`,
       }),
+      ...(options.tieredStorage && tieredStorageSettings(options)),
       ...secured?.settings,
       ...given,
       // The cluster's own client stays a super user.

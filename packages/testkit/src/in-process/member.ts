@@ -1,5 +1,6 @@
 import { ClusterError, randomUuid } from '@trimaran/common'
 import type { Clock, ClusterEvent, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { VoterAddress } from '@trimaran/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
@@ -18,6 +19,7 @@ export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
 export interface MemberContext {
   readonly clusterId: string
   readonly hasConsole: boolean
+  readonly objectStore: ObjectStore | undefined
   readonly clock: Clock
   readonly random: Random
   readonly logEvent: LogEvent
@@ -172,6 +174,7 @@ export class Member {
         storage.journal.subscribe(this.#context.onEvent)
         return { ...storage, store: gate.store(storage.store) }
       },
+      objectStore: this.#context.objectStore,
       onFatal: error => this.#context.failed(nodeId, error),
       faults: {
         clock: gate.clock(clock),

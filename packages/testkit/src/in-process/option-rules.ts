@@ -71,6 +71,12 @@ const nodeIds = is(
   value => Array.isArray(value) && value.every(id => Number.isInteger(id)),
 )
 
+function isTieredStorage(value: unknown): boolean {
+  if (!isObject(value)) return typeof value === 'boolean'
+  const { directory, ...others } = value
+  return typeof directory === 'string' && directory !== '' && Object.keys(others).length === 0
+}
+
 export function checkStart(options: StartClusterOptions): void {
   const given: unknown = options
   if (given !== null && !isObject(given)) {
@@ -106,6 +112,7 @@ export function checkStart(options: StartClusterOptions): void {
       security: optional(security),
       console: optional(is('true or false', value => typeof value === 'boolean')),
       registry: optional(is('true or false', value => typeof value === 'boolean')),
+      tieredStorage: optional(is('true, false or { directory: PATH }', isTieredStorage)),
       logLevel: optional(
         warnOnlyIf(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
@@ -121,6 +128,7 @@ export function checkStart(options: StartClusterOptions): void {
       dir: 'directory',
       disks: 'logDirs',
       schemaRegistry: 'registry',
+      tiering: 'tieredStorage',
       secure: 'security',
       sasl: 'security',
       ssl: 'security',

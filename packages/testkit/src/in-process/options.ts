@@ -34,6 +34,12 @@ export interface StartClusterOptions {
   readonly console?: boolean
   /** Serves the schema registry on a free loopback port of each node. See `registryUrl`. */
   readonly registry?: boolean
+  /**
+   * Enables tiered storage, for topics with `remote.storage.enable`. With `true`, the objects are in
+   * memory, or under `directory` with `inMemory: false`. With `{ directory }`, they are files in
+   * that directory, from which another cluster can be restored.
+   */
+  readonly tieredStorage?: boolean | { readonly directory: string }
 }
 
 /** The authentication method and users of a test cluster. Certificates are generated at startup. */

@@ -1,0 +1,8 @@
+import type { ObjectStore } from '@trimaran/common/object-store'
+import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
+import { DirectoryStore } from './directory/directory-store.ts'
+import { S3Store } from './s3/s3-store.ts'
+
+/** Does not contact the store, so that an outage cannot delay startup. */
+export const openObjectStore = (config: ObjectStoreConfig): ObjectStore =>
+  config.kind === 's3' ? new S3Store(config) : new DirectoryStore(config)

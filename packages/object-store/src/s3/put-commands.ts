@@ -1,0 +1,57 @@
+/** Each PUT has one checksum. The payload is not signed, which would be a second pass with SHA-256. */
+import { createHash } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { PutObjectCommand, type PutObjectCommandInput } from '@aws-sdk/client-s3'
+
+/** Stores buffer each frame in memory, and limit its size. */
+const frameBytes = 1024 * 1024
+
+function withHeaders(
+  input: PutObjectCommandInput,
+  headers: Record<string, string>,
+): PutObjectCommand {
+  const command = new PutObjectCommand(input)
+  command.middlewareStack.add(
+    next => args => {
+      Object.assign((args.request as { readonly headers: object }).headers, headers)
+      return next(args)
+    },
+    { step: 'build', priority: 'low' },
+  )
+  return command
+}
+
+/** Every store supports this form. */
+export const putWithMd5 = (input: PutObjectCommandInput, bytes: Uint8Array): PutObjectCommand =>
+  withHeaders(
+    { ...input, Body: bytes, ContentMD5: createHash('md5').update(bytes).digest('base64') },
+    { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' },
+  )
+
+/**
+ * Sends the checksum in a trailer, because SeaweedFS ignores it in a header. The SDK's encoder is
+ * not used, since it cannot take a precomputed checksum.
+ */
+export function putWithCrc32c(
+  input: PutObjectCommandInput,
+  bytes: Uint8Array,
+  crc: number,
+): PutObjectCommand {
+  const checksum = Buffer.alloc(4)
+  checksum.writeUInt32BE(crc >>> 0)
+  const pieces: (Uint8Array | string)[] = []
+  for (let at = 0; at < bytes.length; at += frameBytes) {
+    const frame = bytes.subarray(at, at + frameBytes)
+    pieces.push(`${frame.length.toString(16)}\r\n`, frame, '\r\n')
+  }
+  pieces.push(`0\r\nx-amz-checksum-crc32c:${checksum.toString('base64')}\r\n\r\n`)
+  const ContentLength = pieces.reduce((sum, piece) => sum + piece.length, 0)
+  return withHeaders(
+    { ...input, Body: Readable.from(pieces), ContentLength, ContentEncoding: 'aws-chunked' },
+    {
+      'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
+      'x-amz-decoded-content-length': String(bytes.length),
+      'x-amz-trailer': 'x-amz-checksum-crc32c',
+    },
+  )
+}

@@ -1,0 +1,260 @@
+import { randomBytes, randomUUID } from 'node:crypto'
+import http from 'node:http'
+import https from 'node:https'
+import type { Readable } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import {
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  S3Client,
+} from '@aws-sdk/client-s3'
+import type {
+  PutObjectCommand,
+  PutObjectCommandInput,
+  S3ClientConfig,
+  StorageClass,
+} from '@aws-sdk/client-s3'
+import { crc32c } from '@node-rs/crc32'
+import type { ListOptions, ObjectPage } from '@trimaran/common/object-store'
+import type { S3StoreConfig } from '@trimaran/config/object-store-config'
+import { putWithCrc32c, putWithMd5 } from './put-commands.ts'
+import {
+  checksumMismatch,
+  classifyFailure,
+  codeOf,
+  endpointHint,
+  S3Failure,
+  statusOf,
+} from './s3-failures.ts'
+import type { Payload, S3Call, S3Result, S3Results } from './s3-messages.ts'
+
+/** For a smaller object, MD5 costs less CPU time than the request itself. */
+const crcBytesMin = 256 * 1024
+/** Ten times the default request limit, which bounds a batch and therefore a chunk. */
+const objectBytesMax = 1024 ** 3
+/** Idle connections close before the store closes them, which would fail a request in flight. */
+const idleTimeoutMs = 4000
+/** Limits the load on the credential provider while all requests fail. */
+const credentialsReloadIntervalMs = 1000
+
+const invalidResponse = (): S3Failure =>
+  new S3Failure('unavailable', `the response is not valid S3; ${endpointHint}`, 'ifIdempotent')
+
+function clientConfig(config: S3StoreConfig): S3ClientConfig & { readonly ignoreCache: boolean } {
+  const agent = { keepAlive: true, timeout: idleTimeoutMs }
+  const discard = (): void => {}
+  return {
+    region: config.region,
+    ...(config.endpoint !== null && { endpoint: config.endpoint }),
+    ...(config.credentials !== null && { credentials: config.credentials }),
+    forcePathStyle: config.isPathStyle,
+    // The default credential chain then reads a rotated credentials file again.
+    ignoreCache: true,
+    // AWS_DEFAULTS_MODE=auto would query the instance metadata service.
+    defaultsMode: 'legacy',
+    maxAttempts: 1,
+    // Not every store supports the SDK's checksums. Readers verify the checksums in the objects.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    // It would add a connection and a round trip to each upload.
+    expectContinueHeader: false,
+    // Callers report failures. Without a logger, the SDK also prints some to the console.
+    logger: { debug: discard, info: discard, warn: discard, error: discard },
+    requestHandler: {
+      httpAgent: new http.Agent(agent),
+      httpsAgent: new https.Agent({ ...agent, rejectUnauthorized: config.verifiesCertificate }),
+    },
+  }
+}
+
+/** Maps one attempt at a call to S3 requests. It throws the SDK's errors and `S3Failure`. */
+export class S3Bucket {
+  readonly #config: S3StoreConfig
+  readonly #clientConfig: S3ClientConfig
+  #client: S3Client
+  #reloadAtMs = 0
+  #isBucketConfirmed = false
+  #verifiesCrc: Promise<boolean> | null = null
+
+  constructor(config: S3StoreConfig) {
+    this.#config = config
+    this.#clientConfig = clientConfig(config)
+    this.#client = new S3Client({ ...this.#clientConfig })
+  }
+
+  /** A client caches credentials until their stated expiry, and waits forever for a hung refresh. */
+  reloadCredentials(): void {
+    if (this.#config.credentials !== null || performance.now() < this.#reloadAtMs) return
+    this.#reloadAtMs = performance.now() + credentialsReloadIntervalMs
+    const { systemClockOffset } = this.#client.config
+    this.#client = new S3Client({ ...this.#clientConfig, systemClockOffset })
+  }
+
+  execute(call: S3Call, signal: AbortSignal): Promise<S3Result> {
+    switch (call.kind) {
+      case 'put':
+        return this.#put(call.key, call.bytes, signal)
+      case 'putIf':
+        return this.#putIf(call, signal)
+      case 'get':
+        return this.#get(call.key, signal)
+      case 'list':
+        return this.#list(call.prefix, call.options, signal)
+      case 'delete':
+        return this.#delete(call.key, signal)
+    }
+  }
+
+  #address(key: string): { readonly Bucket: string; readonly Key: string } {
+    return { Bucket: this.#config.bucket, Key: this.#config.prefix + key }
+  }
+
+  async #put(key: string, bytes: Payload, signal: AbortSignal): Promise<S3Results['put']> {
+    const { storageClass } = this.#config
+    const input: PutObjectCommandInput = this.#address(key)
+    if (storageClass !== null) input.StorageClass = storageClass as StorageClass
+    if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
+    const usesCrc = bytes.length >= crcBytesMin && (await this.#probeOnce(signal))
+    await this.#write(
+      usesCrc ? putWithCrc32c(input, bytes, crc32c(bytes)) : putWithMd5(input, bytes),
+      signal,
+    )
+    return { bytes }
+  }
+
+  async #putIf(
+    { key, bytes, version }: S3Call & { readonly kind: 'putIf' },
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
+    // MinIO accepts If-Match for an object that does not exist.
+    if (version !== null && (await this.#get(key, signal)) === null) return false
+    const condition = version === null ? { IfNoneMatch: '*' } : { IfMatch: version }
+    try {
+      await this.#write(putWithMd5({ ...this.#address(key), ...condition }, bytes), signal)
+      return true
+    } catch (error) {
+      if (statusOf(error) === 412 || codeOf(error) === 'NoSuchKey') return false
+      throw error
+    }
+  }
+
+  async #write(command: PutObjectCommand, abortSignal: AbortSignal): Promise<void> {
+    const { ETag } = await this.#client.send(command, { abortSignal })
+    // A web server at a wrong endpoint may return 200 without storing anything.
+    if (ETag === undefined) throw invalidResponse()
+  }
+
+  async #get(key: string, abortSignal: AbortSignal): Promise<S3Results['get']> {
+    try {
+      const command = new GetObjectCommand(this.#address(key))
+      const { Body, ContentLength, ETag } = await this.#client.send(command, { abortSignal })
+      if (ETag === undefined || ContentLength === undefined) throw invalidResponse()
+      return { bytes: await readBody(Body as Readable, ContentLength), version: ETag }
+    } catch (error) {
+      if (codeOf(error) !== 'NoSuchKey') throw error
+      await this.#confirmBucket(abortSignal)
+      return null
+    }
+  }
+
+  async #list(prefix: string, options: ListOptions, abortSignal: AbortSignal): Promise<ObjectPage> {
+    const { Bucket, Key: Prefix } = this.#address(prefix)
+    const { page = null, startAfter, isShallow } = options
+    const command = new ListObjectsV2Command({
+      Bucket,
+      Prefix,
+      ...(page !== null && { ContinuationToken: page }),
+      ...(page === null &&
+        startAfter !== undefined &&
+        startAfter >= prefix && { StartAfter: this.#address(startAfter).Key }),
+      ...(isShallow === true && { Delimiter: '/' }),
+    })
+    const response = await this.#client.send(command, { abortSignal })
+    const { IsTruncated, NextContinuationToken = '', Contents = [], CommonPrefixes = [] } = response
+    const nextPage = IsTruncated === true ? NextContinuationToken : null
+    // An incomplete listing must not pass for a complete one, or a restore would miss manifests.
+    if (IsTruncated === undefined || (IsTruncated && (nextPage === '' || nextPage === page)))
+      throw invalidResponse()
+    // Storage consoles create folders as empty objects whose keys end with a slash.
+    const objects = Contents.map(({ Key = '' }) => Key).filter(key => !key.endsWith('/'))
+    const keys = [...objects, ...CommonPrefixes.map(entry => entry.Prefix ?? '')]
+    if (!keys.every(key => key.startsWith(Prefix))) throw invalidResponse()
+    return { keys: keys.map(key => key.slice(this.#config.prefix.length)).sort(), nextPage }
+  }
+
+  async #delete(key: string, abortSignal: AbortSignal): Promise<null> {
+    if (!this.#isBucketConfirmed) await this.#confirmBucket(abortSignal)
+    try {
+      await this.#client.send(new DeleteObjectCommand(this.#address(key)), { abortSignal })
+    } catch (error) {
+      if (codeOf(error) !== 'NoSuchKey') throw error
+    }
+    return null
+  }
+
+  /**
+   * A store may create a missing bucket on PUT, or report it as a missing object. Unlike HeadBucket,
+   * a listing works with a policy that is limited to the prefix.
+   */
+  async #confirmBucket(signal: AbortSignal): Promise<void> {
+    await this.#list('bucket-probe', {}, signal)
+    this.#isBucketConfirmed = true
+  }
+
+  #probeOnce(signal: AbortSignal): Promise<boolean> {
+    if (this.#verifiesCrc !== null) return this.#verifiesCrc
+    // The signal aborts if this attempt fails or hangs, and the next upload then probes again.
+    signal.throwIfAborted()
+    const forget = (): void => void (this.#verifiesCrc = null)
+    signal.addEventListener('abort', forget)
+    return (this.#verifiesCrc = this.#probeCrc(signal).then(isVerified => {
+      signal.removeEventListener('abort', forget)
+      return isVerified
+    }))
+  }
+
+  /**
+   * CRC-32C takes a fraction of the CPU time of MD5. Some stores reject it, ignore it, or store the
+   * framing as content, so it is used only if a wrong value fails and a correct one round-trips.
+   */
+  async #probeCrc(signal: AbortSignal): Promise<boolean> {
+    const key = `checksum-probe-${randomUUID()}`
+    const bytes = randomBytes(64)
+    const upload = async (crc: number): Promise<'stored' | 'mismatch' | 'unsupported'> => {
+      try {
+        await this.#write(putWithCrc32c(this.#address(key), bytes, crc), signal)
+        return 'stored'
+      } catch (error) {
+        if (checksumMismatch.test(codeOf(error))) return 'mismatch'
+        if (statusOf(error) === 0 || statusOf(error) === 429 || statusOf(error) > 501) throw error
+        return 'unsupported'
+      }
+    }
+    const isVerified =
+      (await upload(~crc32c(bytes))) === 'mismatch' &&
+      (await upload(crc32c(bytes))) === 'stored' &&
+      bytes.equals((await this.#get(key, signal))?.bytes ?? new Uint8Array())
+    await this.#delete(key, signal).catch((error: unknown) => {
+      // Uploads must work without the permission to delete. The sweeper reports that it is missing.
+      if (classifyFailure(error, this.#config).reason !== 'denied') throw error
+    })
+    return isVerified
+  }
+}
+
+async function readBody(body: Readable, sizeBytes: number): Promise<Payload> {
+  if (sizeBytes > objectBytesMax)
+    throw new S3Failure(
+      'corrupt',
+      `the object's ${sizeBytes} bytes exceed the limit of 1 GiB`,
+      'never',
+    )
+  const bytes = Buffer.allocUnsafeSlow(sizeBytes)
+  let at = 0
+  body.on('data', (piece: Buffer) => (at += piece.copy(bytes, at)))
+  await finished(body)
+  if (at !== sizeBytes) throw invalidResponse()
+  return bytes
+}

@@ -1,0 +1,40 @@
+import type {
+  ListOptions,
+  ObjectPage,
+  ObjectStoreFailure,
+  StoredObject,
+} from '@trimaran/common/object-store'
+
+/** Its buffer is transferred between the threads, so no other view may share it. */
+export type Payload = Uint8Array<ArrayBuffer>
+
+export type S3Call =
+  | { readonly kind: 'put'; readonly key: string; readonly bytes: Payload }
+  | {
+      readonly kind: 'putIf'
+      readonly key: string
+      readonly bytes: Payload
+      readonly version: string | null
+    }
+  | { readonly kind: 'get'; readonly key: string }
+  | { readonly kind: 'list'; readonly prefix: string; readonly options: ListOptions }
+  | { readonly kind: 'delete'; readonly key: string }
+
+export interface S3Results {
+  /** The call's payload, if its buffer can be reused. */
+  readonly put: { readonly bytes: Payload } | null
+  readonly putIf: boolean
+  readonly get: (StoredObject & { readonly bytes: Payload }) | null
+  readonly list: ObjectPage
+  readonly delete: null
+}
+
+export type S3Result = S3Results[keyof S3Results]
+
+export type ToWorker = (S3Call | { readonly kind: 'cancel' }) & { readonly id: number }
+
+export type Outcome =
+  | { readonly result: S3Result }
+  | { readonly reason: ObjectStoreFailure; readonly problem: string }
+
+export type FromWorker = Outcome & { readonly id: number }

@@ -1,0 +1,159 @@
+import { Worker } from 'node:worker_threads'
+import { siblingModuleUrl } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import type {
+  ListOptions,
+  ObjectPage,
+  ObjectStore,
+  StoredObject,
+} from '@trimaran/common/object-store'
+import type { S3StoreConfig } from '@trimaran/config/object-store-config'
+import { CallQueue } from '../call-queue.ts'
+import { checkKey, checkPrefix } from '../key-check.ts'
+import type { FromWorker, Outcome, Payload, S3Call, S3Results, ToWorker } from './s3-messages.ts'
+
+/** Three times the default number of uploads and downloads. Each request needs a connection. */
+const runningMax = 64
+const mebibyte = 1024 * 1024
+/** Reusing a few chunk-sized buffers avoids page faults, which cost more than the copy itself. */
+const spareBytesMax = 20 * mebibyte
+/** A worker that crashes at startup must not be restarted in a loop. */
+const restartBackoffMs = 1000
+
+/**
+ * An S3 bucket. The AWS SDK runs in a worker thread, so that loading it, TLS, checksums and XML
+ * parsing do not delay the broker's event loop.
+ */
+export class S3Store implements ObjectStore {
+  readonly location: string
+  readonly #config: S3StoreConfig
+  readonly #calls: CallQueue
+  readonly #pending = new Map<number, (outcome: Outcome) => void>()
+  readonly #spareBuffers: ArrayBuffer[] = []
+  #thread: Worker | { readonly failure: Outcome; readonly restartAtMs: number }
+  #lastId = 0
+
+  constructor(config: S3StoreConfig) {
+    this.location = `s3://${config.bucket}/${config.prefix}`
+    this.#config = config
+    this.#calls = new CallQueue(runningMax, config.timeoutMs)
+    // An upgrade may replace the worker's files before the first call.
+    this.#thread = this.#startWorker()
+  }
+
+  async put(key: string, parts: readonly Uint8Array[]): Promise<void> {
+    const spare = await this.#call('PUT', key, () => ({
+      kind: 'put',
+      key,
+      bytes: this.#concatenate(parts),
+    }))
+    if (spare === null || spare.bytes.length < mebibyte) return
+    this.#spareBuffers.push(spare.bytes.buffer)
+    while (totalBytes(this.#spareBuffers) > spareBytesMax) this.#spareBuffers.shift()
+  }
+
+  putIf(key: string, bytes: Uint8Array, version: string | null): Promise<boolean> {
+    return this.#call('PUT', key, () => ({
+      kind: 'putIf',
+      key,
+      bytes: new Uint8Array(bytes),
+      version,
+    }))
+  }
+
+  get(key: string): Promise<StoredObject | null> {
+    return this.#call('GET', key, () => ({ kind: 'get', key }))
+  }
+
+  list(prefix: string, options: ListOptions = {}): Promise<ObjectPage> {
+    return this.#call('LIST', prefix, () => ({ kind: 'list', prefix, options }))
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.#call('DELETE', key, () => ({ kind: 'delete', key }))
+  }
+
+  async close(): Promise<void> {
+    this.#calls.close()
+    // Termination waits for pending DNS lookups, which an outage can stall.
+    if (this.#thread instanceof Worker) void this.#thread.terminate()
+  }
+
+  /** The call is built when it leaves the queue, so that waiting uploads hold no second copy. */
+  async #call<C extends S3Call>(
+    verb: string,
+    key: string,
+    build: () => C,
+  ): Promise<S3Results[C['kind']]> {
+    if (verb === 'LIST') checkPrefix(key)
+    else checkKey(key)
+    const request = `${verb} ${this.location}${key}`
+    const outcome = await this.#calls.run(request, signal => this.#send(build, signal))
+    if ('result' in outcome) return outcome.result as S3Results[C['kind']]
+    throw new ObjectStoreError(outcome.reason, `${request} failed: ${outcome.problem}`)
+  }
+
+  async #send(build: () => S3Call, signal: AbortSignal): Promise<Outcome> {
+    const id = ++this.#lastId
+    try {
+      if (!(this.#thread instanceof Worker)) {
+        if (performance.now() < this.#thread.restartAtMs) return this.#thread.failure
+        this.#thread = this.#startWorker()
+      }
+      const [worker, call] = [this.#thread, build()]
+      worker.postMessage({ ...call, id }, 'bytes' in call ? [call.bytes.buffer] : [])
+      signal.addEventListener('abort', () =>
+        worker.postMessage({ kind: 'cancel', id } satisfies ToWorker),
+      )
+    } catch (error) {
+      // The process has run out of memory or threads.
+      return workerFailure(error)
+    }
+    return new Promise(resolve => this.#pending.set(id, resolve))
+  }
+
+  #concatenate(parts: readonly Uint8Array[]): Payload {
+    const sizeBytes = totalBytes(parts)
+    const bytes = new Uint8Array(this.#takeBuffer(sizeBytes), 0, sizeBytes)
+    let at = 0
+    for (const part of parts) {
+      bytes.set(part, at)
+      at += part.length
+    }
+    return bytes
+  }
+
+  #takeBuffer(sizeBytes: number): ArrayBuffer {
+    if (sizeBytes < mebibyte) return new ArrayBuffer(sizeBytes)
+    const at = this.#spareBuffers.findIndex(buffer => buffer.byteLength >= sizeBytes)
+    const [spare] = at === -1 ? [] : this.#spareBuffers.splice(at, 1)
+    // Chunks differ slightly in size, so rounding up lets the next one fit.
+    return spare ?? new ArrayBuffer(Math.ceil(sizeBytes / mebibyte) * mebibyte)
+  }
+
+  #startWorker(): Worker {
+    const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
+    const worker = new Worker(url, { name: 's3', execArgv: [], workerData: this.#config })
+    let failure = workerFailure('it exited')
+    worker.on('message', (message: FromWorker) => {
+      this.#pending.get(message.id)?.(message)
+      this.#pending.delete(message.id)
+    })
+    worker.on('error', error => (failure = workerFailure(error)))
+    worker.once('exit', () => {
+      this.#thread = { failure, restartAtMs: performance.now() + restartBackoffMs }
+      for (const resolve of this.#pending.values()) resolve(failure)
+      this.#pending.clear()
+    })
+    worker.unref()
+    return worker
+  }
+}
+
+const totalBytes = (parts: readonly { readonly byteLength: number }[]): number =>
+  parts.reduce((sum, part) => sum + part.byteLength, 0)
+
+const workerFailure = (cause: unknown): Outcome => ({
+  reason: 'unavailable',
+  problem: `the S3 client's thread failed (${String(cause)}) and will be restarted`,
+})

@@ -1,0 +1,77 @@
+/** The thread of `S3Store`. It imports no broker code, which would be loaded a second time. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parentPort, workerData } from 'node:worker_threads'
+import type { S3StoreConfig } from '@trimaran/config/object-store-config'
+import { S3Bucket } from './s3-bucket.ts'
+import { classifyFailure, S3Failure } from './s3-failures.ts'
+import type { FromWorker, S3Call, S3Result, ToWorker } from './s3-messages.ts'
+
+/** These hide brief faults. Callers retry for as long as an outage lasts. */
+const attemptsMax = 3
+const backoffMs = 100
+
+const config = workerData as S3StoreConfig
+const bucket = new S3Bucket(config)
+const running = new Map<number, AbortController>()
+
+async function attempt(call: S3Call, cancelled: AbortSignal): Promise<S3Result> {
+  const controller = new AbortController()
+  // The SDK ignores the signal while it waits for credentials.
+  const { promise: aborted, reject } = Promise.withResolvers<never>()
+  const abort = (): void =>
+    reject(
+      new S3Failure('timeout', "the request timed out; check the store's health", 'ifIdempotent'),
+    )
+  const timer = setTimeout(abort, config.attemptTimeoutMs)
+  cancelled.addEventListener('abort', abort)
+  try {
+    return await Promise.race([bucket.execute(call, controller.signal), aborted])
+  } catch (error) {
+    controller.abort()
+    throw error
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+/** The SDK's own retries do not cover response bodies, and would repeat a conditional PUT. */
+async function executeWithRetries(call: S3Call, signal: AbortSignal): Promise<S3Result> {
+  for (let count = 1; ; count++) {
+    try {
+      const result = await attempt(call, signal)
+      // The socket of a failed attempt may still refer to the buffer.
+      return call.kind === 'put' && count > 1 ? null : result
+    } catch (error) {
+      const failure = classifyFailure(error, config)
+      if (failure.reason === 'denied' || failure.reason === 'timeout') bucket.reloadCredentials()
+      // If a conditional PUT took effect, repeating it would report a conflict with itself.
+      const isRetriable =
+        failure.retry === 'always' || (failure.retry === 'ifIdempotent' && call.kind !== 'putIf')
+      if (!isRetriable || count === attemptsMax) throw failure
+      await sleep(backoffMs * count * (0.5 + Math.random()), undefined, { signal })
+    }
+  }
+}
+
+async function serve(id: number, call: S3Call): Promise<void> {
+  const controller = new AbortController()
+  running.set(id, controller)
+  try {
+    const result = await executeWithRetries(call, controller.signal)
+    const hasBytes = typeof result === 'object' && result !== null && 'bytes' in result
+    parentPort?.postMessage(
+      { id, result } satisfies FromWorker,
+      hasBytes ? [result.bytes.buffer] : [],
+    )
+  } catch (error) {
+    const { reason, message } = classifyFailure(error, config)
+    parentPort?.postMessage({ id, reason, problem: message } satisfies FromWorker)
+  } finally {
+    running.delete(id)
+  }
+}
+
+parentPort?.on('message', (message: ToWorker) => {
+  if (message.kind === 'cancel') running.get(message.id)?.abort()
+  else void serve(message.id, message)
+})
