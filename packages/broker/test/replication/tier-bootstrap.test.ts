@@ -1,0 +1,73 @@
+import { expect, test } from 'vitest'
+import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+
+const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
+
+test('a new replica copies only the tail, and detects duplicates as leader (KAFKA-15695)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1] })
+  await tiered.append(producer)
+  await tiered.change({ leader: 1 })
+  await tiered.fill(2)
+  await tiered.append()
+  await tiered.change({ replicas: [1, 2] })
+  expect(tiered.replica(2).log).toMatchObject({ logStartOffset: 11, logEndOffset: 12 })
+  await tiered.change({ leader: 2, isr: [1, 2] })
+  expect(await tiered.append(producer)).toMatchObject({
+    errorCode: 0,
+    baseOffset: 0,
+    logStartOffset: 0,
+  })
+  expect(tiered.leader.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 1 })
+  expect(tiered.leader.leaderEpochAt(0)).toBe(0)
+})
+
+test('a new replica waits for the store, but a clean election does not (S8)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.fill(1)
+  tiered.intercept = unavailable
+  await tiered.change({ replicas: [1, 2, 3], leader: 2 })
+  expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: 5 })
+  expect(tiered.replica(3).logEndOffset).toBe(0)
+  tiered.intercept = () => {}
+  await tiered.run(4000)
+  expect(tiered.replica(3).logEndOffset).toBe(6)
+})
+
+test('an unclean leader continues at the tiered end, with the recorded outcomes (S6)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1] })
+  await tiered.beginTransaction(7)
+  await tiered.beginTransaction(8)
+  await tiered.roll()
+  await tiered.endTransaction(7, false)
+  await tiered.endTransaction(8, true)
+  await tiered.run()
+  tiered.intercept = unavailable
+  await tiered.change({ leader: 2, replicas: [2], isr: [2], recovering: true })
+  expect(tiered.leader.role).toBe('offline')
+  tiered.intercept = () => {}
+  await tiered.run()
+  expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 0, lastStableOffset: 4 })
+  expect(tiered.leader.log.abortedTransactions(2, 4)).toEqual([{ producerId: 7, firstOffset: 0 }])
+})
+
+test.each(['leader', 'follower'])(
+  'a %s quarantines committed records that differ from the tier',
+  async role => {
+    await using tiered = await tieredPartition({ replicas: [1, 2] })
+    await tiered.append()
+    tiered.cluster.unreachable.add(2)
+    await tiered.change({ leader: 1, isr: [1] })
+    await tiered.append()
+    await tiered.change({ leader: 2, isr: [2], recovering: true })
+    await tiered.fill(1)
+    expect(tiered.replica(1).log).toMatchObject({ logStartOffset: 0, logEndOffset: 2 })
+    if (role === 'leader') await tiered.change({ leader: 1, isr: [1], recovering: true })
+    else tiered.cluster.unreachable.clear()
+    await tiered.run(4000)
+    expect(tiered.replica(1)).toMatchObject({ role, logStartOffset: 0, logEndOffset: 6 })
+    expect(tiered.cluster.events).toContainEqual({
+      phrase: 'committed records are lost',
+      fields: expect.objectContaining({ firstOffset: 1, endOffset: 2 }),
+    })
+  },
+)

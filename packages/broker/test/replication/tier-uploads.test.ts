@@ -1,0 +1,229 @@
+import { ClusterError } from '@trimaran/common'
+import { remoteEpochsMax } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import { describe, expect, test } from 'vitest'
+import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+
+const upTo = count => Array.from({ length: count }, (_, offset) => offset)
+const segmentBytes = 5 * 170
+
+describe('uploads', () => {
+  test('sealed segments are uploaded in pages, and then deleted on every replica', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(5)
+    await tiered.append()
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(25))
+    expect(tiered.remote).toMatchObject({
+      endOffset: 25,
+      segmentCount: 5,
+      sizeBytes: 5 * segmentBytes,
+    })
+    expect(tiered.localStarts).toEqual([25, 25, 25])
+    expect(await tiered.append()).toMatchObject({ logStartOffset: 0 })
+  })
+
+  test('an outage deletes nothing, is reported, and uploads resume (S5, Aiven 820)', async () => {
+    await using tiered = await tieredPartition()
+    tiered.intercept = unavailable
+    await tiered.fill(2)
+    const { tier } = tiered.manager
+    expect(tiered.localStarts).toEqual([0, 0, 0])
+    expect(tier.statusOf(tiered.name)).toMatchObject({ lagSegments: 2, lagBytes: 2 * segmentBytes })
+    expect(tier.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(3000)
+    expect(tier.context.monitor.problems).toContainEqual(
+      expect.objectContaining({ operation: 'upload', reason: 'unavailable' }),
+    )
+    tiered.intercept = () => {}
+    await tiered.run()
+    expect(tiered.localStarts).toEqual([10, 10, 10])
+    expect(tier.statusOf(tiered.name)).toMatchObject({ lagSegments: 0, pendingAgeMs: 0 })
+    expect(tier.context.monitor.problems.filter(each => each.operation === 'upload')).toEqual([])
+  })
+
+  test('an upload completes even if no attempt can store all of its chunks', async () => {
+    await using tiered = await tieredPartition({ properties: { 'remote.log.chunk.bytes': '1' } })
+    let puts = 0
+    tiered.intercept = (_, key) =>
+      key.endsWith('.chunk') && ++puts % 4 === 0 ? unavailable() : null
+    await tiered.fill(1)
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(5))
+  })
+
+  test('a commit with an unknown outcome deletes nothing, and is repeated unchanged', async () => {
+    await using tiered = await tieredPartition()
+    const { overrides } = tiered.cluster.controller
+    const proposed = []
+    overrides.commitRemoteLog = ({ log }) => {
+      proposed.push(log.manifestKey)
+      throw new ClusterError('RPC_TIMEOUT', 'no response')
+    }
+    await tiered.fill(1)
+    expect(tiered.localStarts).toEqual([0, 0, 0])
+    delete overrides.commitRemoteLog
+    await tiered.run()
+    expect(proposed.length).toBeGreaterThan(1)
+    expect([...new Set(proposed)]).toEqual([tiered.remote.manifestKey])
+  })
+
+  test('a deposed leader writes to other keys than its successor (Redpanda 3272)', async () => {
+    await using tiered = await tieredPartition()
+    const { promise, resolve } = Promise.withResolvers()
+    tiered.intercept = (method, key) =>
+      method === 'put' && key.includes('/manifests/') ? promise : null
+    await tiered.fill(1)
+    tiered.intercept = () => {}
+    await tiered.change({ leader: 2 })
+    const committed = tiered.remote
+    resolve()
+    await tiered.run()
+    expect(tiered.remote).toBe(committed)
+    expect(
+      [...tiered.bucket.objects.keys()].filter(key => key.includes('/manifests/')),
+    ).toHaveLength(2)
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(5))
+  })
+
+  test('a leader with other segment boundaries continues without a gap (Redpanda 1791)', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.append()
+    await tiered.roll([1])
+    await tiered.change({ leader: 2 })
+    await tiered.fill(1)
+    expect(await tiered.uploaded()).toMatchObject({ ranges: ['0-1', '1-6'], offsets: upTo(6) })
+  })
+
+  test('the first upload reaches the start of every follower', async () => {
+    await using tiered = await tieredPartition({ configs: { 'remote.storage.enable': 'false' } })
+    await tiered.fill(3)
+    tiered.replica(2).log.incrementLogStartOffset(10)
+    await tiered.append()
+    await tiered.configure({ 'remote.storage.enable': 'true' })
+    expect((await tiered.uploaded()).ranges).toEqual(['0-10', '10-15'])
+  })
+
+  test('an open transaction is not uploaded, and its abort is stored with it (Redpanda 5381)', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.beginTransaction(7)
+    await tiered.roll()
+    expect(tiered.remote).toBeUndefined()
+    await tiered.endTransaction(7, false)
+    await tiered.run()
+    expect((await tiered.uploaded()).aborted).toEqual([
+      [{ producerId: 7, firstOffset: 0, lastOffset: 1 }],
+    ])
+    expect(tiered.remote.abortedProducerIds).toEqual([7])
+  })
+
+  test.each([
+    ['a quiet topic (KAFKA-15047)', {}],
+    ['a timestamp in nanoseconds (KAFKA-20609)', { timestampMs: 2 ** 60 }],
+  ])('%s meets the recovery point, and leaves the disk by age', async (_, options) => {
+    await using tiered = await tieredPartition({
+      properties: { 'remote.log.recovery.point.ms': '4000' },
+      configs: { 'local.retention.bytes': '-1', 'local.retention.ms': '6000' },
+    })
+    await tiered.append(options)
+    await tiered.run(4000)
+    expect(tiered.remote.endOffset).toBe(1)
+    expect(tiered.leader.log.segmentCount).toBe(1)
+    expect(tiered.localStarts).toEqual([0, 0, 0])
+    await tiered.run(3000)
+    expect(tiered.localStarts).toEqual([1, 1, 1])
+  })
+
+  test('the copy quota limits uploads, and can be raised while they wait', async () => {
+    const key = 'remote.log.manager.copy.max.bytes.per.second'
+    await using tiered = await tieredPartition({ properties: { [key]: '10' } })
+    await tiered.fill(2)
+    expect(tiered.remote).toBeUndefined()
+    tiered.cluster.controller.commit([
+      { kind: 'config', resourceType: 'broker', resourceName: '', key, value: '100000' },
+    ])
+    await tiered.run()
+    expect(tiered.remote.endOffset).toBe(10)
+  })
+
+  test('remote.log.copy.disable stops uploads, and keeps the later records on disk', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(1)
+    await tiered.configure({ 'remote.log.copy.disable': 'true' })
+    await tiered.fill(1)
+    expect(tiered.remote.endOffset).toBe(5)
+    expect(tiered.localStarts).toEqual([5, 5, 5])
+  })
+
+  test('the metadata keeps only the newest leader epochs', async () => {
+    await using tiered = await tieredPartition({ replicas: [1] })
+    for (let epoch = 0; epoch < remoteEpochsMax + 2; epoch++) {
+      await tiered.append()
+      tiered.cluster.changePartition(tiered.topic, 0, { leader: 1 })
+    }
+    await tiered.roll()
+    expect(tiered.remote.epochs).toHaveLength(remoteEpochsMax)
+    expect(tiered.leader.endOffsetForEpoch(100)).toEqual({ epoch: 100, endOffset: 101 })
+    expect(tiered.leader.endOffsetForEpoch(0)).toEqual({ epoch: 0, endOffset: 2 })
+  })
+})
+
+describe('total retention', () => {
+  test('retention.bytes counts each committed segment once (KAFKA-17062)', async () => {
+    const configs = {
+      'retention.bytes': String(3 * segmentBytes),
+      'local.retention.bytes': String(2 * segmentBytes),
+    }
+    await using tiered = await tieredPartition({ configs })
+    await tiered.fill(2)
+    tiered.intercept = (method, key) =>
+      method === 'put' && key.includes('/manifests/') ? unavailable() : null
+    await tiered.fill(1)
+    await tiered.change({ leader: 2 })
+    expect(tiered.leader.logStartOffset).toBe(0)
+    tiered.intercept = () => {}
+    await tiered.fill(3)
+    expect(tiered.leader.logStartOffset).toBe(15)
+    expect((await tiered.uploaded()).ranges).toEqual(['15-20', '20-25', '25-30'])
+  })
+
+  test('retention.ms stops at the first segment with a recent record', async () => {
+    await using tiered = await tieredPartition({
+      configs: { 'retention.ms': '-1', 'local.retention.bytes': String(segmentBytes) },
+    })
+    await tiered.fill(1, { timestampMs: 1 })
+    await tiered.fill(1)
+    await tiered.fill(2, { timestampMs: 1 })
+    await tiered.configure({ 'retention.ms': '600000' })
+    expect(tiered.leader.logStartOffset).toBe(5)
+  })
+
+  test('expired records leave the disk during an outage (KAFKA-19952)', async () => {
+    await using tiered = await tieredPartition({ configs: { 'retention.ms': '8000' } })
+    await tiered.fill(1)
+    tiered.intercept = () => new Promise(() => {})
+    await tiered.fill(2)
+    await tiered.run(8000)
+    expect(tiered.leader.logStartOffset).toBe(15)
+    expect([1, 2, 3].map(id => tiered.replica(id).sizeBytes)).toEqual([0, 0, 0])
+  })
+
+  test('the start offset is committed first, and survives a failover (KAFKA-15352)', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(3)
+    tiered.intercept = unavailable
+    expect(await tiered.deleteRecords(7)).toEqual({ errorCode: errorCodes.NONE, lowWatermark: 7 })
+    await tiered.change({ leader: 2 })
+    expect(tiered.leader.logStartOffset).toBe(7)
+    tiered.intercept = () => {}
+    await tiered.run()
+    expect((await tiered.uploaded()).ranges).toEqual(['5-10', '10-15'])
+  })
+
+  test('DeleteRecords lets uploads continue after the manifest was lost', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.fill(1)
+    tiered.bucket.objects.delete(tiered.remote.manifestKey)
+    await tiered.fill(1)
+    expect(tiered.localStarts).toEqual([5, 5, 5])
+    await tiered.deleteRecords(5)
+    expect((await tiered.uploaded()).ranges).toEqual(['5-10'])
+  })
+})
