@@ -131,6 +131,23 @@ describe('uploads', () => {
     expect(tiered.localStarts).toEqual([1, 1, 1])
   })
 
+  test('a full disk is freed ahead of local retention, but only of uploaded records (S5)', async () => {
+    await using tiered = await tieredPartition({
+      replicas: [1],
+      configs: { 'local.retention.bytes': '-1' },
+    })
+    await tiered.fill(1)
+    await tiered.append()
+    tiered.intercept = unavailable
+    const { log } = tiered.leader
+    Object.defineProperty(log, 'room', { value: { ...log.room, isLow: true, state: 'full' } })
+    await tiered.run(10_000)
+    expect(tiered.localStarts).toEqual([5])
+    tiered.intercept = () => {}
+    await tiered.run()
+    expect(tiered.localStarts).toEqual([6])
+  })
+
   test('the copy quota limits uploads, and can be raised while they wait', async () => {
     const key = 'remote.log.manager.copy.max.bytes.per.second'
     await using tiered = await tieredPartition({ properties: { [key]: '10' } })

@@ -32,6 +32,8 @@ import { findDivergence } from './remote-epochs.ts'
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
+/** Limits the rate of small uploads while a replica stays full. */
+const fullDiskDelayMs = 5_000
 
 /**
  * Decides what the leader of one tiered partition uploads and expires, for one leader epoch. It
@@ -175,12 +177,23 @@ export class TieredLeader {
       return { baseOffset, endOffset: sealedEnd, producers: null }
     if (this.#checkpoint !== null && this.#checkpoint.endOffset <= baseOffset)
       this.#checkpoint = null
-    // The other half of the recovery point is for open transactions, the upload and retries.
-    if (this.pendingAgeMs >= this.#context.config().recoveryPointMs / 2)
+    if (this.#isActiveSegmentDue)
       this.#checkpoint ??= { endOffset: log.logEndOffset, producers: currentProducerSnapshot(log) }
     const checkpoint = this.#checkpoint
     if (checkpoint === null || checkpoint.endOffset > lastStableOffset) return null
     return endOffsetMin === Infinity ? null : { baseOffset, ...checkpoint }
+  }
+
+  get #isActiveSegmentDue(): boolean {
+    const { pendingAgeMs } = this
+    // The other half of the recovery point is for open transactions, the upload and retries.
+    if (pendingAgeMs >= this.#context.config().recoveryPointMs / 2) return true
+    // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
+    const partition = this.#partition
+    const { disks } = this.#replication
+    return (
+      pendingAgeMs >= fullDiskDelayMs && partition.replicas.some(id => disks.isFull(id, partition))
+    )
   }
 
   /**
