@@ -26,7 +26,12 @@ import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { fetchedBytes } from '@trimaran/log'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { selectReadReplica } from '../read-replica.ts'
-import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
+import type {
+  FetchPartition,
+  FetchRequest,
+  FetchResult,
+  HostedPartition,
+} from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
@@ -107,21 +112,20 @@ export const fetch = handler({
       responseMaxBytes,
       quotaBytes,
     )
-    const requestedWaitMs = Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs)
-    const maxWaitMs =
-      context.replicas.tier?.fetches.extendWait(plan.reads, requestedWaitMs) ?? requestedWaitMs
+    const planned: FetchRequest = {
+      maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
+      minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
+      maxBytes,
+      batchBytesMax: plan.batchBytesMax,
+      isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
+      allowFollower: context.header.apiVersion >= 11,
+      allowsRegions: connection.acceptsFileRegions === true,
+      partitions: plan.reads,
+    }
+    const tier = plan.hasRedirect ? null : context.replicas.tier
     let results = await context.replicas.reads.fetch(
-      {
-        maxWaitMs: plan.hasRedirect ? 0 : maxWaitMs,
-        minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
-        maxBytes,
-        batchBytesMax: plan.batchBytesMax,
-        isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
-        allowFollower: context.header.apiVersion >= 11,
-        allowsRegions: connection.acceptsFileRegions === true,
-        partitions: plan.reads,
-      },
-      context.connection,
+      tier?.fetches.extendWait(planned) ?? planned,
+      connection,
     )
     if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
       results = await withoutStaleResets(plan, results, context)

@@ -52,7 +52,7 @@ import type {
 } from './types.ts'
 import { DeletedTopics } from './maintenance/deleted-topics.ts'
 import { Housekeeping } from './maintenance/housekeeping.ts'
-import { compactNow, retentionStartOffset } from './maintenance/on-demand.ts'
+import { compactNow, expireNow } from './maintenance/on-demand.ts'
 import {
   findAllReplicas,
   findOneReplica,
@@ -540,12 +540,8 @@ export class ReplicaManager {
    * Applies retention to single records instead of whole segments. The leader deletes them on all
    * replicas.
    */
-  async expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
-    const partition = this.#table.get(topicId, number)
-    const offset = partition
-      ? await retentionStartOffset(partition, this.#context.clock.wallMs())
-      : 0
-    return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
+  expire(topicId: TopicId, partition: number, timeoutMs: number): Promise<DeleteRecordsResult> {
+    return expireNow(this.#context, this, { topicId, partition, timeoutMs })
   }
 
   /** Compacts the local replica at least up to `upTo`, ignoring the compaction thresholds. */

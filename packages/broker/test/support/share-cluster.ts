@@ -31,7 +31,7 @@ export async function shareCluster({ properties = {}, settings = {}, partitionCo
   return share
 }
 
-class ShareCluster {
+export class ShareCluster {
   constructor(cluster: TestCluster, topic) {
     this.cluster = cluster
     this.topic = topic

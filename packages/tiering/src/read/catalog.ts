@@ -11,7 +11,7 @@ import {
   type SegmentEntry,
 } from '../format/manifest.ts'
 import { BoundedMap } from './bounded-map.ts'
-import type { Downloads } from './downloads.ts'
+import { type Downloads, withSkipHint } from './downloads.ts'
 import { type ReadContext, type RemoteSource, sourceKey } from './source.ts'
 
 /** The part of `remote.log.cache.bytes` for manifests, pages and indexes. */
@@ -53,6 +53,13 @@ function findExtent(extents: readonly Extent[], offset: Offset): number {
     else return middle
   }
   return -1
+}
+
+/** A document that was copied to the wrong key passes its checksum. */
+function requireCoverage(entries: readonly Extent[], parent: Extent, location: string): void {
+  const { baseOffset, endOffset } = parent
+  if (findExtent(entries, baseOffset) < 0 || findExtent(entries, endOffset - 1) < 0)
+    throw corruptObject(location, `does not cover offsets ${baseOffset} to ${endOffset - 1}`)
 }
 
 /** Caches manifests, pages and indexes, and maps offsets to chunks. */
@@ -102,7 +109,12 @@ export class Catalog {
   }
 
   page(source: RemoteSource, page: PageEntry): Promise<Entries> {
-    return this.#document(page.key, source, () => readPage(this.#context.store, page))
+    const { store } = this.#context
+    return this.#document(page.key, source, async () => {
+      const segments = await withSkipHint(page, readPage(store, page))
+      requireCoverage(segments, page, store.location + page.key)
+      return segments
+    })
   }
 
   async index(source: RemoteSource, segment: SegmentEntry): Promise<readonly ChunkEntry[]> {
@@ -154,11 +166,8 @@ export class Catalog {
     const { store } = this.#context
     const key = indexKey(segment.key)
     return this.#downloads.request(key, source, async () => {
-      const index = await readIndex(store, segment)
-      // The index of another segment, copied to this key, would pass its checksum.
-      const bounds = [segment.baseOffset, segment.endOffset - 1]
-      if (bounds.some(offset => findExtent(index, offset) < 0))
-        throw corruptObject(store.location + key, 'does not cover the offsets of its segment')
+      const index = await withSkipHint(segment, readIndex(store, segment))
+      requireCoverage(index, segment, store.location + key)
       this.#indexes.set(key, index, keyBytes + (index.length + 1) * entryBytes)
       return index
     })

@@ -1,7 +1,7 @@
 import { TokenBucket } from '@trimaran/common'
 import { type Chunk, readChunk } from '../format/chunk.ts'
 import { catalogShare, type ChunkLocation } from './catalog.ts'
-import type { Downloads } from './downloads.ts'
+import { type Downloads, withSkipHint } from './downloads.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
 
 /**
@@ -111,7 +111,9 @@ export class ChunkCache {
       this.#admit()
     })
     try {
-      const chunk = await this.#downloads.request(key, source, () => readChunk(store, key, entry))
+      const chunk = await this.#downloads.request(key, source, () =>
+        withSkipHint(entry, readChunk(store, key, entry)),
+      )
       const sizeBytes = this.#chargeFor(entry.sizeBytes + chunk.aborted.length * abortedRangeBytes)
       const nowMs = clock.monotonicMs()
       this.#chunks.set(key, { chunk, sizeBytes, loadedMs: nowMs, usedMs: nowMs, isConsumed: false })

@@ -1,5 +1,6 @@
 import { type Offset, pause } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
+import type { Extent } from '../format/manifest.ts'
 import { BoundedMap } from './bounded-map.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
 
@@ -14,6 +15,20 @@ const allProblemsBytesMax = 1024 * problemBytes
 /** True if a retry may succeed without action by an operator. */
 export const isTransient = ({ reason }: ObjectStoreError): boolean =>
   reason === 'unavailable' || reason === 'timeout' || reason === 'throttled'
+
+const isAboutObject = ({ reason }: ObjectStoreError): boolean =>
+  reason === 'missing' || reason === 'corrupt'
+
+/** Adds to the error for a missing or corrupt object how to get past the offsets that it covers. */
+export async function withSkipHint<T>({ endOffset }: Extent, read: Promise<T>): Promise<T> {
+  try {
+    return await read
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError) || !isAboutObject(error)) throw error
+    const hint = `If it cannot be recovered, delete the records before offset ${endOffset}.`
+    throw new ObjectStoreError(error.reason, `${error.message} ${hint}`)
+  }
+}
 
 interface Download {
   readonly result: Promise<unknown>
@@ -109,8 +124,11 @@ export class Downloads {
     const problem = this.#problems.get(problemKey(source))
     if (problem === undefined) return
     // Reading another object does not show that a missing or corrupt one has been repaired.
-    const isAboutObject = problem.error.reason === 'missing' || problem.error.reason === 'corrupt'
-    if (isAboutObject && key !== problem.key && source.log.startOffset <= problem.startOffset)
+    if (
+      isAboutObject(problem.error) &&
+      key !== problem.key &&
+      source.log.startOffset <= problem.startOffset
+    )
       return
     this.#problems.delete(problemKey(source))
     const subject = { topicName: source.topicName, partition: source.log.partition }

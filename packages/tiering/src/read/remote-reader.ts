@@ -165,24 +165,30 @@ export class RemoteReader {
     return { kind: 'exhausted', offset: cursor.offset, emptyBatch: cursor.emptyBatch }
   }
 
+  /**
+   * Indexes are requested first and twice as far ahead as chunks, so that the downloads do not
+   * pause at the end of a segment.
+   */
   #readAhead(position: RemotePosition, from: Offset, sizeBytes: number): void {
     const { source } = position
+    const missingChunks: ChunkLocation[] = []
     let offset = from
-    let remainingBytes = sizeBytes
-    let mayDownload = true
+    let distanceBytes = 0
     for (let count = 0; count < readAheadChunksMax; count++) {
-      if (remainingBytes <= 0 || offset >= endOf(position)) return
+      if (distanceBytes >= 2 * sizeBytes || offset >= endOf(position)) break
       const target = this.#catalog.locate(source, offset)
-      // Continuing past a missing index lets the indexes of small segments load concurrently.
+      if ('entry' in target) {
+        const isWanted = distanceBytes < sizeBytes && target.entry.sizeBytes > 0
+        if (isWanted && this.#stateOf(source, target) === null) missingChunks.push(target)
+      } else if (this.#downloads.hasIdleSlot) this.#download(source, target)
       const extent = 'entry' in target ? target.entry : target.segment
-      const isEmpty = 'entry' in target && target.entry.sizeBytes === 0
-      if (!isEmpty && this.#stateOf(source, target) === null) {
-        mayDownload &&= this.#canPrefetch(target, readAheadShare)
-        if (mayDownload) this.#download(source, target)
-      }
-      if (extent === null) return
+      if (extent === null) break
       offset = extent.endOffset
-      remainingBytes -= extent.sizeBytes
+      distanceBytes += extent.sizeBytes
+    }
+    for (const chunk of missingChunks) {
+      if (!this.#canPrefetch(chunk, readAheadShare)) return
+      this.#download(source, chunk)
     }
   }
 

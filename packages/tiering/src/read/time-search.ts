@@ -38,7 +38,8 @@ export class TimeSearch {
   async run(): Promise<RecordPosition | null> {
     const { startOffset, retentionTimestampMs } = this.#source.log
     // No remote timestamp is larger, so a lookup of a recent time works during a store outage.
-    if (this.#isBetter(startOffset, retentionTimestampMs))
+    const isClamped = retentionTimestampMs === Number.MAX_SAFE_INTEGER
+    if (isClamped || this.#isBetter(startOffset, retentionTimestampMs))
       await this.#searchEntries(await this.#catalog.manifest(this.#source))
     return this.#best
   }

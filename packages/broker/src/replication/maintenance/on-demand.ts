@@ -1,7 +1,9 @@
 import { type Offset, pause } from '@trimaran/common'
-import { forEachBatch } from '@trimaran/protocol'
+import { errorCodes, forEachBatch } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
+import type { ReplicaManager } from '../replica-manager.ts'
+import type { DeleteRecordsRequest, DeleteRecordsResult } from '../types.ts'
 
 /** How often `compactNow` polls the high watermark. */
 const pollMs = 5
@@ -49,31 +51,48 @@ export async function compactNow(
   }
 }
 
+export async function expireNow(
+  context: ReplicationContext,
+  { reads, recordDeletions }: Pick<ReplicaManager, 'reads' | 'recordDeletions'>,
+  request: Omit<DeleteRecordsRequest, 'offset'>,
+): Promise<DeleteRecordsResult> {
+  const partition = context.table.get(request.topicId, request.partition)
+  const offset = partition ? await retentionStartOffset(context, reads, partition) : 0
+  if (offset === null) return { errorCode: errorCodes.KAFKA_STORAGE_ERROR, lowWatermark: -1 }
+  return recordDeletions.delete({ ...request, offset })
+}
+
 /**
  * Returns the log start offset that time-based and size-based retention would produce if it removed
  * individual records instead of segments. As with segments, at least `retention.bytes` remain.
+ * Returns null if tiered storage is unreadable.
  */
-export async function retentionStartOffset(
-  { log, highWatermark }: Partition,
-  nowWallMs: number,
-): Promise<Offset> {
-  const { retentionMs, retentionBytes, cleanupDelete } = log.config
-  let offset = log.logStartOffset
-  if (!cleanupDelete) return offset
+async function retentionStartOffset(
+  { clock, tier }: ReplicationContext,
+  reads: ReplicaManager['reads'],
+  partition: Partition,
+): Promise<Offset | null> {
+  const { log, highWatermark } = partition
+  const { retentionMs, retentionBytes } = partition.config.tiering ?? log.config
+  let offset = partition.logStartOffset
+  if (!log.config.cleanupDelete) return offset
   if (retentionMs >= 0) {
-    const firstRetained =
-      (await log.offsetForTimestampAsync(nowWallMs - retentionMs))?.offset ?? highWatermark
+    const cutoffWallMs = clock.wallMs() - retentionMs
+    const found = await (tier?.lookups.search(partition, cutoffWallMs) ??
+      log.offsetForTimestampAsync(cutoffWallMs))
+    if (found !== null && 'errorCode' in found) return null
+    const firstRetained = found?.offset ?? highWatermark
     offset = Math.min(highWatermark, Math.max(offset, firstRetained))
   }
   if (retentionBytes < 0) return offset
   const batches: { readonly endOffset: Offset; readonly sizeBytes: number }[] = []
   for (let at = offset; at < highWatermark;) {
-    const { records } = await log.fetchAsync(at, {
-      reader: 'replica',
-      maxBytes: readBytesMax,
-      endOffset: highWatermark,
-      minOneBatch: true,
-    })
+    const limits = { maxBytes: readBytesMax, endOffset: highWatermark, minOneBatch: true }
+    const records =
+      tier !== null && at < log.logStartOffset
+        ? await tier.fetches.readThrough(reads, partition, at)
+        : (await log.fetchAsync(at, { ...limits, reader: 'replica' })).records
+    if (records === null) return null
     // The log was truncated, compacted or trimmed during the read.
     if (records.length === 0) return offset
     forEachBatch(records, header => {

@@ -30,9 +30,10 @@ export class RemoteFetches {
   }
 
   /** Applies `remote.fetch.max.wait.ms`, unless that could delay a local partition. */
-  extendWait(parts: readonly FetchPartition[], maxWaitMs: number): number {
-    const areAllRemote = parts.every(part => this.#positionOfPart(part) !== null)
-    return areAllRemote ? Math.max(maxWaitMs, this.#context.config().fetchWaitMaxMs) : maxWaitMs
+  extendWait(request: FetchRequest): FetchRequest {
+    if (request.partitions.some(part => this.#positionOfPart(part) === null)) return request
+    const maxWaitMs = Math.max(request.maxWaitMs, this.#context.config().fetchWaitMaxMs)
+    return { ...request, maxWaitMs, minBytes: 1 }
   }
 
   /** Returns the local start offset instead of a fetch offset that no remote record follows. */
