@@ -35,6 +35,8 @@ export interface TierConfig {
 export interface TierContext {
   readonly brokerId: BrokerId
   readonly clusterId: string
+  /** The broker's static configuration, which has the defaults of topic configs. */
+  readonly properties: ReadonlyMap<string, string>
   /** Its timers are cancelled when the broker stops, so a `pause` then never ends. */
   readonly clock: Clock
   readonly random: Random

@@ -75,6 +75,7 @@ import { alterShareGroupOffsets } from './91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
+import { alterTier } from './32002-alter-tier.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
@@ -156,6 +157,7 @@ const brokerHandlers: readonly Handler[] = [
   describeProducers,
   listConfigResources,
   describeTopicPartitions,
+  alterTier,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

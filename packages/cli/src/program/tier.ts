@@ -1,6 +1,12 @@
 import { commandGroup, defineCommand } from './define-command.ts'
 import { clientOptions } from './options.ts'
 
+const ownershipOptions = {
+  '--dry-run': 'show what would change without changing it',
+  '-y, --yes': 'skip the confirmation prompt',
+  ...clientOptions,
+}
+
 export const tier = commandGroup('tier', 'inspect and manage tiered storage', [
   defineCommand('status', {
     description: 'show local and remote sizes, the upload lag, the recovery point and failures',
@@ -8,5 +14,16 @@ export const tier = commandGroup('tier', 'inspect and manage tiered storage', [
     options: clientOptions,
     examples: ['trimaran tier status', 'trimaran tier status orders'],
     load: async () => (await import('../commands/tier-status.ts')).status,
+  }),
+  defineCommand('take-over', {
+    description: 'become the only owner of inherited data, so that retention can delete it',
+    options: ownershipOptions,
+    examples: ['trimaran tier take-over --dry-run'],
+    load: async () => (await import('../commands/tier-ownership.ts')).takeOver,
+  }),
+  defineCommand('fork', {
+    description: 'give a cloned cluster its own tier, and leave the existing data to the original',
+    options: ownershipOptions,
+    load: async () => (await import('../commands/tier-ownership.ts')).fork,
   }),
 ])

@@ -3,13 +3,12 @@
  * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can repeat
  * it after a failure.
  */
-import { partitionKey } from '@trimaran/common'
+import { partitionKey, uuidPattern } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import {
   effectiveTopicConfig,
   emptyRemoteLog,
   isTieredTopic,
-  noConfigs,
   type RemoteLog,
   type Tier,
   type TopicImage,
@@ -38,6 +37,7 @@ export async function adopt(context: TierContext, tier: Tier): Promise<void> {
       if (!isAdopting(current) || current.inherited.some(({ id }) => id === sourceId)) return null
       return { ...current, inherited: [{ id: sourceId, isTakenOver: false }, ...current.inherited] }
     })
+    await warnAboutSuccessors(context, sourceId)
     const partitions = await listPartitions(context, sourceId)
     for (let at = 0; at < partitions.length; at += partitionsPerBatch) {
       const batch = partitions.slice(at, at + partitionsPerBatch)
@@ -95,6 +95,25 @@ async function findForgottenTier(context: TierContext): Promise<string | null> {
   )
 }
 
+/** A successor may be a fork that the recovered metadata lacks, or belong to another cluster. */
+async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {
+  const { store, logEvent } = context
+  for await (const tierId of listDirectories(store, '')) {
+    if (!uuidPattern.test(tierId) || tierId === context.image().tier?.id) continue
+    const location = `${store.location}${tierId}/`
+    try {
+      if ((await readOwner(store, tierId))?.inheritedIds.includes(sourceId) === true)
+        logEvent('warn', 'a later tier was not adopted; use trimaran restore to read it', {
+          location,
+        })
+    } catch (err) {
+      // Another cluster's tier must not keep this cluster's partitions offline.
+      if (!(err instanceof ObjectStoreError)) throw err
+      logEvent('warn', 'cannot read the owner of another tier', { location, err })
+    }
+  }
+}
+
 async function listPartitions(context: TierContext, sourceId: string): Promise<Partition[]> {
   const { topicsById, remoteLogs } = context.image()
   const topicIds = new Set(Array.from(remoteLogs.values(), log => log.topicId))
@@ -141,7 +160,12 @@ async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Prom
  * could expire most of the adopted records, so that becomes the local retention.
  */
 async function enableTiering(context: TierContext, topicName: string): Promise<void> {
-  const former = effectiveTopicConfig(context.image(), noConfigs, topicName, context.brokerId)
+  const former = effectiveTopicConfig(
+    context.image(),
+    context.properties,
+    topicName,
+    context.brokerId,
+  )
   const limit = (value: number): string =>
     String(Number.isSafeInteger(value) ? Math.max(value, -1) : -1)
   const changes = Object.entries({

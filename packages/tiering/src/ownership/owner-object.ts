@@ -30,8 +30,14 @@ export async function readOwner(store: ObjectStore, tierId: string): Promise<Sto
   const key = ownerKey(tierId)
   const object = await store.get(key)
   if (object === null) return null
-  const owner = decodeJson('owner', object.bytes, store.location + key) as Owner
-  return { ...owner, version: object.version }
+  try {
+    const owner = decodeJson('owner', object.bytes, store.location + key) as Owner
+    return { ...owner, version: object.version }
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error
+    const message = `${error.message} Alternatively, \`trimaran tier take-over\` replaces it.`
+    throw new ObjectStoreError(error.reason, message)
+  }
 }
 
 /** Some S3-compatible stores ignore the conditions, which would let two clusters both renew. */

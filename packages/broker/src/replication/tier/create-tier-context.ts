@@ -23,6 +23,7 @@ export function createTierContext(
   return {
     brokerId,
     clusterId: options.clusterId,
+    properties: options.properties,
     clock,
     random,
     store: options.store ?? unconfiguredStore(brokerId),

@@ -6,6 +6,7 @@ import {
   type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
+import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isOperational } from '@trimaran/tiering/operational-error'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
@@ -84,6 +85,7 @@ export class Tiering {
 
   start(): void {
     this.ownership.start()
+    new Sweeper(this.context, this.ownership).start()
     void this.#checkPeriodically()
   }
 

@@ -1,0 +1,18 @@
+/** AlterTier v0, a private API: forks the cluster's tier, or takes over the tiers that it uses. */
+import { privateApis } from '@trimaran/protocol'
+import { requireClusterAccess } from '../access/rules.ts'
+import { handleAlterTier } from '../replication/tier/alter-tier.ts'
+import { handler, type HandlerContext } from './handler.ts'
+
+const empty = { errorMessage: null, location: '', tierId: '', targets: [] }
+
+export const alterTier = handler({
+  api: privateApis.alterTier,
+  versions: { min: 0, max: 0 },
+  access: requireClusterAccess('alter'),
+  handle: async (request, context: HandlerContext) => ({
+    ...empty,
+    ...(await handleAlterTier(request, context)),
+  }),
+  errorResponse: (_request, errorCode) => ({ ...empty, errorCode }),
+})

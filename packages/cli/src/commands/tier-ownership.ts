@@ -1,0 +1,87 @@
+import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
+import { CliError, count } from '@trimaran/common/tool'
+import { duration } from '@trimaran/diagnostics/words'
+import { errorCodes, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
+import { confirm } from '@trimaran/terminal/confirm'
+import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientCommandOptions } from '../program/options.ts'
+import type { ConfirmOptions } from './strays.ts'
+
+type Options = ClientCommandOptions & ConfirmOptions
+type Operation = 'fork' | 'takeOver'
+type Plan = Pick<
+  IncomingResponseOf<typeof privateApis.alterTier>,
+  'location' | 'tierId' | 'targets'
+>
+
+/** Long enough for the broker to report a timeout of the object store. */
+const requestTimeoutMs = 180_000
+
+async function alterTier(
+  client: ClusterClient,
+  operation: Operation,
+  expectedTierId: string | null,
+): Promise<Plan> {
+  const connection = await client.anyBroker()
+  if (connection.versionOf(privateApis.alterTier) === null)
+    throw new CliError('This command needs a Trimaran cluster that supports tiered storage.')
+  const request = { operation, expectedTierId }
+  const response = await connection.request(privateApis.alterTier, request, requestTimeoutMs)
+  const { errorCode, errorMessage, location, tierId, targets } = response
+  if (errorCode === errorCodes.NONE) return { location, tierId, targets }
+  if (errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)
+    throw new CliError('This command needs ALTER on the cluster.')
+  throw new CliError(printable(errorMessage ?? outcomeText(errorCode, null)))
+}
+
+const describeFork = ({ location, tierId }: Plan): string[] => [
+  `A fork gives the cluster a new tier, and makes ${location}${tierId}/ read-only for it.`,
+  'No records are copied or deleted. If another cluster owns that tier, it can still delete',
+  'records that this one reads.',
+]
+
+const describeTakeover = ({ location, targets }: Plan): string[] => [
+  'A takeover makes this cluster the only owner of:',
+  ...targets.flatMap(({ tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }) => [
+    `  ${location}${tierId}/`,
+    ...(ownerAgeMs < 0 ? [] : [`    Its owner last renewed it ${duration(ownerAgeMs)} ago.`]),
+    ...(deletedTopicCount === 0
+      ? []
+      : [`    The objects of ${count(deletedTopicCount, 'deleted topic')} will be deleted.`]),
+    ...(unknownTopicCount === 0
+      ? []
+      : [`    The objects of ${count(unknownTopicCount, 'unknown topic')} will be kept.`]),
+  ]),
+  'Any other cluster that writes there stops uploading. This cluster will permanently delete old',
+  'backups and the records that its partitions do not contain, including those that expired here',
+  'and those that another cluster uploaded later.',
+]
+
+function run(operation: Operation, options: Options): Promise<void> {
+  const report = (isDone: boolean, plan: Plan, lines: readonly string[]): void =>
+    options.json === true
+      ? printJson({ isDone, ...plan })
+      : printLine(lines.map(line => printable(line)).join('\n'))
+
+  return withClient(options, async client => {
+    const plan = await alterTier(client, operation, null)
+    const isFork = operation === 'fork'
+    if (!isFork && plan.targets.length === 0)
+      return report(false, plan, ['The cluster already owns all of its tiered data.'])
+    const description = isFork ? describeFork(plan) : describeTakeover(plan)
+    if (options.dryRun === true) return report(false, plan, description)
+    for (const line of description) printNotice(printable(line))
+    if (options.yes !== true && !(await confirm(isFork ? 'Fork the tier?' : 'Take over?')))
+      throw new CliError('Nothing was changed.')
+    const result = await alterTier(client, operation, plan.tierId)
+    const summary = isFork
+      ? 'Forked the tier.'
+      : `Took over ${count(result.targets.length, 'tier')}.`
+    report(true, result, [`${summary} The cluster writes to ${result.location}${result.tierId}/.`])
+  })
+}
+
+export const fork = (options: Options): Promise<void> => run('fork', options)
+export const takeOver = (options: Options): Promise<void> => run('takeOver', options)

@@ -1,0 +1,216 @@
+/**
+ * Deletes objects in rounds. A round takes the metadata image, waits for a deletion permit, and then
+ * deletes what that image did not reference. Such an object is never referenced again, so a round
+ * is safe even if the broker is no longer the leader or the coordinator.
+ */
+import { partitionKey, pause, TokenBucket, type TopicId } from '@trimaran/common'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import { partitionOf, type RemoteLog } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { hasObjects, listDirectories } from '../format/discovery.ts'
+import { topicsPrefix } from '../format/keys.ts'
+import type { DeletionPermit } from '../ownership/deletion-permit.ts'
+import type { Ownership } from '../ownership/ownership.ts'
+import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
+
+/** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
+const requestsPerSecond = 200
+/** The period of complete listings, which find late PUTs. It is 21 hours by default. */
+const fullSweepRounds = 128
+/** This many transient failures without a successful request indicate an outage, and end the round. */
+const transientFailuresMax = 8
+const unknownKeysLoggedMax = 100
+
+interface Progress {
+  /** The sequence number and leader epoch at the last sweep. */
+  readonly sequence: number
+  readonly leaderEpoch: number
+  /** The sweeps since either changed. Each doubles the time until the next one. */
+  readonly idleSweeps: number
+  readonly dueRound: number
+  readonly fullSweepRound: number
+}
+
+type Task = () => Promise<void>
+
+const isTransient = (error: unknown): boolean =>
+  error instanceof ObjectStoreError &&
+  ['unavailable', 'timeout', 'throttled'].includes(error.reason)
+
+export class Sweeper {
+  readonly #context: TierContext
+  readonly #ownership: Ownership
+  readonly #requests: TokenBucket
+  /** Keyed by `partitionKey`, for the partitions that this broker leads. */
+  readonly #progress = new Map<string, Progress>()
+  readonly #unknownKeys = new Set<string>()
+  #tierIds = ''
+  #round = 0
+  #transientFailures = 0
+  #topicScanRound = 0
+
+  constructor(context: TierContext, ownership: Ownership) {
+    this.#context = context
+    this.#ownership = ownership
+    this.#requests = new TokenBucket(
+      requestsPerSecond,
+      requestsPerSecond,
+      context.clock.monotonicMs(),
+    )
+  }
+
+  start(): void {
+    void this.#run()
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#context.isStopped()) {
+      const permit = await this.#ownership.waitForDeletionPermit()
+      if (permit.tierIds.join() !== this.#tierIds) {
+        this.#tierIds = permit.tierIds.join()
+        this.#progress.clear()
+        this.#topicScanRound = 0
+      }
+      await this.#runTasks(this.#tasks(permit))
+      this.#round++
+    }
+  }
+
+  /** A failed task is repeated in the next round, and does not block the others. */
+  async #runTasks(tasks: Iterable<Task>): Promise<void> {
+    const { monitor, isStopped } = this.#context
+    let hasFailed = false
+    this.#transientFailures = 0
+    for (const task of tasks) {
+      if (isStopped() || this.#transientFailures === transientFailuresMax) return
+      try {
+        await task()
+      } catch (error) {
+        if (isStopped() && error instanceof ObjectStoreError) return
+        monitor.fail('delete', null, error)
+        hasFailed = true
+        if (isTransient(error)) this.#transientFailures++
+      }
+    }
+    if (!hasFailed) monitor.clear('delete', null)
+  }
+
+  *#tasks(permit: DeletionPermit): Generator<Task> {
+    const { brokerId, image } = this.#context
+    const { remoteLogs, deletedTieredTopics } = permit.image
+    const ports = {
+      store: this.#limitedStore(permit),
+      reportUnknown: (key: string) => this.#reportUnknown(key),
+    }
+    for (const key of this.#progress.keys()) if (!remoteLogs.has(key)) this.#progress.delete(key)
+    for (const [key, log] of remoteLogs) {
+      if (partitionOf(image(), log.topicId, log.partition)?.leader === brokerId)
+        yield () => this.#sweepIfDue(ports, permit, log)
+      else this.#progress.delete(key)
+    }
+    if (!this.#ownership.isCoordinator) return
+    for (const topicId of deletedTieredTopics.keys())
+      yield () => this.#sweepDeletedTopic(ports, permit, topicId)
+    if (this.#round >= this.#topicScanRound) yield () => this.#reportUnknownTopics(ports, permit)
+  }
+
+  async #sweepIfDue(ports: SweepPorts, permit: DeletionPermit, log: RemoteLog): Promise<void> {
+    const { topicId, partition, sequence } = log
+    const key = partitionKey(topicId, partition)
+    const leaderEpoch = partitionOf(permit.image, topicId, partition)?.leaderEpoch ?? 0
+    const round = this.#round
+    const last = this.#progress.get(key)
+    const isIdle = last?.sequence === sequence && last.leaderEpoch === leaderEpoch
+    if (isIdle && round < last.dueRound) return
+    const isFull = last === undefined || round >= last.fullSweepRound
+    const tailSequence = isFull ? 0 : last.sequence
+    try {
+      await sweepPartition(ports, {
+        log,
+        leaderEpoch,
+        ownTierId: permit.tier.id,
+        tierIds: permit.tierIds,
+        tailSequence,
+      })
+    } catch (error) {
+      // Another leader may have swept with a newer image, and deleted this manifest.
+      const isSuperseded = this.#context.image().remoteLogs.get(key)?.sequence !== sequence
+      const isMissing = error instanceof ObjectStoreError && error.reason === 'missing'
+      if (!isSuperseded || !isMissing || log.manifestKey === null) throw error
+      if ((await ports.store.get(log.manifestKey)) !== null) throw error
+      return
+    }
+    const idleSweeps = isIdle ? last.idleSweeps + 1 : 0
+    const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound
+    const dueRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
+    this.#progress.set(key, { sequence, leaderEpoch, idleSweeps, dueRound, fullSweepRound })
+  }
+
+  /** The topic is forgotten only by a round that finds nothing, which allows for late PUTs. */
+  async #sweepDeletedTopic(
+    ports: SweepPorts,
+    permit: DeletionPermit,
+    topicId: TopicId,
+  ): Promise<void> {
+    const context = this.#context
+    const prefixIn = (tierId: string): string => `${topicsPrefix(tierId)}${topicId}/`
+    let count = 0
+    for (const tierId of permit.tierIds.toReversed())
+      count += await sweepTopic(ports, prefixIn(tierId))
+    if (count > 0) return
+    // A later takeover must still know that these objects can be deleted.
+    for (const { id, isTakenOver } of permit.tier.inherited)
+      if (!isTakenOver && (await hasObjects(ports.store, prefixIn(id)))) return
+    const response = await context.controller.request('forgetTieredTopic', {
+      ...sender(context),
+      topicId,
+    })
+    requireAccepted(response, `forget the deleted topic ${topicId}`)
+  }
+
+  /** They may be the only copy of topics that `quorum recover` or a restore did not bring back. */
+  async #reportUnknownTopics({ store }: SweepPorts, permit: DeletionPermit): Promise<void> {
+    for (const tierId of permit.tierIds) {
+      for await (const topicId of listDirectories(store, topicsPrefix(tierId))) {
+        const { topicsById, deletedTieredTopics } = this.#context.image()
+        if (topicsById.has(topicId) || deletedTieredTopics.has(topicId)) continue
+        // Some stores keep listing a directory after its last object is deleted.
+        const prefix = `${topicsPrefix(tierId)}${topicId}/`
+        if (await hasObjects(store, prefix)) this.#reportUnknown(prefix)
+      }
+    }
+    this.#topicScanRound = this.#round + fullSweepRounds
+  }
+
+  #reportUnknown(key: string): void {
+    if (this.#unknownKeys.has(key) || this.#unknownKeys.size === unknownKeysLoggedMax) return
+    this.#unknownKeys.add(key)
+    const { logEvent, store } = this.#context
+    logEvent('warn', 'unknown objects in the tier are kept; delete them manually if unneeded', {
+      location: store.location + key,
+    })
+  }
+
+  /** Limits the request rate, and sends every deletion through the permit. */
+  #limitedStore(permit: DeletionPermit): ObjectStore {
+    const { clock, store } = this.#context
+    const limited = async <T>(request: () => Promise<T>): Promise<T> => {
+      this.#requests.take(1, clock.monotonicMs())
+      const waitMs = this.#requests.waitMs(clock.monotonicMs())
+      if (waitMs > 0) await pause(clock, waitMs)
+      const result = await request()
+      this.#transientFailures = 0
+      return result
+    }
+    return {
+      location: store.location,
+      get: key => limited(() => store.get(key)),
+      list: (prefix, options) => limited(() => store.list(prefix, options)),
+      delete: key => limited(() => permit.delete(key)),
+      put: (key, parts) => store.put(key, parts),
+      putIf: (key, bytes, version) => store.putIf(key, bytes, version),
+      close: () => store.close(),
+    }
+  }
+}

@@ -1,0 +1,128 @@
+/** The operations behind `trimaran tier fork` and `trimaran tier take-over`. */
+import { randomUuid } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { newTier, type Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { hasObjects, listDirectories } from '../format/discovery.ts'
+import { topicsPrefix } from '../format/keys.ts'
+import { TierError } from '../monitor.ts'
+import { Lease, OwnershipConflict } from './lease.ts'
+import { conflictKey, encodeOwner, type Owner, ownerKey, readOwner } from './owner-object.ts'
+import { activeTier, changeTier, updateAttemptsMax } from './tier-updates.ts'
+
+export interface TakeoverTarget {
+  readonly tierId: string
+  /** The time since its owner last wrote the owner object, or −1 if unknown. */
+  readonly ownerAgeMs: number
+  /** Topics that this cluster has deleted. Their objects will be deleted. */
+  readonly deletedTopicCount: number
+  /** Topics that this cluster does not know. Their objects are kept. */
+  readonly unknownTopicCount: number
+}
+
+const isMissingOrCorrupt = (error: unknown): boolean =>
+  error instanceof ObjectStoreError && (error.reason === 'missing' || error.reason === 'corrupt')
+
+/** The operator confirmed a plan for one tier, and a retried request must not fork twice. */
+function requireTier({ id }: Tier, expectedId: string): void {
+  if (id === expectedId) return
+  const message = `The cluster's tier is now ${id}, not ${expectedId}. See: trimaran tier status`
+  throw new TierError('controller', message)
+}
+
+/** Moves the cluster to a new tier, and makes all earlier ones read-only. Returns the new ID. */
+export async function forkTier(context: TierContext, expectedId: string): Promise<string> {
+  requireTier(activeTier(context), expectedId)
+  const id = randomUuid(context.random)
+  await changeTier(context, tier => {
+    if (tier.id === id) return null
+    requireTier(tier, expectedId)
+    const inherited = [...tier.inherited, tier].map(each => ({ id: each.id, isTakenOver: false }))
+    return { ...newTier(id), inherited }
+  })
+  return id
+}
+
+/** Lists the tiers that the cluster uses but does not own, oldest first. */
+export async function planTakeover(context: TierContext): Promise<TakeoverTarget[]> {
+  const tier = activeTier(context)
+  const isLost = await hasLostLease(context, tier)
+  const targets: TakeoverTarget[] = []
+  for (const { id, isTakenOver } of [...tier.inherited, { id: tier.id, isTakenOver: true }]) {
+    const owner = await readOwner(context.store, id).catch((error: unknown) => {
+      if (isMissingOrCorrupt(error)) return null
+      throw error
+    })
+    const isOwned = id === tier.id || (isTakenOver && owner?.tierId === tier.id)
+    if (isLost || !isOwned) targets.push(await describeTarget(context, id, owner))
+  }
+  return targets
+}
+
+async function hasLostLease(context: TierContext, tier: Tier): Promise<boolean> {
+  try {
+    await new Lease(context).check()
+    return false
+  } catch (error) {
+    if (!(error instanceof OwnershipConflict) && !isMissingOrCorrupt(error)) throw error
+  }
+  if (await hasObjects(context.store, `${tier.id}/`)) return true
+  throw new ObjectStoreError(
+    'misconfigured',
+    `${context.store.location}${tier.id}/ is empty, so there is nothing to take over. Check the ` +
+      'bucket and key prefix. If the data is lost, `trimaran tier fork` starts a new tier.',
+  )
+}
+
+async function describeTarget(
+  context: TierContext,
+  tierId: string,
+  owner: Owner | null,
+): Promise<TakeoverTarget> {
+  const { topicsById, deletedTieredTopics } = context.image()
+  let deletedTopicCount = 0
+  let unknownTopicCount = 0
+  for await (const topicId of listDirectories(context.store, topicsPrefix(tierId))) {
+    if (deletedTieredTopics.has(topicId)) deletedTopicCount++
+    else if (!topicsById.has(topicId)) unknownTopicCount++
+  }
+  const ownerAgeMs = owner === null ? -1 : Math.max(0, context.clock.wallMs() - owner.writtenWallMs)
+  return { tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }
+}
+
+/** Fences the previous owners before it allows deletions, so it can be repeated after a failure. */
+export async function takeOverTiers(
+  context: TierContext,
+  expectedId: string,
+): Promise<TakeoverTarget[]> {
+  requireTier(activeTier(context), expectedId)
+  const targets = await planTakeover(context)
+  if (targets.length === 0) return targets
+  const isTarget = (id: string): boolean => targets.some(({ tierId }) => tierId === id)
+  // The other cluster's manifests under a lost ID must not be mistaken for this one's in a restore.
+  const ownId = isTarget(expectedId) ? await forkTier(context, expectedId) : expectedId
+  const tier = activeTier(context)
+  requireTier(tier, ownId)
+  for (const { id, isTakenOver } of tier.inherited.filter(each => isTarget(each.id))) {
+    await fence(context, tier, id)
+    // This cluster may have written the marker. Another one rewrites it before deletions begin.
+    if (!isTakenOver) await context.store.delete(conflictKey(id))
+  }
+  await changeTier(context, current => {
+    requireTier(current, ownId)
+    return { ...current, inherited: current.inherited.map(({ id }) => ({ id, isTakenOver: true })) }
+  })
+  return targets
+}
+
+/** The write is conditional, so that it cannot complete late and undo a later takeover. */
+async function fence(context: TierContext, tier: Tier, inheritedId: string): Promise<void> {
+  const { store, random } = context
+  const key = ownerKey(inheritedId)
+  for (let attempt = 0; attempt < updateAttemptsMax; attempt++) {
+    const version = (await store.get(key))?.version ?? null
+    if (await store.putIf(key, encodeOwner(context, tier, randomUuid(random)), version)) return
+  }
+  const message = `Another cluster keeps rewriting ${store.location}${key}. Stop it and try again.`
+  throw new TierError('notOwner', message)
+}

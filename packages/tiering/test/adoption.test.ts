@@ -1,0 +1,152 @@
+import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
+import { describe, expect, test } from 'vitest'
+import { findNewestManifest } from '../src/format/discovery.ts'
+import { chunkKey } from '../src/format/keys.ts'
+import { readManifest } from '../src/format/manifest.ts'
+import { forkTier } from '../src/ownership/takeover.ts'
+import {
+  intervalMs,
+  outage,
+  type OwningCluster,
+  passThrough,
+  twoRoundsMs,
+  World,
+} from './support/owning-cluster.ts'
+
+async function withStaleCopy() {
+  const world = new World()
+  const cluster = await world.startCluster()
+  await cluster.uploadSegments(2)
+  return { world, cluster, stale: cluster.clone() }
+}
+
+async function recover(lost: OwningCluster, stale: OwningCluster): Promise<void> {
+  lost.isStopped = true
+  await stale.recover()
+  await stale.start().world.run(5 * intervalMs)
+}
+
+describe('adoption', () => {
+  test('finds the lost commits of all partitions, and deletes nothing', async () => {
+    const world = new World()
+    const cluster = await world.startCluster()
+    await cluster.createTopic('wide', 40)
+    await cluster.upload()
+    const stale = cluster.clone()
+    await cluster.uploadSegments(5)
+    for (let partition = 0; partition < 40; partition++)
+      await cluster.upload({ topic: 'wide', partition })
+    const keys = world.keys()
+    stale.brokers[0].onStoreCall = outage
+    await recover(cluster, stale)
+    expect(stale.tier.state).toBe('active')
+    expect([...stale.metadata.image.remoteLogs]).toEqual([...cluster.metadata.image.remoteLogs])
+    stale.interceptStore(passThrough)
+    await world.run(2 * twoRoundsMs)
+    expect(world.keys()).toEqual(keys)
+  })
+
+  test('waits for the right bucket, and survives a second recovery meanwhile', async () => {
+    const { cluster, stale } = await withStaleCopy()
+    await cluster.upload()
+    for (const broker of stale.brokers) broker.store = new MemoryObjectStore()
+    await recover(cluster, stale)
+    expect(stale.problems).toContain("has none of this cluster's objects")
+    await expect(stale.brokers[0].ownership.verify()).rejects.toThrow('still adopting')
+    const again = stale.clone()
+    await recover(stale, again)
+    expect(again.log()).toEqual(cluster.log())
+  })
+
+  test('finds a tier and a topic config that the metadata predate', async () => {
+    const world = new World()
+    await (await world.startCluster()).upload()
+    const cluster = await world.createCluster()
+    await cluster.metadata.topic('orders', [[1]], { 'retention.ms': '60000' })
+    const stale = cluster.clone()
+    await cluster.start().world.run(intervalMs)
+    await cluster.setTiered(true)
+    await cluster.upload()
+    await recover(cluster, stale)
+    expect(stale.tier.inherited).toEqual([{ id: cluster.tier.id, isTakenOver: false }])
+    expect(stale.log()).toEqual(cluster.log())
+    expect(Object.fromEntries(stale.metadata.image.configs.get('topic:orders'))).toMatchObject({
+      'remote.storage.enable': 'true',
+      'retention.ms': '-1',
+      'local.retention.ms': '60000',
+      'local.retention.bytes': '5000',
+    })
+  })
+
+  test('does not bring back the records of a disabled topic', async () => {
+    const { cluster } = await withStaleCopy()
+    await cluster.upload({ commits: false })
+    await cluster.setTiered(false)
+    const stale = cluster.clone()
+    await recover(cluster, stale)
+    expect(stale.tier.state).toBe('active')
+    expect(stale.log().manifestKey).toBeNull()
+  })
+
+  test('resets a log whose objects the lost metadata have deleted', async () => {
+    const { world, cluster, stale } = await withStaleCopy()
+    await cluster.setTiered(false)
+    await world.run(twoRoundsMs)
+    await recover(cluster, stale)
+    expect(stale.log()).toMatchObject({ sequence: 3, manifestKey: null, endOffset: 0 })
+    expect(stale.warnings).toEqual([expect.stringContaining('was deleted')])
+  })
+
+  test('reports a fork that the metadata lack', async () => {
+    const { world, cluster, stale } = await withStaleCopy()
+    const forkId = await forkTier(cluster.context, cluster.tier.id)
+    await world.run(intervalMs)
+    await cluster.upload()
+    await recover(cluster, stale)
+    expect(stale.log().sequence).toBe(2)
+    expect(stale.warnings).toEqual([expect.stringContaining(forkId)])
+  })
+})
+
+describe('the newest manifest', () => {
+  async function newestLog(cluster: OwningCluster) {
+    const tierIds = [...cluster.tier.inherited, cluster.tier].map(({ id }) => id)
+    return (await findNewestManifest(cluster.world.bucket, tierIds, cluster.log().topicId, 0))?.log
+  }
+
+  test("is not a deposed leader's", async () => {
+    const { cluster } = await withStaleCopy()
+    await cluster.upload({ records: 99, commits: false })
+    cluster.metadata.kill(1)
+    const committed = await cluster.upload()
+    expect(await newestLog(cluster)).toEqual(committed)
+  })
+
+  test('is the longest complete attempt of one leader', async () => {
+    const { world, cluster } = await withStaleCopy()
+    const attempts = []
+    for (const records of [50, 40, 30, 20, 10])
+      attempts.push(await cluster.upload({ records, commits: false }))
+    for (const attempt of attempts) {
+      expect(await newestLog(cluster)).toEqual(attempt)
+      const { segments } = await readManifest(world.bucket, attempt.manifestKey)
+      await world.bucket.delete(chunkKey(segments.at(-1).key, 0))
+    }
+  })
+
+  test('is not one that the original cluster wrote after a fork', async () => {
+    const { cluster, stale: fork } = await withStaleCopy()
+    await forkTier(fork.context, fork.tier.id)
+    await fork.brokers[0].ownership.verify()
+    await cluster.uploadSegments(3)
+    expect(await newestLog(fork)).toBeUndefined()
+    const own = await fork.upload()
+    expect(await newestLog(fork)).toEqual(own)
+  })
+
+  test('is not skipped if it is corrupt', async () => {
+    const { world, cluster } = await withStaleCopy()
+    await world.bucket.put(cluster.log().manifestKey, [])
+    await expect(newestLog(cluster)).rejects.toMatchObject({ reason: 'corrupt' })
+  })
+})
