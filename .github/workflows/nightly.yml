@@ -16,11 +16,11 @@ jobs:
       fail-fast: false
       matrix:
         # Not run here: kubernetes and wire need external tools (see CONTRIBUTING.md), and bench and
-        # more-bench need a dedicated machine.
+        # more-bench need a dedicated machine. The tiering stage skips its tests of real S3 servers.
         stages:
           - mutations
           - coverage-points group-seeds acls scale
-          - more-chaos operator disks bounds containers groups
+          - more-chaos operator disks tiering bounds containers groups
           - disk-seeds registry-seeds registry
           - old-clients apache-tools streams on-top migration import
           - tutorials images zookeeper more-console bench-tests

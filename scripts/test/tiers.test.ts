@@ -58,7 +58,7 @@ describe('retries', () => {
     const files = listStageFiles({
       files: [
         purePackages,
-        'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups}/**/*',
+        'test-cluster/{sim,checkers,chaos,hostile,upgrade,recipes,full-disk,groups,tiering}/**/*',
         'test-cluster/{security,compat/security}/**/*',
       ],
     })

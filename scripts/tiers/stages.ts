@@ -292,8 +292,8 @@ export const stages: readonly Stage[] = [
   {
     tier: 'ci',
     name: 'recovery',
-    about: 'backup and restore, quorum recovery, corruption and full disks',
-    files: ['test-cluster/{recipes,full-disk}/*', corruption],
+    about: 'backup and restore, quorum recovery, corruption, full disks and tiered storage',
+    files: ['test-cluster/{recipes,full-disk,tiering/quick}/*', corruption],
     except: [migration],
     usesBuiltPackage: true,
   },
@@ -498,6 +498,14 @@ export const stages: readonly Stage[] = [
     name: 'disks',
     about: 'multiple log directories: full, failed and replaced disks, and crashes during moves',
     files: ['test-cluster/disks/*'],
+  },
+  {
+    tier: 'extended',
+    name: 'tiering',
+    about: 'tiered storage on real S3 servers: small volumes, outages and restore',
+    files: ['test-cluster/tiering/*'],
+    usesBuiltPackage: true,
+    workers: 1,
   },
   {
     tier: 'extended',

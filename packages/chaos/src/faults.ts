@@ -33,6 +33,12 @@ const faultTable = {
   'kill-during-move': { remedy: 'start', mechanism: 'logDirs' },
   /** Like `kill-during-move`, with a power loss. */
   'cut-power-during-move': { remedy: 'start', mechanism: 'logDirs' },
+  /** Fails all of the node's requests to the object store. */
+  'fail-store': { remedy: 'repair-store', mechanism: 'store' },
+  /** Makes those requests time out, and take effect afterwards. */
+  'hang-store': { remedy: 'repair-store', mechanism: 'store' },
+  /** Delays those requests, throttles some, and loses or corrupts some responses. */
+  'flaky-store': { remedy: 'repair-store', mechanism: 'store' },
   /** Deletes partition directories. This fault and those below require a stopped node. */
   'remove-partitions': { remedy: 'start', mechanism: 'files' },
   /** Truncates segments to zero bytes. */
@@ -68,6 +74,8 @@ export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
 export const isFileFault = (name: string): name is Harm =>
   isFault(name) && mechanismOf(name) === 'files'
+export const isStoreFault = (name: string): boolean =>
+  isFault(name) && mechanismOf(name) === 'store'
 /** These faults can destroy data, so only a temporary cluster supports them. */
 export const isDestructive = (name: string): boolean =>
   isFault(name) && ['files', 'logDirs'].includes(mechanismOf(name))
@@ -82,4 +90,8 @@ export const routes = {
   'fill-disk': '/faults/full-disk',
   'cut-power': '/faults/power-cut',
   'fail-log-dir': '/faults/failed-log-dir',
+  'fail-store': '/faults/failed-store',
+  'hang-store': '/faults/hung-store',
+  'flaky-store': '/faults/flaky-store',
+  'repair-store': '/faults/repaired-store',
 } as const satisfies Partial<Record<Action, string>>

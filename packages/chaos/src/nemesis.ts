@@ -11,6 +11,7 @@ const remedyOrder: readonly Remedy[] = [
   'resume',
   'start',
   'repair-disk',
+  'repair-store',
   'repair-log-dir',
   'replace-log-dir',
 ]

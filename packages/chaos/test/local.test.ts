@@ -27,6 +27,7 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
   configure(['test.faults', 'true'])
   const switches = ['cut-power', 'fill-disk', 'kill', 'pause', 'slow-disk', 'stop']
   expect(can(null)).toEqual(switches)
+  configure(['test.faults', 'true'], ['remote.log.storage.system.enable', 'true'])
   const network = await LinkNetwork.open(state)
   expect(can(network)).toEqual(faults.filter(fault => !isDestructive(fault)).toSorted())
   network.close()

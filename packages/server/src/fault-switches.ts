@@ -1,6 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AsyncDisk, LogEvent, Random } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
 import { withIoErrors } from './failing-disk.ts'
+import { FaultyObjectStore, type StoreFault } from './faulty-object-store.ts'
 import type { NodeStorage } from './node-host.ts'
 import type { StorageOnDisk } from './node-storage.ts'
 import { isLoopback } from '@trimaran/runtime/addresses'
@@ -29,6 +31,7 @@ export class FaultSwitches {
   /** The disks that were online at startup, by their index in `log.dirs`. */
   readonly #disks = new Map<number, FaultyDisk>()
   readonly #failedIndexes = new Set<number>()
+  #objectStore: FaultyObjectStore | null = null
 
   constructor(options: FaultSwitchesOptions) {
     this.#options = options
@@ -55,6 +58,11 @@ export class FaultSwitches {
       close: () => storage.close(),
       abandon: () => storage.abandon(),
     }
+  }
+
+  wrapObjectStore(store: ObjectStore): ObjectStore {
+    this.#objectStore = new FaultyObjectStore(store, this.#options.random)
+    return this.#objectStore
   }
 
   #wrapDisk(index: number, disk: AsyncDisk, path: string): FaultyDisk {
@@ -117,11 +125,28 @@ export class FaultSwitches {
         this.#failedIndexes.add(index)
         return null
       }
+      case 'failed-store':
+        return this.#setStoreFault('failed')
+      case 'hung-store':
+        return this.#setStoreFault('hung')
+      case 'flaky-store':
+        return this.#setStoreFault('flaky')
+      case 'repaired-store':
+        return this.#setStoreFault(null)
       case 'power-cut':
         return this.#cutPower()
       default:
-        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1 or power-cut'
+        return 'unknown fault; use slow-disk?ms=300&mbPerSecond=30, full-disk, repaired-disk, failed-log-dir?index=1, failed-store, hung-store, flaky-store, repaired-store or power-cut'
     }
+  }
+
+  #setStoreFault(fault: StoreFault | null): string | null {
+    if (this.#objectStore === null) return 'the node has no object store; enable tiered storage'
+    const { logEvent } = this.#options
+    if (fault === null) logEvent('warn', 'injected object store fault cleared')
+    else logEvent('warn', 'fault injected: object store', { fault })
+    this.#objectStore.fault = fault
+    return null
   }
 
   #cutPower(): string | null {

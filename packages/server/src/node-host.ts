@@ -82,6 +82,7 @@ export interface NodeHostOptions {
   readonly faults?: PortFaults
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
+  readonly wrapObjectStore?: ((store: ObjectStore) => ObjectStore) | undefined
   /** See NodeConfig. */
   readonly foundingDelayMs?: number
   /**
@@ -121,7 +122,8 @@ export class NodeHost {
     const { config, logEvent } = options
     const host = await NodeHost.#open(options)
     try {
-      host.#objectStore = await openStore(options)
+      const store = await openStore(options)
+      host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
       host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })

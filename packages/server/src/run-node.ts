@@ -334,6 +334,7 @@ function openHost(
       fatalErrors.write = storage.flushOnFatalError
       return faults?.wrap(storage) ?? storage
     },
+    wrapObjectStore: faults?.wrapObjectStore.bind(faults),
     onFatal: die,
     reclaimsLeadership: true,
     foundingDelayMs: isAlone ? 0 : bootstrapDelayMs,

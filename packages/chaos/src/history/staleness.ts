@@ -11,6 +11,9 @@ export interface Staleness {
   readonly partition: string
 }
 
+/** This process deliberately rereads old records, so it is excluded too. */
+export const remoteConsumerProcess = 'remote-consumer'
+
 export function worstRealtimeLag(history: History): Staleness | null {
   const known = new Map<string, Map<number, number>>()
   const recordOffset = (partition: string, offset: number, at: number): void => {
@@ -44,6 +47,7 @@ export function worstRealtimeLag(history: History): Staleness | null {
   const lastSendAt = history.sends.reduce((last, { invokedAt }) => Math.max(last, invokedAt), 0)
   let worst: Staleness | null = null
   for (const { partition, records, invokedAt, process, stream } of history.polls) {
+    if (process === remoteConsumerProcess) continue
     const last = records.at(-1)
     if (last === undefined || history.finalStreams.get(partition) === stream) continue
     if (finalReaders.has(process) && invokedAt > lastSendAt) continue

@@ -2,10 +2,12 @@ import { ClusterClient, type ClientOptions, type ClientSecurity } from '@trimara
 import { Prng } from '@trimaran/common'
 import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
+import { remoteConsumerProcess } from '../history/staleness.ts'
 import { LoadCounters } from './counters.ts'
 import { GroupLoad, type GroupType } from './groups.ts'
 import { writePartition } from './partition-writer.ts'
 import { awaitLastStableOffsets, consumeContinuously, readAll } from './reading.ts'
+import { RemoteConsumer } from './tiered-topics.ts'
 import type { LoadTopic } from './topics.ts'
 import { TransactionWriter } from './transaction-writer.ts'
 
@@ -47,6 +49,7 @@ export class Load {
   readonly #clients: ClusterClient[] = []
   #transactionWriters: readonly TransactionWriter[] = []
   #groups: GroupLoad | null = null
+  #remoteConsumer: RemoteConsumer | null = null
   #writing: Promise<unknown> = Promise.resolve()
   #reading: Promise<unknown> = Promise.resolve()
   #stopWriting = false
@@ -108,11 +111,22 @@ export class Load {
       ...writers.flat(),
       ...this.#transactionWriters.map(writer => writer.run()),
     ])
-    this.#reading = Promise.all(readers)
+    this.#reading = Promise.all([...readers, this.#consumeRemote()])
     // `finish` awaits these promises and rethrows their errors. Avoid unhandled rejections until
     // then.
     this.#writing.catch(() => {})
     this.#reading.catch(() => {})
+  }
+
+  async #consumeRemote(): Promise<void> {
+    const { seed, file, recordsPerSecond } = this.#options
+    const topics = this.#options.topics.filter(({ isTiered }) => isTiered === true)
+    if (topics.length === 0) return
+    const process = remoteConsumerProcess
+    const client = this.#client(`chaos-${process}`)
+    const reading = { client, process, topics, file, counters: this.counters }
+    this.#remoteConsumer = new RemoteConsumer(reading, new Prng(seed), recordsPerSecond)
+    await this.#remoteConsumer.run(() => this.#stopReading)
   }
 
   #startGroups(): void {
@@ -171,6 +185,8 @@ export class Load {
       : new Set<string>()
     if (this.#groups !== null) onWait?.('the groups to catch up')
     const laggingGroups = (await this.#groups?.drain(client)) ?? []
+    if (this.#remoteConsumer !== null) onWait?.('uploads to catch up')
+    const laggingUploads = (await this.#remoteConsumer?.awaitUploads()) ?? []
     onWait?.('the final read')
     const unread = await readAll(reading, blockedPartitions)
     this.#stopReading = true
@@ -180,6 +196,8 @@ export class Load {
       ...(corruption === null ? [] : [corruption]),
       ...unread.map(partition => `${partition} could not be read to its end`),
       ...laggingGroups,
+      ...laggingUploads,
+      ...(this.#remoteConsumer?.problems ?? []),
       ...this.#transactionWriters.flatMap(writer => writer.inconclusiveReasons),
     ]
   }

@@ -7,6 +7,7 @@ export interface LoadTopic {
    * some are tombstones.
    */
   readonly compaction: Compaction | null
+  readonly isTiered?: boolean
 }
 
 export interface Compaction {

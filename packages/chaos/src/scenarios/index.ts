@@ -4,6 +4,7 @@ import { blackout, diskFull, powerLoss, slowDisk } from './disk.ts'
 import { leaderKill } from './leader-kill.ts'
 import { logDirs } from './log-dirs.ts'
 import { createMixScenario } from './mix.ts'
+import { objectStore } from './object-store.ts'
 import { operator } from './operator.ts'
 import { controllerPartition, oneWayPartition, partition, slowLinks } from './partition.ts'
 import { pause } from './pause.ts'
@@ -41,4 +42,5 @@ export const scenarios: readonly Scenario[] = [
   uncleanElection,
   operator,
   logDirs,
+  objectStore,
 ]

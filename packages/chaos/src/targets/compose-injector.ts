@@ -10,6 +10,7 @@ export function composeInjector(cluster: ComposeCluster): Injector {
     proxy: false,
     files: false,
     logDirs: false,
+    store: false,
     route: cluster.hasFaultRoutes,
   }
   // Docker can disconnect a container from its network, but cannot block individual links.

@@ -65,13 +65,16 @@ export class LocalTarget implements Target {
     this.#topics = topics
     this.#network = network
     this.nodes = cluster.nodeIds
-    const route = this.nodes.every(node => hasFaultRoutes(cluster.directory, node))
+    const isEnabled = (key: string): boolean =>
+      this.nodes.every(node => isEnabledOn(cluster.directory, node, key))
+    const route = isEnabled('test.faults')
     const supportedMechanisms = {
       signal: true,
       proxy: network !== null,
       route,
       files: files !== null,
       logDirs: route && logDirs !== null,
+      store: route && isEnabled('remote.log.storage.system.enable'),
     }
     this.can = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
   }
@@ -100,6 +103,10 @@ export class LocalTarget implements Target {
       case 'slow-disk':
       case 'repair-disk':
       case 'fill-disk':
+      case 'fail-store':
+      case 'hang-store':
+      case 'flaky-store':
+      case 'repair-store':
         return this.#post(node, routes[action])
       case 'cut-power':
         // The node dies before it responds.
@@ -190,14 +197,12 @@ export class LocalTarget implements Target {
   }
 }
 
-/**
- * Returns true if the node serves the fault routes, as with
- * `cluster up --override test.faults=true`.
- */
-function hasFaultRoutes(directory: string, node: number): boolean {
+/** Returns true if the node's config file enables the key, as `cluster up --override` does. */
+function isEnabledOn(directory: string, node: number, key: string): boolean {
   try {
     const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))
-    return /^\s*test\.faults\s*[=:]\s*true\s*$/m.test(decodeTextFile(settings))
+    const lines = decodeTextFile(settings).matchAll(/^\s*([\w.]+)\s*[=:]\s*true\s*$/gm)
+    return lines.some(([, name]) => name === key)
   } catch {
     return false
   }

@@ -1,4 +1,5 @@
 /** Selects and prepares the cluster that a chaos run injects faults into. */
+import { join } from 'node:path'
 import { withClient, type ClientSecurity } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
@@ -7,8 +8,9 @@ import { respawnSync } from '@trimaran/local-cluster/processes/processes'
 import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
-import { isDestructive, isFault, mechanismOf } from '@trimaran/chaos/faults'
+import { isDestructive, isFault, isStoreFault, mechanismOf } from '@trimaran/chaos/faults'
 import { groupSettings } from '@trimaran/chaos/load/groups'
+import { createBucket } from '@trimaran/chaos/load/tiered-topics'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import type { Progress } from '@trimaran/chaos/progress'
@@ -288,10 +290,11 @@ async function temporaryCluster(
   const logDirs = options.logDirs ?? scenario.logDirs ?? 1
   if (logDirs < 2 && scenario.needs.filter(isFault).map(mechanismOf).includes('logDirs'))
     throw new UsageError(`Scenario ${scenario.name} needs --log-dirs 2 or more.`)
-  const hasRoutes = mechanisms.includes('route') || mechanisms.includes('logDirs')
+  const isTiered = scenario.needs.some(isStoreFault)
+  const hasRoutes = isTiered || mechanisms.includes('route') || mechanisms.includes('logDirs')
   const settings = [
     ...Object.entries(hasRoutes ? { 'test.faults': 'true' } : {}),
-    ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
+    ...Object.entries(scenario.compacts === true || isTiered ? cleaningSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(options.groups === true ? groupSettings : {}),
     ...Object.entries(scenario.settings ?? {}),
@@ -316,7 +319,8 @@ async function temporaryCluster(
   try {
     announce(context, `temporary, ${count(nodes, 'node')} in ${directory}`, bootstrapServers)
     if (hint !== null) print(`          ${dim(hint)}`)
-    await progress.waitFor('the nodes to start', () => cluster.start(settings))
+    const tiering = Object.entries(isTiered ? createBucket(join(directory, 'bucket')) : {})
+    await progress.waitFor('the nodes to start', () => cluster.start([...tiering, ...settings]))
   } catch (error) {
     await stop(false)
     throw error

@@ -12,7 +12,8 @@ import {
 } from '@trimaran/chaos/load/groups'
 import { singleTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
 import { FaultEvents } from '@trimaran/chaos/fault-events'
-import { isFault, mechanismOf } from '@trimaran/chaos/faults'
+import { isFault, isStoreFault, mechanismOf } from '@trimaran/chaos/faults'
+import { withTiering } from '@trimaran/chaos/load/tiered-topics'
 import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
@@ -67,9 +68,10 @@ const isDemonstration = ({ scenario, duration }: ChaosRunOptions): boolean =>
 export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   const seconds =
     options.duration ?? defaultSeconds[isDemonstration(options) ? 'demonstration' : 'test']
-  validateOptions(options, seconds)
   const scenario =
     options.scenario === undefined ? defaultScenario : await loadScenario(options.scenario)
+  const isTiered = scenario.needs.some(isStoreFault)
+  validateOptions(options, seconds, isTiered)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
   const screen = new ChaosScreen(options.json === true ? process.stderr : process.stdout)
   const print = (line: string): void => screen.say(line)
@@ -82,7 +84,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
     topic,
     options.partitions,
     scenario.topicConfigs ?? {},
-  )
+  ).map(each => (isTiered ? withTiering(each) : each))
   const names = topics.map(({ name }) => name)
   let outcome: RunOutcome = 'notStarted'
   let stage: ChaosCluster | null = null
@@ -135,8 +137,10 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
 function validateOptions(
   { rate, groups, transactions, acks, report, history, ...options }: ChaosRunOptions,
   seconds: number,
+  hasRemoteConsumer: boolean,
 ): void {
-  const consumers = options.consumers + (groups === true ? groupTypes.length : 0)
+  const consumers =
+    options.consumers + Number(hasRemoteConsumer) + (groups === true ? groupTypes.length : 0)
   if (rate * seconds * (2 + consumers) > historyEntriesMax) {
     throw new UsageError(
       `${rate} records/s for ${seconds} s with ${count(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(historyEntriesMax / (2 + consumers))}.`,
