@@ -1,4 +1,4 @@
-import { type Outcome, isolatedEnvironment, run, Running, runOk } from './run.ts'
+import { type Outcome, isolatedEnvironment, run, Running, runOk, type RunOptions } from './run.ts'
 
 /** The path of a script that runs Apache Kafka's own tools: `SCRIPT tool kafka-topics ARGS…`. */
 const script = process.env['TRIMARAN_APACHE_KAFKA'] ?? ''
@@ -32,8 +32,14 @@ export const apacheOutcome = (name: string, args: readonly string[]): Promise<Ou
  * Starts a tool of another release, which the script takes from KAFKA_VERSION. Signals must reach
  * the JVM.
  */
-export const startApache = (version: string, name: string, args: readonly string[]): Running =>
+export const startApache = (
+  version: string,
+  name: string,
+  args: readonly string[],
+  options: RunOptions = {},
+): Running =>
   new Running(script, ['tool', name, ...args], {
+    ...options,
     env: { ...environment(), KAFKA_VERSION: version },
   })
 

@@ -62,6 +62,10 @@ export class NodeProcess {
     return this.#child !== null
   }
 
+  get pid(): number {
+    return must(this.#child?.pid, `the process of node ${this.nodeId}`)
+  }
+
   /** The outcome of the last process. */
   get exited(): Promise<ExitOutcome> {
     return this.#exited

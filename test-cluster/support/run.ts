@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly timeoutMs?: number
   readonly env?: NodeJS.ProcessEnv
   readonly cwd?: string
+  /** The caller reads `child.stdout`, which is then neither collected nor limited. */
+  readonly streamsStdout?: boolean
 }
 
 /** This is twice as long as a JVM takes to start on a busy machine. */
@@ -54,7 +56,8 @@ export class Running {
       this.child.once('close', code => resolve(code))
     })
     this.#exited.finally(() => children.delete(this.child)).catch(() => {})
-    this.child.stdout?.on('data', (chunk: Buffer) => this.#take(this.#stdout, chunk))
+    if (options.streamsStdout !== true)
+      this.child.stdout?.on('data', (chunk: Buffer) => this.#take(this.#stdout, chunk))
     this.child.stderr?.on('data', (chunk: Buffer) => this.#take(this.#stderr, chunk))
     // A write to a tool that has ended fails. Its exit code says why it ended.
     this.child.stdin?.on('error', () => {})
