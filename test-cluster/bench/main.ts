@@ -74,6 +74,11 @@ async function main(args: string[]): Promise<void> {
     process.exitCode = await run()
     return
   }
+  if (args.includes('--tiering')) {
+    // The other benchmarks do not need the AWS SDK.
+    process.exitCode = await (await import('./tiering/main.ts')).runTiering(args)
+    return
+  }
   if (args.includes('--ratios')) {
     process.exitCode = await runRatios(args, root, log)
     return

@@ -26,6 +26,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --readme             Run with --kafka, and then publish.
   --disks              Run the benchmark of multiple log directories instead.
   --registry           Run the benchmark of the schema registry instead.
+  --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
 Workloads:
