@@ -13,6 +13,7 @@ import { importCommand } from './program/import.ts'
 import { lab } from './program/lab.ts'
 import { perf } from './program/perf.ts'
 import { logDirs, reassign, rebalance } from './program/reassign.ts'
+import { restore } from './program/restore.ts'
 import { schemas } from './program/schemas.ts'
 import { completion, script, scripts } from './program/scripts.ts'
 import { acls, quotas, security, users } from './program/security.ts'
@@ -57,6 +58,7 @@ const commands: readonly CommandDefinition[] = [
   rebalance,
   reassign,
   strays,
+  restore,
   importCommand,
   dumpLog,
   completion,

@@ -81,6 +81,8 @@ const userOperations: ReadonlySet<Kind> = new Set([
   'alterConfigs',
   'updateFeatures',
   'alterPartitionReassignments',
+  'beginRestore',
+  'restoreMetadata',
   ...securityOperations,
 ])
 
@@ -388,6 +390,8 @@ export class Controller {
       case 'updateTier':
       case 'adoptRemoteLogs':
       case 'forgetTieredTopic':
+      case 'beginRestore':
+      case 'restoreMetadata':
         return decideTier(cluster, command)
       default:
         return decideSecurity(cluster, command.kind, command.request)

@@ -32,6 +32,7 @@ import {
   success,
 } from './cluster.ts'
 import { commonFormatVersion } from './format-version.ts'
+import { beginRestore, restoreMetadata } from './tier-restore.ts'
 
 type Request<K extends TierCall> = ControllerRequests[K]['request']
 /** The records to write, or the reason for a rejection. */
@@ -195,6 +196,10 @@ function dispatch(cluster: Cluster, { kind, request }: TierCommand): Result {
       return updateTier(image, request)
     case 'adoptRemoteLogs':
       return adoptRemoteLogs(image, request)
+    case 'beginRestore':
+      return beginRestore(cluster, request)
+    case 'restoreMetadata':
+      return restoreMetadata(cluster, request)
     case 'forgetTieredTopic':
       if (!image.deletedTieredTopics.has(request.topicId)) return []
       return [{ kind: 'deletedTieredTopic', topicId: request.topicId, name: null }]

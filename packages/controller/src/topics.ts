@@ -32,6 +32,7 @@ type Topics<Call extends { response: { topics: unknown } }> = Pick<Call['respons
 
 const noQuota: CountMutations = () => success
 const metadataTopic = '__cluster_metadata'
+const restoreInProgress = failure('POLICY_VIOLATION', 'Wait until the cluster has been restored.')
 
 type AssignmentPlan =
   | { readonly outcome: CallOutcome; readonly assignments?: undefined }
@@ -50,6 +51,7 @@ function checkName(
   if (cluster.image.topicsByName.has(name)) {
     return failure('TOPIC_ALREADY_EXISTS', `Topic '${name}' already exists.`)
   }
+  if (cluster.image.tier?.state === 'restoring') return restoreInProgress
   const [other] = cluster.index.collidingTopics(name)
   const collision = other ?? created.get(collisionKey(name))
   if (collision === undefined) return success
@@ -291,6 +293,7 @@ export function deleteTopics(
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
     const respond = (outcome: CallOutcome) => ({ ...outcome, name, topicId })
     if (!cluster.config.deleteTopicEnable) return respond(disabled)
+    if (cluster.image.tier?.state === 'restoring') return respond(restoreInProgress)
     if (!('id' in topic)) return respond(topic)
     if (duplicates.has(topic.id)) return respond(failure('INVALID_REQUEST', 'Duplicate topic.'))
     if (records.length + removalRecordCount(topic) > recordsPerOperationMax) {

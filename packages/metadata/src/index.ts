@@ -24,10 +24,12 @@ export * from './quota-precedence.ts'
 export { inResponseOrder } from './quota-entity-order.ts'
 export * from './records.ts'
 export * from './replica-states.ts'
+export { isRestorable } from './restorable-records.ts'
 export * from './security-records.ts'
 export * from './security-rules.ts'
 export {
   decodeSnapshot,
+  decodeSnapshotInSteps,
   encodeSnapshot,
   encodeSnapshotInSlices,
   snapshotRecords,

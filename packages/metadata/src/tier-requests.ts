@@ -2,12 +2,14 @@
 import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import {
   bool,
+  bytes,
   int,
   ints,
   list,
   message,
   nullable,
   text,
+  texts,
   word,
 } from '@trimaran/common/message-fields'
 import type { FieldsOf } from '@trimaran/common/message-fields'
@@ -85,6 +87,36 @@ export const tierCalls = {
   forgetTieredTopic: {
     number: 55,
     request: { ...broker, topicId: text<TopicId>(3) },
+    response: outcome,
+  },
+  /** Gives a new cluster a tier in state 'restoring'. Fails with POLICY_VIOLATION if it is not new. */
+  beginRestore: {
+    number: 56,
+    request: {
+      ...broker,
+      tierId: text(3),
+      inheritedIds: texts(4),
+      nextProducerId: int(5),
+      emptyTopicIds: texts<TopicId>(6),
+    },
+    response: outcome,
+  },
+  /** Adds what the metadata still lack. All `records` must satisfy `isRestorable`. */
+  restoreMetadata: {
+    number: 57,
+    request: {
+      ...broker,
+      tierId: text(3),
+      records: bytes(4),
+      topics: list(5, {
+        topicId: text<TopicId>(1),
+        name: text(2),
+        partitionCount: int(3),
+        replicationFactor: int(4),
+        leaderEpoch: int<LeaderEpoch>(5),
+        configs: list(6, { name: text(1), value: text(2) }),
+      }),
+    },
     response: outcome,
   },
 }

@@ -7,7 +7,15 @@ import {
 } from '@trimaran/common'
 import { ObjectStoreError, type ObjectStoreFailure } from '@trimaran/common/object-store'
 
-export type TierOperation = 'upload' | 'read' | 'bootstrap' | 'delete' | 'ownership' | 'backup'
+export type TierOperation =
+  | 'upload'
+  | 'read'
+  | 'bootstrap'
+  | 'delete'
+  | 'ownership'
+  | 'backup'
+  | 'prune'
+  | 'restore'
 
 /** Null stands for the whole cluster. */
 export type TierSubject = { readonly topicName: string; readonly partition: number } | null

@@ -76,6 +76,7 @@ import { deleteShareGroupOffsets } from './92-delete-share-group-offsets.ts'
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
+import { restoreCluster } from './32003-restore-cluster.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
@@ -158,6 +159,7 @@ const brokerHandlers: readonly Handler[] = [
   listConfigResources,
   describeTopicPartitions,
   alterTier,
+  restoreCluster,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

@@ -6,6 +6,8 @@ const operationTexts = new Map([
   ['upload', 'uploads to tiered storage'],
   ['read', 'reads from tiered storage'],
   ['bootstrap', 'replica bootstraps from tiered storage'],
+  ['prune', 'deletions of old backups'],
+  ['restore', 'restores from tiered storage'],
   ['delete', 'deletions from tiered storage'],
   ['ownership', 'ownership checks of tiered storage'],
   ['backup', 'backups to tiered storage'],

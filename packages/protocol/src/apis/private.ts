@@ -10,8 +10,9 @@
 import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
+import { restoreCluster } from './32003-restore-cluster.ts'
 
-export const privateApis = { describeEvents, describeNode, alterTier } as const
+export const privateApis = { describeEvents, describeNode, alterTier, restoreCluster } as const
 
 const privateKeyMin = 32_000
 

@@ -7,16 +7,19 @@ import {
   partitionOf,
 } from '@trimaran/metadata'
 import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
+import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isOperational } from '@trimaran/tiering/operational-error'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
 import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
+import type { Restores } from '@trimaran/tiering/restore/restores'
 import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
 import type { ReplicationContext } from '../context.ts'
 import { settleDeletions } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
 import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
+import { createBackups, createRestores } from './backup-ports.ts'
 import { createTierContext } from './create-tier-context.ts'
 import { applyLocalRetention } from './local-retention.ts'
 import { RemoteFetches } from './remote-fetches.ts'
@@ -59,6 +62,8 @@ export class Tiering {
   readonly fetches: RemoteFetches
   readonly lookups: RemoteLookups
   readonly bootstrap: ReplicaBootstrap
+  readonly backups: Backups
+  readonly restores: Restores
   readonly #replication: ReplicationContext
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
@@ -74,6 +79,8 @@ export class Tiering {
     this.#replication = replication
     this.#hooks = hooks
     this.ownership = new Ownership(context)
+    this.backups = createBackups(context, options, replication.table, this.ownership)
+    this.restores = createRestores(context, options, replication.table, hooks.refetch)
     this.reader = new RemoteReader(context)
     this.fetches = new RemoteFetches(this, replication.table, hooks.wakeReaders)
     this.lookups = new RemoteLookups(context, this.reader)
@@ -86,6 +93,7 @@ export class Tiering {
   start(): void {
     this.ownership.start()
     new Sweeper(this.context, this.ownership).start()
+    this.backups.start()
     void this.#checkPeriodically()
   }
 
@@ -213,6 +221,7 @@ export class Tiering {
       const isRetentionDue = nowMs >= retentionAtMs
       const { retentionCheckIntervalMs } = this.#replication.config
       if (isRetentionDue) retentionAtMs = nowMs + Math.min(taskIntervalMs, retentionCheckIntervalMs)
+      this.restores.check()
       this.#uploads.forgetResigned()
       this.bootstrap.forgetFinished()
       for (const partition of Array.from(this.#waiting)) this.#resume(partition)

@@ -1,0 +1,17 @@
+/**
+ * RestoreCluster v0, a private API: plans, starts and monitors `trimaran restore`. It needs ALTER on
+ * the cluster, which also allows creating any ACL.
+ */
+import { emptyBytes } from '@trimaran/common'
+import { privateApis } from '@trimaran/protocol'
+import { requireClusterAccess } from '../access/rules.ts'
+import { handleRestore } from '../replication/tier/restore-requests.ts'
+import { handler, type HandlerContext } from './handler.ts'
+
+export const restoreCluster = handler({
+  api: privateApis.restoreCluster,
+  versions: { min: 0, max: 0 },
+  access: requireClusterAccess('alter'),
+  handle: (request, context: HandlerContext) => handleRestore(request, context),
+  errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, result: emptyBytes }),
+})

@@ -1,0 +1,50 @@
+import { formatBytes } from '@trimaran/common/format'
+import type { RestoredTopic, RestoreReport } from '@trimaran/common/restore-report'
+import { count } from '@trimaran/common/tool'
+import { printLine, printWarning, table } from '@trimaran/terminal/output'
+
+/** These have 50 partitions each, most of them empty. */
+const coordinatorTopics: ReadonlySet<string> = new Set([
+  '__consumer_offsets',
+  '__share_group_state',
+])
+
+const formatTime = (timeMs: number | null): string =>
+  timeMs === null ? 'never' : new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z')
+
+function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number)[][] {
+  if (coverage === 'none' || coverage === 'excluded') return []
+  return partitions
+    .filter(({ sizeBytes }) => sizeBytes > 0 || !coordinatorTopics.has(name))
+    .map(each => [
+      name,
+      each.partition,
+      coverage,
+      each.startOffset,
+      each.endOffset,
+      formatBytes(each.sizeBytes, 'table'),
+      formatTime(each.uploadTimeMs),
+    ])
+}
+
+export function printRestoreReport(report: RestoreReport): void {
+  const { topics } = report
+  printLine(`Cluster ${report.sourceClusterId}, tier ${report.sourceTierId} in ${report.location}`)
+  const contents = [
+    count(topics.length, 'topic'),
+    count(report.aclCount, 'ACL'),
+    count(report.userCount, 'user'),
+  ]
+  printLine(`Metadata as of ${formatTime(report.metadataTimeMs)}: ${contents.join(', ')}`)
+  const rows = topics.flatMap(rowsOf)
+  if (rows.length > 0)
+    printLine(
+      `\n${table(['TOPIC', 'PARTITION', 'SOURCE', 'START', 'END', 'SIZE', 'UPLOADED'], rows)}\n`,
+    )
+  const labels = { none: 'Not covered (neither tiered nor compacted)', excluded: 'Excluded' }
+  for (const [coverage, label] of Object.entries(labels)) {
+    const names = topics.filter(topic => topic.coverage === coverage).map(({ name }) => name)
+    if (names.length > 0) printLine(`${label}, and restored without records: ${names.join(', ')}`)
+  }
+  for (const warning of report.warnings) printWarning(warning)
+}

@@ -1,0 +1,165 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { queryAllNodes } from '@trimaran/admin/every-node'
+import {
+  type ClusterClient,
+  ConnectionError,
+  type KafkaConnection,
+  latest,
+  listOffsets,
+  outcomeText,
+} from '@trimaran/client'
+import { formatBytes } from '@trimaran/common/format'
+import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
+import { CliError, count } from '@trimaran/common/tool'
+import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
+import { printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/terminal/with-client'
+import type { ClientCommandOptions } from '../program/options.ts'
+import { ProgressLine } from './progress-line.ts'
+import { printRestoreReport } from './restore-report.ts'
+
+interface RestoreOptions extends ClientCommandOptions {
+  readonly dryRun?: boolean
+  readonly tier?: string
+  readonly excludeTopic: readonly string[]
+  readonly maxReplicationFactor?: number
+  readonly allowNoAuthorizer?: boolean
+}
+
+/** A broker reads a manifest for each partition, which takes about a minute per 10,000. */
+const planTimeoutMs = 30 * 60_000
+const pollIntervalMs = 250
+
+type Request = Partial<RequestOf<typeof privateApis.restoreCluster>>
+
+async function send(
+  broker: KafkaConnection,
+  action: string,
+  request: Request = {},
+): Promise<unknown> {
+  if (broker.versionOf(privateApis.restoreCluster) === null)
+    throw new CliError(
+      `${broker.host}:${broker.port} is not a Trimaran broker that supports restores.`,
+    )
+  const defaults = {
+    tierId: null,
+    excludedTopics: [],
+    maxReplicationFactor: 0,
+    allowNoAuthorizer: false,
+    emptyTopicIds: [],
+  }
+  const timeoutMs = action === 'progress' ? undefined : planTimeoutMs
+  const { errorCode, errorMessage, result } = await broker.request(
+    privateApis.restoreCluster,
+    { ...defaults, ...request, action },
+    timeoutMs,
+  )
+  if (errorCode !== errorCodes.NONE)
+    throw new CliError(errorMessage ?? outcomeText(errorCode, null))
+  return JSON.parse(new TextDecoder().decode(result))
+}
+
+const readProgress = (broker: KafkaConnection): Promise<RestoreProgress> =>
+  send(broker, 'progress') as Promise<RestoreProgress>
+
+/** The brokers do the work, so running the command again only waits for a restore in progress. */
+export async function restore(options: RestoreOptions): Promise<void> {
+  await withClient(options, async client => {
+    const broker = await client.anyBroker()
+    const isDryRun = options.dryRun === true
+    const mustBegin = !isDryRun && (await readProgress(broker)).state !== 'restoring'
+    if (mustBegin) await requireEmptyTopics(client)
+    const { tierId, report } = (await send(broker, 'plan', {
+      tierId: options.tier ?? null,
+      excludedTopics: [...options.excludeTopic],
+      maxReplicationFactor: options.maxReplicationFactor ?? 0,
+      allowNoAuthorizer: options.allowNoAuthorizer === true,
+    })) as { tierId: string; report: RestoreReport }
+    if (options.json !== true) printRestoreReport(report)
+    else if (isDryRun) printJson({ isDone: false, ...report })
+    if (report.blockers.length > 0) throw new CliError(report.blockers.join('\n'))
+    if (isDryRun) return
+    if (mustBegin) {
+      // Planning may have taken minutes.
+      const empty = await requireEmptyTopics(client)
+      await send(broker, 'begin', { tierId, emptyTopicIds: [...empty.keys()] })
+      if (empty.size > 0)
+        printNotice(`Deleted the new cluster's empty topics: ${[...empty.values()].join(', ')}`)
+    }
+    printNotice('Restoring. The brokers continue if this command ends; run it again to wait.')
+    await waitForBrokers(client)
+    await waitForLeaders(client)
+    if (options.json === true) return printJson({ isDone: true, ...report })
+    printLine(`Restored ${count(report.topics.length, 'topic')}.`)
+    printLine(
+      "Retention frees none of the old cluster's objects until you run: trimaran tier take-over",
+    )
+  })
+}
+
+/** Lists the topics that the caller may describe, once all their partitions have a leader. */
+async function servedTopics(client: ClusterClient) {
+  const topics = []
+  for (const { name, topicId, partitions } of (await client.metadata(null)).topics) {
+    if (name === null) continue
+    const ends = await listOffsets(
+      client,
+      name,
+      partitions.map(each => each.partitionIndex),
+      latest,
+    )
+    topics.push({ name, topicId, hasRecords: [...ends.values()].some(end => end > 0) })
+  }
+  return topics
+}
+
+/** Returns the names by ID. Clients and the schema registry create topics without writing to them. */
+async function requireEmptyTopics(client: ClusterClient): Promise<Map<string, string>> {
+  const names = new Map<string, string>()
+  for (const { name, topicId, hasRecords } of await servedTopics(client)) {
+    if (hasRecords) {
+      throw new CliError(
+        `A restore needs a new cluster, but topic ${name} has records. Nothing was changed. Start a ` +
+          'cluster with empty data directories, and keep clients away from it until it is restored.',
+      )
+    }
+    names.set(topicId, name)
+  }
+  return names
+}
+
+async function waitForLeaders(client: ClusterClient): Promise<void> {
+  try {
+    await servedTopics(client)
+  } catch (error) {
+    if (!(error instanceof ConnectionError)) throw error
+    throw new CliError(
+      `The restore is complete, but ${error.message}. Check trimaran cluster status.`,
+    )
+  }
+}
+
+async function waitForBrokers(client: ClusterClient): Promise<void> {
+  const line = new ProgressLine()
+  const reported = new Set<string>()
+  for (;;) {
+    const { answers } = await client.retry(() => queryAllNodes(client, readProgress))
+    const all = [...answers.values()]
+    if (all.length > 0 && all.every(({ state }) => state === 'restored')) return line.clear()
+    for (const [nodeId, { problem }] of answers) {
+      if (problem === null || reported.has(problem)) continue
+      reported.add(problem)
+      line.clear()
+      printWarning(`Broker ${nodeId} is retrying: ${problem}`)
+    }
+    const sum = (field: 'loadedBytes' | 'totalBytes'): string =>
+      formatBytes(
+        all.reduce((bytes, each) => bytes + each[field], 0),
+        'prose',
+      )
+    line.update(
+      `Loaded ${sum('loadedBytes')} of ${sum('totalBytes')} into the replicas of compacted topics`,
+    )
+    await sleep(pollIntervalMs)
+  }
+}

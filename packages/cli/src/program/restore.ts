@@ -1,0 +1,16 @@
+import { defineCommand, repeatable, wholeNumber } from './define-command.ts'
+import { clientOptions } from './options.ts'
+
+export const restore = defineCommand('restore', {
+  description: 'restore a lost cluster from its tiered storage bucket into a new, empty cluster',
+  options: {
+    '--dry-run': 'show how far each partition reaches and which topics are not covered',
+    '--tier <id>': 'the tier to restore, if the bucket has several clusters',
+    '--exclude-topic <name>': repeatable('create this topic without its records'),
+    '--max-replication-factor <count>': wholeNumber('use fewer replicas in a smaller cluster', 1),
+    '--allow-no-authorizer': 'restore a cluster that enforced ACLs into one that does not',
+    ...clientOptions,
+  },
+  examples: ['trimaran restore --dry-run', 'trimaran restore'],
+  load: async () => (await import('../commands/restore.ts')).restore,
+})

@@ -1,0 +1,42 @@
+/** What `trimaran restore` finds in the bucket. Brokers send it as JSON. */
+export interface RestoreReport {
+  readonly location: string
+  readonly sourceTierId: string
+  readonly sourceClusterId: string
+  /** When the metadata were backed up. */
+  readonly metadataTimeMs: number
+  readonly aclCount: number
+  readonly userCount: number
+  readonly topics: readonly RestoredTopic[]
+  readonly warnings: readonly string[]
+  /** The reasons why this cluster cannot restore it. */
+  readonly blockers: readonly string[]
+}
+
+export interface RestoredTopic {
+  readonly id: string
+  readonly name: string
+  readonly replicationFactor: number
+  /** Records stay in the bucket if `tiered`, and are downloaded if `backup`. Others are lost. */
+  readonly coverage: 'tiered' | 'backup' | 'excluded' | 'none'
+  readonly partitions: readonly RestoredPartition[]
+}
+
+export interface RestoredPartition {
+  readonly partition: number
+  readonly startOffset: number
+  /** Markers for the transactions that are open here are appended after it. */
+  readonly endOffset: number
+  readonly sizeBytes: number
+  /** Null if nothing was uploaded. */
+  readonly uploadTimeMs: number | null
+}
+
+/** One broker's view of a restore. */
+export interface RestoreProgress {
+  readonly state: 'new' | 'restoring' | 'restored'
+  readonly loadedBytes: number
+  readonly totalBytes: number
+  /** Why the restore does not advance. The broker keeps retrying. */
+  readonly problem: string | null
+}

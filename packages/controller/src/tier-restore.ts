@@ -1,0 +1,168 @@
+/** The controller's part of `trimaran restore`. Every broker sends the same requests. */
+import { ClusterError } from '@trimaran/common'
+import {
+  type CallOutcome,
+  configKey,
+  type ControllerRequests,
+  decodeRecords,
+  type Image,
+  isRestorable,
+  type MetadataRecord,
+  newTier,
+  quotaEntityKey,
+} from '@trimaran/metadata'
+import { createAcls } from './acls.ts'
+import {
+  type Cluster,
+  failure,
+  findDuplicates,
+  isFailure,
+  recordsPerOperationMax,
+  tooManyRecords,
+} from './cluster.ts'
+import { removeTopic } from './deletion.ts'
+import { placePartitions } from './placement.ts'
+import { newPartitionRecord } from './topic-assignments.ts'
+import { topicNameError } from './topic-names.ts'
+
+type RestoreRequest = ControllerRequests['restoreMetadata']['request']
+type Result = MetadataRecord[] | CallOutcome
+
+const notNew = (reason: string): CallOutcome =>
+  failure(
+    'POLICY_VIOLATION',
+    `A restore needs a new cluster, but ${reason}. Start a cluster with empty data directories, and keep clients away from it until it is restored.`,
+  )
+
+export function beginRestore(
+  cluster: Cluster,
+  request: ControllerRequests['beginRestore']['request'],
+): Result {
+  const { tierId, inheritedIds, nextProducerId } = request
+  const { image } = cluster
+  const { tier } = image
+  if (tier?.id === tierId) return []
+  if (nextProducerId <= 0 || inheritedIds.includes(tierId))
+    return failure('INVALID_REQUEST', 'A restore needs a new tier ID and a positive producer ID.')
+  if (tier === null)
+    return failure(
+      'POLICY_VIOLATION',
+      'Tiered storage is not initialized yet. Wait until all nodes have started.',
+    )
+  if (tier.state === 'restoring')
+    return failure('POLICY_VIOLATION', 'Another restore is in progress.')
+  if (tier.state !== 'active' || tier.inherited.length > 0)
+    return notNew('this one has already been restored or recovered')
+  if (inheritedIds.includes(tier.id)) return notNew('the only backup that was found is its own')
+  // Restored partitions know the same IDs, and could discard new records as duplicates.
+  if (image.nextProducerId > 0) return notNew('producers have used this one')
+  const empty = new Set(request.emptyTopicIds)
+  const records: MetadataRecord[] = []
+  for (const topic of image.topicsById.values()) {
+    if (!empty.has(topic.id)) return notNew(`this one has the topic ${topic.name}`)
+    records.push(...removeTopic(cluster, topic))
+  }
+  const inherited = inheritedIds.map(id => ({ id, isTakenOver: false }))
+  records.push(
+    { kind: 'producerIds', brokerId: request.brokerId, nextProducerId },
+    { kind: 'tier', tier: { ...newTier(tierId), state: 'restoring', inherited } },
+  )
+  return records.length > recordsPerOperationMax ? tooManyRecords : records
+}
+
+export function restoreMetadata(cluster: Cluster, request: RestoreRequest): Result {
+  const { tier } = cluster.image
+  if (tier?.id !== request.tierId || tier.state !== 'restoring')
+    return failure('INVALID_UPDATE_VERSION', `Tier ${request.tierId} is not being restored.`)
+  if (findDuplicates(request.topics.flatMap(({ name, topicId }) => [name, `/${topicId}`])).size > 0)
+    return failure('INVALID_REQUEST', 'Duplicate topic.')
+  const records: MetadataRecord[] = []
+  for (const result of [
+    missingRecords(cluster, request.records),
+    ...request.topics.map(topic => topicRecords(cluster, topic)),
+  ]) {
+    if (!Array.isArray(result)) return result
+    records.push(...result)
+  }
+  return records.length > recordsPerOperationMax ? tooManyRecords : records
+}
+
+function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
+  let records: readonly MetadataRecord[]
+  try {
+    records = decodeRecords(bytes)
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    return failure('INVALID_REQUEST', `The records to restore are invalid: ${error.message}`)
+  }
+  const other = records.find(record => !isRestorable(record))
+  if (other !== undefined)
+    return failure('INVALID_REQUEST', `A record of kind ${other.kind} cannot be restored.`)
+  if (
+    findDuplicates(
+      records.flatMap(each =>
+        each.kind === 'acl' ? each.id : each.kind === 'initialized' ? each.subject : [],
+      ),
+    ).size > 0
+  )
+    return failure('INVALID_REQUEST', 'Duplicate record.')
+  const missing = records.filter(record => !isPresent(cluster.image, record))
+  // The ACLs keep their IDs, by which a recovery lockdown is recognized.
+  const created = createAcls(cluster, { acls: missing.filter(record => record.kind === 'acl') })
+  const rejection = [created.response, ...created.response.results].find(isFailure)
+  return rejection ?? [...created.records, ...missing.filter(({ kind }) => kind !== 'acl')]
+}
+
+/** The new cluster's passwords stay, because its nodes and its operator are using them. */
+function isPresent(image: Image, record: MetadataRecord): boolean {
+  if (record.kind === 'acl') return image.acls.has(record.id)
+  if (record.kind === 'initialized') return image.initialized.includes(record.subject)
+  if (record.kind === 'scramCredential')
+    return image.scramCredentials.get(record.user)?.has(record.mechanism) === true
+  if (record.kind === 'scramDecoyKey') return image.scramDecoyKey !== null
+  if (record.kind === 'delegationToken') return image.delegationTokens.has(record.tokenId)
+  if (record.kind === 'featureLevel') return image.featureLevels.get(record.name) === record.level
+  if (record.kind === 'clientQuota')
+    return (
+      image.clientQuotas.get(quotaEntityKey(record.entity))?.values.get(record.key) === record.value
+    )
+  return (
+    record.kind === 'config' &&
+    image.configs.get(configKey(record.resourceType, record.resourceName))?.get(record.key) ===
+      record.value
+  )
+}
+
+/** Creates the topic with its original ID, or adds the partitions that it still lacks. */
+function topicRecords({ image, random }: Cluster, topic: RestoreRequest['topics'][number]): Result {
+  const { topicId, name, replicationFactor, leaderEpoch } = topic
+  const known = image.topicsById.get(topicId)
+  const existing = known?.partitions.map(({ replicas }) => replicas) ?? []
+  const partitionCount = topic.partitionCount - existing.length
+  if (
+    known?.id !== image.topicsByName.get(name)?.id ||
+    topicNameError(name) !== null ||
+    replicationFactor < 1
+  )
+    return failure(
+      'INVALID_REQUEST',
+      `Topic ${name} is invalid, or conflicts with an existing topic.`,
+    )
+  if (partitionCount <= 0) return []
+  if (partitionCount > recordsPerOperationMax) return tooManyRecords
+  const placed = placePartitions(image, random, { partitionCount, replicationFactor, existing })
+  if (!placed.ok) return failure('INVALID_REPLICATION_FACTOR', placed.error)
+  const partitions = placed.assignments.map((replicas, at) => ({
+    ...newPartitionRecord(image, topicId, existing.length + at, replicas),
+    leaderEpoch,
+  }))
+  if (known !== undefined) return partitions
+  const configs = topic.configs.map(({ name: key, value }): MetadataRecord => ({
+    kind: 'config',
+    resourceType: 'topic',
+    resourceName: name,
+    key,
+    value,
+  }))
+  return [{ kind: 'topic', topicId, name }, ...partitions, ...configs]
+}

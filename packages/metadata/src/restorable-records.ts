@@ -1,0 +1,18 @@
+import type { MetadataRecord } from './records.ts'
+
+const restorableKinds: readonly MetadataRecord['kind'][] = [
+  'acl',
+  'initialized',
+  'scramCredential',
+  'scramDecoyKey',
+  'clientQuota',
+  'delegationToken',
+  'featureLevel',
+]
+
+/** True if a restore copies the record unchanged, because it refers to no broker or topic. */
+export const isRestorable = (record: MetadataRecord): boolean =>
+  record.kind === 'config'
+    ? record.resourceType === 'group' ||
+      (record.resourceType === 'broker' && record.resourceName === '')
+    : restorableKinds.includes(record.kind)

@@ -1,0 +1,60 @@
+import { ClusterError, type ProducerId, type Steps } from '@trimaran/common'
+import type { Fetched } from '@trimaran/log'
+import {
+  attributesAt,
+  int16At,
+  readBatchHeader,
+  setInt16,
+  transactionalBit,
+  updateCrc,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
+
+/** The producer ID, producer epoch and base sequence are adjacent in the batch header. */
+const producerFields = { from: 43, to: 57 }
+
+/**
+ * Returns the batches that a read_committed consumer would see, as if a plain producer had written
+ * them. A log built from them needs neither producer state nor transaction markers.
+ */
+export function* committedBatches(
+  { records, abortedTransactions }: Fetched,
+  logName: string,
+): Steps<Uint8Array> {
+  const upcoming = (abortedTransactions ?? []).toSorted((a, b) => b.firstOffset - a.firstOffset)
+  const aborting = new Set<ProducerId>()
+  const output = new Uint8Array(records.length)
+  let length = 0
+  for (let at = 0; at < records.length;) {
+    yield
+    const header = readBatchHeader(records, at)
+    const batch = records.subarray(at, at + header.sizeBytes)
+    at += header.sizeBytes
+    if (!verifyBatchCrc(batch, 0, header.sizeBytes))
+      throw new ClusterError(
+        'CORRUPT',
+        `The batch at offset ${header.baseOffset} of ${logName} fails its checksum.`,
+      )
+    for (
+      let next = upcoming.at(-1);
+      next && next.firstOffset <= header.lastOffset;
+      next = upcoming.at(-1)
+    ) {
+      aborting.add(next.producerId)
+      upcoming.pop()
+    }
+    if (header.isControl) aborting.delete(header.producerId)
+    const isAborted = header.isTransactional && aborting.has(header.producerId)
+    if (header.isControl || isAborted || header.recordCount === 0) continue
+    output.set(batch, length)
+    if (header.producerId >= 0) removeProducer(output.subarray(length, length + batch.length))
+    length += batch.length
+  }
+  return output.subarray(0, length)
+}
+
+function removeProducer(batch: Uint8Array): void {
+  batch.fill(0xff, producerFields.from, producerFields.to)
+  setInt16(batch, attributesAt, int16At(batch, attributesAt) & ~transactionalBit)
+  updateCrc(batch, 0, batch.length)
+}

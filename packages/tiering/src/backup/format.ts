@@ -1,0 +1,116 @@
+/** The objects under `TIER_ID/backups/`. See docs/internals/tiered-storage.md. */
+import type { LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
+import { listKeys, readJson } from '../format/document.ts'
+import type { ChunkEntry } from '../format/manifest.ts'
+
+export const groupOffsetsTopic = '__consumer_offsets'
+export const shareStateTopic = '__share_group_state'
+export const transactionsTopic = '__transaction_state'
+
+/** Transaction state is left out, because a restore completes every transaction. */
+export const needsBackup = (topicName: string, isCompacted: boolean): boolean =>
+  topicName !== transactionsTopic &&
+  (isCompacted || topicName === groupOffsetsTopic || topicName === shareStateTopic)
+
+export const metadataPrefix = (tierId: string): string => `${tierId}/backups/metadata/`
+export const restorePrefix = (tierId: string): string => `${tierId}/backups/restore/`
+export const topicBackupsPrefix = (tierId: string): string => `${tierId}/backups/topics/`
+export const partitionBackupsPrefix = (
+  tierId: string,
+  topicId: TopicId,
+  partition: number,
+): string => `${topicBackupsPrefix(tierId)}${topicId}/${partition}/`
+
+/** A backup exists once this object does. It is written after the objects that it refers to. */
+export const backupSuffix = '.backup'
+
+/**
+ * Returns a unique name that sorts by epoch and then by sequence number, so that a late write of a
+ * deposed leader or coordinator is never the newest backup.
+ */
+export function newBackupName(epoch: number, sequence: number, random: Random): string {
+  const numbers = [epoch, sequence].map(value => String(value).padStart(12, '0'))
+  return [...numbers, Buffer.from(random.bytes(8)).toString('hex')].join('-')
+}
+
+const keyPattern = /\/(\d{12})-(\d{12})-[\da-f]{16}\.(?:backup|snapshot|\d+\.chunk)$/
+
+/** Returns null for a key that Trimaran did not write. */
+export function parseBackupKey(key: string): { epoch: number; sequence: number } | null {
+  const match = keyPattern.exec(key)
+  return match && { epoch: Number(match[1]), sequence: Number(match[2]) }
+}
+
+export const isBackupKey = (key: string): boolean =>
+  key.endsWith(backupSuffix) && keyPattern.test(key)
+
+export async function findNewestBackup(store: ObjectStore, prefix: string): Promise<string | null> {
+  let newest: string | null = null
+  for await (const key of listKeys(store, prefix)) if (isBackupKey(key)) newest = key
+  return newest
+}
+
+/** The parts of a broker's static configuration that a restore must compare. */
+export interface StaticConfig {
+  readonly properties: ReadonlyMap<string, string>
+  readonly hasAuthorizer: boolean
+}
+
+/** Returns the defaults of the topic configs that delete records. */
+export function retentionDefaults(
+  image: Image,
+  { properties }: StaticConfig,
+): Record<string, string> {
+  const { cleanupPolicy, retentionMs, retentionBytes } = effectiveTopicConfig(image, properties, '')
+  const limit = (value: number): string => String(Number.isSafeInteger(value) ? value : -1)
+  return {
+    'cleanup.policy': cleanupPolicy.join(','),
+    'retention.ms': limit(retentionMs),
+    'retention.bytes': limit(retentionBytes),
+  }
+}
+
+export interface MetadataBackup {
+  readonly clusterId: string
+  readonly writtenWallMs: number
+  readonly metadataOffset: Offset
+  /** A document of kind `metadata`, in the format of a quorum snapshot. */
+  readonly snapshotKey: string
+  readonly topicCount: number
+  readonly hasAuthorizer: boolean
+  readonly retentionDefaults: Readonly<Record<string, string>>
+  /**
+   * The owner token of each inherited tier at this tier's first backup. If it has changed since,
+   * the earlier cluster is still in use, and this one is only a copy of it.
+   */
+  readonly inherited: readonly { readonly id: string; readonly token: string | null }[]
+}
+
+/** The committed records of a partition, at their original offsets. */
+export interface PartitionBackup {
+  readonly topicName: string
+  readonly partitionCount: number
+  /** The topic existed at this offset, which distinguishes a new topic from a deleted one. */
+  readonly metadataOffset: Offset
+  readonly leaderEpoch: LeaderEpoch
+  /** When the log had the state that this backup holds. */
+  readonly writtenWallMs: number
+  /** When the log was last copied from its start. Later backups only append chunks. */
+  readonly fullCopyWallMs: number
+  readonly startOffset: Offset
+  /** Where the next backup continues, and the leader epoch of the preceding offset. */
+  readonly nextOffset: Offset
+  readonly lastEpoch: LeaderEpoch
+  readonly chunks: readonly (ChunkEntry & { readonly key: string })[]
+}
+
+export const backupSizeBytes = ({ chunks }: PartitionBackup): number =>
+  chunks.reduce((sum, chunk) => sum + chunk.sizeBytes, 0)
+
+export const readMetadataBackup = (store: ObjectStore, key: string): Promise<MetadataBackup> =>
+  readJson(store, 'metadata-backup', key) as Promise<MetadataBackup>
+
+export const readPartitionBackup = (store: ObjectStore, key: string): Promise<PartitionBackup> =>
+  readJson(store, 'partition-backup', key) as Promise<PartitionBackup>

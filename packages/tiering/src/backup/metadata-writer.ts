@@ -1,0 +1,122 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { encodeSnapshotInSlices, type Image, type Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { encodeDocument, encodeJson } from '../format/document.ts'
+import { readOwner } from '../ownership/owner-object.ts'
+import { activeTier } from '../ownership/tier-updates.ts'
+import {
+  backupSuffix,
+  findNewestBackup,
+  type MetadataBackup,
+  metadataPrefix,
+  newBackupName,
+  readMetadataBackup,
+  retentionDefaults,
+  type StaticConfig,
+} from './format.ts'
+import { runInSlices } from './steps.ts'
+
+/** Operators change these rarely, and a restore cannot infer them from other objects. */
+const adminFields = [
+  'configs',
+  'featureLevels',
+  'acls',
+  'scramCredentials',
+  'clientQuotas',
+  'delegationTokens',
+] as const
+/** These change with every election, upload or block of producer IDs. */
+const routineFields = ['topicsById', 'remoteLogs', 'nextProducerId'] as const
+
+function hasAdminChange(before: Image, after: Image): boolean {
+  if (before.tier?.id !== after.tier?.id) return true
+  if (adminFields.some(field => before[field] !== after[field])) return true
+  if (before.topicsById === after.topicsById) return false
+  for (const { id, partitions } of after.topicsById.values())
+    if (before.topicsById.get(id)?.partitions.length !== partitions.length) return true
+  return before.topicsById.size !== after.topicsById.size
+}
+
+/** Backs up the cluster metadata while this broker is the tier's coordinator. */
+export class MetadataBackupWriter {
+  readonly #context: TierContext
+  readonly #staticConfig: StaticConfig
+  #written: Image | null = null
+  #upToDateAtMs: number
+
+  constructor(context: TierContext, staticConfig: StaticConfig) {
+    this.#context = context
+    this.#staticConfig = staticConfig
+    this.#upToDateAtMs = context.clock.monotonicMs()
+  }
+
+  pendingAgeMs(): number {
+    const [written, image] = [this.#written, this.#context.image()]
+    const nowMs = this.#context.clock.monotonicMs()
+    if (
+      written !== null &&
+      routineFields.every(field => written[field] === image[field]) &&
+      !hasAdminChange(written, image)
+    )
+      this.#upToDateAtMs = nowMs
+    return nowMs - this.#upToDateAtMs
+  }
+
+  isDue(): boolean {
+    if (this.#written === null || hasAdminChange(this.#written, this.#context.image())) return true
+    return this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
+  }
+
+  async write(verifyOwnership: () => Promise<void>): Promise<void> {
+    const context = this.#context
+    const { clock, store } = context
+    await verifyOwnership()
+    const [image, tier] = [context.image(), activeTier(context)]
+    const [startedMs, writtenWallMs] = [clock.monotonicMs(), clock.wallMs()]
+    const previousKey = await findNewestBackup(store, metadataPrefix(tier.id))
+    // A cluster that has never had a topic may be waiting for a restore, which replaces its tier.
+    if (previousKey !== null || image.topicsById.size > 0) {
+      const name =
+        metadataPrefix(tier.id) + newBackupName(tier.lease.counter, image.endOffset, context.random)
+      const backup: MetadataBackup = {
+        clusterId: context.clusterId,
+        writtenWallMs,
+        metadataOffset: image.endOffset,
+        snapshotKey: `${name}.snapshot`,
+        topicCount: image.topicsById.size,
+        hasAuthorizer: this.#staticConfig.hasAuthorizer,
+        retentionDefaults: retentionDefaults(image, this.#staticConfig),
+        inherited: await this.#inheritedTokens(tier, previousKey),
+      }
+      const snapshot = await runInSlices(clock, encodeSnapshotInSlices(image, 1))
+      if (context.image().tier?.id !== tier.id) return
+      await store.put(backup.snapshotKey, [encodeDocument('metadata', snapshot)])
+      await verifyOwnership()
+      if (context.image().tier?.id !== tier.id) return
+      await store.put(name + backupSuffix, [encodeJson('metadata-backup', backup)])
+    }
+    this.#written = image
+    this.#upToDateAtMs = startedMs
+  }
+
+  async #inheritedTokens(
+    tier: Tier,
+    previousKey: string | null,
+  ): Promise<MetadataBackup['inherited']> {
+    const { store, logEvent } = this.#context
+    if (tier.inherited.length === 0) return []
+    try {
+      if (previousKey !== null) return (await readMetadataBackup(store, previousKey)).inherited
+      return await Promise.all(
+        tier.inherited.map(async ({ id }) => ({
+          id,
+          token: (await readOwner(store, id))?.token ?? null,
+        })),
+      )
+    } catch (err) {
+      if (!(err instanceof ObjectStoreError) || err.reason !== 'corrupt') throw err
+      logEvent('warn', 'backup lineage is unreadable, so a restore may need --tier', { err })
+      return tier.inherited.map(({ id }) => ({ id, token: null }))
+    }
+  }
+}

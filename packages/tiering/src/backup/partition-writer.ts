@@ -1,0 +1,209 @@
+import type { LeaderEpoch, Offset } from '@trimaran/common'
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { offsetAfter, type PartitionLog } from '@trimaran/log'
+import type { Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { encodeChunk } from '../format/chunk.ts'
+import { encodeJson } from '../format/document.ts'
+import { committedBatches } from './committed-batches.ts'
+import {
+  backupSizeBytes,
+  backupSuffix,
+  findNewestBackup,
+  newBackupName,
+  parseBackupKey,
+  type PartitionBackup,
+  partitionBackupsPrefix,
+  readPartitionBackup,
+} from './format.ts'
+import { runInSlices } from './steps.ts'
+
+/** Limits how long a changing partition's backup keeps values that compaction has removed. */
+const fullCopyIntervalMs = 24 * 3_600_000
+/** Each incremental backup adds a small chunk. This is more than a day's worth by default. */
+const smallChunksMax = 500
+
+/** One leadership of a partition that needs backups. */
+export interface BackupSource {
+  readonly log: PartitionLog
+  readonly leaderEpoch: LeaderEpoch
+  isLeader(): boolean
+  /** The last stable offset, or null while it may be below the previous leader's. */
+  stableOffset(): Offset | null
+}
+
+type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch' | 'writtenWallMs'>
+
+/** Backs up one partition during one leadership, incrementally where that is safe. */
+export class PartitionBackupWriter {
+  readonly source: BackupSource
+  readonly tier: Tier
+  readonly #context: TierContext
+  readonly #prefix: string
+  /** The backup that the next one may extend. Undefined until the bucket has been listed. */
+  #base: PartitionBackup | null | undefined
+  #written: Position | null = null
+  #sequence = 0
+  #upToDateAtMs: number
+
+  constructor(context: TierContext, tier: Tier, source: BackupSource) {
+    this.#context = context
+    this.tier = tier
+    this.source = source
+    this.#prefix = partitionBackupsPrefix(tier.id, source.log.topicId, source.log.partition)
+    this.#upToDateAtMs = context.clock.monotonicMs()
+  }
+
+  /** An upper bound on the age of the oldest committed change that is not backed up. */
+  pendingAgeMs(): number {
+    const nowMs = this.#context.clock.monotonicMs()
+    const written = this.#written
+    if (
+      written?.nextOffset === this.source.stableOffset() &&
+      written.startOffset === this.source.log.logStartOffset
+    )
+      this.#upToDateAtMs = nowMs
+    return nowMs - this.#upToDateAtMs
+  }
+
+  /** A new leader cannot know how old its predecessor's pending changes are, so it does not wait. */
+  isDue(): boolean {
+    if (this.source.stableOffset() === null) return false
+    return (
+      this.#written === null || this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
+    )
+  }
+
+  async write(verifyOwnership: () => Promise<void>): Promise<void> {
+    const { clock, random, store } = this.#context
+    const { log, leaderEpoch } = this.source
+    if (this.#base === undefined) this.#base = await this.#findBase()
+    if (log.logEndOffset === 0 && this.#sequence === 0 && this.tier.inherited.length === 0) {
+      this.#written = this.#position()
+      return
+    }
+    await verifyOwnership()
+    const startedMs = clock.monotonicMs()
+    // A full copy that seems to fail may still appear, and the older chunks are then pruned. They
+    // must therefore not be used again.
+    if (this.#base !== null && !this.#canExtend(this.#base)) this.#base = null
+    const name = this.#prefix + newBackupName(leaderEpoch, ++this.#sequence, random)
+    const copied = await this.#copy(name, this.#base)
+    await verifyOwnership()
+    const image = this.#context.image()
+    const topic = image.topicsById.get(log.topicId)
+    if (copied === null || topic === undefined || this.#position() === null) return
+    const backup: PartitionBackup = {
+      ...copied,
+      topicName: topic.name,
+      partitionCount: topic.partitions.length,
+      metadataOffset: image.endOffset,
+      leaderEpoch,
+      fullCopyWallMs: this.#base?.fullCopyWallMs ?? copied.writtenWallMs,
+    }
+    await store.put(name + backupSuffix, [encodeJson('partition-backup', backup)])
+    this.#base = backup
+    this.#written = backup
+    this.#upToDateAtMs = startedMs
+  }
+
+  async #findBase(): Promise<PartitionBackup | null> {
+    const { store, logEvent } = this.#context
+    const key = await findNewestBackup(store, this.#prefix)
+    if (key === null) return null
+    this.#sequence = parseBackupKey(key)?.sequence ?? 0
+    try {
+      return await readPartitionBackup(store, key)
+    } catch (err) {
+      if (!(err instanceof ObjectStoreError) || err.reason !== 'corrupt') throw err
+      logEvent('warn', 'corrupt backup will be replaced by a full copy', { err })
+      return null
+    }
+  }
+
+  #canExtend(base: PartitionBackup): boolean {
+    const { log } = this.source
+    const { nextOffset } = base
+    const nowWallMs = this.#context.clock.wallMs()
+    const isPrefixOfLog =
+      base.startOffset <= log.logStartOffset &&
+      nextOffset > log.logStartOffset &&
+      nextOffset <= (this.source.stableOffset() ?? -1) &&
+      log.leaderEpochAt(nextOffset - 1) === base.lastEpoch
+    // Without a tombstone that has expired since, the backup would keep the deleted key.
+    const mayMissTombstones =
+      log.firstDirtyOffset > nextOffset &&
+      nowWallMs - base.writtenWallMs >= log.config.deleteRetentionMs / 2
+    const fullCopyChunks =
+      log.segmentCount + (2 * log.sizeBytes) / this.#context.config().chunkBytes
+    const isWasteful =
+      backupSizeBytes(base) > 2 * log.sizeBytes ||
+      base.chunks.length > fullCopyChunks + smallChunksMax ||
+      nowWallMs - base.fullCopyWallMs > fullCopyIntervalMs
+    return isPrefixOfLog && !mayMissTombstones && !isWasteful
+  }
+
+  /** Returns null if this writer must stop. */
+  #position(): Position | null {
+    const context = this.#context
+    const { log } = this.source
+    const isCurrent =
+      !context.isStopped() && context.image().tier?.id === this.tier.id && this.source.isLeader()
+    const nextOffset = isCurrent ? this.source.stableOffset() : null
+    if (nextOffset === null) return null
+    const lastEpoch = log.leaderEpochAt(nextOffset - 1)
+    return {
+      startOffset: log.logStartOffset,
+      nextOffset,
+      lastEpoch,
+      writtenWallMs: context.clock.wallMs(),
+    }
+  }
+
+  /** Uploads one chunk at a time. Returns null if the leadership ends first. */
+  async #copy(
+    name: string,
+    base: PartitionBackup | null,
+  ): Promise<(Position & Pick<PartitionBackup, 'chunks'>) | null> {
+    const context = this.#context
+    const { log } = this.source
+    const chunks = [...(base?.chunks ?? [])]
+    let target = this.#position()
+    let { version } = log
+    let offset = Math.max(base?.nextOffset ?? 0, log.logStartOffset)
+    while (target !== null && offset < target.nextOffset) {
+      const limits = {
+        endOffset: target.nextOffset,
+        maxBytes: context.config().chunkBytes,
+        minOneBatch: true,
+      }
+      const fetched = await log.fetchAsync(offset, { ...limits, reader: 'readCommitted' })
+      if (log.version !== version || log.logStartOffset !== target.startOffset) {
+        // Records that were just removed may have their replacements beyond the previous target.
+        target = this.#position()
+        version = log.version
+        offset = Math.max(offset, log.logStartOffset)
+        continue
+      }
+      if (fetched.records.length === 0) break
+      const records = await runInSlices(context.clock, committedBatches(fetched, log.directory))
+      if (records.length > 0) await context.throttleCopy(records.length)
+      if (this.#position() === null) return null
+      if (records.length > 0) {
+        const key = `${name}.${chunks.length}.chunk`
+        const { entry, parts } = encodeChunk(
+          { records, aborted: [] },
+          offset,
+          offsetAfter(records, offset),
+        )
+        await context.store.put(key, parts)
+        chunks.push({ ...entry, key })
+      }
+      if (this.#position() === null) return null
+      offset = offsetAfter(fetched.records, offset)
+    }
+    if (target === null) return null
+    const { startOffset } = target
+    return { ...target, chunks: chunks.filter(({ endOffset }) => endOffset > startOffset) }
+  }
+}

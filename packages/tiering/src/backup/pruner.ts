@@ -1,0 +1,150 @@
+import type { TopicId } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import { type Image, partitionOf, type Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { listKeys } from '../format/document.ts'
+import type { Ownership } from '../ownership/ownership.ts'
+import { activeTier } from '../ownership/tier-updates.ts'
+import {
+  backupSuffix,
+  findNewestBackup,
+  isBackupKey,
+  metadataPrefix,
+  parseBackupKey,
+  partitionBackupsPrefix,
+  readMetadataBackup,
+  readPartitionBackup,
+  restorePrefix,
+  topicBackupsPrefix,
+} from './format.ts'
+import { collect } from './steps.ts'
+
+/** The older one is a fallback in case the newest is corrupt. */
+const metadataBackupsKept = 2
+/** At about 150 bytes per key, a round holds 15 MB. The rest is left for the next round. */
+const keysPerRoundMax = 100_000
+
+interface Garbage {
+  readonly keys: readonly string[]
+  /** Checked after the wait for the permit, when the image is newer than the listing. */
+  readonly isConfirmedBy?: (image: Image) => boolean
+}
+
+interface StoredPartition {
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly keys: string[]
+}
+
+async function* listPartitions(
+  store: ObjectStore,
+  tierId: string,
+): AsyncGenerator<StoredPartition> {
+  const prefix = topicBackupsPrefix(tierId)
+  let current: StoredPartition | null = null
+  for await (const key of listKeys(store, prefix)) {
+    const [, topicId, number] = /^([^/]+)\/(\d+)\/[^/]+$/.exec(key.slice(prefix.length)) ?? []
+    if (topicId === undefined || parseBackupKey(key) === null) continue
+    if (current === null || current.topicId !== topicId || current.partition !== Number(number)) {
+      if (current !== null) yield current
+      current = { topicId, partition: Number(number), keys: [] }
+    }
+    current.keys.push(key)
+  }
+  if (current !== null) yield current
+}
+
+async function listMetadataKeys(store: ObjectStore, tierId: string): Promise<string[]> {
+  const keys = await collect(listKeys(store, metadataPrefix(tierId)))
+  return keys.filter(key => parseBackupKey(key) !== null)
+}
+
+const olderThan = (keys: readonly string[], backupKey = ''): string[] =>
+  keys.filter(key => key < backupKey.slice(0, -backupSuffix.length))
+
+/** Deletes the backups that newer ones have replaced. It runs on the tier's coordinator. */
+export class BackupPruner {
+  readonly #context: TierContext
+  readonly #ownership: Pick<Ownership, 'waitForDeletionPermit'>
+  /** Backups that refer to all of this many older keys, so an idle partition costs no download. */
+  #pruned = new Map<string, number>()
+
+  constructor(context: TierContext, ownership: Pick<Ownership, 'waitForDeletionPermit'>) {
+    this.#context = context
+    this.#ownership = ownership
+  }
+
+  /** A round takes at least the delete delay. */
+  async runRound(): Promise<void> {
+    const tier = activeTier(this.#context)
+    const found: Garbage[] = []
+    let keyCount = 0
+    for await (const garbage of this.#findGarbage(tier)) {
+      if (garbage.keys.length > 0) found.push(garbage)
+      keyCount += garbage.keys.length
+      if (keyCount >= keysPerRoundMax) break
+    }
+    const permit = await this.#ownership.waitForDeletionPermit()
+    if (permit.tier.id !== tier.id) return
+    for (const { keys, isConfirmedBy } of found) {
+      if (isConfirmedBy?.(this.#context.image()) === false) continue
+      // A backup that exists must be complete, so its chunks are deleted after it.
+      for (const key of keys) if (isBackupKey(key)) await permit.delete(key)
+      for (const key of keys) if (!isBackupKey(key)) await permit.delete(key)
+    }
+  }
+
+  async *#findGarbage(tier: Tier): AsyncGenerator<Garbage> {
+    const { store } = this.#context
+    const metadataKeys = await listMetadataKeys(store, tier.id)
+    const kept = metadataKeys.filter(isBackupKey).slice(-metadataBackupsKept)
+    const newest = kept.at(-1)
+    if (newest === undefined) return
+    // The newest backup must be readable before anything that it replaces is deleted.
+    await readMetadataBackup(store, newest)
+    yield { keys: olderThan(metadataKeys, kept[0]) }
+    yield { keys: await collect(listKeys(store, restorePrefix(tier.id))) }
+    const pruned = new Map<string, number>()
+    for await (const stored of listPartitions(store, tier.id))
+      yield await this.#replacedKeys(stored, pruned)
+    this.#pruned = pruned
+    for (const { id, isTakenOver } of tier.inherited)
+      if (isTakenOver) yield* this.#takenOverKeys(id, tier)
+  }
+
+  async #replacedKeys(
+    { topicId, partition, keys }: StoredPartition,
+    pruned: Map<string, number>,
+  ): Promise<Garbage> {
+    const isDeleted = (image: Image): boolean => !image.topicsById.has(topicId)
+    if (isDeleted(this.#context.image())) return { keys, isConfirmedBy: isDeleted }
+    const newest = keys.findLast(isBackupKey)
+    const older = olderThan(keys, newest)
+    if (newest === undefined || older.length === 0) return { keys: [] }
+    const unreferenced = new Set(this.#pruned.get(newest) === older.length ? [] : older)
+    if (unreferenced.size > 0) {
+      const { chunks } = await readPartitionBackup(this.#context.store, newest)
+      for (const { key } of chunks) unreferenced.delete(key)
+    }
+    if (unreferenced.size === 0) pruned.set(newest, older.length)
+    return {
+      keys: [...unreferenced],
+      // If its writer was already deposed, the next leader may be extending an older backup.
+      isConfirmedBy: image =>
+        partitionOf(image, topicId, partition)?.leaderEpoch === parseBackupKey(newest)?.epoch,
+    }
+  }
+
+  /** Keeps the partitions that the cluster has not backed up itself, which may be the last copy. */
+  async *#takenOverKeys(tierId: string, own: Tier): AsyncGenerator<Garbage> {
+    const { store } = this.#context
+    yield { keys: await listMetadataKeys(store, tierId) }
+    for await (const { topicId, partition, keys } of listPartitions(store, tierId)) {
+      const replacement = await findNewestBackup(
+        store,
+        partitionBackupsPrefix(own.id, topicId, partition),
+      )
+      if (replacement !== null) yield { keys }
+    }
+  }
+}

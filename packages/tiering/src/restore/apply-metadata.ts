@@ -1,0 +1,105 @@
+import type { Steps } from '@trimaran/common'
+import {
+  type ControllerRequests,
+  encodeRecords,
+  type Image,
+  isRestorable,
+  type MetadataRecord,
+  snapshotRecords,
+} from '@trimaran/metadata'
+import { aclPermissions } from '@trimaran/protocol'
+import { runInSlices } from '../backup/steps.ts'
+import type { TierContext } from '../context.ts'
+import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import type { RestoreJob } from './job.ts'
+import { readImage } from './plan.ts'
+
+/** The controller handles a request in one event loop iteration, at about 20 µs per record. */
+const recordsPerRequest = 500
+
+type TopicRequest = ControllerRequests['restoreMetadata']['request']['topics'][number]
+
+function* inRequests<T>(
+  items: Iterable<T>,
+  recordCountOf = (_item: T): number => 1,
+): Generator<T[]> {
+  let request: T[] = []
+  let count = 0
+  for (const item of items) {
+    request.push(item)
+    count += recordCountOf(item)
+    if (count < recordsPerRequest) continue
+    yield request
+    request = []
+    count = 0
+  }
+  if (request.length > 0) yield request
+}
+
+/** ACLs that deny come first, so that no prefix of the records grants more than all of them. */
+function* restorableRecords(image: Image): Steps<MetadataRecord[]> {
+  const denials: MetadataRecord[] = []
+  const others: MetadataRecord[] = []
+  for (const record of snapshotRecords(image)) {
+    if (record.kind === 'acl' && record.permissionType === aclPermissions.deny) denials.push(record)
+    else if (isRestorable(record)) others.push(record)
+    yield
+  }
+  return [...denials, ...others]
+}
+
+/** A large topic is created in parts. Each but the last fills a request, so none has two. */
+function* topicParts({
+  topics,
+}: RestoreJob): Generator<{ topic: TopicRequest; recordCount: number }> {
+  for (const { id: topicId, name, replicationFactor, leaderEpoch, partitions, configs } of topics) {
+    const entries = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
+    for (let from = 0; from < partitions.length; from += recordsPerRequest) {
+      const partitionCount = Math.min(from + recordsPerRequest, partitions.length)
+      const topic = {
+        topicId,
+        name,
+        partitionCount,
+        replicationFactor,
+        leaderEpoch,
+        configs: entries,
+      }
+      yield { topic, recordCount: 1 + entries.length + partitionCount - from }
+    }
+  }
+}
+
+/** Restores security, then topics, then remote logs. The controller skips what it already has. */
+export async function applyMetadata(
+  context: TierContext,
+  tierId: string,
+  job: RestoreJob,
+): Promise<void> {
+  const { controller, store, clock } = context
+  const send = async (
+    records: readonly MetadataRecord[],
+    topics: readonly TopicRequest[],
+  ): Promise<void> => {
+    const request = { ...sender(context), tierId, records: encodeRecords(records), topics }
+    requireAccepted(await controller.request('restoreMetadata', request), 'restore the metadata')
+  }
+  const image = await readImage(store, job.backup, clock)
+  for (const records of inRequests(await runInSlices(clock, restorableRecords(image))))
+    await send(records, [])
+  for (const parts of inRequests(topicParts(job), part => part.recordCount))
+    await send(
+      [],
+      parts.map(({ topic }) => topic),
+    )
+  const remoteLogs = job.topics.flatMap(({ partitions }) =>
+    partitions.flatMap(each => each.remoteLog ?? []),
+  )
+  for (const logs of inRequests(remoteLogs)) {
+    const response = await controller.request('adoptRemoteLogs', {
+      ...sender(context),
+      tierId,
+      logs,
+    })
+    requireAccepted(response, 'restore the remote logs')
+  }
+}

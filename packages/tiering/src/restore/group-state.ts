@@ -1,0 +1,148 @@
+/** Adjusts the records of the group and share coordinators to the restored partitions. */
+import { concatBytes, type Offset, type Steps, zeroUuid } from '@trimaran/common'
+import type { RestoredTopic } from '@trimaran/common/restore-report'
+import {
+  batchSizeBytes,
+  consumerGroupCurrentMemberAssignmentRecord,
+  consumerGroupMemberMetadataRecord,
+  consumerGroupRegularExpressionRecord,
+  consumerGroupTargetAssignmentMemberRecord,
+  decodeBatch,
+  decodeConsumerOffsetsKey,
+  decodeGroupMetadataValue,
+  decodeOffsetCommitValue,
+  encodeBatch,
+  encodeGroupMetadataValue,
+  encodeVersioned,
+  int16At,
+  offsetCommitValue,
+  type RecordValueOf,
+  shareGroupCurrentMemberAssignmentRecord,
+  shareGroupMemberMetadataRecord,
+  shareGroupTargetAssignmentMemberRecord,
+  shareSnapshotRecord,
+  shareUpdateRecord,
+} from '@trimaran/protocol'
+import { groupOffsetsTopic, shareStateTopic } from '../backup/format.ts'
+
+/** The first version with a topic ID. */
+const offsetValueVersion = 4
+
+const memberRecordTypes: ReadonlySet<number> = new Set(
+  [
+    consumerGroupMemberMetadataRecord,
+    consumerGroupTargetAssignmentMemberRecord,
+    consumerGroupCurrentMemberAssignmentRecord,
+    consumerGroupRegularExpressionRecord,
+    shareGroupMemberMetadataRecord,
+    shareGroupTargetAssignmentMemberRecord,
+    shareGroupCurrentMemberAssignmentRecord,
+  ].map(({ type }) => type),
+)
+
+/**
+ * Groups lose their members, which would delay the first rebalance. Their offsets are limited to
+ * the restored end offsets, or consumers would skip the records that are produced there next. Offset
+ * retention restarts, because the backup may be older than it.
+ *
+ * Obsolete records become tombstones, so offsets in the log do not change. The output depends only
+ * on the arguments, so all replicas get the same bytes.
+ */
+export class GroupStateRewriter {
+  readonly #byName: ReadonlyMap<string, RestoredTopic>
+  readonly #byId: ReadonlyMap<string, RestoredTopic>
+  readonly #wallMs: number
+
+  constructor(topics: readonly RestoredTopic[], wallMs: number) {
+    this.#byName = new Map(topics.map(topic => [topic.name, topic]))
+    this.#byId = new Map(topics.map(topic => [topic.id, topic]))
+    this.#wallMs = wallMs
+  }
+
+  /** Returns the batches of other topics unchanged. Throws ProtocolError for a malformed record. */
+  *rewrite(topicName: string, batches: Uint8Array): Steps<Uint8Array> {
+    if (topicName !== groupOffsetsTopic && topicName !== shareStateTopic) return batches
+    const output: Uint8Array[] = []
+    for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
+      const { header, records: originals } = decodeBatch(batches, at)
+      const { baseOffset, lastOffsetDelta, partitionLeaderEpoch } = header
+      const records = []
+      for (const { key, value: original, offset } of originals) {
+        const value =
+          key &&
+          original &&
+          (topicName === shareStateTopic
+            ? this.#shareValue(key, original)
+            : this.#groupValue(key, original))
+        records.push({ key, value, offsetDelta: offset - baseOffset, timestampMs: this.#wallMs })
+        yield
+      }
+      output.push(encodeBatch({ baseOffset, lastOffsetDelta, partitionLeaderEpoch, records }))
+    }
+    return concatBytes(output)
+  }
+
+  #groupValue(keyBytes: Uint8Array, bytes: Uint8Array): Uint8Array | null {
+    const key = decodeConsumerOffsetsKey(keyBytes)
+    if (key.kind === 'other') return memberRecordTypes.has(key.version) ? null : bytes
+    if (key.kind === 'groupMetadata') {
+      const empty = {
+        protocol: null,
+        leader: null,
+        members: [],
+        currentStateTimestamp: this.#wallMs,
+      }
+      return encodeGroupMetadataValue({ ...decodeGroupMetadataValue(bytes), ...empty })
+    }
+    const { offset, metadata, topicId } = decodeOffsetCommitValue(bytes)
+    const topic = this.#byName.get(key.topic)
+    const partition = topic?.partitions[key.partition]
+    if (partition === undefined || (topicId !== zeroUuid && topicId !== topic?.id)) return null
+    return encodeVersioned(offsetCommitValue, offsetValueVersion, {
+      offset: Math.min(offset, partition.endOffset),
+      // The restored log may lack the epoch, which a consumer would report as a truncation.
+      leaderEpoch: -1,
+      metadata,
+      commitTimestamp: this.#wallMs,
+      topicId,
+    })
+  }
+
+  #shareValue(key: Uint8Array, bytes: Uint8Array): Uint8Array | null {
+    const schema = [shareSnapshotRecord, shareUpdateRecord].find(
+      ({ type }) => type === int16At(key, 0),
+    )
+    if (schema === undefined) return bytes
+    const { topicId, partition } = schema.decodeKey(key)
+    const endOffset = this.#byId.get(topicId)?.partitions[partition]?.endOffset
+    if (endOffset === undefined) return null
+    return schema === shareSnapshotRecord
+      ? shareSnapshotRecord.encodeValue(
+          truncateShareState(shareSnapshotRecord.decodeValue(bytes), endOffset),
+        )
+      : shareUpdateRecord.encodeValue(
+          truncateShareState(shareUpdateRecord.decodeValue(bytes), endOffset),
+        )
+  }
+}
+
+function truncateShareState<State extends RecordValueOf<typeof shareUpdateRecord>>(
+  state: State,
+  endOffset: Offset,
+): State {
+  const { checkpoint, startOffset, stateBatches } = state
+  const isWithinLog = checkpoint !== null && checkpoint.endOffset <= endOffset
+  return {
+    ...state,
+    startOffset: Math.min(startOffset, endOffset),
+    stateBatches: stateBatches
+      .filter(({ firstOffset }) => firstOffset < endOffset)
+      .map(batch => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) })),
+    // The partition leader counts again when it loads the state.
+    deliveryCompleteCount: isWithinLog
+      ? state.deliveryCompleteCount
+      : Math.min(0, state.deliveryCompleteCount),
+    // With an epoch that the restored log lacks, the leader would redeliver the whole log.
+    checkpoint: checkpoint && { endOffset: Math.min(checkpoint.endOffset, endOffset), epochs: [] },
+  }
+}

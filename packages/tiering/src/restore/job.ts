@@ -1,0 +1,130 @@
+/** Fits a plan to the cluster that will execute it. */
+import type { ObjectStore } from '@trimaran/common/object-store'
+import type { RestoreReport } from '@trimaran/common/restore-report'
+import { type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
+import {
+  type MetadataBackup,
+  restorePrefix,
+  retentionDefaults,
+  type StaticConfig,
+} from '../backup/format.ts'
+import type { TierContext } from '../context.ts'
+import { readJson } from '../format/document.ts'
+import type { PlannedTopic } from './plan-topics.ts'
+import type { RestorePlan } from './plan.ts'
+
+/** Exceeds the IDs allocated after the metadata backup. `quorum recover` uses the same margin. */
+const producerIdMargin = 10_000_000
+
+export interface JobOptions {
+  readonly replicationFactorMax: number | null
+  readonly allowsNoAuthorizer: boolean
+}
+
+/** It is stored in the bucket, so that all brokers restore the same state, also after a restart. */
+export interface RestoreJob extends RestoreReport {
+  readonly topics: readonly PlannedTopic[]
+  readonly backup: MetadataBackup
+  readonly tierIds: readonly string[]
+  readonly nextProducerId: number
+  readonly createdWallMs: number
+}
+
+export const jobKey = (tierId: string): string => `${restorePrefix(tierId)}job`
+
+export const readJob = (store: ObjectStore, tierId: string): Promise<RestoreJob> =>
+  readJson(store, 'restore-job', jobKey(tierId)) as Promise<RestoreJob>
+
+export function createJob(
+  context: TierContext,
+  staticConfig: StaticConfig,
+  plan: RestorePlan,
+  options: JobOptions,
+): RestoreJob {
+  const { backup, image } = plan
+  const defaults = retentionDefaults(image, staticConfig)
+  // Other broker defaults could delete restored records at once.
+  const pinned = Object.entries(backup.retentionDefaults).filter(
+    ([key, value]) => defaults[key] !== value,
+  )
+  const topics = plan.topics.map(topic => ({
+    ...topic,
+    replicationFactor: Math.min(topic.replicationFactor, options.replicationFactorMax ?? Infinity),
+    configs: { ...Object.fromEntries(pinned), ...topic.configs },
+  }))
+  const blockers = replicationBlockers(context.image(), topics)
+  if (backup.hasAuthorizer && !staticConfig.hasAuthorizer && !options.allowsNoAuthorizer) {
+    blockers.push(
+      `The lost cluster enforced ACLs, but broker ${context.brokerId} has no authorizer, so anyone ` +
+        'could read the restored topics. Set authorizer.class.name, or add --allow-no-authorizer.',
+    )
+  }
+  return {
+    location: context.store.location,
+    sourceTierId: plan.tierId,
+    sourceClusterId: backup.clusterId,
+    metadataTimeMs: backup.writtenWallMs,
+    aclCount: image.acls.size,
+    userCount: image.scramCredentials.size,
+    topics,
+    warnings: [
+      ...plan.warnings,
+      ...pinned.map(
+        ([key, value]) =>
+          `The default of ${key} was ${value}, but is ${defaults[key]} here. Restored topics keep the old value as an override.`,
+      ),
+      ...metadataWarnings(image, context.image()),
+    ],
+    blockers,
+    backup,
+    tierIds: plan.tierIds,
+    nextProducerId: image.nextProducerId + producerIdMargin,
+    createdWallMs: context.clock.wallMs(),
+  }
+}
+
+/** Brokers may still be starting, so the replication factor is never lowered implicitly. */
+function replicationBlockers(target: Image, topics: readonly PlannedTopic[]): string[] {
+  const usable = [...target.brokers.values()].filter(
+    broker => isBrokerActive(broker) && !isCordoned(target, broker.id),
+  )
+  const topic = topics.find(({ replicationFactor }) => replicationFactor > usable.length)
+  if (topic === undefined) return []
+  return [
+    `Topic ${topic.name} has ${topic.replicationFactor} replicas, but only ${usable.length} broker(s) are available. ` +
+      `Start more brokers, or add --max-replication-factor ${usable.length}.`,
+  ]
+}
+
+function metadataWarnings(source: Image, target: Image): string[] {
+  const warnings: string[] = []
+  const brokerIds = [...source.configs.keys()].flatMap(key => /^broker:(\d+)$/.exec(key)?.[1] ?? [])
+  if (brokerIds.length > 0)
+    warnings.push(
+      `The dynamic configs of individual brokers (${brokerIds.join(', ')}) are not restored.`,
+    )
+  const { acls, scramCredentials: users } = target
+  if (acls.size + users.size > 0 && source.tier?.id !== target.tier?.id)
+    warnings.push(
+      `This cluster keeps its own ${acls.size} ACL(s), and its ${users.size} user(s) with their current passwords.`,
+    )
+  return warnings
+}
+
+export function reportOf(job: RestoreJob): RestoreReport {
+  const {
+    backup: _backup,
+    tierIds: _tierIds,
+    nextProducerId: _id,
+    createdWallMs: _time,
+    ...report
+  } = job
+  const topics = job.topics.map(({ id, name, replicationFactor, coverage, partitions }) => ({
+    id,
+    name,
+    replicationFactor,
+    coverage,
+    partitions: partitions.map(({ remoteLog: _log, backupKey: _key, ...partition }) => partition),
+  }))
+  return { ...report, topics }
+}

@@ -1,0 +1,70 @@
+import { ClusterError, type Offset } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import { batchSizeBytes, ProtocolError, readBatchHeader } from '@trimaran/protocol'
+import { readPartitionBackup } from '../backup/format.ts'
+import { runInSlices } from '../backup/steps.ts'
+import type { TierContext } from '../context.ts'
+import { readChunk } from '../format/chunk.ts'
+import { corruptObject } from '../format/document.ts'
+import type { GroupStateRewriter } from './group-state.ts'
+
+/** A replica whose partition has no acting leader, so that only the restore writes to its log. */
+export interface IdleReplica {
+  readonly log: PartitionLog
+  isIdle(): boolean
+  /** Raises the high watermark to the log end offset. */
+  markCommitted(): void
+}
+
+function batchesFrom(batches: Uint8Array, offset: Offset): Uint8Array {
+  let at = 0
+  while (at < batches.length && readBatchHeader(batches, at).lastOffset < offset)
+    at += batchSizeBytes(batches, at)
+  return batches.subarray(at)
+}
+
+function requireWritable(replica: IdleReplica): void {
+  const { directory, room } = replica.log
+  if (!replica.isIdle())
+    throw new ClusterError('DISK_FAILED', `${directory} went offline during the restore.`)
+  if (room.isLow)
+    throw new ClusterError(
+      'DISK_FULL',
+      `There is no space to restore ${directory}. Enlarge the volume.`,
+    )
+}
+
+/** Appends the part of a backup that the log lacks, and makes it durable. */
+export async function loadReplica(
+  { store, clock }: TierContext,
+  replica: IdleReplica,
+  options: {
+    readonly backupKey: string
+    readonly rewriter: GroupStateRewriter
+    readonly onLoaded: (sizeBytes: number) => void
+  },
+): Promise<void> {
+  const { log } = replica
+  const { startOffset, chunks } = await readPartitionBackup(store, options.backupKey)
+  requireWritable(replica)
+  if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
+  replica.markCommitted()
+  for (const chunk of chunks) {
+    if (chunk.endOffset > log.logEndOffset) {
+      const { records } = await readChunk(store, chunk.key, chunk)
+      const steps = options.rewriter.rewrite(log.topicName, batchesFrom(records, log.logEndOffset))
+      const batches = await runInSlices(clock, steps).catch((error: unknown) => {
+        if (!(error instanceof ProtocolError)) throw error
+        throw corruptObject(store.location + chunk.key, `has an invalid record (${error.message})`)
+      })
+      requireWritable(replica)
+      log.appendAsFollower(batches)
+      await log.unwritten
+    }
+    options.onLoaded(chunk.sizeBytes)
+  }
+  await log.flush()
+  requireWritable(replica)
+  log.incrementLogStartOffset(startOffset)
+  replica.markCommitted()
+}

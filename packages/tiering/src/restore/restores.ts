@@ -1,0 +1,118 @@
+import { randomUuid, Slots, type TopicId } from '@trimaran/common'
+import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
+import { errorCodes } from '@trimaran/protocol'
+import type { StaticConfig } from '../backup/format.ts'
+import type { TierContext } from '../context.ts'
+import { encodeJson } from '../format/document.ts'
+import { sender, waitForImage } from '../ownership/tier-updates.ts'
+import { type FindReplica, RestoreExecutor } from './executor.ts'
+import { createJob, jobKey, type JobOptions, readJob, reportOf, type RestoreJob } from './job.ts'
+import { type PlanOptions, planRestore } from './plan.ts'
+import { RestoreError } from './source.ts'
+
+/** The command starts a plan within seconds. That of a dry run only takes up memory. */
+const planLifetimeMs = 300_000
+
+/** Serves `trimaran restore` on one broker. Its methods throw RestoreError for a refusal. */
+export class Restores {
+  readonly #context: TierContext
+  readonly #staticConfig: StaticConfig
+  readonly #findReplica: FindReplica
+  /** A plan holds a metadata image in memory, so only one is made at a time. */
+  readonly #planning = new Slots(1)
+  #planned: { readonly tierId: string; readonly job: RestoreJob } | null = null
+  #cancelExpiry: (() => void) | null = null
+  #executor: RestoreExecutor | null = null
+
+  constructor(context: TierContext, staticConfig: StaticConfig, findReplica: FindReplica) {
+    this.#context = context
+    this.#staticConfig = staticConfig
+    this.#findReplica = findReplica
+  }
+
+  /** Starts or resumes this broker's part if the metadata show a restore in progress. */
+  check(): void {
+    const { tier } = this.#context.image()
+    if (tier?.state !== 'restoring' || this.#executor?.tierId === tier.id) return
+    this.#executor = new RestoreExecutor(this.#context, tier.id, this.#findReplica)
+    void this.#executor.run()
+  }
+
+  progress(): RestoreProgress {
+    const { tier } = this.#context.image()
+    const progress = this.#executor?.progress ?? { loadedBytes: 0, totalBytes: 0, problem: null }
+    if (tier === null || tier.inherited.length === 0) return { state: 'new', ...progress }
+    return { state: tier.state === 'restoring' ? 'restoring' : 'restored', ...progress }
+  }
+
+  /** Returns the restore in progress, or plans one. `tierId` is the ID that the cluster gets. */
+  plan(options: PlanOptions & JobOptions): Promise<{ tierId: string; report: RestoreReport }> {
+    const context = this.#context
+    const { store, clock } = context
+    return this.#planning.run(async () => {
+      const { tier } = context.image()
+      if (tier?.state === 'restoring') {
+        const job = await readJob(store, tier.id)
+        requireSameOptions(job, options)
+        return { tierId: tier.id, report: reportOf(job) }
+      }
+      const plan = await planRestore(store, { ...options, clock })
+      const job = createJob(context, this.#staticConfig, plan, options)
+      const tierId = randomUuid(context.random)
+      this.#remember({ tierId, job })
+      return { tierId, report: reportOf(job) }
+    })
+  }
+
+  #remember(planned: { readonly tierId: string; readonly job: RestoreJob } | null): void {
+    const { clock } = this.#context
+    this.#planned = planned
+    this.#cancelExpiry?.()
+    this.#cancelExpiry =
+      planned && clock.wakeAt(clock.monotonicMs() + planLifetimeMs, () => this.#remember(null))
+  }
+
+  /** Starts the latest plan. The cluster must have no topics but `emptyTopicIds`, which it deletes. */
+  async begin(tierId: string, emptyTopicIds: readonly TopicId[]): Promise<void> {
+    const context = this.#context
+    if (context.image().tier?.id === tierId) return
+    if (this.#planned?.tierId !== tierId)
+      throw new RestoreError(
+        'The plan has expired, or another one has replaced it. Run the command again.',
+      )
+    const { job } = this.#planned
+    if (job.blockers.length > 0) throw new RestoreError(job.blockers.join(' '))
+    this.#remember(null)
+    await context.store.put(jobKey(tierId), [encodeJson('restore-job', job)])
+    const { errorCode, errorMessage } = await context.controller.request('beginRestore', {
+      ...sender(context),
+      tierId,
+      inheritedIds: job.tierIds,
+      nextProducerId: job.nextProducerId,
+      emptyTopicIds,
+    })
+    if (errorCode !== errorCodes.NONE) {
+      // After any other error, an earlier attempt of the request may have succeeded.
+      if (errorCode === errorCodes.POLICY_VIOLATION) await context.store.delete(jobKey(tierId))
+      throw new RestoreError(errorMessage ?? `The controller returned error ${errorCode}.`)
+    }
+    await waitForImage(context, image => image.tier?.id === tierId)
+  }
+}
+
+function requireSameOptions(
+  { sourceTierId, topics }: RestoreJob,
+  options: PlanOptions & JobOptions,
+): void {
+  const excluded = new Set(options.excludedTopics)
+  const conflicts = topics.some(
+    ({ id, name, coverage, replicationFactor }) =>
+      replicationFactor > (options.replicationFactorMax ?? Infinity) ||
+      (coverage !== 'excluded' && (excluded.has(name) || excluded.has(id))),
+  )
+  if (!conflicts && (options.tierId ?? sourceTierId) === sourceTierId) return
+  throw new RestoreError(
+    `A restore of tier ${sourceTierId} is in progress with other options. Omit the options to ` +
+      'wait for it, or start again with a new cluster.',
+  )
+}

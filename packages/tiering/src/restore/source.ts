@@ -1,0 +1,92 @@
+/** Chooses the tier to restore among those in the bucket. */
+import type { ObjectStore } from '@trimaran/common/object-store'
+import {
+  findNewestBackup,
+  type MetadataBackup,
+  metadataPrefix,
+  readMetadataBackup,
+  topicBackupsPrefix,
+} from '../backup/format.ts'
+import { hasObjects, listDirectories } from '../format/discovery.ts'
+import { topicsPrefix } from '../format/keys.ts'
+import { readOwner } from '../ownership/owner-object.ts'
+
+/** A restore that cannot start until the operator changes something. */
+export class RestoreError extends Error {
+  override readonly name = 'RestoreError'
+}
+
+export interface Source {
+  readonly tierId: string
+  readonly backup: MetadataBackup
+}
+
+async function readSource(store: ObjectStore, tierId: string): Promise<Source | null> {
+  const key = await findNewestBackup(store, metadataPrefix(tierId))
+  return key === null ? null : { tierId, backup: await readMetadataBackup(store, key) }
+}
+
+const hasRecords = async (store: ObjectStore, tierId: string): Promise<boolean> =>
+  (await hasObjects(store, topicsPrefix(tierId))) || hasObjects(store, topicBackupsPrefix(tierId))
+
+/**
+ * True if another tier continues this one. A cluster that kept running after it was restored, as in
+ * a drill, is not superseded by its copy.
+ */
+async function isSuperseded(
+  store: ObjectStore,
+  { tierId }: Source,
+  all: readonly Source[],
+): Promise<boolean> {
+  const references = all.flatMap(({ backup }) => backup.inherited.filter(({ id }) => id === tierId))
+  if (references.length === 0) return false
+  const owner = await readOwner(store, tierId)
+  return (
+    owner !== null &&
+    (owner.tierId !== tierId || references.every(({ token }) => token === owner.token))
+  )
+}
+
+function describe({ tierId, backup }: Source): string {
+  const parent = backup.inherited.at(-1)
+  return (
+    `\n  ${tierId}: cluster ${backup.clusterId}, ${backup.topicCount} topic(s), backed up at ` +
+    new Date(backup.writtenWallMs).toISOString() +
+    (parent === undefined ? '' : `, derived from ${parent.id}`)
+  )
+}
+
+/** @throws RestoreError unless exactly one tier qualifies */
+export async function chooseSource(
+  store: ObjectStore,
+  wantedId: string | null,
+  warnings: string[],
+): Promise<Source> {
+  const sources: Source[] = []
+  const withRecords = new Set<Source>()
+  for await (const tierId of listDirectories(store, '')) {
+    if (wantedId !== null && tierId !== wantedId) continue
+    const source = await readSource(store, tierId)
+    const isUsed = await hasRecords(store, tierId)
+    if (source !== null) {
+      sources.push(source)
+      if (isUsed || source.backup.inherited.length > 0) withRecords.add(source)
+    } else if (isUsed && (await readOwner(store, tierId))?.tierId === tierId) {
+      warnings.push(`Tier ${tierId} has records, but cannot be restored without a metadata backup.`)
+    }
+  }
+  // The new cluster has a backup too as soon as a client has created an empty topic in it.
+  const candidates: Source[] = []
+  for (const source of withRecords.size > 0 ? withRecords : sources)
+    if (!(await isSuperseded(store, source, sources))) candidates.push(source)
+  if (candidates.length > 1)
+    throw new RestoreError(
+      `${store.location} has backups of several clusters. Choose one with --tier:${candidates.map(describe).join('')}`,
+    )
+  if (candidates[0] !== undefined) return candidates[0]
+  const problem =
+    wantedId === null
+      ? `${store.location} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`
+      : `${store.location} has no backup of tier ${wantedId}. Omit --tier to search the bucket.`
+  throw new RestoreError([problem, ...warnings].join(' '))
+}
