@@ -127,6 +127,51 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect(await render(values)).not.toContain('8081')
   })
 
+  const bucket = { enabled: true, bucket: 'logs', region: 'eu-west-1' }
+
+  test('configures the bucket, and gives its credentials only to brokers', async () => {
+    const store = { endpoint: 'https://127.0.0.1:9000', prefix: 'kafka/' }
+    const text = await render({
+      tieredStorage: { ...bucket, ...store, existingSecret: 's3' },
+      serviceAccount: { annotations: { role: 'kafka' } },
+      controllers: { replicas: 1 },
+    })
+    const [file, controller] = propertiesIn(text)
+    const secrets = Array.from(
+      text.matchAll(/name: (\w+)\s+valueFrom:\s+secretKeyRef: \{ name: "s3", key: (\w+)/g),
+      each => each.slice(1),
+    )
+    expect(secrets).toHaveLength(2)
+    const environment = { KAFKA_NODE_ORDINAL: 'kafka-0', ...Object.fromEntries(secrets) }
+    expect(loadConfig({ file, environment }).objectStore).toMatchObject({
+      ...store,
+      bucket: 'logs',
+      region: 'eu-west-1',
+      credentials: { accessKeyId: 'AWS_ACCESS_KEY_ID', secretAccessKey: 'AWS_SECRET_ACCESS_KEY' },
+    })
+    const { properties } = configOf(controller, 'kafka-0')
+    expect(properties.get('remote.log.storage.system.enable')).toBe('true')
+    expect(warningsOf(text)).toEqual([])
+    expect(text).toContain('\n  annotations: {"role":"kafka"}\nautomountServiceAccountToken')
+  })
+
+  test.each([
+    { tieredStorage: { bucket: 'logs' } },
+    { tieredStorage: { ...bucket, region: '' } },
+    { tieredStorage: { ...bucket, bucket: 's3://logs' } },
+    { tieredStorage: { ...bucket, endpoint: 'https://key:secret@127.0.0.1' } },
+    { tieredStorage: bucket, config: { 'rsm.config.storage.aws.secret.access.key': 'secret' } },
+  ])('rejects the tiered storage values %j', async values => {
+    expect(await template(values)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('tieredStorage'),
+    })
+  })
+
+  test('accepts reused values that predate tiered storage', async () => {
+    expect(await render({ tieredStorage: null, serviceAccount: null })).toBe(await render({}))
+  })
+
   test('renders the same text each time, and no secret', async () => {
     const values = { users: { shop: null } }
     const text = await render(values)

@@ -87,6 +87,24 @@ persistence:
   # at /mnt/trimaran/NAME/data. `size` and `storageClass` default to those above.
   additionalVolumes: []
 
+tieredStorage:
+  # Copy topics with `remote.storage.enable: true` to an S3 bucket, and back up the cluster there.
+  enabled: false
+  bucket: ''
+  # Required unless `endpoint` is set.
+  region: ''
+  # The URL of an S3-compatible store. Defaults to Amazon S3.
+  endpoint: ''
+  # Prefix of all object keys, such as kafka/.
+  prefix: ''
+  # A secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without it, brokers use the
+  # AWS SDK's default credential chain.
+  existingSecret: ''
+
+serviceAccount:
+  # Annotations for the nodes' service account, such as `eks.amazonaws.com/role-arn`.
+  annotations: {}
+
 resources:
   requests: { cpu: 250m, memory: 1Gi }
   # A node sizes its buffers according to the memory limit. The minimum is 512Mi.

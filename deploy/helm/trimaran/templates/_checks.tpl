@@ -50,6 +50,18 @@
     {{- fail "external.loadBalancerSourceRanges needs external.type=LoadBalancer" -}}
   {{- end -}}
 {{- end -}}
+{{- with .Values.tieredStorage -}}
+  {{- $secretKey := get ($.Values.config | default dict) "rsm.config.storage.aws.secret.access.key" -}}
+  {{- if not .enabled -}}
+    {{- if or .bucket .region .endpoint .prefix .existingSecret -}}
+      {{- fail "the values under tieredStorage need tieredStorage.enabled=true" -}}
+    {{- end -}}
+  {{- else if not (and .bucket (or .region .endpoint)) -}}
+    {{- fail "tieredStorage.enabled requires a bucket, and a region or an endpoint" -}}
+  {{- else if and $secretKey (not (hasPrefix "${" (toString $secretKey))) -}}
+    {{- fail "config is stored in a pod annotation; put the S3 secret key in tieredStorage.existingSecret" -}}
+  {{- end -}}
+{{- end -}}
 {{- with .Values.console -}}
   {{- if and .ingress.enabled (not (and .enabled .ingress.host)) -}}
     {{- fail "console.ingress needs console.ingress.host, and console.enabled=true" -}}

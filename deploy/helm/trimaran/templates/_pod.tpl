@@ -17,6 +17,10 @@ metadata:
     server.properties: |
       {{- include "trimaran.properties" . | trim | nindent 6 }}
     kubectl.kubernetes.io/default-container: trimaran
+    {{- with ($.Values.serviceAccount).annotations }}
+    {{- /* A workload identity is injected when a pod is created, so a change needs new pods. */}}
+    checksum/service-account: {{ toJson . | sha256sum | quote }}
+    {{- end }}
     {{- with $.Values.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -65,6 +69,13 @@ spec:
         {{- if $.Values.auth.enabled }}
         - name: KAFKA_CFG_INITIAL_SCRAM_CREDENTIALS_FILE
           value: /etc/trimaran/nodes/first-users
+        {{- end }}
+        {{- if and $isBroker ($.Values.tieredStorage).existingSecret }}
+        {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+        - name: KAFKA_RSM_CONFIG_STORAGE_{{ . }}
+          valueFrom:
+            secretKeyRef: { name: {{ quote $.Values.tieredStorage.existingSecret }}, key: {{ . }} }
+        {{- end }}
         {{- end }}
         {{- include "trimaran.clientEnv" $ | nindent 8 }}
         {{- with $.Values.extraEnv }}

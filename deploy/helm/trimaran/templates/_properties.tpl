@@ -77,6 +77,19 @@
 {{- if and $isBroker (include "trimaran.registryScheme" $) -}}
   {{- $_ := set $own "schema.registry.listener" (printf "%s://0.0.0.0:8081" (include "trimaran.registryScheme" $)) -}}
 {{- end -}}
+{{- if ($.Values.tieredStorage).enabled -}}
+  {{- $_ := set $own "remote.log.storage.system.enable" true -}}
+  {{- $tier := $.Values.tieredStorage -}}
+  {{- $store := dict
+    "storage.s3.bucket.name" $tier.bucket
+    "storage.s3.region" $tier.region
+    "storage.s3.endpoint.url" $tier.endpoint
+    "key.prefix" $tier.prefix
+  -}}
+  {{- range $key, $value := $store -}}
+    {{- if $value }}{{ $_ := set $own (print "rsm.config." $key) $value }}{{ end -}}
+  {{- end -}}
+{{- end -}}
 {{- if and $isBroker $.Values.rack.enabled -}}
   {{- $_ := set $own "broker.rack.file" "/etc/trimaran/rack/rack" -}}
 {{- end -}}

@@ -51,6 +51,9 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "trimaran.metadata" (list . $name) | nindent 2 }}
+  {{- with (.Values.serviceAccount).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- if .Values.rack.enabled }}
 {{- $role := printf "trimaran:%s:%s" .Release.Namespace $name }}
