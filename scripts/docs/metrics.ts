@@ -6,6 +6,7 @@ import { scrapeSampleNode } from './sample-node.ts'
 const regionPatterns = {
   health: /^trimaran_health_/,
   registry: /^trimaran_schemaregistry_/,
+  tiering: /^trimaran_tier_|_brokertopicmetrics_remote/,
   process: /^(process|nodejs)_|idlepercent$/,
   quotas: /^kafka_server_(produce|fetch|request|\w+erreplication)_|throttletimems$/,
   transactions: /transaction/,

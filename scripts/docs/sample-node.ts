@@ -29,7 +29,9 @@ function startNode(): Promise<number> {
     'listener.name.sasl_plaintext.plain.sasl.jaas.config': jaas,
     'http.listener': '127.0.0.1:0',
     'schema.registry.listener': 'http://127.0.0.1:0',
-    'log.dirs': directory,
+    'log.dirs': join(directory, 'data'),
+    'remote.log.storage.system.enable': 'true',
+    'rsm.config.storage.root': directory,
     'log.level': 'error',
     'disk.reserve.bytes': '0',
     'offsets.topic.num.partitions': '1',
@@ -48,6 +50,11 @@ function startNode(): Promise<number> {
 /** Returns requests in execution order, each keyed by a metric that shows that it took effect. */
 function workload(client: ClusterClient, topicId: string): Record<string, () => Promise<unknown>> {
   return {
+    trimaran_tier_pending_bytes() {
+      const configs = [{ name: 'remote.storage.enable', configOperation: 0, value: 'true' }]
+      const resources = [{ resourceType: 2, resourceName: topic, configs }]
+      return client.request(apis.incrementalAlterConfigs, { resources, validateOnly: false })
+    },
     async kafka_consumergroup_lag() {
       await client.findCoordinator('group', 'billing')
       const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]

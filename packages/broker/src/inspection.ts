@@ -2,6 +2,7 @@ import type { TopicId } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
 import type { ConnectionContext } from './connection.ts'
+import type { TierReporter } from './replication/tier/status.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 export type NodeFacts = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
@@ -20,4 +21,5 @@ export interface Inspection {
   connections(): Iterable<OpenConnection>
   replica(topicId: TopicId, partition: number): HostedPartition | undefined
   electionBlocker(topicId: TopicId, partition: number): ElectionBlocker | undefined
+  tier(): TierReporter | undefined
 }

@@ -23,6 +23,7 @@ export function itemMetricsText(broker: Broker): string {
   return (
     partitionMetricsText(broker.partitions()) +
     groupMetricsText(broker.groups.committed(), endOffsetOf) +
+    (broker.replicas.tier?.reporter.metricsText() ?? '') +
     quotaMetricsText(broker.quotas)
   )
 }

@@ -15,7 +15,10 @@ export interface TierStatus {
   readonly location: string | null
   /** `remote.log.recovery.point.ms` */
   readonly recoveryPointTargetMs: number
-  /** The bytes that this broker's leaders have yet to upload, and the age of the oldest. */
+  /**
+   * The bytes that this broker's leaders have yet to upload, and the age of the oldest. Topics with
+   * `remote.log.copy.disable` are not counted.
+   */
   readonly pendingBytes: number
   readonly pendingAgeMs: number
   /**
@@ -30,7 +33,10 @@ export interface TierStatus {
 
 /** The current failures of one operation of tiered storage that have the same reason. */
 export interface TierFailure {
-  /** `upload`, `read`, `bootstrap`, `delete`, `ownership` or `backup` */
+  /**
+   * `upload`, `read`, `bootstrap`, `retention`, `delete`, `ownership`, `backup`, `prune` or
+   * `restore`
+   */
   readonly operation: string
   /**
    * `unavailable`, `timeout`, `throttled`, `denied`, `misconfigured`, `missing`, `corrupt`,

@@ -337,6 +337,7 @@ export class ClusterNode {
       connections: () => clients?.connections() ?? [],
       replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
       electionBlocker: (id, partition) => this.broker?.replicas.electionBlocker(id, partition),
+      tier: () => this.broker?.replicas.tier?.reporter,
     }
   }
 

@@ -9,13 +9,20 @@ import { killNodes, nodeWithOrders } from './support/node-process.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const directory = scratchDirectory()
+const bucket = scratchDirectory()
 const read = (path: string): string =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 const names = new Set<string>()
 let text = ''
 
 beforeAll(async () => {
-  const { http, client } = await nodeWithOrders(directory)
+  const { http, client } = await nodeWithOrders(directory, {
+    'remote.log.storage.system.enable': 'true',
+    'rsm.config.storage.root': bucket,
+  })
+  const configs = [{ name: 'remote.storage.enable', configOperation: 0, value: 'true' }]
+  const resources = [{ resourceType: 2, resourceName: 'orders', configs }]
+  await client.request(apis.incrementalAlterConfigs, 1, { resources, validateOnly: false })
   await client.consume('orders', 0)
   await commit(client, 'orders')
   // Percentiles appear with the first regular update of the metrics.
@@ -82,7 +89,9 @@ test('every query of the dashboard in deploy/grafana uses a series that a node s
     ...board.panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr)),
     ...board.templating.list.flatMap(({ definition = '' }) => definition),
   ]
-  const queried = queries.flatMap(query => query.match(/\b(?:kafka|process|nodejs)_\w+/g) ?? [])
+  const queried = queries.flatMap(
+    query => query.match(/\b(?:kafka|process|nodejs|trimaran)_\w+/g) ?? [],
+  )
   expect(queried.length).toBeGreaterThan(25)
   expect(queried.filter(name => !names.has(name))).toEqual([])
 })

@@ -11,6 +11,7 @@ export type TierOperation =
   | 'upload'
   | 'read'
   | 'bootstrap'
+  | 'retention'
   | 'delete'
   | 'ownership'
   | 'backup'

@@ -11,6 +11,7 @@ import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
+import { visibleTierStatus } from '../replication/tier/status-access.ts'
 import type { HostedPartition } from '../replication/types.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -67,7 +68,11 @@ function visibleNodeDetails(context: AdminContext): Response['node'] {
   const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
   const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')
   const warnings = canDescribeConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
-  return { ...facts, warnings, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
+  const status = context.inspection.tier()?.status()
+  const tier = status
+    ? visibleTierStatus(status, { isVisible, hasHiddenTopics, canDescribeConfigs })
+    : null
+  return { ...facts, warnings, tier, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
 }
 
 function failed(_request: Request, errorCode: number): Response {
@@ -132,6 +137,7 @@ function describeTopic(
   const canSeeSizes = caller.isAllowed('describe', 'cluster')
   const totalBytes = (replicas: readonly HostedPartition[]): number =>
     canSeeSizes ? replicas.reduce((sum, each) => sum + each.sizeBytes, 0) : -1
+  const tier = canSeeSizes ? inspection.tier() : undefined
   const canDescribeTopicConfigs = caller.isAllowed('describeConfigs', 'topic', name)
   return {
     name,
@@ -143,10 +149,14 @@ function describeTopic(
     sizeBytes: totalBytes(hosted),
     leaderBytes: totalBytes(leaders),
     leaderRecords: leaders.reduce((sum, each) => sum + each.highWatermark - each.logStartOffset, 0),
+    remoteBytes: tier?.remoteBytes({ id, name }, from, to) ?? -1,
     traffic: metrics.trafficOf(name, request.includeRates),
     electionBlockers,
     replicas: request.includeReplicas
-      ? hosted.map(each => describeReplica(each, totalBytes([each])))
+      ? hosted.map(each => ({
+          ...describeReplica(each, totalBytes([each])),
+          tier: tier?.replicaStatus(each) ?? null,
+        }))
       : [],
   }
 }

@@ -11,6 +11,7 @@ const operationTexts = new Map([
   ['delete', 'deletions from tiered storage'],
   ['ownership', 'ownership checks of tiered storage'],
   ['backup', 'backups to tiered storage'],
+  ['retention', 'retention checks of tiered storage'],
 ])
 
 const reasonTexts = new Map([

@@ -118,7 +118,10 @@ function inactiveTier(cluster: ClusterState, remedies: Remedies) {
     const text = 'If the restore was interrupted, run it again to resume it.'
     return {
       sentence: 'A restore from tiered storage has not finished.',
-      remedies: [{ text, command: remedies.clientCommand('restore', null) }],
+      remedies: [
+        ...persistentFailures(cluster).flatMap(fixesFor),
+        { text, command: remedies.clientCommand('restore', null) },
+      ],
     }
   }
   if (!states.has('adopting')) return null

@@ -103,5 +103,6 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     warnings: local?.warnings ?? [],
     replicaProblems: local === null ? [] : collectReplicaProblems(local),
     logDirs: local?.logDirs?.describe() ?? [],
+    tier: local?.broker?.replicas.tier?.reporter.status() ?? null,
   }
 }

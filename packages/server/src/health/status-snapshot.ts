@@ -71,6 +71,7 @@ function nodeSnapshot(
     unreachable: status?.unreachable ?? [],
     replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []),
     logDirs: status?.logDirs ?? [],
+    tier: status?.tier ?? null,
   }
 }
 

@@ -10,6 +10,7 @@ import type {
   TopicId,
   Voter,
 } from '@trimaran/common'
+import type { TierStatus } from '@trimaran/common/tier-status'
 import type {
   Broker,
   HostedPartition,
@@ -43,6 +44,8 @@ export interface NodeStatus {
   readonly diskState?: DiskState
   /** Absent on a node with one log directory. */
   readonly logDirs?: readonly LogDirStatus[]
+  /** Absent while tiered storage is disabled. */
+  readonly tier?: TierStatus
   /** The recent events that the health rules need. Only `/status?events` has them. */
   readonly events?: readonly ClusterEvent[]
   /** The metadata format version that all nodes support. */
@@ -179,6 +182,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     diskWaitMs: Math.round(sources.diskWaitMs),
     diskState: sources.diskState,
     ...(sources.logDirs && { logDirs: sources.logDirs.describe() }),
+    ...(broker?.replicas.tier && { tier: broker.replicas.tier.reporter.status() }),
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...corruptionWarnings(sources, partitions)],
     unreachable: sources.unreachable,

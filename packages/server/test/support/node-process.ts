@@ -68,9 +68,10 @@ export const anyPorts = { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0
 /** Starts a node with an HTTP listener and the topic `orders`, which has one record. */
 export async function nodeWithOrders(
   directory: string,
+  settings: Record<string, string> = {},
 ): Promise<{ http: string; client: KafkaClient }> {
   const node = new NodeProcess(
-    { ...anyPorts, 'http.listener': '127.0.0.1:0', 'log.dirs': directory },
+    { ...anyPorts, 'http.listener': '127.0.0.1:0', 'log.dirs': directory, ...settings },
     { KAFKA_CREATE_TOPICS: 'orders:2:1' },
   )
   await node.logged('initial topic created')

@@ -13,6 +13,7 @@ import { isOperational } from '@trimaran/tiering/operational-error'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
 import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
 import type { Restores } from '@trimaran/tiering/restore/restores'
+import { TierTraffic } from '@trimaran/tiering/traffic'
 import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
 import type { ReplicationContext } from '../context.ts'
 import { settleDeletions } from '../leader/delete-records.ts'
@@ -25,6 +26,7 @@ import { applyLocalRetention } from './local-retention.ts'
 import { RemoteFetches } from './remote-fetches.ts'
 import { RemoteLookups } from './remote-lookups.ts'
 import { ReplicaBootstrap } from './replica-bootstrap.ts'
+import { TierReporter } from './status.ts'
 import { Uploads } from './uploads.ts'
 
 /** Sealed segments are found this soon, so that a small disk does not fill between two tasks. */
@@ -64,6 +66,7 @@ export class Tiering {
   readonly bootstrap: ReplicaBootstrap
   readonly backups: Backups
   readonly restores: Restores
+  readonly reporter: TierReporter
   readonly #replication: ReplicationContext
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
@@ -74,10 +77,12 @@ export class Tiering {
   #isStopped = false
 
   constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
-    const context = createTierContext(replication, options, () => this.#isStopped)
+    const traffic = new TierTraffic(createTierContext(replication, options, () => this.#isStopped))
+    const { context } = traffic
     this.context = context
     this.#replication = replication
     this.#hooks = hooks
+    this.reporter = new TierReporter(replication, traffic, this)
     this.ownership = new Ownership(context)
     this.backups = createBackups(context, options, replication.table, this.ownership)
     this.restores = createRestores(context, options, replication.table, hooks.refetch)
@@ -91,6 +96,7 @@ export class Tiering {
   }
 
   start(): void {
+    this.reporter.start()
     this.ownership.start()
     new Sweeper(this.context, this.ownership).start()
     this.backups.start()

@@ -1,0 +1,141 @@
+import { partitionKey, pause } from '@trimaran/common'
+import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/common/tier-status'
+import { sealedEndAbove } from '@trimaran/log/tiering'
+import { isTieredTopic, type TopicImage } from '@trimaran/metadata'
+import type { TierContext } from '@trimaran/tiering/context'
+import type { TierProblem } from '@trimaran/tiering/monitor'
+import type { TierTraffic } from '@trimaran/tiering/traffic'
+import type { ReplicationContext } from '../context.ts'
+import type { PartitionName } from '../types.ts'
+import { type LeaderStatus, tierGaugesText } from './status-metrics.ts'
+
+interface StatusSources {
+  readonly reader: { readonly cachedBytes: number }
+  readonly backups: { recoveryPointAgeMs(): number }
+  statusOf(name: PartitionName): Omit<LeaderStatus, 'partition'> | null
+}
+
+/** With one failure per operation and reason, this keeps a status below 100 kB. */
+const messageLengthMax = 1000
+
+/** Reports on tiered storage from memory, so it also responds during an outage of the store. */
+export class TierReporter {
+  readonly #table: ReplicationContext['table']
+  readonly #context: TierContext
+  readonly #traffic: TierTraffic
+  readonly #sources: StatusSources
+
+  constructor({ table }: ReplicationContext, traffic: TierTraffic, sources: StatusSources) {
+    this.#table = table
+    this.#context = traffic.context
+    this.#traffic = traffic
+    this.#sources = sources
+  }
+
+  start(): void {
+    void this.#prunePeriodically()
+  }
+
+  status(): TierStatus {
+    return this.#summarize(this.#leaders())
+  }
+
+  metricsText(): string {
+    const leaders = this.#leaders()
+    const { cachedBytes } = this.#sources.reader
+    return (
+      this.#traffic.registry.prometheusText() +
+      tierGaugesText({ ...this.#summarize(leaders), cachedBytes }, leaders)
+    )
+  }
+
+  replicaStatus(name: PartitionName): TieredReplicaStatus | null {
+    const status = this.#sources.statusOf(name)
+    if (status === null) return null
+    const { lagBytes: _bytes, lagSegments: _segments, ...reported } = status
+    return { ...reported, pendingAgeMs: Math.round(status.pendingAgeMs) }
+  }
+
+  /** Returns the remote size of the partitions in [from, to), or −1 if the topic is not tiered. */
+  remoteBytes({ id, name }: Pick<TopicImage, 'id' | 'name'>, from: number, to: number): number {
+    const image = this.#context.image()
+    if (!isTieredTopic(image, name)) return -1
+    let sizeBytes = 0
+    for (let partition = from; partition < to; partition++)
+      sizeBytes += image.remoteLogs.get(partitionKey(id, partition))?.sizeBytes ?? 0
+    return sizeBytes
+  }
+
+  #leaders(): LeaderStatus[] {
+    return [...this.#table].flatMap(partition => {
+      const status = partition.leading && this.#sources.statusOf(partition)
+      return status ? { ...status, partition } : []
+    })
+  }
+
+  #summarize(all: readonly LeaderStatus[]): TierStatus {
+    const leaders = all.filter(each => each.partition.config.tiering?.isCopyDisabled === false)
+    const { image, store, config, monitor } = this.#context
+    const { tier } = image()
+    let oldest: LeaderStatus | undefined
+    for (const each of leaders) if (each.pendingAgeMs > (oldest?.pendingAgeMs ?? 0)) oldest = each
+    return {
+      tierId: tier?.id ?? null,
+      state: tier?.state ?? 'creating',
+      inherited: tier?.inherited ?? [],
+      location: store.location || null,
+      recoveryPointTargetMs: config().recoveryPointMs,
+      pendingBytes: leaders.reduce((sum, each) => sum + each.pendingBytes, 0),
+      pendingAgeMs: Math.round(oldest?.pendingAgeMs ?? 0),
+      delayedBy: this.#delayOf(oldest),
+      backupAgeMs: Math.round(this.#sources.backups.recoveryPointAgeMs()),
+      failures: groupProblems(monitor.problems),
+    }
+  }
+
+  #delayOf(oldest: LeaderStatus | undefined): string | null {
+    if (oldest !== undefined && waitsForTransaction(oldest)) return 'openTransaction'
+    return this.#traffic.isCopyThrottled ? 'copyQuota' : null
+  }
+
+  async #prunePeriodically(): Promise<void> {
+    const { clock, config, isStopped, monitor } = this.#context
+    while (!isStopped()) {
+      monitor.prune(problem => this.#isObsolete(problem))
+      await pause(clock, config().taskIntervalMs)
+    }
+  }
+
+  #isObsolete({ operation, subject }: TierProblem): boolean {
+    if (subject === null) return false
+    const topic = this.#context.image().topicsByName.get(subject.topicName)
+    const partition = topic && this.#table.get(topic.id, subject.partition)
+    if (partition === undefined) return true
+    const appliesToFollowers = operation === 'read' || operation === 'bootstrap'
+    return !appliesToFollowers && partition.leader !== this.#context.brokerId
+  }
+}
+
+/** True if an open transaction starts in the first segment that is not uploaded. */
+function waitsForTransaction({ partition, tieredEndOffset }: LeaderStatus): boolean {
+  const { log, lastStableOffset, highWatermark } = partition
+  const sealedEnd = sealedEndAbove(log, Math.max(tieredEndOffset, log.logStartOffset))
+  return lastStableOffset < Math.min(highWatermark, sealedEnd ?? Infinity)
+}
+
+function groupProblems(problems: readonly TierProblem[]): TierFailure[] {
+  const groups = Map.groupBy(problems, ({ operation, reason }) => `${operation}/${reason}`)
+  return Array.from(groups.values(), group => {
+    const example = group.find(each => each.isPersistent) ?? (group[0] as TierProblem)
+    return {
+      operation: example.operation,
+      reason: example.reason,
+      isPersistent: example.isPersistent,
+      sinceMs: Math.floor(example.sinceWallMs),
+      partitionCount: group.filter(({ subject }) => subject !== null).length,
+      topic: example.subject?.topicName ?? null,
+      partition: example.subject?.partition ?? -1,
+      message: example.message.slice(0, messageLengthMax),
+    }
+  })
+}
