@@ -77,7 +77,7 @@ export const tierCalls = {
     request: { ...broker, expectedId: text(3), expectedCounter: int(4), tier: message(5, tier) },
     response: outcome,
   },
-  /** While the tier is not active, takes the logs of known partitions that have a newer manifest. */
+  /** Takes the newer logs of known partitions, while the tier is not active. */
   adoptRemoteLogs: {
     number: 54,
     request: { ...broker, tierId: text(3), logs: list(4, remoteLog) },
