@@ -96,6 +96,7 @@ describe('while the bucket is missing', () => {
       chain: [{ event: { kind: 'tier.failing' } }],
     })
     expect(JSON.stringify(await cluster.explain())).toContain(sentence)
+    expect((await run('tier status')).stdout).toContain(`${sentence}\n  Node 1: payroll-0: `)
     expect(healthMetricsText(cluster.node(1))).toContain('{rule="tierFailing"} 1')
     expect(metric('trimaran_tier_recovery_point_age_seconds')).toBeGreaterThanOrEqual(0.5)
     expect(metric('trimaran_tier_pending_bytes')).toBe((await payroll()).pendingBytes)

@@ -1,9 +1,9 @@
 import { describeNodes, type NodeDescriptions } from '@trimaran/admin/nodes'
 import { buildTierReport, type TierReport } from '@trimaran/admin/tier-report'
+import { must } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes } from '@trimaran/common/tool'
-import { tierOperationText, tierReasonText } from '@trimaran/diagnostics/descriptions/tier'
-import { tierErrorText } from '@trimaran/diagnostics/findings/tier'
+import { tierErrorText, tierFailureText } from '@trimaran/diagnostics/findings/tier'
 import { duration } from '@trimaran/diagnostics/words'
 import { dim, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -64,11 +64,17 @@ function printReport(report: TierReport, listsPartitions: boolean): void {
       dim(`LOCAL is the size of ${local}. PENDING is not uploaded yet, and LAG is its age.`),
     )
   }
-  for (const failure of report.failures) {
-    const { nodeId, operation, reason } = failure
-    const summary = `Node ${nodeId}: ${tierOperationText(operation)} fail: ${tierReasonText(reason)}.`
-    const error = tierErrorText(failure)
-    printLine(`\n${red(summary)}${error === null ? '' : `\n  ${error}`}`)
+  printFailures(report)
+}
+
+/** An outage affects every node in the same way, so one node's error stands for the others. */
+function printFailures({ failures }: TierReport): void {
+  for (const group of Map.groupBy(failures, each => `${each.operation}/${each.reason}`).values()) {
+    const first = must(group[0], 'a group of failures is empty')
+    const ids = group.map(({ nodeId }) => nodeId)
+    printLine(`\n${red(tierFailureText(first, ids))}`)
+    const error = tierErrorText(first)
+    if (error !== null) printLine(`  Node ${first.nodeId}: ${error}`)
   }
 }
 

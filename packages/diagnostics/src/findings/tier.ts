@@ -36,6 +36,12 @@ function persistentFailures(cluster: ClusterState): NodeFailure[] {
   )
 }
 
+export const tierFailureText = (
+  { operation, reason }: Pick<TierFailure, 'operation' | 'reason'>,
+  ids: readonly NodeId[],
+): string =>
+  `${capital(tierOperationText(operation))} fail on ${nodes(ids)}: ${tierReasonText(reason)}.`
+
 /** Returns the error that a node reports, or null if it is hidden from the caller. */
 export function tierErrorText(failure: Omit<NodeFailure, 'node'>): string | null {
   const { topic, partition, partitionCount, message } = failure
@@ -65,7 +71,7 @@ const fixes = new Map([
   ],
   [
     'misconfigured',
-    'Check the bucket, region and endpoint under rsm.config on every broker, and restart the brokers that you change.',
+    'Check that the bucket or directory exists, and that rsm.config.* is correct on every broker. Changing those settings needs a restart.',
   ],
   ['missing', repairObject],
   ['corrupt', repairObject],
@@ -97,7 +103,7 @@ function describeFailures(
     .map(each => each.node)
   const error = tierErrorText(first)
   return {
-    sentence: `${capital(tierOperationText(operation))} fail on ${nodes(ids)}: ${tierReasonText(reason)}.`,
+    sentence: tierFailureText(first, ids),
     why: error && `Node ${node} reports: ${error}.`,
     symptoms: eventsOf(activeConditions(cluster.history, 'tierFailing')).filter(
       event =>
