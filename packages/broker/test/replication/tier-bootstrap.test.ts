@@ -1,3 +1,4 @@
+import { newTier } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
 
@@ -71,3 +72,25 @@ test.each(['leader', 'follower'])(
     })
   },
 )
+
+test('during adoption, an untiered log waits only if its oldest records may be in the tier', async () => {
+  await using tiered = await tieredPartition({
+    replicas: [1],
+    configs: { 'remote.storage.enable': 'false' },
+  })
+  await tiered.fill(1)
+  tiered.intercept = unavailable
+  const { controller } = tiered.cluster
+  const inherited = [{ id: controller.image.tier.id, isTakenOver: false }]
+  controller.commit([
+    { kind: 'tier', tier: { ...newTier('recovered'), state: 'adopting', inherited } },
+  ])
+  await tiered.change({ leader: 1 })
+  expect(tiered.leader.role).toBe('leader')
+  await tiered.deleteRecords(5)
+  await tiered.change({ leader: 1 })
+  expect(tiered.leader.role).toBe('offline')
+  tiered.intercept = () => {}
+  await tiered.run()
+  expect(tiered.leader.role).toBe('leader')
+})

@@ -18,7 +18,7 @@ import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
 import type { ReplicationContext } from '../context.ts'
 import { settleDeletions } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
-import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import { holdsLiveState, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
 import { createTierContext } from './create-tier-context.ts'
@@ -158,8 +158,14 @@ export class Tiering {
   }
 
   /** True if the partition must pass `prepareLeader` before it leads in a new epoch. */
-  appliesTo({ remote, config }: Partition): boolean {
-    if (this.context.image().tier?.state === 'restoring') return true
+  appliesTo(partition: Partition): boolean {
+    const { remote, config, log } = partition
+    const { tier } = this.context.image()
+    if (tier?.state === 'restoring') return true
+    // Recovered metadata may not show that a topic is tiered. Consumers would then skip ahead to
+    // the local start.
+    const isAdopting = tier?.state === 'adopting' && tier.inherited.length > 0
+    if (isAdopting && log.logStartOffset > 0 && !holdsLiveState(partition)) return true
     return config.tiering !== undefined || (remote !== null && hasRemoteRecords(remote))
   }
 
