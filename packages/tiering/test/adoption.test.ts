@@ -1,9 +1,11 @@
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
+import { newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { findNewestManifest } from '../src/format/discovery.ts'
 import { chunkKey } from '../src/format/keys.ts'
 import { readManifest } from '../src/format/manifest.ts'
 import { forkTier } from '../src/ownership/takeover.ts'
+import { changeTier } from '../src/ownership/tier-updates.ts'
 import {
   intervalMs,
   outage,
@@ -77,6 +79,35 @@ describe('adoption', () => {
       'local.retention.bytes': '5000',
     })
   })
+
+  test.each(['itself', 'a restored copy', 'a clone'])(
+    'without any tier in the metadata, copes with a fork by %s',
+    async forker => {
+      const world = new World()
+      const cluster = await world.createCluster()
+      await cluster.metadata.topic('orders', [[1]])
+      const stale = cluster.clone()
+      await cluster.start().world.run(intervalMs)
+      await cluster.setTiered(true)
+      await cluster.upload()
+      const fork = forker === 'itself' ? cluster : cluster.clone()
+      // The IDs that `quorum recover` derives are not UUIDs.
+      const inherited = [{ id: fork.tier.id, isTakenOver: false }]
+      await changeTier(fork.context, () => ({ ...newTier('63d2630e88bd7487803efc'), inherited }))
+      // A restored copy shares no log directory with the original.
+      if (forker === 'a restored copy')
+        fork.context.image = () => ({ ...fork.metadata.image, brokers: new Map() })
+      await fork.brokers[0].ownership.verify()
+      await fork.upload()
+      await world.run(3 * intervalMs)
+      await recover(cluster, stale)
+      const isAmbiguous = forker === 'a clone'
+      const lineage = [...cluster.tier.inherited, { id: cluster.tier.id, isTakenOver: false }]
+      expect(stale.tier.inherited).toEqual(isAmbiguous ? [] : lineage)
+      expect(stale.log().sequence).toBe(isAmbiguous ? 0 : cluster.log().sequence)
+      expect(stale.problems).toMatch(isAmbiguous ? /could each be this cluster's/ : /^$/)
+    },
+  )
 
   test('does not bring back the records of a disabled topic', async () => {
     const { cluster } = await withStaleCopy()

@@ -3,8 +3,7 @@
  * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can repeat
  * it after a failure.
  */
-import { partitionKey, uuidPattern } from '@trimaran/common'
-import { ObjectStoreError } from '@trimaran/common/object-store'
+import { partitionKey } from '@trimaran/common'
 import {
   effectiveTopicConfig,
   emptyRemoteLog,
@@ -14,10 +13,9 @@ import {
   type TopicImage,
 } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { findLastWrittenTier, findNewestManifest, listDirectories } from '../format/discovery.ts'
+import { findNewestManifest, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
-import { TierError } from '../monitor.ts'
-import { readOwner } from './owner-object.ts'
+import { findLineage, warnAboutSuccessors } from './lineage.ts'
 import { changeTier, requireAccepted, sender } from './tier-updates.ts'
 
 /** Partitions are offline meanwhile. At 50 ms per request, 10,000 of them take about a minute. */
@@ -31,11 +29,13 @@ interface Partition {
 export async function adopt(context: TierContext, tier: Tier): Promise<void> {
   const isAdopting = (current: Tier | null): boolean =>
     current?.id === tier.id && current.state === 'adopting'
-  const sourceId = await findSource(context, tier)
-  if (sourceId !== null) {
+  const lineage = await findLineage(context, tier)
+  const sourceId = lineage.at(-1)
+  if (sourceId !== undefined) {
     await changeTier(context, current => {
       if (!isAdopting(current) || current.inherited.some(({ id }) => id === sourceId)) return null
-      return { ...current, inherited: [{ id: sourceId, isTakenOver: false }, ...current.inherited] }
+      // The tiers that this replaces have no objects.
+      return { ...current, inherited: lineage.map(id => ({ id, isTakenOver: false })) }
     })
     await warnAboutSuccessors(context, sourceId)
     const partitions = await listPartitions(context, sourceId)
@@ -54,64 +54,6 @@ export async function adopt(context: TierContext, tier: Tier): Promise<void> {
     isAdopting(current) ? { ...current, state: 'active' } : null,
   )
   context.logEvent('info', 'adopted the tiered data', { tier: tier.id, inheritedTier: sourceId })
-}
-
-/** Returns the tier that the cluster wrote to before it lost its quorum. */
-async function findSource(context: TierContext, { inherited }: Tier): Promise<string | null> {
-  const { store } = context
-  const sourceId = await findLastWrittenTier(
-    store,
-    inherited.map(({ id }) => id),
-  )
-  if (sourceId !== null) return sourceId
-  for (const { manifestKey } of context.image().remoteLogs.values()) {
-    if (manifestKey === null) continue
-    throw new ObjectStoreError(
-      'misconfigured',
-      `${store.location} has none of this cluster's objects, such as ${manifestKey}. Configure ` +
-        'the bucket and key prefix that the cluster used before `quorum recover`.',
-    )
-  }
-  return findForgottenTier(context)
-}
-
-/** The recovered metadata may predate the tier. Topic IDs are random, so they identify it. */
-async function findForgottenTier(context: TierContext): Promise<string | null> {
-  const { store } = context
-  const tierIds: string[] = []
-  for await (const tierId of listDirectories(store, '')) {
-    for await (const topicId of listDirectories(store, topicsPrefix(tierId))) {
-      if (!context.image().topicsById.has(topicId)) continue
-      // A tier that inherits another may belong to a restored copy of this cluster.
-      if (((await readOwner(store, tierId))?.inheritedIds.length ?? 0) === 0) tierIds.push(tierId)
-      break
-    }
-  }
-  if (tierIds.length < 2) return tierIds[0] ?? null
-  throw new TierError(
-    'notOwner',
-    `The tiers ${tierIds.join(' and ')} in ${store.location} have this cluster's topics. Move ` +
-      'those of other clusters to another key prefix, so that the right one can be adopted.',
-  )
-}
-
-/** A successor may be a fork that the recovered metadata lacks, or belong to another cluster. */
-async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {
-  const { store, logEvent } = context
-  for await (const tierId of listDirectories(store, '')) {
-    if (!uuidPattern.test(tierId) || tierId === context.image().tier?.id) continue
-    const location = `${store.location}${tierId}/`
-    try {
-      if ((await readOwner(store, tierId))?.inheritedIds.includes(sourceId) === true)
-        logEvent('warn', 'a later tier was not adopted; use trimaran restore to read it', {
-          location,
-        })
-    } catch (err) {
-      // Another cluster's tier must not keep this cluster's partitions offline.
-      if (!(err instanceof ObjectStoreError)) throw err
-      logEvent('warn', 'cannot read the owner of another tier', { location, err })
-    }
-  }
 }
 
 async function listPartitions(context: TierContext, sourceId: string): Promise<Partition[]> {

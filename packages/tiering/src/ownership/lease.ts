@@ -34,8 +34,9 @@ export class OwnershipConflict extends TierError {
         : `The cluster with tier ${owner.tierId} has taken over ${location}${tierId}/.`
     super(
       'notOwner',
-      `${cause} Uploads and deletions are stopped. If this cluster should own the data, run ` +
-        '`trimaran tier take-over`. Otherwise run `trimaran tier fork`.',
+      `${cause} Uploads and deletions are stopped. If this cluster was rolled back to a disk ` +
+        'snapshot, `trimaran quorum recover` adopts the newer data. Otherwise run ' +
+        '`trimaran tier take-over` to own the data, or `trimaran tier fork` to leave it.',
     )
     this.tierId = tierId
   }
@@ -112,7 +113,7 @@ export class Lease {
     this.#isProbed = true
     const token = tier.lease.nextToken
     if (token !== null && owner?.token !== token) {
-      const bytes = encodeOwner(context, tier, token)
+      const bytes = encodeOwner(context, tier, token, owner)
       if (!(await context.store.putIf(ownerKey(tier.id), bytes, owner?.version ?? null)))
         return false
     }

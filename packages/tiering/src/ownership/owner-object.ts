@@ -1,7 +1,7 @@
 /** The mutable objects of a tier: `owner`, `conflict` and `probe`. */
 import { randomUuid } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
-import type { Tier } from '@trimaran/metadata'
+import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { decodeJson, encodeJson } from '../format/document.ts'
 
@@ -15,12 +15,31 @@ export interface Owner {
   readonly tierId: string
   /** The tiers that the writer had inherited. */
   readonly inheritedIds: readonly string[]
+  /** The first log directory of each broker. A restored copy of the cluster has other ones. */
+  readonly directoryIds: readonly string[]
+  /** When the writer's first version of this object was written. */
+  readonly createdWallMs: number
   readonly writtenWallMs: number
 }
 
-export function encodeOwner({ clock }: TierContext, tier: Tier, token: string): Uint8Array {
-  const inheritedIds = tier.inherited.map(({ id }) => id)
-  const owner: Owner = { token, tierId: tier.id, inheritedIds, writtenWallMs: clock.wallMs() }
+export const directoryIdsOf = ({ brokers }: Image): string[] =>
+  [...brokers.values()].flatMap(({ logDirs }) => logDirs.slice(0, 1))
+
+export function encodeOwner(
+  context: TierContext,
+  tier: Tier,
+  token: string,
+  previous: Owner | null = null,
+): Uint8Array {
+  const writtenWallMs = context.clock.wallMs()
+  const owner: Owner = {
+    token,
+    tierId: tier.id,
+    inheritedIds: tier.inherited.map(({ id }) => id),
+    directoryIds: directoryIdsOf(context.image()),
+    createdWallMs: previous?.createdWallMs ?? writtenWallMs,
+    writtenWallMs,
+  }
   return encodeJson('owner', owner)
 }
 

@@ -1,0 +1,99 @@
+/** Decides which tier in the bucket a recovered cluster continues. */
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import type { Tier } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { findLastWrittenTier, listDirectories } from '../format/discovery.ts'
+import { topicsPrefix } from '../format/keys.ts'
+import { TierError } from '../monitor.ts'
+import { directoryIdsOf, type Owner, readOwner } from './owner-object.ts'
+
+interface Candidate {
+  readonly id: string
+  readonly owner: Owner | null
+}
+
+/** Returns the tier that the cluster last wrote to, after any ancestors that the metadata lack. */
+export async function findLineage(context: TierContext, { inherited }: Tier): Promise<string[]> {
+  const { store } = context
+  const sourceId = await findLastWrittenTier(
+    store,
+    inherited.map(({ id }) => id),
+  )
+  if (sourceId !== null) return [sourceId]
+  for (const { manifestKey } of context.image().remoteLogs.values()) {
+    if (manifestKey === null) continue
+    throw new ObjectStoreError(
+      'misconfigured',
+      `${store.location} has none of this cluster's objects, such as ${manifestKey}. Configure ` +
+        'the bucket and key prefix that the cluster used before `quorum recover`.',
+    )
+  }
+  return findForgottenLineage(context)
+}
+
+/** The recovered metadata may predate the tier, or have been rebuilt from the log directories. */
+async function findForgottenLineage(context: TierContext): Promise<string[]> {
+  const all = await listCandidates(context)
+  const directoryIds = new Set(directoryIdsOf(context.image()))
+  const sameDisks = all.filter(
+    ({ owner }) => owner?.directoryIds.some(id => directoryIds.has(id)) ?? true,
+  )
+  const candidates = sameDisks.length > 0 ? sameDisks : all
+  const { taskIntervalMs } = context.config()
+  const latest = candidates.filter(
+    each => !candidates.some(other => continues(other, each, taskIntervalMs)),
+  )
+  if (latest.length > 1) {
+    throw new TierError(
+      'notOwner',
+      `The tiers ${latest.map(({ id }) => id).join(' and ')} in ${context.store.location} could ` +
+        "each be this cluster's. Move those of its clones to another key prefix, or restore the " +
+        'right one into a new cluster with `trimaran restore`.',
+    )
+  }
+  return latest.flatMap(each => [...ancestorsOf(each), each.id])
+}
+
+/** Topic IDs are random, so only this cluster and its copies have them. */
+async function listCandidates({ store, image }: TierContext): Promise<Candidate[]> {
+  const candidates: Candidate[] = []
+  for await (const id of listDirectories(store, '')) {
+    for await (const topicId of listDirectories(store, topicsPrefix(id))) {
+      if (!image().topicsById.has(topicId)) continue
+      candidates.push({ id, owner: await readOwner(store, id) })
+      break
+    }
+  }
+  return candidates
+}
+
+/** After a takeover, the owner object lists the tier itself and its successors too. */
+function ancestorsOf({ id, owner }: Candidate): readonly string[] {
+  const ids = owner?.inheritedIds ?? []
+  return ids.includes(id) ? ids.slice(0, ids.indexOf(id)) : ids
+}
+
+/** If both tiers were renewed at the same time, they belong to two clusters. */
+function continues(later: Candidate, { id, owner }: Candidate, clockSkewMs: number): boolean {
+  if (later.owner === null || !ancestorsOf(later).includes(id)) return false
+  return owner?.tierId !== id || owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
+}
+
+/** A successor may be a fork that the recovered metadata lacks, or belong to another cluster. */
+export async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {
+  const { store, logEvent } = context
+  for await (const tierId of listDirectories(store, '')) {
+    if (tierId === context.image().tier?.id) continue
+    const location = `${store.location}${tierId}/`
+    try {
+      if ((await readOwner(store, tierId))?.inheritedIds.includes(sourceId) === true)
+        logEvent('warn', 'a later tier was not adopted; use trimaran restore to read it', {
+          location,
+        })
+    } catch (err) {
+      // Another cluster's tier must not keep this cluster's partitions offline.
+      if (!(err instanceof ObjectStoreError)) throw err
+      logEvent('warn', 'cannot read the owner of another tier', { location, err })
+    }
+  }
+}
