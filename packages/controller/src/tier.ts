@@ -2,6 +2,7 @@
 import {
   type BrokerId,
   type LeaderEpoch,
+  noLeader,
   partitionKey,
   randomUuid,
   type TopicId,
@@ -171,14 +172,20 @@ function adoptRemoteLogs(image: Image, { tierId, logs }: Request<'adoptRemoteLog
   if (image.tier?.id !== tierId || image.tier.state === 'active') return staleTier(image.tier)
   const rejection = logs.map(checkValues).find(isFailure)
   if (rejection !== undefined) return rejection
-  const newest = new Map<string, MetadataRecord>()
+  const newest = new Map<string, MetadataRecord[]>()
   for (const log of logs.toSorted((a, b) => a.sequence - b.sequence)) {
     const { topicId, partition } = log
     const before = remoteLogOf(image, topicId, partition)
-    if (partitionOf(image, topicId, partition) !== undefined && log.sequence > before.sequence)
-      newest.set(partitionKey(topicId, partition), replacement(before, log))
+    const leader = partitionOf(image, topicId, partition)?.leader
+    if (leader === undefined || log.sequence <= before.sequence) continue
+    const records = [replacement(before, log)]
+    // A partition whose tiered config was lost may already be serving. Repeating the leader bumps
+    // the epoch, which makes it reconcile its log with the tier.
+    if (image.tier.state === 'adopting' && leader !== noLeader)
+      records.push({ kind: 'partitionChange', topicId, partition, leader })
+    newest.set(partitionKey(topicId, partition), records)
   }
-  return [...newest.values()]
+  return [...newest.values()].flat()
 }
 
 type TierCommand = Extract<Command, { kind: TierCall }>

@@ -324,6 +324,16 @@ test('an inactive tier adopts newer manifests and rejects commits', async () => 
   expect(cluster.image.remoteLogs.size).toBe(1)
 })
 
+test('adoption starts a new leader epoch, so that the leader reconciles its log', async () => {
+  const { cluster, log, adopt, update } = await withTieredTopic()
+  const partition = () => cluster.image.topicsById.get(log(1).topicId).partitions[0]
+  const { leader, leaderEpoch } = partition()
+  await update({ state: 'adopting' })
+  await adopt(log(1), log(2))
+  await adopt(log(2))
+  expect(partition()).toMatchObject({ leader, leaderEpoch: leaderEpoch + 1 })
+})
+
 describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {
   const intact = (logEndOffset, ...starts) => {
     const epochStarts = starts.map(([epoch, startOffset]) => ({ epoch, startOffset }))
