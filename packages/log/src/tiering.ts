@@ -1,5 +1,7 @@
 /** The operations on a local log that only tiered storage needs. */
 import { ClusterError, must, type Offset } from '@trimaran/common'
+import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import { offsetAfter, readFetch } from './fetching.ts'
 import type { EpochStart } from './leader-epochs.ts'
 import { failDirectoryOnError, type LogState } from './log-state.ts'
 import type { PartitionLog } from './partition-log.ts'
@@ -8,6 +10,7 @@ import { ProducerStates } from './producers/producer-state.ts'
 import { writeDurableSnapshot } from './producers/snapshots.ts'
 import { removableCount, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
+import type { Reading } from './segment/reading.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
 
 const stateOf = (log: PartitionLog): LogState => must(log.fileState, 'the log has no segments')
@@ -48,6 +51,57 @@ export function measureTail(log: PartitionLog, offset: Offset): TailSize {
     size.sealedSegments++
   }
   return size
+}
+
+/** Unlike the last stable offset, this also covers transactions that start below the log start. */
+export const isStableBelow = (log: PartitionLog, offset: Offset, highWatermark: Offset): boolean =>
+  (stateOf(log).producers.firstUnstableOffset(highWatermark) ?? offset) >= offset
+
+/**
+ * Reads the first batches of [from, to). Resolves with null if the log no longer has them. A batch's
+ * checksum does not cover its base offset, so the offsets are verified here: a wrong one would hide
+ * records in the tier, and the other replicas would then delete their intact copies.
+ * @throws ClusterError CORRUPT, after reporting it so that another replica takes over
+ */
+export async function readForUpload(
+  log: PartitionLog,
+  from: Offset,
+  to: Offset,
+  maxBytes: number,
+): Promise<Uint8Array | null> {
+  const state = stateOf(log)
+  const { version } = log
+  const limits = { endOffset: to, maxBytes, minOneBatch: true, reader: 'replica' } as const
+  return state.segments.readAsync(function* () {
+    if (log.version !== version || from < log.logStartOffset || to > log.logEndOffset) return null
+    const { records } = yield* readFetch(state, from, limits)
+    if (from < log.logStartOffset) return null
+    const isCorrupt =
+      records.length === 0 ? yield* exceedsSegment(state, from) : hasOverlappingOffsets(records)
+    if (!isCorrupt) return records
+    const message = `${log.directory}: a batch at or after offset ${from} has an invalid base offset`
+    const error = new ClusterError('CORRUPT', message)
+    state.context.events.corruptionDetected(log, error)
+    throw error
+  })
+}
+
+function hasOverlappingOffsets(batches: Uint8Array): boolean {
+  let lastOffset = -1
+  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
+    if (batchBaseOffset(batches, at) <= lastOffset) return true
+    lastOffset = readBatchHeader(batches, at).lastOffset
+  }
+  return false
+}
+
+/** True if the first batch that reaches `offset` claims offsets beyond the end of its segment. */
+function* exceedsSegment(state: LogState, offset: Offset): Reading<boolean> {
+  const { segments } = state
+  const oneBatch = { endOffset: Infinity, maxBytes: 1, minOneBatch: true }
+  const batch = yield* segments.at(segments.floor(offset)).read(offset, oneBatch)
+  const endOffset = segments.endOffset(segments.floor(offset), state.logEndOffset)
+  return batch !== null && offsetAfter(batch, offset) > endOffset
 }
 
 /** Returns the aborted transactions that overlap [from, to), ascending by first offset. */

@@ -38,6 +38,7 @@ export class TestCluster {
   readonly clock = new SimClock()
   readonly controller = new StandInController()
   readonly brokers = new Map<BrokerId, Broker>()
+  readonly logs = new Map<BrokerId, LogDirectory>()
   readonly told = []
   readonly events: { readonly phrase: string; readonly fields: unknown }[] = []
   /** Brokers that do not respond to their peers. */
@@ -180,6 +181,7 @@ export class TestCluster {
       },
     })
     this.brokers.set(nodeId, broker)
+    this.logs.set(nodeId, logs)
     controller.publishers.push(broker)
     broker.start()
   }

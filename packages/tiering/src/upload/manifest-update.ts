@@ -12,7 +12,7 @@ import {
   segmentsPrefix,
 } from '../format/keys.ts'
 import { type Manifest, readManifest } from '../format/manifest.ts'
-import { requireAccepted } from '../ownership/tier-updates.ts'
+import { requireAccepted, sender } from '../ownership/tier-updates.ts'
 import {
   appendSegment,
   copyInheritedPages,
@@ -77,7 +77,7 @@ export class ManifestUpdate {
 
   /** Resolves with true once committed, and with false if the update must be abandoned. */
   async run(): Promise<boolean> {
-    const { store, controller, brokerId, brokerEpoch } = this.#context
+    const { store, controller } = this.#context
     const { isCurrent, leaderEpoch, verifyOwnership } = this.#leadership
     const isWanted = (): boolean => isCurrent() && this.isPending
     await verifyOwnership()
@@ -94,7 +94,7 @@ export class ManifestUpdate {
     this.#isManifestStored = true
     await verifyOwnership()
     if (!isWanted()) return false
-    const request = { brokerId, brokerEpoch: brokerEpoch(), tierId: this.#tierId, leaderEpoch, log }
+    const request = { ...sender(this.#context), tierId: this.#tierId, leaderEpoch, log }
     requireAccepted(
       await controller.request('commitRemoteLog', request, controllerTimeoutMs),
       'commit an upload',
@@ -164,20 +164,13 @@ function epochsAfter(
 
 /** Commits a new log start offset. It needs no object store. */
 export async function advanceStartOffset(
-  { controller, brokerId, brokerEpoch }: TierContext,
+  context: TierContext,
   { log: { topicId, partition }, leaderEpoch }: Leadership,
   startOffset: Offset,
 ): Promise<void> {
-  const request = {
-    brokerId,
-    brokerEpoch: brokerEpoch(),
-    topicId,
-    partition,
-    leaderEpoch,
-    startOffset,
-  }
+  const request = { ...sender(context), topicId, partition, leaderEpoch, startOffset }
   requireAccepted(
-    await controller.request('advanceRemoteStart', request, controllerTimeoutMs),
+    await context.controller.request('advanceRemoteStart', request, controllerTimeoutMs),
     'advance the log start offset',
   )
 }

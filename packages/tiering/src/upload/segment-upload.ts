@@ -1,6 +1,6 @@
 import { emptyBytes, free, type Offset, type ProducerId } from '@trimaran/common'
 import { offsetAfter, type PartitionLog } from '@trimaran/log'
-import { producerSnapshotAt, readAborted } from '@trimaran/log/tiering'
+import { producerSnapshotAt, readAborted, readForUpload } from '@trimaran/log/tiering'
 import type { TierContext } from '../context.ts'
 import { encodeChunk } from '../format/chunk.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
@@ -39,6 +39,8 @@ export class SegmentUpload {
   readonly #context: TierContext
   readonly #log: PartitionLog
   readonly #key: string
+  /** True if the records were already lost when the upload was planned. */
+  readonly #isGap: boolean
   readonly #chunks: ChunkEntry[] = []
   #storedCount = 0
   #producers: Uint8Array | null
@@ -48,6 +50,7 @@ export class SegmentUpload {
     this.#log = log
     this.#key = key
     this.range = range
+    this.#isGap = range.endOffset <= log.logStartOffset
     this.#producers = range.producers
   }
 
@@ -85,7 +88,7 @@ export class SegmentUpload {
       chunks.at(-1)?.entry.endOffset !== this.range.endOffset
     ) {
       const chunk = await this.#readChunk(this.#storedCount + chunks.length)
-      // A follower may have truncated the log.
+      // After losing leadership, this replica may have truncated its log.
       if (chunk === null || !isLeader()) return false
       chunks.push(chunk)
     }
@@ -104,20 +107,15 @@ export class SegmentUpload {
     const log = this.#log
     const previous = this.#chunks[number]
     const from = this.#chunks[number - 1]?.endOffset ?? this.range.baseOffset
-    const { version, logStartOffset } = log
-    const limits = {
-      endOffset: previous?.endOffset ?? this.range.endOffset,
-      maxBytes: this.#context.config().chunkBytes,
-      minOneBatch: true,
-      reader: 'replica',
-    } as const
-    // Offsets below the local start were deleted or lost, and are uploaded as a gap.
-    const readFrom = Math.max(from, logStartOffset)
-    const records =
-      readFrom < limits.endOffset ? (await log.fetchAsync(readFrom, limits)).records : emptyBytes
-    const to = records.length === 0 ? limits.endOffset : offsetAfter(records, readFrom)
+    const { endOffset } = previous ?? this.range
+    const { version } = log
+    const records = this.#isGap
+      ? emptyBytes
+      : await readForUpload(log, from, endOffset, this.#context.config().chunkBytes)
+    if (records === null) return null
+    const to = records.length === 0 ? endOffset : offsetAfter(records, from)
     const aborted = await readAborted(log, from, to)
-    if (log.version !== version || log.logStartOffset > readFrom) return null
+    if (log.version !== version || log.logStartOffset > (this.#isGap ? to : from)) return null
     const chunk = encodeChunk({ records, aborted }, from, to)
     if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null
     this.#chunks[number] = chunk.entry

@@ -53,7 +53,8 @@ export class RecordDeletions {
       waiters.addDeletion(deletion)
       this.#leaderSide.deleting.add(partition)
       settleDeletions(partition, table.image)
-      if (offset > partition.logStartOffset)
+      // An offset below the local start is committed too, because it may discard a missing prefix.
+      if (offset > (partition.remote?.startOffset ?? 0))
         void tier?.deleteRecords(partition, offset, () => waiters.deletions?.has(deletion) === true)
     })
   }

@@ -2,6 +2,7 @@ import { backoffMs, ClusterError, type Offset } from '@trimaran/common'
 import {
   currentProducerSnapshot,
   expiredEndOffset,
+  isStableBelow,
   measureTail,
   sealedEndAbove,
 } from '@trimaran/log/tiering'
@@ -167,9 +168,7 @@ export class TieredLeader {
   #nextRange(): UploadRange | null {
     const { log, lastStableOffset, config } = this.#partition
     const baseOffset = this.#nextOffset
-    // Consumers cannot get past lost offsets until the tier records them as a gap.
-    if (baseOffset < log.logStartOffset)
-      return { baseOffset, endOffset: log.logStartOffset, producers: null }
+    if (baseOffset < log.logStartOffset) return this.#gapFrom(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
     const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
     const sealedEnd = sealedEndAbove(log, endOffsetMin - 1)
@@ -182,6 +181,17 @@ export class TieredLeader {
     const checkpoint = this.#checkpoint
     if (checkpoint === null || checkpoint.endOffset > lastStableOffset) return null
     return endOffsetMin === Infinity ? null : { baseOffset, ...checkpoint }
+  }
+
+  /**
+   * Consumers cannot get past lost offsets until the tier records them as a gap. That waits for the
+   * transactions that start in it, because an upload also records their outcomes.
+   */
+  #gapFrom(baseOffset: Offset): UploadRange | null {
+    const { log, highWatermark } = this.#partition
+    const endOffset = log.logStartOffset
+    if (!isStableBelow(log, endOffset, highWatermark)) return null
+    return { baseOffset, endOffset, producers: null }
   }
 
   get #isActiveSegmentDue(): boolean {

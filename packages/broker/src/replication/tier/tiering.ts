@@ -186,6 +186,10 @@ export class Tiering {
     const mayHaveGaps =
       this.#salvaged.delete(partitionKey(log.topicId, log.partition)) || image.recovering
     log.incrementLogStartOffset(mayHaveGaps ? deletableOffset(remote) : remote.startOffset)
+    // Another replica may have the records between the tier and this log, and should upload them.
+    const { missingPrefixes } = this.#replication
+    if (hasRemoteRecords(remote) && image.replicas.length > 1 && missingPrefixes.of(log) === null)
+      missingPrefixes.setDeletedBelow(log, remote.endOffset)
     return true
   }
 
@@ -254,6 +258,8 @@ export class Tiering {
     const isUsable = (): boolean => !this.#isStopped && !log.isClosed && !partition.failure
     if (this.#retaining.has(partition) || !isUsable()) return
     if (this.#replication.stalledDirs?.isHung(log) === true) return
+    // Until adoption ends, the metadata may list objects that no longer exist.
+    if (this.context.image().tier?.state !== 'active') return
     this.#retaining.add(partition)
     try {
       await applyLocalRetention(partition)

@@ -1,0 +1,116 @@
+import { newTier } from '@trimaran/metadata'
+import { expect, test } from 'vitest'
+import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+
+const upTo = count => Array.from({ length: count }, (_, offset) => offset)
+
+/** Acts as if an operator had deleted the leader's oldest segment files. */
+const deleteFilesBelow = (tiered, offset) =>
+  tiered.cluster.logs.get(1).missingPrefixes.dropDeleted(tiered.replica(1).log, offset)
+
+async function isolateFollower(tiered) {
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ isr: [1] })
+}
+
+async function endOutage(tiered) {
+  tiered.intercept = () => {}
+  await tiered.run()
+}
+
+test('a retried upload leaves no gap for deleted files that another replica has', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.fill(1)
+  tiered.intercept = unavailable
+  await tiered.fill(2)
+  await isolateFollower(tiered)
+  deleteFilesBelow(tiered, 10)
+  await endOutage(tiered)
+  expect(tiered.remote.endOffset).toBe(5)
+  tiered.cluster.unreachable.clear()
+  await tiered.change({ leader: 2, isr: [1, 2] })
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+})
+
+test('a leader that starts above the tiered end leaves no gap that a follower can fill', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.fill(1)
+  tiered.intercept = unavailable
+  await tiered.fill(2)
+  tiered.replica(2).log.incrementLogStartOffset(10)
+  const successors = new Set()
+  tiered.cluster.controller.overrides.alterPartition = ({ partitions }) => {
+    for (const { successor } of partitions) successors.add(successor)
+    return { errorCode: 0, errorMessage: null, partitions: [] }
+  }
+  await tiered.change({ leader: 2 })
+  await endOutage(tiered)
+  expect(tiered.remote.endOffset).toBe(5)
+  expect([...successors]).toEqual([1])
+  await tiered.change({ leader: 1 })
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+  expect(tiered.cluster.logs.get(2).missingPrefixes.all()).toEqual([])
+})
+
+test('DeleteRecords lets the first upload skip deleted files', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.configure({ 'remote.log.copy.disable': 'true' })
+  await tiered.fill(2)
+  await isolateFollower(tiered)
+  deleteFilesBelow(tiered, 5)
+  await tiered.configure({ 'remote.log.copy.disable': 'false' })
+  expect(tiered.remote).toBeUndefined()
+  await tiered.deleteRecords(5)
+  expect(tiered.remote).toMatchObject({ startOffset: 5, endOffset: 10 })
+})
+
+test('an election does not commit an open transaction that starts in a gap', async () => {
+  await using tiered = await tieredPartition({ replicas: [1] })
+  await tiered.fill(1)
+  await tiered.beginTransaction(7)
+  await tiered.roll()
+  deleteFilesBelow(tiered, 6)
+  await tiered.change({ leader: 1 })
+  await tiered.change({ leader: 1 })
+  expect([...tiered.leader.openTransactions()]).toHaveLength(1)
+  await tiered.endTransaction(7, false)
+  await tiered.run()
+  expect(tiered.remote).toMatchObject({ endOffset: 6, abortedProducerIds: [7] })
+})
+
+test.each([
+  ['beyond the segment', 2 ** 20],
+  ['too high', 4],
+  ['too low', 0],
+])('a corrupt base offset that is %s is not uploaded', async (_, baseOffset) => {
+  await using tiered = await tieredPartition({
+    replicas: [1],
+    properties: { 'remote.log.chunk.bytes': '1000' },
+  })
+  tiered.intercept = unavailable
+  await tiered.fill(1)
+  const { segments, tail } = tiered.leader.log.fileState
+  const { file } = segments.first
+  const bytes = Buffer.from(file.read(0, file.sizeBytes))
+  bytes.writeBigInt64BE(BigInt(baseOffset), 2 * 170)
+  file.readAsync = async (at, length) => bytes.subarray(at, at + length)
+  tail.clear()
+  await endOutage(tiered)
+  expect(tiered.remote).toBeUndefined()
+  expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
+})
+
+test('local retention waits for adoption, which may find that the objects are gone', async () => {
+  await using tiered = await tieredPartition({ configs: { 'local.retention.bytes': '-1' } })
+  await tiered.fill(1)
+  tiered.intercept = unavailable
+  const { controller } = tiered.cluster
+  const inherited = [{ id: controller.image.tier.id, isTakenOver: false }]
+  controller.commit([
+    { kind: 'tier', tier: { ...newTier('recovered'), state: 'adopting', inherited } },
+  ])
+  await tiered.configure({ 'local.retention.bytes': '0' })
+  expect(tiered.localStarts).toEqual([0, 0, 0])
+  await endOutage(tiered)
+  expect(tiered.localStarts).toEqual([5, 5, 5])
+})
