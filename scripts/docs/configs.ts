@@ -10,6 +10,7 @@ import {
   isDynamicTlsKey,
 } from '../../packages/metadata/src/configs/dynamic-security.ts'
 import { groupConfigs } from '../../packages/metadata/src/configs/group-keys.ts'
+import { objectStoreConfigs } from '../../packages/config/src/object-store-config.ts'
 import { trimaranConfigs } from '../../packages/metadata/src/configs/settings.ts'
 import { topicConfigs } from '../../packages/metadata/src/configs/topic-config-table.ts'
 import { code, codeList, escapeText, readSource, type Regions, table } from './markdown.ts'
@@ -45,7 +46,6 @@ function brokerSupport({ name, type }: ConfigDef): string {
 
 /** A topic or group key has the status of the broker key that supplies its default. */
 function overrideSupport(def: ConfigDef): string {
-  if (def.name === 'remote.storage.enable') return 'rejected if `true`'
   if (def.name.startsWith('streams.')) return 'rejected'
   return brokerSupport({ ...def, name: def.brokerSynonyms[0] ?? def.name })
 }
@@ -101,7 +101,7 @@ export function configRegions(): Regions {
   return {
     broker: configTable(brokerConfigs),
     'dynamic-only': configTable(dynamicOnlyBrokerConfigs),
-    additional: configTable(trimaranConfigs),
+    additional: configTable(new Map([...trimaranConfigs, ...objectStoreConfigs])),
     topic: configTable(topicConfigs, () => 'per-topic', overrideSupport),
     group: configTable(groupConfigs, () => 'per-group', overrideSupport),
   }

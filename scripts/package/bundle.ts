@@ -1,5 +1,7 @@
 /** Bundles the code so that a program loads only the modules that it uses. */
+import { existsSync } from 'node:fs'
 import { type OutputChunk, type OutputOptions, type Plugin, rolldown } from 'rolldown'
+import { minifySync } from 'rolldown/utils'
 import { startupChunkNames, writeChunkArchive } from './chunks.ts'
 import { lazyFeaturesPlugin } from './lazy-features.ts'
 import { isExternal, libraryOf } from './libraries.ts'
@@ -54,6 +56,41 @@ const withoutBuiltInGetters: Plugin = {
   }),
 }
 
+/** The AWS SDK resolves to CommonJS on Node, from which unused commands cannot be removed. */
+const awsSdkAsEsm: Plugin = {
+  name: 'aws-sdk-as-esm',
+  resolveId: {
+    filter: { id: /^@(?:aws|aws-sdk|smithy)\// },
+    async handler(source, importer) {
+      const file = (await this.resolve(source, importer))?.id.replace('dist-cjs', 'dist-es')
+      return file !== undefined && existsSync(file) ? this.resolve(file, importer) : null
+    },
+  },
+}
+
+/** Large libraries that a node's main thread does not load. */
+const workerLibraries = /node_modules[\\/](?:@aws-sdk|@smithy|node-forge)[\\/]/
+
+/**
+ * Reduces the installed size. Functions and classes keep their names for stack traces, and a comment
+ * names each library for the startup tests.
+ */
+const minifyWorkerLibraries: Plugin = {
+  name: 'minify-worker-libraries',
+  renderChunk(source, { fileName, moduleIds }) {
+    const libraries = new Set(moduleIds.flatMap(id => workerLibraries.exec(id) ?? []))
+    if (libraries.size === 0) return null
+    const { code, errors } = minifySync(fileName, source, {
+      module: true,
+      compress: false,
+      mangle: { keepNames: true },
+    })
+    if (errors.length > 0) throw new Error(`cannot minify ${fileName}: ${errors[0]?.message}`)
+    const header = [...libraries].map(path => `// ${path}\n`).join('')
+    return { code: header + code, map: { mappings: '' } }
+  },
+}
+
 /**
  * Only test runner adapters are imported for their side effects. Declaring that lets an import from
  * a package's index load just the modules that it names. The bundler analyzes libraries itself.
@@ -75,7 +112,13 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     input: Object.fromEntries([...entries, ...processEntries]),
     platform: 'node',
     external: isExternal,
-    plugins: [lazyFeaturesPlugin(), withoutNeedlessMaps, withoutBuiltInGetters],
+    plugins: [
+      lazyFeaturesPlugin(),
+      awsSdkAsEsm,
+      withoutNeedlessMaps,
+      withoutBuiltInGetters,
+      minifyWorkerLibraries,
+    ],
     treeshake: { moduleSideEffects },
     transform: {
       // Not every supported Node version has `using`.
@@ -108,7 +151,11 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     sourcemap: true,
     codeSplitting: {
       includeDependenciesRecursively: false,
-      groups: [{ name: id => names.get(id) ?? null, debugName: 'startup' }],
+      groups: [
+        { name: id => names.get(id) ?? null, debugName: 'startup' },
+        // Credential providers then need no file that an upgrade may have replaced.
+        { name: 'aws-sdk', test: /node_modules[\\/]@(?:aws|aws-sdk|smithy)[\\/]/ },
+      ],
     },
   })
   await bundle.close()

@@ -37,6 +37,7 @@ const sharedWithFeatures = {
   config: ['security/src/der-reader.ts'],
   cluster: [
     'broker/src/index.ts',
+    'common/src/object-store.ts',
     'log/src/jbod/placement-file.ts',
     'server/src/health/health-events.ts',
     'server/src/warning-lines.ts',

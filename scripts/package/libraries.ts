@@ -48,7 +48,9 @@ export function writeLicenses(directory: string, moduleIds: readonly string[]): 
     texts.set(`${name} ${version}`, text)
   }
   const notices = [...texts].toSorted(([a], [b]) => (a < b ? -1 : 1))
-  const body = notices.map(([name, text]) => `## ${name}\n\n${text}\n`).join('\n')
+  const body = [...Map.groupBy(notices, ([, text]) => text)]
+    .map(([text, group]) => `${group.map(([name]) => `## ${name}\n`).join('')}\n${text}\n`)
+    .join('\n')
   writeFileSync(
     join(directory, 'LICENSES.txt'),
     `# Libraries in this package, and their licenses\n\n${body}`,

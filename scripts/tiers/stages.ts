@@ -76,7 +76,8 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 export const purePackages =
   'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,tiering,diagnostics,broker}/test/**/*'
 const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
-const morePackages = 'packages/{chaos,console,kafka-import,transport,zero-copy}/test/**/*'
+const morePackages =
+  'packages/{chaos,console,kafka-import,object-store,transport,zero-copy}/test/**/*'
 const slowServer =
   'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent,registry/*}'
 const slowLibrary =

@@ -7,6 +7,8 @@ import { basename, join } from 'node:path'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { KafkaClient } from '../../packages/server/test/support/kafka-client.ts'
+import { MockS3 } from '../../packages/object-store/test/support/mock-s3.ts'
+import { s3Settings } from '../support/s3-server.ts'
 import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 
@@ -27,6 +29,7 @@ const unusedFeatures = {
   'diagnostic text': /packages\/diagnostics\/src\//,
   'zero-copy fetch': /packages\/zero-copy\/src\//,
   'multiple log directories': /log\/src\/jbod\/(?!placement-file)|secondary-(disk|storage)/,
+  'object stores': /packages\/object-store\/|object-store-config\.ts|@aws-sdk|@smithy/,
   Jolokia: /http\/jolokia\//,
   'codecs of unused messages': /^(kafka\/(JoinGroup|DelegationToken)|rpc\/shareState)/,
   'lazy getters of built-in modules':
@@ -177,6 +180,20 @@ test('a node process serves the registry', async () => {
   const url = `http://127.0.0.1:${await allocatePorts()}`
   await startNode(generated, `schema.registry.listener=${url}`)
   expect(await registerEachFormat(url)).toMatchObject([{ id: 1 }, { id: 2 }, { id: 3 }])
+})
+
+test('a node process writes to S3 with the bundled SDK', async () => {
+  const s3 = await new MockS3().listen()
+  onTestFinished(() => s3.close())
+  const access = {
+    bucket: 'tiered',
+    region: 'us-east-1',
+    accessKeyId: 'id',
+    secretAccessKey: 'key',
+  }
+  const settings = Object.entries(s3Settings({ ...access, endpoint: s3.endpoint }))
+  await startNode(generated, ...settings.map(entry => entry.join('=')))
+  await expect.poll(() => s3.bucket.objects.size, eventually).toBeGreaterThan(0)
 })
 
 test('each lazy feature can be the first to load', () => {

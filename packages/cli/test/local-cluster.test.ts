@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 
@@ -36,6 +36,18 @@ const settingOf = (key: string, node = 1): string | undefined =>
     .split('\n')
     .find(line => line.startsWith(`${key}=`))
     ?.slice(key.length + 1)
+
+test('--tiered-storage uses a directory that outlives the cluster', async () => {
+  const bucket = `${directory}-bucket`
+  onTestFinished(() => rmSync(bucket, { recursive: true, force: true }))
+  expect((await up('--tiered-storage', bucket)).stdout).toContain(bucket)
+  const tiers = () => readdirSync(bucket).filter(name => name !== '.staging')
+  await expect.poll(tiers, { timeout: 20_000 }).toHaveLength(1)
+  const changed = await cluster('up', '-d', '--tiered-storage', `${bucket}-2`)
+  expect(changed.stderr).toContain(`tiered storage is in ${bucket}.`)
+  await cluster('down', '--wipe')
+  expect(tiers()).toHaveLength(1)
+})
 
 test('a restarted cluster keeps its settings until they are changed', async () => {
   await up('-o', 'log.cleaner.backoff.ms=1000', '-o', 'num.io.threads=5')

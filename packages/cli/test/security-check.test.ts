@@ -41,6 +41,23 @@ test('the documented configuration passes with the documented output', async () 
   expect(code).toBe(0)
 })
 
+test('an object store without TLS fails a strict check', async () => {
+  const withEndpoint = url =>
+    checkWith(
+      [
+        'remote.log.storage.system.enable=true',
+        'rsm.config.storage.s3.bucket.name=tiered',
+        `rsm.config.storage.s3.endpoint.url=${url}`,
+      ],
+      '--strict',
+    )
+  expect(await withEndpoint('https://store.invalid')).toMatchObject({ code: 0 })
+  expect(await withEndpoint('http://store.invalid')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('can be intercepted'),
+  })
+})
+
 test.for([
   ['public-client-certificates', ['ssl.truststore.location=']],
   ['anonymous-access', ['ssl.client.auth=requested', 'super.users=User:ANONYMOUS']],

@@ -19,7 +19,10 @@ export interface ObjectStore {
   putIf(key: string, bytes: Uint8Array, version: string | null): Promise<boolean>
   /** Resolves with null if the object does not exist. The caller must verify the bytes. */
   get(key: string): Promise<StoredObject | null>
-  /** Returns one page of the keys that start with `prefix`, in ascending order. */
+  /**
+   * Returns one page of the keys that start with `prefix`, in ascending order. A prefix must not end
+   * within the name of a directory, because SeaweedFS then omits keys when it resumes a listing.
+   */
   list(prefix: string, options?: ListOptions): Promise<ObjectPage>
   /** Succeeds if the object does not exist. */
   delete(key: string): Promise<void>
@@ -37,7 +40,10 @@ export interface ListOptions {
   readonly page?: string | null
   /** Lists only keys above this one. */
   readonly startAfter?: string
-  /** Groups keys that have a `/` after the prefix into one entry, which ends with that `/`. */
+  /**
+   * Groups keys that have a `/` after the prefix into one entry, which ends with that `/`. Some
+   * stores keep listing such an entry after its keys were deleted.
+   */
   readonly isShallow?: boolean
 }
 

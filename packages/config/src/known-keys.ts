@@ -31,6 +31,10 @@ export const rejectedKeys: readonly string[] = [
 export const storeKeyPrefix = (given: ReadonlyMap<string, string>): string =>
   given.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
 
+/** The endpoint is not among these, because a URL can contain credentials. */
+const storeLocationKey =
+  /^rsm\.config\.(?:key\.prefix|storage\.(?:root|s3\.(?:bucket\.name|region)))$/
+
 export type KeyKind = 'known' | 'store' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {
@@ -48,7 +52,7 @@ export function kindOfKey(key: string): KeyKind {
  * unknown keys, which might hold a password.
  */
 export const isPublic = (key: string): boolean =>
-  legacyKeys.has(key) || settingDef(key)?.sensitive === false
+  legacyKeys.has(key) || storeLocationKey.test(key) || settingDef(key)?.sensitive === false
 
 /**
  * Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these

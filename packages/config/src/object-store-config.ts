@@ -1,7 +1,8 @@
 /** The object store of tiered storage. Its keys have the names that Aiven's Kafka plugin uses. */
 import { join, resolve, sep } from 'node:path'
 import { ClusterError } from '@trimaran/common'
-import { type ConfigDef, parseConfigValue, parseTable } from '@trimaran/metadata'
+import { type ConfigDef, parseConfigValue, parseTable, Settings } from '@trimaran/metadata'
+import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { findClosestMatch, storeKeyPrefix } from './known-keys.ts'
 import { isLoopbackHost } from './listeners.ts'
 import { canonicalPath } from './log-dirs.ts'
@@ -60,6 +61,8 @@ rsm.config.storage.s3.storage.class | string | null | R |  | Storage class of ne
 )
 
 const enableKey = 'remote.log.storage.system.enable'
+/** A node's minimum of 192 MiB, plus the S3 client's thread and the buffers of transfers. */
+const memoryMibMin = 384
 
 /** Ignoring one of these would upload unencrypted data, or use the wrong identity. */
 const securityKey = /encrypt(?!ion\.key)|\bsse\b|\bkms\b|credential|\brole\b/
@@ -68,7 +71,7 @@ const standardProvider =
   /\.(?:Default|EnvironmentVariable|WebIdentityTokenFile|Container|InstanceProfile)CredentialsProvider$/
 
 interface NodeContext {
-  /** The enable flag is reset in these if the store is unusable. */
+  /** Modified: the enable flag is reset if the store is unusable, and defaults may be lowered. */
   readonly properties: Map<string, string>
   readonly isBroker: boolean
   readonly logDirs: readonly string[]
@@ -96,6 +99,7 @@ export function resolveObjectStore(
     for (const fields of keys.checkUnknown()) warn('unsupported object store key ignored', fields)
     const config = readStore(keys, logDirs)
     if (!isBroker) return null
+    notices.push(...fitTieringToMemory(properties))
     const hint = config.kind === 's3' ? transportHint(config, keys) : null
     if (hint !== null)
       warn('records and credentials sent to the object store can be intercepted', { hint })
@@ -111,6 +115,24 @@ export function resolveObjectStore(
       })
     return null
   }
+}
+
+/** Lowers the defaults that do not fit within the node's memory limit. */
+function fitTieringToMemory(properties: Map<string, string>): ConfigNotice[] {
+  const settings = new Settings(properties)
+  const { limitBytes } = memoryBudgets(settings)
+  const budgetBytes = limitBytes / 16
+  const lowerDefault = (key: string, value: number): void => {
+    if (!properties.has(key) && value < settings.number(key))
+      properties.set(key, String(Math.max(Math.floor(value), 1)))
+  }
+  lowerDefault('remote.log.cache.bytes', budgetBytes)
+  // An upload holds the chunk that it reads, the one that it sends, and the S3 client's copy.
+  const uploadBytes = 3 * settings.number('remote.log.chunk.bytes')
+  lowerDefault('remote.log.manager.copier.thread.pool.size', budgetBytes / uploadBytes)
+  if (limitBytes >= memoryMibMin * 1024 * 1024) return []
+  const hint = `give a node with tiered storage ${memoryMibMin} MiB or more`
+  return [{ level: 'warn', phrase: 'memory limit may be too low', fields: { hint } }]
 }
 
 /** Reads keys by their names after the prefix. Errors omit values, which may be secrets. */
@@ -160,6 +182,13 @@ class StoreKeys {
       if (known.includes(name)) return []
       if (!securityKey.test(name)) {
         const nearest = findClosestMatch(name, known)
+        // Without the endpoint, requests for a private store would go to Amazon S3.
+        if (
+          nearest === 'storage.s3.endpoint.url' &&
+          name.includes('s3') &&
+          !this.names.includes(nearest)
+        )
+          throw this.invalid(name, `is unknown; rename it to ${this.keyOf(nearest)}`)
         return { key: this.keyOf(name), ...(nearest && { didYouMean: this.keyOf(nearest) }) }
       }
       const text = this.text(name) ?? ''

@@ -68,6 +68,8 @@ test('a write succeeds while deletions remove its empty parents', async () => {
   for (let at = 1; at < 20; at++)
     await Promise.all([putAll(store, [`a/b/${at}`]), store.delete(`a/b/${at - 1}`)])
   expect(await listAll(store, '')).toEqual(['a/b/19'])
+  await store.delete('a/b/19')
+  expect(fs.readdirSync(root)).toEqual(['.staging'])
 })
 
 test('the lock and the staged files of a crashed process are removed', async () => {

@@ -10,6 +10,7 @@ import {
 import {
   mergeNodeSettings,
   shownSettings,
+  prepareTieredStorage,
   withOverrides,
   type Settings,
 } from '@trimaran/local-cluster/processes/settings'
@@ -59,6 +60,7 @@ interface UpOptions extends LocalCommandOptions, RegistryOptions {
   readonly logDirs: number
   readonly detach?: boolean
   readonly secure?: boolean
+  readonly tieredStorage?: string
   readonly override: readonly string[]
 }
 
@@ -78,7 +80,8 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     ? { state: await createLocalCluster(options), edits: [], warnings: [] }
     : await withEdits(options.dir, existing)
   const before = withRegistry(edited, options)
-  const state = withOverrides(before, options.override)
+  const tiering = prepareTieredStorage(before, options)
+  const state = withOverrides(before, [...tiering, ...options.override])
   const toStart = state.nodes.filter(node => readPid(options.dir, node.id) === null)
   const changesRegistry = registryUrlsOf(edited).join() !== registryUrlsOf(state).join()
   if (changesRegistry && toStart.length < state.nodes.length) {

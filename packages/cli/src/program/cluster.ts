@@ -65,6 +65,8 @@ export const cluster = commandGroup(
           wholeNumber('log directories per node in a new cluster', 1),
         ),
         '--secure': 'create the cluster with TLS, ACLs, and the users admin, alice and bob',
+        '--tiered-storage <directory>':
+          'enable tiered storage in this directory, kept across restarts',
         '--registry': 'serve the schema registry on every node, kept across restarts',
         '--no-registry': 'turn the schema registry off again',
         '--registry-port <port>': wholeNumber(

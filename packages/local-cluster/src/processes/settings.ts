@@ -1,6 +1,8 @@
+import { mkdirSync } from 'node:fs'
+import { join, resolve, sep } from 'node:path'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { parseValue } from '@trimaran/security/properties-file'
-import type { LocalCluster, LocalNode } from './state.ts'
+import { type LocalCluster, type LocalNode, readPid } from './state.ts'
 
 /** Overrides of `server.properties`. Values are saved with the escapes of a properties file. */
 export type Settings = Readonly<Record<string, string>>
@@ -35,6 +37,34 @@ export function withOverrides(state: LocalCluster, overrides: readonly string[])
     ),
     settings: { ...without(state.settings), ...Object.fromEntries(given) },
   }
+}
+
+/** Creates the directory of `--tiered-storage`, and returns the overrides that select it. */
+export function prepareTieredStorage(
+  state: LocalCluster,
+  { dir, tieredStorage }: { readonly dir: string; readonly tieredStorage?: string },
+): string[] {
+  if (tieredStorage === undefined) return []
+  if (tieredStorage === '' || /^\w+:\/\//.test(tieredStorage))
+    throw new UsageError('--tiered-storage expects a directory. Configure S3 with --override.')
+  const key = 'rsm.config.storage.root'
+  const root = resolve(tieredStorage)
+  if (join(root, sep).startsWith(join(resolve(dir), sep)))
+    throw new UsageError(
+      `--tiered-storage must be outside ${dir}, so that it outlives the cluster.`,
+    )
+  const current = state.settings?.[key]
+  if (current === undefined) {
+    if (state.nodes.some(({ id }) => readPid(dir, id) !== null))
+      throw new UsageError('To enable tiered storage, stop the cluster first.')
+    mkdirSync(root, { recursive: true })
+  } else if (resolve(parseValue(current)) !== root) {
+    throw new UsageError(
+      `The cluster's tiered storage is in ${parseValue(current)}. If you have moved that ` +
+        `directory, use --override ${key}=${root}`,
+    )
+  }
+  return ['remote.log.storage.system.enable=true', `${key}=${root.replaceAll('\\', '\\\\')}`]
 }
 
 function requireSetting({ settings, nodes }: LocalCluster, key: string): void {

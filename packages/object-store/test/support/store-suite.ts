@@ -41,7 +41,6 @@ export function objectStoreSuite(getStore) {
     expect(await listAll(store, 'delete/')).toEqual(['delete/a/2'])
     await store.delete('delete/a/2')
     expect(await listAll(store, 'delete/')).toEqual([])
-    expect(await listAll(store, 'delete/', { isShallow: true })).toEqual([])
   })
 
   test('putIf writes only if the version matches', async () => {
@@ -73,7 +72,7 @@ export function objectStoreSuite(getStore) {
     const names = ['-x/1', '1/a', '1/b.0', '1/b.1', '10/a', '2/deep/a', 'B', '_/a', 'a', 'ab']
     const keys = names.map(name => `list/${name}`)
     await putAll(store, [...keys.toReversed(), 'list2/a'])
-    for (const prefix of ['list/', 'list/1', 'list/1/', 'list/1/b', 'list/a', 'list/none/'])
+    for (const prefix of ['list/', 'list/1/', 'list/1/b', 'list/a', 'list/none/'])
       for (const startAfter of [
         undefined,
         'a',

@@ -1,0 +1,243 @@
+import { randomBytes } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { inspect } from 'node:util'
+import { Worker } from 'node:worker_threads'
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
+import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
+import { issueCertificate } from '../../security/src/throw-away-certificates.ts'
+import { openObjectStore } from '../src/open-store.ts'
+import { S3Bucket } from '../src/s3/s3-bucket.ts'
+import { classifyFailure } from '../src/s3/s3-failures.ts'
+import { credentials, MockS3, sendError } from './support/mock-s3.ts'
+import { bytesOf, objectStoreSuite, putAll, textOf } from './support/store-suite.ts'
+
+const scratch = scratchDirectory()
+const mock = new MockS3()
+const opened = []
+let store
+
+const configOf = overrides => ({
+  kind: 's3',
+  bucket: 'tiered',
+  prefix: 'p/',
+  region: 'us-east-1',
+  endpoint: mock.endpoint,
+  isPathStyle: true,
+  credentials,
+  verifiesCertificate: true,
+  storageClass: null,
+  timeoutMs: 25_000,
+  attemptTimeoutMs: 20_000,
+  ...overrides,
+})
+
+function open(overrides) {
+  opened.push(openObjectStore(configOf(overrides)))
+  return opened.at(-1)
+}
+
+/** One attempt with a new client, without the cost of starting a thread. */
+const attempt = (call, overrides) =>
+  new S3Bucket(configOf(overrides)).execute(call, new AbortController().signal).catch(error => {
+    throw classifyFailure(error, configOf(overrides))
+  })
+
+const failWith = (status, code, headers) => response => sendError(response, status, code, headers)
+const repeat = (count, value) => Array.from({ length: count }, () => value)
+
+beforeAll(async () => {
+  // The SDK must find no credential source other than those of these tests.
+  for (const name of Object.keys(process.env))
+    if (name.startsWith('AWS_')) vi.stubEnv(name, undefined)
+  vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
+  vi.stubEnv('AWS_CONFIG_FILE', join(scratch, 'config'))
+  vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(scratch, 'credentials'))
+  await mock.listen()
+  store = open()
+  await putAll(store, ['a'])
+})
+afterEach(() => void Object.assign(mock, { faults: [], requests: [], trailers: 'verified' }))
+afterAll(async () => {
+  await Promise.all(opened.map(each => each.close()))
+  mock.close()
+  vi.unstubAllEnvs()
+})
+
+objectStoreSuite(() => store)
+
+test.each([
+  [403, 'InvalidAccessKeyId', 'denied', 1, 'check the access key'],
+  [403, 'SignatureDoesNotMatch', 'denied', 1, 'secret access key'],
+  [403, 'AccessDenied', 'denied', 1, 's3:ListBucket'],
+  [400, 'ExpiredToken', 'denied', 3, 'expired'],
+  [404, 'NoSuchBucket', 'misconfigured', 1, 'bucket.name'],
+  [404, '', 'misconfigured', 1, 'endpoint.url'],
+  [301, 'PermanentRedirect', 'misconfigured', 1, 'the bucket is in eu-west-1'],
+  [400, 'AuthorizationHeaderMalformed', 'misconfigured', 1, 's3.region'],
+  [503, 'SlowDown', 'throttled', 3, 'quotas'],
+  [500, 'InternalError', 'unavailable', 3, 'HTTP 500'],
+])('%i %s is reported as %s after %i attempts', async (status, code, reason, attempts, hint) => {
+  mock.faults = repeat(20, failWith(status, code, { 'x-amz-bucket-region': 'eu-west-1' }))
+  const calls = [store.get('a'), store.list('a'), store.delete('a'), putAll(store, ['a'])]
+  for (const { reason: error } of await Promise.allSettled(calls)) {
+    expect(error).toMatchObject({ name: 'ObjectStoreError', reason })
+    expect(error.message).toMatch(new RegExp(`s3://tiered/p/a failed: .*${hint}`))
+    expect(inspect(error)).not.toContain('SECRET')
+  }
+  expect(mock.requests).toHaveLength(attempts * calls.length)
+})
+
+test('a missing bucket is neither reported as a missing object nor written to', async () => {
+  mock.faults = [failWith(404, 'NoSuchKey'), ...repeat(2, failWith(404, 'NoSuchBucket'))]
+  await expect(store.get('a')).rejects.toThrow('NoSuchBucket')
+  await expect(attempt({ kind: 'put', key: 'a', bytes: bytesOf('a') })).rejects.toThrow(
+    'NoSuchBucket',
+  )
+  expect(mock.requests.map(({ method }) => method)).not.toContain('PUT')
+})
+
+test('a 200 response from an ordinary web server is not a success', async () => {
+  mock.faults = repeat(9, response => response.end('<html><body>Welcome</body></html>'))
+  for (const { reason } of await Promise.allSettled([
+    store.get('a'),
+    store.list(''),
+    putAll(store, ['a']),
+  ]))
+    expect(reason.message).toContain('not valid S3')
+})
+
+test.each([
+  '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>',
+  '<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>p/a</Key></Contents><Cont',
+  '<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>other</Key></Contents></ListBucketResult>',
+])('an invalid listing is an error: %s', async body => {
+  mock.faults = [response => response.end(body)]
+  await expect(attempt({ kind: 'list', prefix: '', options: {} })).rejects.toMatchObject({
+    reason: 'unavailable',
+  })
+})
+
+test('a throttled or truncated download is retried', async () => {
+  const truncate = response =>
+    response.writeHead(200, { etag: 'x', 'content-length': 9 }).write('x', () => response.destroy())
+  mock.faults = [failWith(429, 'TooManyRequests'), truncate]
+  expect(textOf(await store.get('a'))).toBe('a')
+})
+
+test('an object above 1 GiB is not downloaded', async () => {
+  mock.faults = [
+    response => response.writeHead(200, { etag: 'x', 'content-length': 2 ** 30 + 1 }).write('x'),
+  ]
+  await expect(store.get('a')).rejects.toMatchObject({ reason: 'corrupt' })
+})
+
+test.each([1000, 1_500_000])(
+  'an upload of %i bytes that is corrupted in transit is repeated',
+  async size => {
+    const bytes = randomBytes(size)
+    await store.put('flip', [bytes])
+    mock.faults.push((_, serve, body) => {
+      body[500] ^= 1
+      return serve()
+    })
+    await store.put('flip', [bytes])
+    expect(bytes.equals(mock.bucket.objects.get('p/flip'))).toBe(true)
+  },
+)
+
+test.each([
+  ['verified', 'x-amz-trailer'],
+  ['ignored', 'content-md5'],
+  ['stored', 'content-md5'],
+  ['rejected', 'content-md5'],
+])('if checksum trailers are %s, a large upload has only %s', async (trailers, header) => {
+  mock.trailers = trailers
+  const bytes = randomBytes(300_000)
+  await attempt(
+    { kind: 'put', key: 'a', bytes },
+    { prefix: `${trailers}/`, storageClass: 'STANDARD_IA' },
+  )
+  const { headers } = mock.requests.at(-1)
+  expect(Object.keys(headers).filter(name => /md5|trailer|checksum/.test(name))).toEqual([header])
+  expect(headers['x-amz-content-sha256']).toContain('UNSIGNED')
+  expect(headers['x-amz-storage-class']).toBe('STANDARD_IA')
+  expect((await mock.bucket.list(trailers)).keys).toEqual([`${trailers}/a`])
+  expect(bytes.equals(mock.bucket.objects.get(`${trailers}/a`))).toBe(true)
+})
+
+test('a conditional PUT whose response is lost fails instead of reporting a conflict', async () => {
+  mock.faults.push((response, serve) => {
+    response.destroy()
+    return serve()
+  })
+  await expect(store.putIf('lost', bytesOf('mine'), null)).rejects.toMatchObject({
+    reason: 'unavailable',
+  })
+  expect(textOf(await store.get('lost'))).toBe('mine')
+})
+
+test('stalled requests are aborted, and a PUT that completes after its timeout is intact', async () => {
+  const impatient = open({ attemptTimeoutMs: 150 })
+  await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
+  const held = []
+  mock.faults = repeat(9, (response, serve) => {
+    if (response.req.method === 'PUT') held.push(serve)
+    else response.writeHead(200, { etag: 'x', 'content-length': 9 }).write('x')
+  })
+  mock.requests = []
+  const large = randomBytes(300_000)
+  const calls = [putAll(impatient, ['late']), impatient.get('a'), impatient.put('large', [large])]
+  for (const { reason } of await Promise.allSettled(calls))
+    expect(reason).toMatchObject({ reason: 'timeout' })
+  await expect.poll(() => mock.requests.every(({ socket }) => socket.destroyed)).toBe(true)
+  mock.faults = []
+  for (const serve of held) await serve()
+  expect(textOf(await store.get('late'))).toBe('late')
+  // The checksum probe timed out too, and must not fail later uploads.
+  await vi.waitFor(() => impatient.put('large', [large]), 20_000)
+})
+
+test('requests resume when a credentials file appears, and use its rotated key', async () => {
+  const rotating = open({ credentials: null })
+  await expect(rotating.get('a')).rejects.toThrow('no credentials could be loaded')
+  for (const id of ['first', 'second']) {
+    writeFileSync(
+      join(scratch, 'credentials'),
+      `[default]\naws_access_key_id=${id}\naws_secret_access_key=x\n`,
+    )
+    mock.faults = repeat(500, (response, serve) =>
+      response.req.headers.authorization.includes(id)
+        ? serve()
+        : sendError(response, 400, 'ExpiredToken'),
+    )
+    expect(textOf(await vi.waitFor(() => rotating.get('a'), 10_000))).toBe('a')
+  }
+})
+
+test('an untrusted certificate is rejected unless the check is disabled', async () => {
+  const { key, certificate } = issueCertificate(undefined, { subject: 's3', hosts: ['127.0.0.1'] })
+  const secure = await new MockS3().listen({ key, cert: certificate })
+  opened.push(secure)
+  const get = verifiesCertificate =>
+    attempt({ kind: 'get', key: 'a' }, { endpoint: secure.endpoint, verifiesCertificate })
+  await expect(get(true)).rejects.toThrow('NODE_EXTRA_CA_CERTS')
+  expect(await get(false)).toBe(null)
+})
+
+test('a thread that dies fails its calls and is replaced', async () => {
+  using postMessage = vi.spyOn(Worker.prototype, 'postMessage')
+  mock.faults = [() => postMessage.mock.contexts[0].terminate()]
+  await expect(store.get('a')).rejects.toThrow('will be restarted')
+  expect(textOf(await vi.waitFor(() => store.get('a'), 20_000))).toBe('a')
+})
+
+test('at most 64 requests run at a time, and close rejects all calls', async () => {
+  mock.faults = repeat(70, () => {})
+  const calls = Promise.allSettled(repeat(70, 'a').map(key => store.get(key)))
+  await expect.poll(() => mock.requests.length, { timeout: 10_000 }).toBe(64)
+  await store.close()
+  for (const { reason } of await calls) expect(reason.message).toContain('closed')
+  await expect(store.get('a')).rejects.toThrow('closed')
+  expect(mock.requests).toHaveLength(64)
+})
