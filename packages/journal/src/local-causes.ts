@@ -26,6 +26,8 @@ export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['ce
 
 /** Deletions within this time of a retention change are attributed to it. */
 const retentionChangeMs = 3_600_000
+/** Local retention removes no records, because they stay in tiered storage. */
+const retentionKey = /(?<!local\.)retention\.(ms|bytes)$/
 
 export function findCause(event: NewEvent, history: EventHistory): Cause {
   const lastNodeEvent = (...kinds: EventKind[]): ClusterEvent | undefined =>
@@ -132,9 +134,7 @@ function changesMinIsr(event: ClusterEvent, about: About, isrChangeKind: EventKi
 }
 
 function retentionChangeCause(about: About, history: EventHistory): Cause {
-  const change = history.find('metadata', each =>
-    changesConfig(each, about, /retention\.(ms|bytes)$/),
-  )
+  const change = history.find('metadata', each => changesConfig(each, about, retentionKey))
   const isRecent = history.time - (change?.time ?? 0) < retentionChangeMs
   return isRecent &&
     change?.kind === 'config.changed' &&
@@ -148,7 +148,7 @@ function retentionChangeCause(about: About, history: EventHistory): Cause {
  * shortening.
  */
 function shortensRetention({ key, from, to }: ConfigChangeFacts): boolean {
-  if (!/retention\.(ms|bytes)$/.test(key) || Number(to) < 0) return false
+  if (!retentionKey.test(key) || Number(to) < 0) return false
   return from === null || to === null || Number(from) < 0 || Number(to) < Number(from)
 }
 

@@ -164,14 +164,21 @@ test('the status names an open transaction as the cause of a delay', async () =>
   await eventually(() => single.node(1).status().tier.delayedBy).toBe('openTransaction')
 })
 
-test('the console shows the remote size of tiered topics only', async () => {
+test('the console shows remote sizes, and warns before deleting remote records', async () => {
   const pair = await start({ nodes: 2, tieredStorage: true, config })
-  const topic = { partitions: 1, replicationFactor: 2, records: [{ value: 'a' }] }
+  const topic = { partitions: 1, replicationFactor: 2 }
   await pair.createTopic({ ...topic, name: 'plain' })
   await pair.createTopic({ ...topic, name: 'tiered', configs: { 'remote.storage.enable': true } })
+  await command(`produce tiered -b ${pair.bootstrapServers}`, 'a')
   await eventually(() => pair.node(1).broker.image.remoteLogs.size).toBe(1)
   const { api } = await testConsole({ bootstrapServers: pair.bootstrapServers })
   const { rows, hasTieredTopics } = await api.ask('topics?sort=remoteSize&descending=true')
   expect(hasTieredTopics).toBe(true)
   expect(rows.map(row => row.remoteBytes)).toEqual([rows[0].sizeBytes / 2, null])
+  const preview = async (action, input) => JSON.stringify(await api.preview(action, input))
+  expect(await preview('delete-topic', { topic: 'tiered' })).toContain('B in tiered storage')
+  const settings = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
+  expect(await preview('change-settings', { of: 'topic', name: 'tiered', settings })).toContain(
+    'only in tiered storage will be deleted',
+  )
 })

@@ -56,6 +56,7 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
 /** −1 is no limit. */
 const parseLimit = (value: string | null): number =>
   value === null || Number(value) < 0 ? Infinity : Number(value)
+const isTrue = (value: string | null): boolean => value?.trim().toLowerCase() === 'true'
 const parsePolicies = (value: string | null): string[] =>
   (value ?? '').split(',').map(each => each.trim())
 
@@ -75,6 +76,10 @@ export function dataLossWarning(
     case 'retention.bytes':
       return isLower
         ? `The oldest records will be deleted from partitions larger than ${sizeText(parseLimit(to))}.`
+        : null
+    case 'remote.storage.enable':
+      return isTrue(from ?? 'true') && !isTrue(to)
+        ? 'The records that are only in tiered storage will be deleted.'
         : null
     case 'cleanup.policy': {
       const added = parsePolicies(to).filter(policy => !parsePolicies(from).includes(policy))

@@ -166,6 +166,9 @@ export const deleteTopic = action({
     return {
       sentences: [
         `Deletes ${name} with its ${counted(row.partitionCount, 'partition')} and ${records}${size}.`,
+        ...(row.remoteBytes
+          ? [`This includes ${sizeText(row.remoteBytes)} in tiered storage.`]
+          : []),
         'The offsets that groups have committed for it are deleted too.',
       ],
       warnings: [

@@ -193,7 +193,7 @@ export const tierFailing: HealthRule = (cluster, remedies) => {
   return {
     rule: 'tierFailing',
     severity: 'warn',
-    label: 'Tiering fails',
+    label: 'Tier errors',
     ...describeFailures(first, cluster, remedies),
     note: first.operation === 'upload' ? uploadLagText(cluster) : null,
   }
