@@ -104,6 +104,8 @@ export interface PartitionBackup {
   readonly nextOffset: Offset
   readonly lastEpoch: LeaderEpoch
   readonly chunks: readonly (ChunkEntry & { readonly key: string })[]
+  /** Backups up to this key have records that the log has lost, so they are not pruned yet. */
+  readonly hold: { readonly key: string; readonly untilWallMs: number } | null
 }
 
 export const backupSizeBytes = ({ chunks }: PartitionBackup): number =>

@@ -22,6 +22,8 @@ import { runInSlices } from './steps.ts'
 const fullCopyIntervalMs = 24 * 3_600_000
 /** Each incremental backup adds a small chunk. This is more than a day's worth by default. */
 const smallChunksMax = 500
+/** How long an operator has to recover records that only an earlier backup still has. */
+const holdMs = 7 * 24 * 3_600_000
 
 /** One leadership of a partition that needs backups. */
 export interface BackupSource {
@@ -43,6 +45,7 @@ export class PartitionBackupWriter {
   /** The backup that the next one may extend. Undefined until the bucket has been listed. */
   #base: PartitionBackup | null | undefined
   #written: Position | null = null
+  #hold: PartitionBackup['hold'] = null
   #sequence = 0
   #upToDateAtMs: number
 
@@ -99,6 +102,7 @@ export class PartitionBackupWriter {
       partitionCount: topic.partitions.length,
       metadataOffset: image.endOffset,
       leaderEpoch,
+      hold: this.#hold,
       fullCopyWallMs: this.#base?.fullCopyWallMs ?? copied.writtenWallMs,
     }
     await store.put(name + backupSuffix, [encodeJson('partition-backup', backup)])
@@ -108,17 +112,33 @@ export class PartitionBackupWriter {
   }
 
   async #findBase(): Promise<PartitionBackup | null> {
-    const { store, logEvent } = this.#context
+    const { store, clock, logEvent } = this.#context
     const key = await findNewestBackup(store, this.#prefix)
     if (key === null) return null
     this.#sequence = parseBackupKey(key)?.sequence ?? 0
     try {
-      return await readPartitionBackup(store, key)
+      const base = await readPartitionBackup(store, key)
+      this.#hold = base.hold
+      if (!this.source.isLeader() || !this.#hasLostRecordsOf(base)) return base
+      this.#hold = { key, untilWallMs: clock.wallMs() + holdMs }
+      const { topicName: topic, partition } = this.source.log
+      logEvent('warn', 'log lacks records of its backup, which is kept for 7 days', {
+        topic,
+        partition,
+        key,
+      })
+      return null
     } catch (err) {
       if (!(err instanceof ObjectStoreError) || err.reason !== 'corrupt') throw err
       logEvent('warn', 'corrupt backup will be replaced by a full copy', { err })
       return null
     }
+  }
+
+  #hasLostRecordsOf({ nextOffset, lastEpoch }: PartitionBackup): boolean {
+    const { log } = this.source
+    if (nextOffset <= log.logStartOffset) return false
+    return nextOffset > log.logEndOffset || log.leaderEpochAt(nextOffset - 1) !== lastEpoch
   }
 
   #canExtend(base: PartitionBackup): boolean {
@@ -128,8 +148,7 @@ export class PartitionBackupWriter {
     const isPrefixOfLog =
       base.startOffset <= log.logStartOffset &&
       nextOffset > log.logStartOffset &&
-      nextOffset <= (this.source.stableOffset() ?? -1) &&
-      log.leaderEpochAt(nextOffset - 1) === base.lastEpoch
+      nextOffset <= (this.source.stableOffset() ?? -1)
     // Without a tombstone that has expired since, the backup would keep the deleted key.
     const mayMissTombstones =
       log.firstDirtyOffset > nextOffset &&

@@ -121,14 +121,17 @@ export class BackupPruner {
     const newest = keys.findLast(isBackupKey)
     const older = olderThan(keys, newest)
     if (newest === undefined || older.length === 0) return { keys: [] }
-    const unreferenced = new Set(this.#pruned.get(newest) === older.length ? [] : older)
-    if (unreferenced.size > 0) {
-      const { chunks } = await readPartitionBackup(this.#context.store, newest)
-      for (const { key } of chunks) unreferenced.delete(key)
+    if (this.#pruned.get(newest) === older.length) {
+      pruned.set(newest, older.length)
+      return { keys: [] }
     }
-    if (unreferenced.size === 0) pruned.set(newest, older.length)
+    const { chunks, hold } = await readPartitionBackup(this.#context.store, newest)
+    const referenced = new Set(chunks.map(({ key }) => key))
+    const unreferenced = older.filter(key => !referenced.has(key))
+    if (unreferenced.length === 0) pruned.set(newest, older.length)
+    const isHeld = hold !== null && this.#context.clock.wallMs() < hold.untilWallMs
     return {
-      keys: [...unreferenced],
+      keys: isHeld ? unreferenced.filter(key => key > hold.key) : unreferenced,
       // If its writer was already deposed, the next leader may be extending an older backup.
       isConfirmedBy: image =>
         partitionOf(image, topicId, partition)?.leaderEpoch === parseBackupKey(newest)?.epoch,

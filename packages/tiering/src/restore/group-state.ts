@@ -138,10 +138,8 @@ function truncateShareState<State extends RecordValueOf<typeof shareUpdateRecord
     stateBatches: stateBatches
       .filter(({ firstOffset }) => firstOffset < endOffset)
       .map(batch => ({ ...batch, lastOffset: Math.min(batch.lastOffset, endOffset - 1) })),
-    // The partition leader counts again when it loads the state.
-    deliveryCompleteCount: isWithinLog
-      ? state.deliveryCompleteCount
-      : Math.min(0, state.deliveryCompleteCount),
+    // It only affects the reported lag, and the coordinator counts again at the next write.
+    deliveryCompleteCount: isWithinLog ? state.deliveryCompleteCount : 0,
     // With an epoch that the restored log lacks, the leader would redeliver the whole log.
     checkpoint: checkpoint && { endOffset: Math.min(checkpoint.endOffset, endOffset), epochs: [] },
   }

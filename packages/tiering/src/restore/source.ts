@@ -47,13 +47,16 @@ async function isSuperseded(
   )
 }
 
-function describe({ tierId, backup }: Source): string {
-  const parent = backup.inherited.at(-1)
-  return (
-    `\n  ${tierId}: cluster ${backup.clusterId}, ${backup.topicCount} topic(s), backed up at ` +
-    new Date(backup.writtenWallMs).toISOString() +
-    (parent === undefined ? '' : `, derived from ${parent.id}`)
-  )
+function describeChoices(sources: readonly Source[]): string {
+  const newestMs = Math.max(...sources.map(({ backup }) => backup.writtenWallMs))
+  const lines = sources.map(({ tierId, backup }) => {
+    const minutes = Math.ceil((newestMs - backup.writtenWallMs) / 60_000)
+    const age = minutes === 0 ? 'newest backup' : `backup ${minutes} minute(s) older`
+    const parent = backup.inherited.at(-1)
+    const origin = parent === undefined ? '' : `, derived from ${parent.id}`
+    return `  ${tierId}: cluster ${backup.clusterId}, ${backup.topicCount} topic(s), ${age}${origin}`
+  })
+  return lines.join('\n')
 }
 
 /** @throws RestoreError unless exactly one tier qualifies */
@@ -81,7 +84,7 @@ export async function chooseSource(
     if (!(await isSuperseded(store, source, sources))) candidates.push(source)
   if (candidates.length > 1)
     throw new RestoreError(
-      `${store.location} has backups of several clusters. Choose one with --tier:${candidates.map(describe).join('')}`,
+      `${store.location} has backups of several clusters. Choose one with --tier:\n${describeChoices(candidates)}`,
     )
   if (candidates[0] !== undefined) return candidates[0]
   const problem =
