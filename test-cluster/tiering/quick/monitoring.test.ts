@@ -38,7 +38,7 @@ function run(line: string, { user = 'admin', input = '' } = {}) {
   return command([...line.split(' '), ...flags], input)
 }
 const json = async (line: string) => JSON.parse((await run(`${line} --json`)).stdout)
-const eventually = read => expect.poll(read, { timeout: 30_000 })
+const pollOptions = { timeout: 30_000 }
 const produce = (input = 'a\nb\nc') => run('produce payroll -p 0', { input })
 const payroll = async () => (await json('tier status')).topics[0]
 const metric = (name: string): number =>
@@ -53,7 +53,9 @@ test('the CLI and the metrics count remote data once, and local data per replica
     'topics create payroll --replica-assignment 1:2,2:1 --config remote.storage.enable=true',
   )
   await produce()
-  await eventually(async () => (await payroll()).partitions[0].tieredEndOffset).toBe(3)
+  await expect
+    .poll(async () => (await payroll()).partitions[0].tieredEndOffset, pollOptions)
+    .toBe(3)
   const { topics } = await json('tier status')
   const { localBytes } = topics[0].partitions[0]
   expect(topics).toMatchObject([
@@ -116,7 +118,7 @@ describe('while the bucket is missing', () => {
 })
 
 test('the cluster is healthy once the bucket is back', async () => {
-  await eventually(async () => (await json('why')).verdict.status).toBe('healthy')
+  await expect.poll(async () => (await json('why')).verdict.status, pollOptions).toBe('healthy')
   const uploads = cluster
     .node(1)
     .journal.events()
@@ -127,18 +129,20 @@ test('the cluster is healthy once the bucket is back', async () => {
 test('the status names the copy quota as the cause of a delay', async () => {
   const quota = 'remote.log.manager.copy.max.bytes.per.second'
   await run(`configs alter broker default --set ${quota}=1`)
-  await eventually(async () => {
-    await produce()
-    return cluster.node(1).status().tier.delayedBy
-  }).toBe('copyQuota')
+  await expect
+    .poll(async () => {
+      await produce()
+      return cluster.node(1).status().tier.delayedBy
+    }, pollOptions)
+    .toBe('copyQuota')
   await run(`configs alter broker default --delete ${quota}`)
-  await eventually(payroll).toMatchObject({ pendingBytes: 0 })
+  await expect.poll(payroll, pollOptions).toMatchObject({ pendingBytes: 0 })
 })
 
 test('a topic that no longer copies does not count towards the recovery point', async () => {
   await run('configs alter topic payroll --set remote.log.copy.disable=true')
   await produce()
-  await eventually(async () => (await payroll()).pendingAgeMs).toBeGreaterThan(0)
+  await expect.poll(async () => (await payroll()).pendingAgeMs, pollOptions).toBeGreaterThan(0)
   expect(cluster.node(1).status().tier).toMatchObject({ pendingBytes: 0, pendingAgeMs: 0 })
 })
 
@@ -161,7 +165,9 @@ test('the status names an open transaction as the cause of a delay', async () =>
   const client = new ClusterClient({ bootstrapServers })
   onTestFinished(() => client.close())
   await hang(client, 'orders')
-  await eventually(() => single.node(1).status().tier.delayedBy).toBe('openTransaction')
+  await expect
+    .poll(() => single.node(1).status().tier.delayedBy, pollOptions)
+    .toBe('openTransaction')
 })
 
 test('the console shows remote sizes, and warns before deleting remote records', async () => {
@@ -170,7 +176,7 @@ test('the console shows remote sizes, and warns before deleting remote records',
   await pair.createTopic({ ...topic, name: 'plain' })
   await pair.createTopic({ ...topic, name: 'tiered', configs: { 'remote.storage.enable': true } })
   await command(`produce tiered -b ${pair.bootstrapServers}`, 'a')
-  await eventually(() => pair.node(1).broker.image.remoteLogs.size).toBe(1)
+  await expect.poll(() => pair.node(1).broker.image.remoteLogs.size, pollOptions).toBe(1)
   const { api } = await testConsole({ bootstrapServers: pair.bootstrapServers })
   const { rows, hasTieredTopics } = await api.ask('topics?sort=remoteSize&descending=true')
   expect(hasTieredTopics).toBe(true)
