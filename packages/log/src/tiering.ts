@@ -58,7 +58,7 @@ export const isStableBelow = (log: PartitionLog, offset: Offset, highWatermark: 
   (stateOf(log).producers.firstUnstableOffset(highWatermark) ?? offset) >= offset
 
 /**
- * Reads the first batches of [from, to). Resolves with null if the log no longer has them. A batch's
+ * Reads the first batches of [from, to). Resolves with null if they have been removed. A batch's
  * checksum does not cover its base offset, so the offsets are verified here: a wrong one would hide
  * records in the tier, and the other replicas would then delete their intact copies.
  * @throws ClusterError CORRUPT, after reporting it so that another replica takes over
@@ -79,7 +79,7 @@ export async function readForUpload(
     const isCorrupt =
       records.length === 0 ? yield* exceedsSegment(state, from) : hasOverlappingOffsets(records)
     if (!isCorrupt) return records
-    const message = `${log.directory}: a batch at or after offset ${from} has an invalid base offset`
+    const message = `${log.directory}: invalid base offset in a batch at or after offset ${from}`
     const error = new ClusterError('CORRUPT', message)
     state.context.events.corruptionDetected(log, error)
     throw error

@@ -1,3 +1,4 @@
+import { ClusterError } from '@trimaran/common'
 import { newTier } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
@@ -32,7 +33,7 @@ test('a retried upload leaves no gap for deleted files that another replica has'
   expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
 })
 
-test('a leader that starts above the tiered end leaves no gap that a follower can fill', async () => {
+test('a leader that starts above the tiered end lets a follower fill the gap', async () => {
   await using tiered = await tieredPartition({ replicas: [1, 2] })
   await tiered.fill(1)
   tiered.intercept = unavailable
@@ -62,6 +63,28 @@ test('DeleteRecords lets the first upload skip deleted files', async () => {
   expect(tiered.remote).toBeUndefined()
   await tiered.deleteRecords(5)
   expect(tiered.remote).toMatchObject({ startOffset: 5, endOffset: 10 })
+})
+
+test('uploads continue after uploaded segment files were deleted on a running leader', async () => {
+  await using tiered = await tieredPartition({
+    replicas: [1, 2],
+    configs: { 'local.retention.bytes': '-1' },
+  })
+  await tiered.fill(1)
+  await tiered.append()
+  await isolateFollower(tiered)
+  const { log } = tiered.leader
+  const missing = new ClusterError('DISK_FAILED', 'no such file', { cause: { code: 'ENOENT' } })
+  log.fileState.segments.first.file.readAsync = () => Promise.reject(missing)
+  log.fileState.tail.clear()
+  tiered.cluster.logs.get(1).missingPrefixes.findDeleted = async () => 5
+  const limits = { endOffset: 5, maxBytes: 1000, minOneBatch: true, reader: 'replica' }
+  await expect(log.fetchAsync(0, limits)).rejects.toThrow('no such file')
+  await tiered.run(3000)
+  expect(log.logStartOffset).toBe(5)
+  await tiered.roll()
+  expect(tiered.leader.highWatermark).toBe(6)
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(6))
 })
 
 test('an election does not commit an open transaction that starts in a gap', async () => {

@@ -1,9 +1,10 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { ReadError } from '@trimaran/log'
+import { deletableOffset } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
-import { reportMissingPrefix } from './deleted-prefixes.ts'
+import { reportMissingPrefix, shrinkMissingPrefix } from './deleted-prefixes.ts'
 import { FailoverBackoff } from './failover-backoff.ts'
 
 /** A repair replicates the entire log, so an error must persist for this long first. */
@@ -100,6 +101,9 @@ export class UnreadableReplicas {
       this.#context.takeOffline(partition, error)
       return false
     }
+    // Records that the tier has are not missing.
+    if (partition.remote !== null)
+      shrinkMissingPrefix(this.#context, partition, deletableOffset(partition.remote))
     partition.hasLostPrefixOnline = true
     this.#resolve(partition)
     reportMissingPrefix(this.#context, partition)
