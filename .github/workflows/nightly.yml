@@ -21,6 +21,7 @@ jobs:
           - mutations
           - coverage-points group-seeds acls scale
           - more-chaos operator disks tiering bounds containers groups
+          - tiering-seeds
           - disk-seeds registry-seeds registry
           - old-clients apache-tools streams on-top migration import
           - tutorials images zookeeper more-console bench-tests

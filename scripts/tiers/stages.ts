@@ -335,6 +335,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'extended',
+    name: 'tiering-seeds',
+    about: 'tiered topics and a faulty object store in every seed',
+    command: sim('--seeds', '2000', '--focus', 'tiering', '--seconds', '4'),
+  },
+  {
+    tier: 'extended',
     name: 'registry-seeds',
     about: 'concurrent schema registries under faults and compaction',
     command: sim('--seeds', '500', '--focus', 'registry', '--seconds', '6'),

@@ -5,6 +5,7 @@ import type { LeaderLeases } from './leader-leases.ts'
 import { type Cluster, Deletion } from './log-starts.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import type { StoredBatch } from './stored-batch.ts'
+import { expectLookup, type LookupResult } from './tiering/offset-lookups.ts'
 import { violated } from './violation.ts'
 
 /**
@@ -136,6 +137,17 @@ export class ClientResponseChecker {
   /** Records below this offset may be deleted. */
   mayBeginAt(topicId: string, partition: number): number {
     return this.#logs.log(topicId, partition)?.mayBeginAt ?? 0
+  }
+
+  /** Returns the check for a ListOffsets result, unless no node has the partition yet. */
+  looksUp(
+    topicId: string,
+    partition: number,
+    to: NodeId,
+    timestamp: number,
+  ): ((result: LookupResult) => void) | undefined {
+    const log = this.#logs.log(topicId, partition)
+    return log && expectLookup(log, to, timestamp)
   }
 
   /** Checks a log start offset that a leader returned to a client. */

@@ -8,12 +8,14 @@ export interface ReplicaView {
   readonly topicName: string
   readonly partition: number
   readonly highWatermark: Offset
+  /** Includes the tier. The local start offset is that of `log`. */
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly lastStableOffset: Offset
   readonly leaderEpoch: LeaderEpoch
   readonly effectiveMinIsr: number
   readonly fsyncsBeforeAck: boolean
+  readonly config: { readonly tiering?: unknown }
   readonly failure: unknown
   readonly log: PartitionLog
   /** This is null unless the replica is the leader. */

@@ -51,6 +51,8 @@ export class CommittedLog {
   end: Offset = 0
   /** The highest log start offset of any replica that has passed the checks. */
   begin: Offset = 0
+  /** Committed objects hold the records below this offset, as S4 verifies. */
+  tieredEnd: Offset = 0
   /** DeleteRecords requests that may take effect, which is all except the rejected ones. */
   readonly asked = new Set<RequestedDeletion>()
   /**
@@ -162,6 +164,18 @@ export class CommittedLog {
     return begin
   }
 
+  /** No replica needs the records below this offset on its disk. */
+  get mayBeginLocallyAt(): Offset {
+    return Math.max(this.mayBeginAt, this.tieredEnd)
+  }
+
+  /** An upper bound on the bytes that any replica has had above `offset`. */
+  storedBytesAbove(offset: Offset): number {
+    let sum = 0
+    for (const batch of this.#stored.values()) if (batch.baseOffset > offset) sum += batch.sizeBytes
+    return sum
+  }
+
   /**
    * True if the record may be absent from a replica because it was deleted, skipped or compacted.
    */
@@ -227,7 +241,7 @@ export class Mirror {
   hasGaps = false
   /** The mirror's contents before `forget`, kept until the next check has reread the log. */
   before: MirrorSnapshot | null = null
-  /** The log start offset, or -1 before the first check. */
+  /** The local log start offset, or -1 before the first check. */
   start: Offset = -1
   end: Offset = 0
   highWatermark: Offset = 0

@@ -44,7 +44,7 @@ function checkPartition({
     // A replica whose disk has failed serves no request, and its log cannot be read.
     if (replica === undefined || replica.failure !== null) continue
     const role = known.isr.includes(id) ? 'ISR' : 'ELR'
-    if (mirror.start > log.mayBeginAt)
+    if (mirror.start > log.mayBeginLocallyAt)
       violated(
         'P3',
         `node ${id} is in the ${role} of ${log.name}, but its log starts at ${mirror.start}`,

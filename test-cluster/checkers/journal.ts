@@ -40,6 +40,8 @@ const moved = -1
  */
 export class JournalChecker {
   readonly counts = { events: 0, changesTold: 0 }
+  /** Called once for each committed data entry, in order. */
+  onCommitted: (records: readonly MetadataRecord[]) => void = () => {}
   /**
    * What each running node has appended, since a snapshot may drop entries in the step that commits
    * them.
@@ -137,7 +139,9 @@ export class JournalChecker {
       this.#voters = voters
     } else {
       for (const change of this.#unreported.splice(0)) this.#add(change, 1)
-      for (const record of decodeRecords(payload)) this.#readRecord(record)
+      const records = decodeRecords(payload)
+      for (const record of records) this.#readRecord(record)
+      this.onCommitted(records)
     }
   }
 

@@ -67,13 +67,13 @@ export class Copies {
       for (const folder of disk.list(path)) {
         if (folder.endsWith('-delete') || isOperatorCopy(folder) || !counts(folder)) continue
         for (const name of disk.list(`${path}/${folder}`)) {
-          if (isSegment(name)) this.#add(disk.content(`${path}/${folder}/${name}`))
+          if (isSegment(name)) this.add(disk.content(`${path}/${folder}/${name}`))
         }
       }
     }
   }
 
-  #add(segment: Uint8Array): void {
+  add(segment: Uint8Array): void {
     for (const [{ lastOffset, partitionLeaderEpoch, crc }] of intactBatches(segment)) {
       const key = `${lastOffset}/${partitionLeaderEpoch}`
       this.#crcs.set(key, [...(this.#crcs.get(key) ?? []), crc])
@@ -90,12 +90,15 @@ export class Copies {
 /**
  * P17: the last copy of a committed record is removed only by retention, compaction, deletion, an
  * unclean election or the injected fault itself. Reads the disks directly, bypassing the nodes.
+ * Committed chunks in the object store count as copies.
  */
 export class LastCopies {
   readonly #disks: () => readonly LogDirFiles[]
+  readonly #chunks: () => readonly Uint8Array[]
   readonly #destroyed = new Set<StoredBatch>()
 
-  constructor(disks: () => readonly LogDirFiles[]) {
+  constructor(disks: () => readonly LogDirFiles[], chunks: () => readonly Uint8Array[]) {
+    this.#chunks = chunks
     this.#disks = disks
   }
 
@@ -115,6 +118,7 @@ export class LastCopies {
 
   *#missing(logs: Iterable<CommittedLog>): Iterable<readonly [CommittedLog, StoredBatch]> {
     const copies = new Copies(this.#disks())
+    for (const chunk of this.#chunks()) copies.add(chunk)
     for (const log of logs) {
       for (const batch of log.batches) {
         if (copies.has(log, batch) || this.#destroyed.has(batch) || mayLack(log, batch)) continue

@@ -18,12 +18,14 @@ export class LogStarts {
   /** Checks a log start offset that has changed since the last check. */
   moved(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
     const { log } = mirror
-    const { logStartOffset } = replica
+    const { logStartOffset } = replica.log
     const at = `node ${mirror.nodeId}: ${log.name} starts at ${logStartOffset}`
     if (logStartOffset < mirror.start)
       violated('P14', `${at}, but previously started at ${mirror.start}`)
     if (logStartOffset > log.end) violated('P14', `${at}, beyond the committed offset ${log.end}`)
     mirror.start = logStartOffset
+    // The tier has these records. TierChecker checks the start offset that includes it.
+    if (logStartOffset <= log.tieredEnd) return
     // A coordinator replica that lost its oldest segments must refetch them before it is electable.
     const isErased = logStartOffset > log.mayBeginAt && logStartOffset <= mirror.erasedBelow
     if (isErased) return
@@ -35,7 +37,7 @@ export class LogStarts {
   #checkRetention(log: CommittedLog, node: NodeView, replica: ReplicaView): void {
     const { retentionMs, retentionBytes, cleanupDelete } = replica.log.config
     const from = log.indexOf(log.mayBeginAt)
-    const end = log.indexOf(replica.logStartOffset)
+    const end = log.indexOf(replica.log.logStartOffset)
     // The log size remaining when a batch was deleted. The oldest batches are deleted first, so
     // later batches still counted even if they expired in the same pass.
     let leftBytes = replica.log.sizeBytes
@@ -133,7 +135,7 @@ export class Deletion {
       if (node === undefined || this.#incarnations.get(id) !== node.incarnation) continue
       const replica = node.replica(log.topicId, log.partition)
       if (replica === undefined || replica.failure !== null) continue
-      if (replica.logStartOffset >= lowWatermark) continue
+      if (replica.log.logStartOffset >= lowWatermark) continue
       violated(
         'P14',
         `${log.name} was deleted up to ${lowWatermark}, but ISR member ${id} starts at ${replica.logStartOffset}`,

@@ -64,7 +64,8 @@ export class ReplicatedLogs {
     const mirror = this.mirror(nodeId, topicId, partition)
     if (mirror === undefined || offset > mirror.highWatermark) return false
     mirror.erasedBelow = Math.max(mirror.erasedBelow, offset)
-    if (!mirror.log.name.startsWith('__')) mirror.log.asked.add({ below: offset })
+    if (!mirror.log.name.startsWith('__') && offset > mirror.log.tieredEnd)
+      mirror.log.asked.add({ below: offset })
     return true
   }
 
@@ -91,7 +92,7 @@ export class ReplicatedLogs {
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOf(node, replica)
       const isRefetching =
-        replica.logStartOffset < mirror.start && mirror.start <= mirror.erasedBelow
+        replica.log.logStartOffset < mirror.start && mirror.start <= mirror.erasedBelow
       if (mirror.incarnation !== incarnation || isRefetching) this.#restarted(mirror, node, replica)
       this.#update(mirror, node, replica)
       mirror.leading = replica.leading
@@ -100,7 +101,8 @@ export class ReplicatedLogs {
   }
 
   #update(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
-    const { logEndOffset, logStartOffset, highWatermark } = replica
+    const { logEndOffset, highWatermark } = replica
+    const { logStartOffset } = replica.log
     const { log } = mirror
     // If one event both commits records and deletes them (or records they supersede), process the
     // commit first.
@@ -169,14 +171,14 @@ export class ReplicatedLogs {
     mirror.forget()
     mirror.isOpened = true
     mirror.start = -1
-    mirror.end = replica.logStartOffset
+    mirror.end = replica.log.logStartOffset
     this.changed.add(mirror.log)
   }
 
   #truncated(mirror: Mirror, replica: ReplicaView): void {
     const { logEndOffset } = replica
     this.truncations++
-    const isFullTruncation = logEndOffset === replica.logStartOffset && mayMissDeletion(mirror)
+    const isFullTruncation = logEndOffset === replica.log.logStartOffset && mayMissDeletion(mirror)
     if (logEndOffset < mirror.highWatermark && !isFullTruncation) {
       violated(
         'P8',
@@ -195,7 +197,7 @@ export class ReplicatedLogs {
     const isOpened = mirror.isOpened
     mirror.isOpened = false
     while (mirror.end < logEndOffset) {
-      const from = Math.max(mirror.end, replica.logStartOffset)
+      const from = Math.max(mirror.end, replica.log.logStartOffset)
       const bytes = this.#read(mirror, replica, from)
       if (bytes === null) continue
       if (bytes.length === 0) {

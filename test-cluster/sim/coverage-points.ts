@@ -4,6 +4,7 @@ import { harmKinds } from './operators/harm.ts'
 import { disasterKinds } from './operators/profile.ts'
 import { waitedForMemory } from './small-budgets.ts'
 import { faultKinds } from './swarm.ts'
+import { requestFaults } from './tiering/object-store.ts'
 
 /**
  * Counts coverage points, because a run proves nothing about situations that it never reached. They
@@ -270,6 +271,18 @@ export const requiredCoveragePoints: readonly string[] = [
   ...each('configured', ['cordoned.log.dirs', 'replica.alter.log.dirs.io.max.bytes.per.second']),
   ...each('alterReplicaLogDirs', ['KAFKA_STORAGE_ERROR', 'INVALID_REPLICA_ASSIGNMENT']),
   'describeLogDirs: future replica',
+  ...each('store request', requestFaults),
+  ...each('tier', [
+    'replica bootstrapped',
+    'expired by time',
+    'expired by size',
+    'topic disabled',
+    'topic deleted',
+    'formerly compacted log uploaded',
+    'lookup by time',
+    'restored partition read',
+    'failover during an outage',
+  ]),
   ...ofNewGroups,
   ...transactionMarks.values(),
   'transaction coordinator loaded: PrepareCommit',

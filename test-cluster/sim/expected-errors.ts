@@ -74,6 +74,17 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
 
 const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'replica damaged'])
 
+/** No injected fault explains an ownership conflict or a missing object. */
+const ofStoreFaults: ReadonlySet<unknown> = new Set([
+  'unavailable',
+  'timeout',
+  'throttled',
+  'denied',
+  'corrupt',
+  'controller',
+  'localLog',
+])
+
 const ofSecondQuorum: ReadonlySet<string> = new Set([
   'conflicting quorum detected',
   'node withdrew from the quorum',
@@ -149,6 +160,7 @@ export class ExpectedErrors {
       isOfLogDir(node, phrase, fields) ||
       (node.disks.all.some(({ wasHung }) => wasHung) && phrase === 'disk is hung') ||
       (node.disks.hadReadErrors && ofReadErrors.has(phrase)) ||
+      (phrase === 'tiered storage keeps failing' && ofStoreFaults.has(fields['reason'])) ||
       (node.hasRot && ofRot.has(phrase)) ||
       (node.wasHarmed && ofHarm.has(phrase)) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase)) ||

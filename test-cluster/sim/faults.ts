@@ -15,8 +15,11 @@ import {
   type FaultKind,
   faultKinds,
   isLogDirFault,
+  isStoreFault,
   type Swarm,
 } from './swarm.ts'
+import type { SimObjectStore } from './tiering/object-store.ts'
+import { StoreFaults } from './tiering/store-faults.ts'
 import { crowdVolume, growVolume, shrinkVolume } from './volumes.ts'
 import type { World } from './world.ts'
 
@@ -25,6 +28,7 @@ export interface NemesisOptions extends RotOptions {
   readonly plan: readonly Decision[]
   readonly swarm: Swarm
   readonly network: SimNetwork
+  readonly store: SimObjectStore | undefined
   /**
    * Called before a disk operation fails. Returns false for a checker's operation, which must
    * succeed.
@@ -83,6 +87,7 @@ export class Nemesis {
   readonly #rot: Rot
   readonly #budget: FaultBudget
   readonly #logDirs: LogDirFaults
+  readonly #storeFaults: StoreFaults | undefined
   readonly #operators: OperatorFaults
   /** The crash mode for each node that is being killed during compaction. */
   readonly #endings = new Map<NodeId, CrashMode>()
@@ -100,16 +105,18 @@ export class Nemesis {
       budget: this.#budget,
       isOver: () => this.#isOver,
     })
-    this.#logDirs = new LogDirFaults({
+    const context = {
       ...options,
       budget: this.#budget,
       after: this.#after,
       isOver: () => this.#isOver,
-      strike: (kind, victim, random) => {
+      strike: (kind: FaultKind, victim: SimNode, random: Prng) => {
         this.#random = random
         return this.#strike(kind, victim)
       },
-    })
+    }
+    this.#logDirs = new LogDirFaults(context)
+    this.#storeFaults = options.store && new StoreFaults(options.store, context)
     this.counts = Object.fromEntries(faultKinds.map(kind => [kind, 0])) as never
   }
 
@@ -134,6 +141,7 @@ export class Nemesis {
     network.heal()
     this.badDisks.heal()
     this.#logDirs.heal()
+    this.#storeFaults?.heal()
     for (const node of nodes) {
       for (const device of node.disks.all) growVolume(device)
       // A failed log directory works again only in a new process.
@@ -168,6 +176,7 @@ export class Nemesis {
     const all = nodes.map(({ id }) => id)
     const peer = this.#random.pick(all.filter(id => id !== victim.id))
     if (isLogDirFault(kind)) return this.#logDirs.strike(kind, victim, this.#random)
+    if (isStoreFault(kind)) return this.#storeFaults?.strike(kind, victim, this.#random) ?? false
     switch (kind) {
       case 'kill':
         return this.#kill(victim)

@@ -227,6 +227,9 @@ const focuses = {
   /** Nodes have several disks. The faults and checks are in `log-dirs/`. */
   logDirs: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
 
+  /** Topics are tiered to a faulty object store. The faults and clients are in `tiering/`. */
+  tiering: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
+
   /** Registries race while leaders fail, their topic is compacted and producer IDs expire. */
   registry: swarm => {
     const base = hurried(swarm, {

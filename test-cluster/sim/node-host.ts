@@ -14,6 +14,7 @@ import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
 import { simThreads, type ThreadProfile } from './threads.ts'
+import type { SimObjectStore } from './tiering/object-store.ts'
 import { freeBallast } from './volumes.ts'
 import type { Owner, World } from './world.ts'
 
@@ -25,6 +26,7 @@ export interface NodeSpec {
   readonly budgets?: SmallBudgets | undefined
   readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly threads?: ThreadProfile | undefined
+  readonly objectStore?: SimObjectStore | undefined
   /**
    * How long a sole voter with an empty store waits for an existing quorum before bootstrapping
    * one.
@@ -205,6 +207,7 @@ export class SimNode {
         threads: threads && simThreads(this.#world, this.owner, this.#random.fork(0), threads),
         disk: this.disks.logs,
         secondaryLogDirs: this.#openSecondaries(),
+        objectStore: this.spec.objectStore?.connect(this.owner),
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
         birthsPerTurn: 1,

@@ -11,6 +11,7 @@ import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
 import { checkStoredSequences } from '../checkers/stored-sequences.ts'
+import { TierChecker } from '../checkers/tiering/tier-checker.ts'
 import { ClientResponseChecker } from '../checkers/client-responses.ts'
 import {
   TransactionChecker,
@@ -23,6 +24,7 @@ import { LogDirChecker } from './log-dirs/log-dir-checker.ts'
 import type { SimNode } from './node-host.ts'
 import { SimNodeView } from './node-view.ts'
 import type { Swarm } from './swarm.ts'
+import type { SimObjectStore } from './tiering/object-store.ts'
 import type { World } from './world.ts'
 
 /** Runs all checkers over one simulated cluster. It draws no random numbers and changes nothing. */
@@ -30,7 +32,10 @@ export class Oracle {
   readonly quorum: QuorumProperties
   readonly histories = new Histories()
   readonly journal = new JournalChecker()
-  readonly lastCopies = new LastCopies(() => this.#nodes.flatMap(({ disks }) => disks.all))
+  readonly lastCopies = new LastCopies(
+    () => this.#nodes.flatMap(({ disks }) => disks.all),
+    () => this.tier?.chunks() ?? [],
+  )
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly health: HealthChecker
@@ -41,6 +46,8 @@ export class Oracle {
   readonly groups: GroupChecker | null
   /** This is null if every node has one log directory. */
   readonly logDirs: LogDirChecker | null
+  /** This is null in a cluster without tiered storage. */
+  readonly tier: TierChecker | null = null
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #world: World
   readonly #nodes: readonly SimNode[]
@@ -54,6 +61,7 @@ export class Oracle {
   readonly compactions = { segmentsReplaced: 0, policyChanged: 0, offsetsLoaded: 0 }
   pendingOffsetsLoaded = 0
   #isBeyondBudget = false
+  #isReplaced = false
 
   constructor(options: {
     readonly world: World
@@ -61,6 +69,7 @@ export class Oracle {
     readonly swarm: Swarm
     readonly transactions: Omit<TransactionWatch, 'newProducerId'> | null
     readonly groups: GroupWatch | null
+    readonly tier: { readonly store: SimObjectStore; mark(name: string): void } | undefined
   }) {
     const { world, nodes, swarm } = options
     const { fetchTimeoutMs, properties } = swarm
@@ -69,7 +78,7 @@ export class Oracle {
     this.#compacts = compacts
     this.logs = new ReplicatedLogs(parseRecordNumber, compacts)
     this.clients = new ClientResponseChecker(this.logs, new LeaderLeases(properties), () => ({
-      image: this.metadata.latest,
+      image: this.#isReplaced ? emptyImage : this.metadata.latest,
       nodes: this.#views,
     }))
     this.health = new HealthChecker(nodes, this)
@@ -90,6 +99,19 @@ export class Oracle {
       emptyImage,
       (image, topic) => effectiveTopicConfig(image, properties, topic.name).minInsyncReplicas,
     )
+    if (options.tier === undefined) return
+    const { store, mark } = options.tier
+    const tier = new TierChecker({
+      objects: store.bucket.objects,
+      logs: this.logs,
+      properties,
+      nowMs: () => world.nowMs,
+      wallPeakMs: () => Math.max(...nodes.map(node => node.wallPeakMs)),
+      mark,
+    })
+    this.tier = tier
+    this.journal.onCommitted = records => tier.committed(records)
+    store.watches.push(tier)
   }
 
   /** Distinct states that leaders have been in. */
@@ -105,12 +127,22 @@ export class Oracle {
       ...this.metadata.counts,
       ...this.journal.counts,
       ...this.health.counts,
+      ...this.tier?.counts,
       truncations: this.logs.truncations,
     }
   }
 
-  get marks(): ReadonlySet<string> {
-    return this.#replicationQuorum.marks
+  get coveragePoints(): Readonly<Record<string, number>> {
+    const { electionsFromElr, electionsFromLastKnownElr, reassignmentsDone } = this.metadata.counts
+    return {
+      'elected: from the ELR': electionsFromElr,
+      'elected: from the last known ELR': electionsFromLastKnownElr,
+      'reassignment: done': reassignmentsDone,
+      'retention: batches deleted': this.logs.starts.retained,
+      'offsets: pending at fail-over': this.pendingOffsetsLoaded,
+      ...this.compactionMarks,
+      ...Object.fromEntries([...this.#replicationQuorum.marks].map(state => [state, 1])),
+    }
   }
 
   get views(): ReadonlyMap<NodeId, SimNodeView> {
@@ -172,7 +204,14 @@ export class Oracle {
   leaveBudget(): void {
     this.#isBeyondBudget = true
     this.#views.clear()
+    this.tier?.leaveBudget()
     this.quorum.end(this.#nodes.map(({ id }) => id))
+  }
+
+  /** Called before the nodes form a new cluster, to which no check of the old one applies. */
+  replaceCluster(): void {
+    this.leaveBudget()
+    this.#isReplaced = true
   }
 
   checkLastCopies(): void {
@@ -200,7 +239,7 @@ export class Oracle {
   /** Checks the cluster after an event on this node. 0 means an event outside the nodes. */
   afterEvent(nodeId: NodeId): void {
     const simNode = this.#nodes[nodeId - 1]
-    if (simNode !== undefined) this.#lookAtHistory(simNode)
+    if (simNode !== undefined && !this.#isReplaced) this.#lookAtHistory(simNode)
     const view = this.#views.get(nodeId)
     if (view === undefined) return
     this.quorum.afterEvent(nodeId, this.#isPaused)
@@ -209,6 +248,7 @@ export class Oracle {
     if (isNews && this.#compacts) this.#notePolicies()
     if (isNews) this.transactions?.onImage(this.metadata.latest)
     if (isNews) this.groups?.onImage(this.metadata.latest)
+    this.tier?.look(view)
     this.logs.look(view)
     this.transactions?.stableOffsets.look(view)
     const image = this.metadata.latest

@@ -27,6 +27,8 @@ import {
   type Swarm,
 } from './swarm.ts'
 import { selectSwarm } from './swarm-selection.ts'
+import { SimObjectStore } from './tiering/object-store.ts'
+import { TierPhases } from './tiering/tier-phases.ts'
 import { fieldsText, Trace } from './trace.ts'
 import type { TrimName } from './trims.ts'
 import { Workload } from './workload.ts'
@@ -93,6 +95,7 @@ const warmUpMaxMs = 30_000
 /** Allows for a coordinator moving to its preferred leader, and for a lost request timing out. */
 const lastMovesMs = 10_000
 const traceLinesMax = 200
+const restorePlanEveryUs = 700_000
 const keepAliveEveryUs = 500_000
 /** A simulated second has about a thousand events. A hundred times as many indicates a livelock. */
 const eventsPerSecondMax = 100_000
@@ -109,6 +112,7 @@ export class Simulation {
   readonly #swarm: Swarm
   readonly #world: World
   readonly #network: SimNetwork
+  readonly #store: SimObjectStore | undefined
   readonly #nodes: SimNode[] = []
   readonly #oracle: Oracle
   readonly #nemesis: Nemesis
@@ -158,12 +162,14 @@ export class Simulation {
       },
       trace: this.#trace && ((what: string) => this.#note(world.current.id, what)),
     }
-    const rules = this.#swarm.groups
+    const { groups: rules, tiering: profile } = this.#swarm
+    this.#store = profile && new SimObjectStore({ ...watch, world, random: streams.store, profile })
     this.#oracle = new Oracle({
       world,
       nodes: this.#nodes,
       swarm: this.#swarm,
       transactions: this.#swarm.transactions && watch,
+      tier: this.#store && { ...watch, store: this.#store },
       groups: rules && { ...watch, rules, nowMs: () => world.nowMs },
     })
     const { machines } = streams
@@ -173,6 +179,7 @@ export class Simulation {
       plan: this.#plan,
       swarm: this.#swarm,
       network: this.#network,
+      store: this.#store,
       nodes: this.#nodes,
       image: () => this.#oracle.metadata.latest,
       diskFails: victim => this.#diskFails(victim),
@@ -244,6 +251,8 @@ export class Simulation {
     const { operators } = this.#swarm
     const stage = this.#stage()
     this.#every(keepAliveEveryUs, () => this.#check(() => wipeWithdrawnNodes(stage)))
+    const tier = this.#store && new TierPhases(stage, this.#store, this.#streams.tiering)
+    if (tier) this.#every(restorePlanEveryUs, () => void tier.checkRestorePlan())
     bootstrapCluster(stage)
     this.#workload.start()
     this.#runUntil('warm-up', warmUpMaxMs, () => this.#workload.isReady)
@@ -289,9 +298,10 @@ export class Simulation {
     if (this.#swarm.keepsAcksOne) this.#oracle.clients.leases.checkNoneLost(this.#oracle.logs)
     checkHistory(this.#history, this.#oracle.logs)
     if (!this.#oracle.isBeyondBudget) this.#oracle.journal.atEnd(this.#history.assignments)
+    badDisks.endReadErrors()
+    tier?.finish(this.#workload)
     if (!operators?.disaster) return
     this.#note(0, '== disaster')
-    badDisks.endReadErrors()
     new Disaster(stage, this.#workload.newWitness(), this.#streams.disaster).run(operators.disaster)
   }
 
@@ -367,6 +377,7 @@ export class Simulation {
         properties,
         budgets: this.#swarm.budgets,
         threads: this.#swarm.threads,
+        objectStore: this.#store,
         snapshotLoadSlices: this.#swarm.snapshotLoadSlices,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
@@ -521,26 +532,6 @@ export class Simulation {
     }
   }
 
-  /** Returns all coverage points of this run, including those counted by the checkers. */
-  #marksHit(): Readonly<Record<string, number>> {
-    const { electionsFromElr, electionsFromLastKnownElr, reassignmentsDone } =
-      this.#oracle.metadata.counts
-    const { reassignmentsCancelled } = this.#workload.admin.counts
-    const { truncations } = this.#oracle.logs
-    const counted: Record<string, number> = {
-      'elected: from the ELR': electionsFromElr,
-      'elected: from the last known ELR': electionsFromLastKnownElr,
-      'reassignment: done': reassignmentsDone,
-      'reassignment: cancelled': reassignmentsCancelled,
-      'retention: batches deleted': this.#oracle.logs.starts.retained,
-      'offsets: pending at fail-over': this.#oracle.pendingOffsetsLoaded,
-      'acks=1: replaced leader truncated': this.#swarm.keepsAcksOne ? truncations : 0,
-      ...this.#oracle.compactionMarks,
-    }
-    for (const state of this.#oracle.marks) counted[state] = 1
-    return { ...this.#marks.counts, ...counted }
-  }
-
   #outcome(cpuMs: number): Outcome {
     const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
     const { producers, consumers, members, admin } = this.#workload
@@ -568,7 +559,14 @@ export class Simulation {
         ...this.#oracle.counts,
         ...this.#network.counts,
       },
-      marks: this.#marksHit(),
+      marks: {
+        ...this.#marks.counts,
+        ...this.#oracle.coveragePoints,
+        'reassignment: cancelled': admin.counts.reassignmentsCancelled,
+        'acks=1: replaced leader truncated': this.#swarm.keepsAcksOne
+          ? this.#oracle.logs.truncations
+          : 0,
+      },
       states: [...this.#oracle.states],
       plan: this.#plan,
       trace: this.#trace?.last ?? [],

@@ -12,6 +12,7 @@ import {
   withoutTimeouts,
   withThreads,
 } from './swarm.ts'
+import { withTiering, withTieringStress } from './tiering/profile.ts'
 import { trimmed, type TrimName } from './trims.ts'
 
 interface SwarmOptions {
@@ -29,12 +30,36 @@ export function drawSlicedLoads(swarm: Swarm, { snapshotLoads: random }: Streams
   return random.chance(1, 2) ? { ...swarm, snapshotLoadSlices } : swarm
 }
 
+/** Unless a focus is requested, one seed in eight has tiered storage. */
+export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
+  const { focus, trims = [] } = options
+  const isFocus = focus === 'tiering'
+  const isTiered = isFocus || (focus === undefined && streams.tiering.chance(1, 8))
+  const swarm = isFocus ? selectForTiering(streams, options) : selectFeatures(streams, options)
+  return trimmed(
+    isTiered && !swarm.keepsAcksOne ? withTiering(swarm, streams.tiering) : swarm,
+    trims,
+  )
+}
+
+/** Tiering affects every feature that reads or repairs a log, so its focus includes them. */
+function selectForTiering(streams: Streams, options: SwarmOptions): Swarm {
+  const random = streams.tiering
+  const base = selectFeatures(streams, { ...options, groups: false, operators: false })
+  let swarm = withTieringStress(base, random)
+  const [hasGroups, hasOperators] = [random.chance(1, 8), random.chance(1, 4)]
+  if (options.groups ?? hasGroups) swarm = withGroups(swarm, streams.groups, false)
+  if (random.chance(1, 8)) swarm = withSmallBudgets(swarm, streams.budgets)
+  if (options.operators ?? hasOperators) return withOperators(swarm, streams.operators, true)
+  return random.chance(1, 8) ? withLogDirs(swarm, streams.logDirs) : swarm
+}
+
 /**
  * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
  * focus overrides that.
  */
-export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
-  const { nodes, transactions, operators, trims = [] } = options
+function selectFeatures(streams: Streams, options: SwarmOptions): Swarm {
+  const { nodes, transactions, operators } = options
   const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
   const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
   const hasThreads = focus === undefined && streams.threads.chance(1, 3)
@@ -48,11 +73,11 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   const budgeted = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
   const swarm = drawSlicedLoads(budgeted, streams)
   // Operator actions modify the files of only one directory.
-  if (focus === 'logDirs') return trimmed(withLogDirs(swarm, streams.logDirs), trims)
+  if (focus === 'logDirs') return withLogDirs(swarm, streams.logDirs)
   const isDrawn = streams.operators.chance(1, 2)
   const isFocus = focus === 'operators'
   const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
-  if (hasOperators) return trimmed(withOperators(swarm, streams.operators, isFocus), trims)
+  if (hasOperators) return withOperators(swarm, streams.operators, isFocus)
   const isNarrow = focus === undefined && streams.bandwidth.chance(1, 8)
-  return trimmed(isNarrow ? withNarrowLinks(swarm) : swarm, trims)
+  return isNarrow ? withNarrowLinks(swarm) : swarm
 }

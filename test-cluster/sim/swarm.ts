@@ -12,6 +12,7 @@ import type { OperatorProfile } from './operators/profile.ts'
 import type { ClusterNodeOptions } from '@trimaran/server'
 import type { SmallBudgets } from './small-budgets.ts'
 import type { ThreadProfile } from './threads.ts'
+import type { TieringProfile } from './tiering/profile.ts'
 
 /**
  * Each concern has its own random stream, so that an extra draw does not affect the others. The
@@ -53,6 +54,9 @@ export function createRandomStreams(seed: number) {
     logDirShare: new Prng(seed, 1_000_857),
     logDirs: new Prng(seed, 1_000_858),
     logDirFaults: new Prng(seed, 1_000_859),
+    tiering: new Prng(seed, 1_100_405),
+    store: new Prng(seed, 1_100_406),
+    storeFaults: new Prng(seed, 1_100_407),
   }
 }
 
@@ -96,6 +100,7 @@ const faultGroups = {
     'lose-log-dir',
     'strike-moving',
   ],
+  storeFaults: ['fail-store', 'hang-store', 'degrade-store', 'strike-uploading'],
 } as const
 
 type FaultGroup = keyof typeof faultGroups
@@ -104,6 +109,10 @@ export type FaultKind = (typeof faultKinds)[number]
 
 export const isLogDirFault = (kind: FaultKind): kind is (typeof faultGroups.logDirFaults)[number] =>
   faultGroups.logDirFaults.some(each => each === kind)
+
+export type StoreFaultKind = (typeof faultGroups.storeFaults)[number]
+export const isStoreFault = (kind: FaultKind): kind is StoreFaultKind =>
+  faultGroups.storeFaults.some(each => each === kind)
 
 /** A sequence of faults of these kinds, separated by random gaps. */
 export interface FaultSeries {
@@ -127,6 +136,8 @@ export interface Swarm {
   readonly disk: DiskProfile
   /** Without this every node has one log directory. */
   readonly logDirs?: LogDirProfile
+  /** Without this the cluster has no object store. */
+  readonly tiering?: TieringProfile | undefined
   /** The number of schema registries that write concurrently. */
   readonly registries?: number
   readonly budgets?: SmallBudgets | undefined

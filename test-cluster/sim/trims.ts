@@ -2,6 +2,7 @@ import type { GroupProfile } from './group-profile.ts'
 import type { OperatorProfile } from './operators/profile.ts'
 import { withUsualBudgets } from './small-budgets.ts'
 import { calmNetwork, type Swarm, type TransactionProfile } from './swarm.ts'
+import type { TieringProfile } from './tiering/profile.ts'
 
 const ofTransactions =
   (change: Partial<TransactionProfile>) =>
@@ -20,6 +21,10 @@ const ofOperators =
     ...swarm,
     operators: swarm.operators && { ...swarm.operators, ...change },
   })
+
+const ofTiering =
+  (change: Partial<TieringProfile>) =>
+  (swarm: Swarm): Swarm => ({ ...swarm, tiering: swarm.tiering && { ...swarm.tiering, ...change } })
 
 /** Parts of a seed that shrinking tries to leave out. */
 const trims = {
@@ -79,6 +84,10 @@ const trims = {
   disaster: ofOperators({ disaster: null }),
   lateStart: ofOperators({ lateMs: 0 }),
   growth: ofOperators({ founding: 'together' }),
+  storeErrors: ofTiering({ failureOneIn: 0 }),
+  tieringChanges: ofTiering({ changesConfigs: false }),
+  restore: ofTiering({ restores: false }),
+  storeOutage: ofTiering({ checksOutage: false }),
   giants: swarm => ({ ...swarm, giantBytes: 0 }),
   admin: swarm => ({ ...swarm, hasAdmin: false }),
   group: swarm => ({ ...swarm, members: 0 }),

@@ -18,6 +18,8 @@ import { type GroupSetting, GroupWorkload } from './group-workload.ts'
 import { votersOf } from './operators/bootstrap.ts'
 import { shuffled } from './shuffled.ts'
 import { cleanupPolicies, type Swarm } from './swarm.ts'
+import { changeTiering, readHistory } from './tiering/clients.ts'
+import { drawTieredConfigs } from './tiering/profile.ts'
 import { type TransactionSetting, TransactionWorkload } from './transaction-workload.ts'
 
 /**
@@ -33,6 +35,8 @@ const mostlyCompressed = ['none', 'snappy', 'snappy', 'snappy'] as const
 
 /** Random stream numbers for optional clients. Producers and consumers are numbered from 1. */
 const streams = {
+  history: 87,
+  tiering: 88,
   witness: 89,
   policies: 90,
   giant: 91,
@@ -175,6 +179,7 @@ export class Workload {
     if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
     if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
     if (this.#swarm.logDirs) this.#moveReplicas(this.#swarm.logDirs.pauseMaxMs)
+    if (this.#swarm.tiering) this.#startTieringClients()
     if (this.#swarm.registries)
       this.#spawn('registries', this.#runRegistries(this.#swarm.registries))
     // Two uncoordinated operators change the voters.
@@ -194,7 +199,7 @@ export class Workload {
         isByTopicId: topic === churnTopic,
         acks,
         isIdempotent,
-        initVersionMax: this.#swarm.logDirs ? 5 : Infinity,
+        initVersionMax: this.#swarm.logDirs || this.#swarm.tiering ? 5 : Infinity,
         inFlightMax: this.#random.between(1, 5),
         pauseMinMs: 3,
         pauseMaxMs: this.#swarm.pauseMaxMs,
@@ -222,7 +227,7 @@ export class Workload {
             name: churnTopic,
             partitionCount: random.between(1, 3),
             replicationFactor: 3,
-            configs: [],
+            configs: this.#swarm.tiering ? drawTieredConfigs(random) : [],
           })
           break
         case 2:
@@ -282,6 +287,13 @@ export class Workload {
       const client = this.#client(`mover-${id}`, streams.movers + id)
       this.#spawn(client.name, new ReplicaMover(client, id).run(pauseMaxMs))
     }
+  }
+
+  #startTieringClients(): void {
+    this.#spawn('history', readHistory(this.#client('history', streams.history), this.topics))
+    if (this.#swarm.tiering?.changesConfigs !== true) return
+    const client = this.#client('tiering', streams.tiering)
+    this.#spawn(client.name, changeTiering(client, this.admin, this.topics))
   }
 
   #runRegistries(count: number): Promise<void> {
@@ -352,8 +364,12 @@ export class Workload {
     }
   }
 
-  newWitness(): Witness {
-    return new Witness(this.#client('witness', streams.witness))
+  newClient(name: string): KafkaClient {
+    return this.#client(name)
+  }
+
+  newWitness(topic?: string): Witness {
+    return new Witness(this.#client('witness', streams.witness), topic)
   }
 
   #client(name: string, stream = this.#nextStream++): KafkaClient {

@@ -116,9 +116,9 @@ export class Admin {
   async setConfig(
     client: KafkaClient,
     topic: string,
-    config: { readonly name: string; readonly value: string },
+    ...changes: TopicSpec['configs']
   ): Promise<void> {
-    const configs = [{ ...config, configOperation: 0 }]
+    const configs = changes.map(config => ({ ...config, configOperation: 0 }))
     const response = await responseOrNull(
       client.call(client.anyNode(), apis.incrementalAlterConfigs, {
         resources: [{ resourceType: 2, resourceName: topic, configs }],

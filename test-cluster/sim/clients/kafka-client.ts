@@ -9,6 +9,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'
+import type { LookupResult } from '../../checkers/tiering/offset-lookups.ts'
 import { ClientPort, clientPlace } from '../client-network.ts'
 import type { CoveragePoints } from '../coverage-points.ts'
 import type { SimNetwork } from '../network.ts'
@@ -66,6 +67,12 @@ export interface ClientOracle {
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void
+  looksUp(
+    topicId: string,
+    partition: number,
+    to: NodeId,
+    timestamp: number,
+  ): ((result: LookupResult) => void) | undefined
   deleting(topicId: string, partition: number, offset: number, to: NodeId): PendingDeletion | null
   /** I6: producer IDs are unique. */
   producerId(producerId: number): void

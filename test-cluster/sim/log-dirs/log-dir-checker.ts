@@ -93,7 +93,7 @@ export class LogDirChecker {
    * it syncs before it acknowledges, so would a restart after a power loss.
    */
   #checkAssignedFolder(view: NodeView, replica: ReplicaView, device: Device): void {
-    const { topicId, partition, logStartOffset } = replica
+    const { topicId, partition, logStartOffset } = replica.log
     const mirror = this.#oracle.logs.mirror(view.id, topicId, partition)
     if (mirror === undefined || mirror.isRotten) return
     const { log } = mirror

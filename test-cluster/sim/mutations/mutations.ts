@@ -14,6 +14,7 @@ import { quotaMutations } from './quota-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
 import { registryMutations } from './registry-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
+import { tieringMutations } from './tiering-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
 
 const all = {
@@ -23,6 +24,7 @@ const all = {
   ...logMutations,
   ...diskMutations,
   ...logDirMutations,
+  ...tieringMutations,
   ...registryMutations,
   ...compactionMutations,
   ...controlMutations,

@@ -15,6 +15,7 @@ import { agreedVoters } from '../fault-budget.ts'
 import { clusterProblem } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
 import { shuffled } from '../shuffled.ts'
+import { tieredWitnessConfigs } from '../tiering/profile.ts'
 import {
   listBaseOffsets,
   harmed,
@@ -39,10 +40,10 @@ const path = `logs/${folderName}`
 const recordsEnds = (file: string): boolean =>
   file.endsWith('-checkpoint') || file === '.trimaran_logs'
 
-/** Returns a predicate for whether all these nodes have a batch in the live partition directory. */
+/** Returns a predicate for whether a batch is tiered, or in the live logs of all these nodes. */
 function isHeldBy(nodes: readonly SimNode[], log: CommittedLog): (batch: StoredBatch) => boolean {
   const held = nodes.map(({ disks }) => new Copies(disks.all, name => name === folderName))
-  return batch => held.every(copy => copy.has(log, batch))
+  return batch => batch.lastOffset < log.tieredEnd || held.every(copy => copy.has(log, batch))
 }
 
 function lose(voter: SimNode, loss: 'disks' | 'stores' | 'backups'): void {
@@ -216,7 +217,7 @@ export class Disaster {
    */
   #deletePrefixes(): void {
     const random = this.#random
-    this.#begin(2)
+    this.#begin(2, true)
     this.#write()
     this.#settle()
     for (const node of shuffled(this.#replicas, random)) this.#takeDown(node)
@@ -233,7 +234,9 @@ export class Disaster {
       this.#replicas.map(node => listBaseOffsets(folderOf(node))[0] ?? 0)
     const starts = startOffsets()
     this.#stage.trace(`the replicas start at ${starts.join(', ')}`)
-    this.#intact = this.#log.batches.filter(({ baseOffset }) => baseOffset >= Math.min(...starts))
+    this.#intact = this.#log.batches.filter(
+      ({ baseOffset }) => baseOffset < this.#log.tieredEnd || baseOffset >= Math.min(...starts),
+    )
     for (const node of shuffled(this.#replicas, random)) {
       node.start()
       this.#observe(random.pick([0, 400]))
@@ -247,10 +250,16 @@ export class Disaster {
       )
   }
 
-  #begin(minInsyncReplicas: number): void {
+  #begin(minInsyncReplicas: number, keepsSegments = false): void {
     const { oracle } = this.#stage
     const ids = this.#replicas.map(({ id }) => id)
-    this.#stage.finish('a new topic', stepMaxMs, this.#witness.create(ids, minInsyncReplicas))
+    const configs =
+      oracle.tier === null ? [] : tieredWitnessConfigs(keepsSegments || this.#random.chance(1, 2))
+    this.#stage.finish(
+      'a new topic',
+      stepMaxMs,
+      this.#witness.create(ids, minInsyncReplicas, configs),
+    )
     this.#write()
     const topicId = oracle.metadata.latest.topicsByName.get(witnessTopic)?.id ?? ''
     this.#committed = oracle.logs.log(topicId, 0) ?? null
@@ -340,11 +349,15 @@ export class Disaster {
       ({ node }) => node?.broker?.replicas.partition(log.topicId, 0)?.role === 'leader',
     )
     const isHeld = isHeldBy(leader === undefined ? [] : [leader], log)
+    const tiered = new Copies([])
+    for (const chunk of stage.oracle.tier?.chunks() ?? []) tiered.add(chunk)
     // The cluster cannot know about corruption that no read has reached, so only these offsets
     // count.
     const wasReadOrReused = (at: number): boolean =>
       at >= offset || (at >= (offsets[0] ?? 0) && at <= (offsets.at(-1) ?? -1))
-    const lost = log.batches.find(batch => wasReadOrReused(batch.baseOffset) && !isHeld(batch))
+    const lost = log.batches.find(
+      batch => wasReadOrReused(batch.baseOffset) && !isHeld(batch) && !tiered.has(log, batch),
+    )
     if (lost !== undefined && !this.#isLossUndetectable)
       stage.oracle.health.checkLoss(log, lost.baseOffset)
   }

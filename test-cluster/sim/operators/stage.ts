@@ -21,6 +21,7 @@ export interface Stage {
     withinMs: number,
     isDone: () => boolean,
     picture?: () => string | null,
+    stepsPerLook?: number,
   ): void
   /** Runs until the task of a client has ended. */
   finish<T>(phase: string, withinMs: number, task: Promise<T>): T
