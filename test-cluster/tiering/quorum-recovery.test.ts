@@ -71,7 +71,7 @@ async function recover(cluster: CliCluster, lastTieredOffset: number): Promise<v
   await expect.poll(() => offset(cluster, 'lastTiered'), patiently).toBe(lastTieredOffset)
 }
 
-test.skipIf(!hasS3Server).each(s3ServerKinds)(
+test.runIf(hasS3Server).each(s3ServerKinds)(
   'stale and destroyed metadata lose no tiered records, and a takeover resumes deletion, on %s',
   { timeout: 900_000 },
   async kind => {

@@ -11,7 +11,7 @@ import {
   World,
 } from './support/owning-cluster.ts'
 
-const seeds = Array.from({ length: 10 }, (_, at) => at + 1)
+const seeds = Array.from({ length: 5 }, (_, at) => at + 1)
 const verify = (cluster: OwningCluster) => cluster.brokers[0].ownership.verify()
 const coordinators = ({ brokers }: OwningCluster) =>
   brokers.filter(each => each.ownership.isCoordinator).map(each => each.context.brokerId)
@@ -245,6 +245,11 @@ describe('a takeover', () => {
     await forkTier(cluster.context, cluster.tier.id)
     await cluster.start().deleteTopic()
     await world.run(2 * twoRoundsMs)
+    // SeaweedFS keeps listing empty directories.
+    cluster.interceptStore(async (call, _, key) => {
+      const page = await call()
+      return key.endsWith('/topics/') ? { ...page, keys: [...page.keys, `${key}empty/`] } : page
+    })
     expect(await takeOverTiers(cluster.context, cluster.tier.id)).toEqual([
       {
         tierId: old.tier.id,

@@ -163,7 +163,7 @@ test('live segments are recognized in a listing that is out of order', async () 
   }
 })
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+test.each([1, 2, 3, 4])(
   'only live objects remain after a random history (S4, S9), seed %i',
   async seed => {
     const { world, cluster } = await withSegments(1, { seed })

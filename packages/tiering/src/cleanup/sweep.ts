@@ -71,8 +71,8 @@ export async function sweepTopic(ports: SweepPorts, topicPrefix: string): Promis
 }
 
 /**
- * Deletes manifests first, one at a time and oldest first. If it is interrupted, a restore therefore
- * finds either no manifest, or the newest one with all its data.
+ * Deletes manifests first, one at a time and oldest first. If it is interrupted, a restore
+ * therefore finds either no manifest, or the newest one with all its data.
  */
 async function sweepPrefix(
   ports: SweepPorts,

@@ -1,7 +1,7 @@
 /**
- * Deletes objects in rounds. A round takes the metadata image, waits for a deletion permit, and then
- * deletes what that image did not reference. Such an object is never referenced again, so a round
- * is safe even if the broker is no longer the leader or the coordinator.
+ * Deletes objects in rounds. A round takes the metadata image, waits for a deletion permit, and
+ * then deletes what that image did not reference. Such an object is never referenced again, so a
+ * round is safe even if the broker is no longer the leader or the coordinator.
  */
 import { partitionKey, pause, TokenBucket, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
@@ -18,7 +18,9 @@ import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 const requestsPerSecond = 200
 /** The period of complete listings, which find late PUTs. It is 21 hours by default. */
 const fullSweepRounds = 128
-/** This many transient failures without a successful request indicate an outage, and end the round. */
+/**
+ * This many transient failures without a successful request indicate an outage, and end the round.
+ */
 const transientFailuresMax = 8
 const unknownKeysLoggedMax = 100
 

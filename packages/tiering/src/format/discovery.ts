@@ -9,7 +9,10 @@ export async function hasObjects(store: ObjectStore, prefix: string): Promise<bo
   return (await listKeys(store, prefix).next()).done !== true
 }
 
-/** Yields the path components directly below the prefix, such as tier IDs or topic IDs. */
+/**
+ * Yields the path components directly below the prefix, such as tier IDs or topic IDs. SeaweedFS
+ * also lists directories whose objects have all been deleted.
+ */
 export async function* listDirectories(store: ObjectStore, prefix: string): AsyncGenerator<string> {
   for await (const key of listKeys(store, prefix, { isShallow: true }))
     if (key.endsWith('/')) yield key.slice(prefix.length, -1)
@@ -29,8 +32,8 @@ export async function findLastWrittenTier(
  * tiers are not searched: their clusters may have kept writing a different history.
  *
  * Callers keep the RemoteLog that they already have if the result is null or its sequence number is
- * not higher, as after tiering was disabled. A corrupt manifest is an error, because falling back to
- * an older one would silently lose records.
+ * not higher, as after tiering was disabled. A corrupt manifest is an error, because falling back
+ * to an older one would silently lose records.
  */
 export async function findNewestManifest(
   store: ObjectStore,

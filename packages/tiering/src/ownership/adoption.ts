@@ -1,7 +1,7 @@
 /**
  * After `quorum recover`, the metadata may lack commits whose records the replicas have already
- * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can repeat
- * it after a failure.
+ * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can
+ * repeat it after a failure.
  */
 import { partitionKey } from '@trimaran/common'
 import {

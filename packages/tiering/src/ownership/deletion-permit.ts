@@ -39,7 +39,7 @@ export class DeletionPermit {
       this.tierIds.includes(tierId) && context.image().tier?.id === this.tier.id
     if (isOwned()) await this.#checkOncePerInterval(tierId)
     if (!isOwned()) {
-      const message = `The cluster does not own ${context.store.location}${key}, so it was not deleted.`
+      const message = `Cannot delete ${context.store.location}${key}: the cluster does not own it.`
       throw new TierError('notOwner', message)
     }
     await context.store.delete(key)

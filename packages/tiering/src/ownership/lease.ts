@@ -30,7 +30,7 @@ export class OwnershipConflict extends TierError {
   constructor(location: string, tierId: string, owner: Owner) {
     const cause =
       owner.tierId === tierId
-        ? `Another cluster, probably started from a copy of the same disks, owns ${location}${tierId}/.`
+        ? `Another cluster, probably with a copy of the same disks, owns ${location}${tierId}/.`
         : `The cluster with tier ${owner.tierId} has taken over ${location}${tierId}/.`
     super(
       'notOwner',

@@ -2,7 +2,7 @@
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { findLastWrittenTier, listDirectories } from '../format/discovery.ts'
+import { findLastWrittenTier, hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
 import { directoryIdsOf, type Owner, readOwner } from './owner-object.ts'
@@ -60,6 +60,7 @@ async function listCandidates({ store, image }: TierContext): Promise<Candidate[
   for await (const id of listDirectories(store, '')) {
     for await (const topicId of listDirectories(store, topicsPrefix(id))) {
       if (!image().topicsById.has(topicId)) continue
+      if (!(await hasObjects(store, `${topicsPrefix(id)}${topicId}/`))) continue
       candidates.push({ id, owner: await readOwner(store, id) })
       break
     }

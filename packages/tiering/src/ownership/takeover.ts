@@ -83,8 +83,10 @@ async function describeTarget(
   let deletedTopicCount = 0
   let unknownTopicCount = 0
   for await (const topicId of listDirectories(context.store, topicsPrefix(tierId))) {
+    if (topicsById.has(topicId)) continue
+    if (!(await hasObjects(context.store, `${topicsPrefix(tierId)}${topicId}/`))) continue
     if (deletedTieredTopics.has(topicId)) deletedTopicCount++
-    else if (!topicsById.has(topicId)) unknownTopicCount++
+    else unknownTopicCount++
   }
   const ownerAgeMs = owner === null ? -1 : Math.max(0, context.clock.wallMs() - owner.writtenWallMs)
   return { tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }

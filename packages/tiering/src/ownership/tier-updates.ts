@@ -42,7 +42,7 @@ export async function waitForImage(
   const deadlineMs = clock.monotonicMs() + imageWaitMaxMs
   for (let polls = 0; !isReached(context.image()); polls++) {
     if (clock.monotonicMs() >= deadlineMs) {
-      const message = `Broker ${brokerId} has stale metadata. Check its connection to the controller.`
+      const message = `Broker ${brokerId} has stale metadata. Check its controller connection.`
       throw new TierError('controller', message)
     }
     await pause(clock, backoffMs(2, polls, 200))

@@ -1,4 +1,6 @@
-/** Brokers that run only `Ownership` and `Sweeper`, with the real controller and a shared bucket. */
+/**
+ * Brokers that run only `Ownership` and `Sweeper`, with the real controller and a shared bucket.
+ */
 import { setImmediate } from 'node:timers/promises'
 import { partitionKey, Prng, randomUuid } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
