@@ -222,8 +222,9 @@ export interface LocalFacts extends QuorumFacts {
    */
   'segments.deleted': {
     readonly reason: 'time' | 'size' | 'deleteRecords'
+    /** 0 for a tiered topic, whose objects are deleted later. */
     readonly segments: number
-    /** Null for a reader who may not describe the cluster. */
+    /** Null for a tiered topic, and for a reader who may not describe the cluster. */
     readonly bytes: number | null
     readonly records: number
   }

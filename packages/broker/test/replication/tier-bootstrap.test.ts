@@ -48,7 +48,9 @@ test('an unclean leader continues at the tiered end, with the recorded outcomes 
   tiered.intercept = () => {}
   await tiered.run()
   expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 0, lastStableOffset: 4 })
-  expect(tiered.leader.log.abortedTransactions(2, 4)).toEqual([{ producerId: 7, firstOffset: 0 }])
+  const { ranges, aborted } = await tiered.uploaded()
+  expect(ranges).toEqual(['0-2', '2-4'])
+  expect(aborted[1]).toEqual([{ producerId: 7, firstOffset: 0, lastOffset: 2 }])
 })
 
 test.each(['leader', 'follower'])(
@@ -61,7 +63,7 @@ test.each(['leader', 'follower'])(
     await tiered.append()
     await tiered.change({ leader: 2, isr: [2], recovering: true })
     await tiered.fill(1)
-    expect(tiered.replica(1).log).toMatchObject({ logStartOffset: 0, logEndOffset: 2 })
+    expect(tiered.replica(1).log).toMatchObject({ logStartOffset: 1, logEndOffset: 2 })
     if (role === 'leader') await tiered.change({ leader: 1, isr: [1], recovering: true })
     else tiered.cluster.unreachable.clear()
     await tiered.run(4000)

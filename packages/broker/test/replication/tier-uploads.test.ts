@@ -148,6 +148,13 @@ describe('uploads', () => {
     expect(tiered.localStarts).toEqual([6])
   })
 
+  test('a failover does not postpone the upload of the active segment', async () => {
+    await using tiered = await tieredPartition()
+    await tiered.append()
+    await tiered.change({ leader: 2 })
+    expect(tiered.remote.endOffset).toBe(1)
+  })
+
   test('the copy quota limits uploads, and can be raised while they wait', async () => {
     const key = 'remote.log.manager.copy.max.bytes.per.second'
     await using tiered = await tieredPartition({ properties: { [key]: '10' } })
@@ -210,6 +217,8 @@ describe('total retention', () => {
     await tiered.fill(2, { timestampMs: 1 })
     await tiered.configure({ 'retention.ms': '600000' })
     expect(tiered.leader.logStartOffset).toBe(5)
+    const deletions = tiered.cluster.told.filter(({ kind }) => kind === 'segments.deleted')
+    expect(deletions).toMatchObject([{ facts: { reason: 'time', records: 5 } }])
   })
 
   test('expired records leave the disk during an outage (KAFKA-19952)', async () => {

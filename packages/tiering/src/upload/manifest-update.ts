@@ -1,4 +1,4 @@
-import { type LeaderEpoch, type Offset, partitionKey } from '@trimaran/common'
+import { type Offset, partitionKey } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { epochStartsOf } from '@trimaran/log/tiering'
 import { hasRemoteRecords, remoteEpochsMax, type RemoteLog } from '@trimaran/metadata'
@@ -13,6 +13,7 @@ import {
 } from '../format/keys.ts'
 import { type Manifest, readManifest } from '../format/manifest.ts'
 import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import type { Leadership } from './leadership.ts'
 import {
   appendSegment,
   copyInheritedPages,
@@ -23,15 +24,6 @@ import {
 import { SegmentUpload, type UploadedSegment, type UploadRange } from './segment-upload.ts'
 
 const controllerTimeoutMs = 5_000
-
-/** A partition's leader, for one leader epoch. */
-export interface Leadership {
-  readonly log: PartitionLog
-  readonly leaderEpoch: LeaderEpoch
-  readonly isCurrent: () => boolean
-  /** Rejects unless this cluster owns the tier. */
-  readonly verifyOwnership: () => Promise<void>
-}
 
 /**
  * One step from a committed manifest to the next: it drops the segments below the start offset, and

@@ -1,11 +1,5 @@
 import { backoffMs, ClusterError, type Offset } from '@trimaran/common'
-import {
-  currentProducerSnapshot,
-  expiredEndOffset,
-  isStableBelow,
-  measureTail,
-  sealedEndAbove,
-} from '@trimaran/log/tiering'
+import { currentProducerSnapshot, isStableBelow, sealedEndAbove } from '@trimaran/log/tiering'
 import {
   deletableOffset,
   emptyRemoteLog,
@@ -13,23 +7,13 @@ import {
   type RemoteLog,
 } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
-import { isInTier } from '@trimaran/tiering/format/keys'
-import { readManifest, type SegmentEntry } from '@trimaran/tiering/format/manifest'
-import { isOperational } from '@trimaran/tiering/operational-error'
-import {
-  advanceStartOffset,
-  type Leadership,
-  ManifestUpdate,
-} from '@trimaran/tiering/upload/manifest-update'
-import {
-  type Expiry,
-  findOldestRetained,
-  isExpired,
-} from '@trimaran/tiering/upload/remote-retention'
+import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
+import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
 import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
+import { TotalRetention } from './total-retention.ts'
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
@@ -37,11 +21,12 @@ const retryMaxMs = 5_000
 const fullDiskDelayMs = 5_000
 
 /**
- * Decides what the leader of one tiered partition uploads and expires, for one leader epoch. It
+ * Decides what the leader of one tiered partition uploads, for one leader epoch. It
  * keeps no manifest in memory, so its size does not depend on the number of remote segments.
  */
 export class TieredLeader {
   readonly leadership: Leadership
+  readonly retention: TotalRetention
   readonly #replication: ReplicationContext
   readonly #context: TierContext
   readonly #partition: Partition
@@ -50,9 +35,6 @@ export class TieredLeader {
   #isCommitted = false
   #failures = 0
   #retryAtMs = 0
-  #retentionAtMs = 0
-  /** What the last retention check found. While both still hold, a check reads no object. */
-  #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
   /** Log end offsets that are not uploaded yet, with the time at which each was first seen. */
   #pending: { readonly sinceMs: number; endOffset: Offset }[] = []
   /** A point in the active segment that waits for the last stable offset to reach it. */
@@ -68,6 +50,11 @@ export class TieredLeader {
     this.#context = context
     this.#partition = partition
     this.leadership = leadership
+    this.retention = new TotalRetention(context, partition, leadership)
+    // Records of earlier epochs may have waited already, so they are due at once. Otherwise each
+    // failover would postpone their upload.
+    const sinceMs = context.clock.monotonicMs() - context.config().recoveryPointMs / 2
+    this.#pending.push({ sinceMs, endOffset: partition.leading?.epochStartOffset ?? 0 })
   }
 
   get #remote(): RemoteLog {
@@ -79,7 +66,7 @@ export class TieredLeader {
     return Math.max(deletableOffset(this.#remote), this.#partition.logStartOffset)
   }
 
-  /** The age of the oldest record that is not uploaded, counted from this leader's election. */
+  /** The age of the oldest record that is not uploaded. After a failover it is an estimate. */
   get pendingAgeMs(): number {
     const next = this.#nextOffset
     const oldest = this.#pending.find(({ endOffset }) => endOffset > next)
@@ -104,14 +91,15 @@ export class TieredLeader {
   get hasWork(): boolean {
     if (this.#update?.isPending === true && this.#isCommitted) return false
     if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
-    return this.#failures > 0 || this.#isRetentionDue || this.#nextRange() !== null
+    return this.#failures > 0 || this.retention.isRemoteCheckDue || this.#nextRange() !== null
   }
 
   /** Performs one retention check and one manifest update, as far as they are due. */
   async work(): Promise<void> {
     const { monitor, clock, config } = this.#context
     if (this.#update?.isPending === false) this.#update = null
-    const needsRewrite = this.#isRetentionDue && (await this.#expireRemoteSegments())
+    const needsRewrite =
+      this.retention.isRemoteCheckDue && (await this.retention.expireRemoteSegments())
     try {
       if (!this.leadership.isCurrent()) return
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
@@ -124,14 +112,8 @@ export class TieredLeader {
     } catch (error) {
       const delayMaxMs = Math.min(retryMaxMs, config().taskIntervalMs)
       this.#retryAtMs = clock.monotonicMs() + backoffMs(retryFirstMs, this.#failures++, delayMaxMs)
-      this.#report('upload', error)
+      reportFailure(this.#context, this.leadership, 'upload', error)
     }
-  }
-
-  /** Failures that follow from the loss of leadership are expected. */
-  #report(operation: 'upload' | 'retention', error: unknown): void {
-    if (this.leadership.isCurrent() || !isOperational(error))
-      this.#context.monitor.fail(operation, this.#partition, error)
   }
 
   #planUpdate(needsRewrite: boolean): ManifestUpdate | null {
@@ -219,83 +201,5 @@ export class TieredLeader {
       highest = Math.max(highest, logStartOffset)
     }
     return highest
-  }
-
-  #expiry(): Expiry {
-    const { log, config } = this.#partition
-    const { retentionMs = -1, retentionBytes = -1 } = config.tiering ?? {}
-    const remote = this.#remote
-    const totalBytes = remote.sizeBytes + measureTail(log, remote.endOffset).bytesMin
-    return {
-      startOffset: remote.startOffset,
-      excessBytes: retentionBytes < 0 ? 0 : totalBytes - retentionBytes,
-      cutoffWallMs: retentionMs < 0 ? -Infinity : this.#context.clock.wallMs() - retentionMs,
-    }
-  }
-
-  get #isInherited(): boolean {
-    const { manifestKey } = this.#remote
-    const { tier } = this.#context.image()
-    return manifestKey !== null && tier !== null && !isInTier(manifestKey, tier.id)
-  }
-
-  get #isRetentionDue(): boolean {
-    const { manifestKey, startOffset, segmentCount } = this.#remote
-    if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
-      return false
-    if (this.#checked?.startOffset !== startOffset || this.#isInherited) return true
-    const { oldest } = this.#checked
-    return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
-  }
-
-  /**
-   * Returns true if the manifest must be rewritten: the start offset has advanced, or the manifest
-   * is in an inherited tier, whose owner may delete it.
-   */
-  async #expireRemoteSegments(): Promise<boolean> {
-    const { store, clock, config, monitor } = this.#context
-    const remote = this.#remote
-    const { startOffset, manifestKey } = remote
-    this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
-    this.#checked = null
-    // The manifest is not read if all its segments are deleted, because it may be missing.
-    if (!hasRemoteRecords(remote) && (remote.segmentCount > 0 || this.#isInherited)) return true
-    try {
-      const manifest = await readManifest(store, manifestKey as string)
-      const { tiering } = this.#partition.config
-      const oldest = await findOldestRetained(store, manifest, this.#expiry())
-      const isUnchanged =
-        this.#remote.sequence === remote.sequence && this.#partition.config.tiering === tiering
-      if (!this.leadership.isCurrent() || !isUnchanged) return false
-      const retainedFrom = oldest?.baseOffset ?? remote.endOffset
-      const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
-      if (retainedFrom > startOffset)
-        await advanceStartOffset(this.#context, this.leadership, retainedFrom)
-      else if (!isOutdated) this.#checked = { startOffset, oldest }
-      monitor.clear('retention', this.#partition)
-      return isOutdated
-    } catch (error) {
-      this.#report('retention', error)
-      return false
-    }
-  }
-
-  /**
-   * Applies total retention as far as it can be decided without the object store, so that expired
-   * records do not fill the disk during an outage.
-   */
-  async expireLocalSegments(): Promise<void> {
-    const { log, config, highWatermark } = this.#partition
-    if (config.tiering === undefined) return
-    const remote = this.#remote
-    const isTierExpired =
-      !hasRemoteRecords(remote) || remote.retentionTimestampMs < this.#expiry().cutoffWallMs
-    const { retentionMs, retentionBytes } = config.tiering
-    const limits = { retentionMs: isTierExpired ? retentionMs : -1, retentionBytes }
-    const localEnd = await expiredEndOffset(log, highWatermark, limits)
-    const offset = Math.max(localEnd ?? 0, isTierExpired ? remote.endOffset : 0)
-    const isUnchanged = this.leadership.isCurrent() && this.#partition.config === config
-    if (isUnchanged && offset > this.#partition.logStartOffset)
-      await advanceStartOffset(this.#context, this.leadership, offset)
   }
 }

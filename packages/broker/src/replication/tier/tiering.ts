@@ -34,6 +34,8 @@ const checkIntervalMaxMs = 500
 /** At a few microseconds per replica, a check blocks the event loop for about a millisecond. */
 const replicasPerIteration = 250
 const deleteRetryMs = 200
+/** A controller outage fails the retention of every partition. */
+const warningIntervalMs = 60_000
 
 export interface TierHooks {
   readonly wakeReaders: (partition: Partition) => void
@@ -74,6 +76,7 @@ export class Tiering {
   readonly #waiting = new Set<Partition>()
   readonly #retaining = new Set<Partition>()
   readonly #salvaged = new Set<string>()
+  #warnedMs = -Infinity
   #isStopped = false
 
   constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
@@ -263,11 +266,14 @@ export class Tiering {
     this.#retaining.add(partition)
     try {
       await applyLocalRetention(partition)
-      if (isUsable()) await this.#uploads.leaderOf(partition)?.expireLocalSegments()
+      if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {
       if (!isOperational(err)) throw err
       const fields = { topic: log.topicName, partition: log.partition, err }
-      if (isUsable()) this.context.logEvent('warn', 'retention failed and will be retried', fields)
+      const nowMs = this.context.clock.monotonicMs()
+      if (!isUsable() || nowMs - this.#warnedMs < warningIntervalMs) return
+      this.#warnedMs = nowMs
+      this.context.logEvent('warn', 'retention failed and will be retried', fields)
     } finally {
       this.#retaining.delete(partition)
     }

@@ -1,0 +1,127 @@
+import type { Offset } from '@trimaran/common'
+import { expiredEndOffset, measureTail } from '@trimaran/log/tiering'
+import { emptyRemoteLog, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
+import type { TierContext } from '@trimaran/tiering/context'
+import { isInTier } from '@trimaran/tiering/format/keys'
+import { readManifest, type SegmentEntry } from '@trimaran/tiering/format/manifest'
+import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
+import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
+import {
+  type Expiry,
+  findOldestRetained,
+  isExpired,
+} from '@trimaran/tiering/upload/remote-retention'
+import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
+
+/** Applies `retention.ms` and `retention.bytes` on a leader, by committing a new start offset. */
+export class TotalRetention {
+  readonly #context: TierContext
+  readonly #partition: Partition
+  readonly #leadership: Leadership
+  /** Two checks can expire the same records before the metadata shows the first result. */
+  #reportedOffset: Offset = 0
+  #retentionAtMs = 0
+  /** What the last retention check found. While both still hold, a check reads no object. */
+  #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
+
+  constructor(context: TierContext, partition: Partition, leadership: Leadership) {
+    this.#context = context
+    this.#partition = partition
+    this.#leadership = leadership
+  }
+
+  get #remote(): RemoteLog {
+    const { remote, topicId, partition } = this.#partition
+    return remote ?? emptyRemoteLog(topicId, partition)
+  }
+
+  #expiry(): Expiry {
+    const { log, config } = this.#partition
+    const { retentionMs = -1, retentionBytes = -1 } = config.tiering ?? {}
+    const remote = this.#remote
+    const totalBytes = remote.sizeBytes + measureTail(log, remote.endOffset).bytesMin
+    return {
+      startOffset: remote.startOffset,
+      excessBytes: retentionBytes < 0 ? 0 : totalBytes - retentionBytes,
+      cutoffWallMs: retentionMs < 0 ? -Infinity : this.#context.clock.wallMs() - retentionMs,
+    }
+  }
+
+  get #isInherited(): boolean {
+    const { manifestKey } = this.#remote
+    const { tier } = this.#context.image()
+    return manifestKey !== null && tier !== null && !isInTier(manifestKey, tier.id)
+  }
+
+  get isRemoteCheckDue(): boolean {
+    const { manifestKey, startOffset, segmentCount } = this.#remote
+    if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
+      return false
+    if (this.#checked?.startOffset !== startOffset || this.#isInherited) return true
+    const { oldest } = this.#checked
+    return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
+  }
+
+  /**
+   * Returns true if the manifest must be rewritten: the start offset has advanced, or the manifest
+   * is in an inherited tier, whose owner may delete it.
+   */
+  async expireRemoteSegments(): Promise<boolean> {
+    const { store, clock, config, monitor } = this.#context
+    const remote = this.#remote
+    const { startOffset, manifestKey } = remote
+    this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
+    this.#checked = null
+    // The manifest is not read if all its segments are deleted, because it may be missing.
+    if (!hasRemoteRecords(remote) && (remote.segmentCount > 0 || this.#isInherited)) return true
+    try {
+      const manifest = await readManifest(store, manifestKey as string)
+      const { tiering } = this.#partition.config
+      const oldest = await findOldestRetained(store, manifest, this.#expiry())
+      const isUnchanged =
+        this.#remote.sequence === remote.sequence && this.#partition.config.tiering === tiering
+      if (!this.#leadership.isCurrent() || !isUnchanged) return false
+      const retainedFrom = oldest?.baseOffset ?? remote.endOffset
+      const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
+      if (retainedFrom > startOffset) await this.#advanceTo(retainedFrom)
+      else if (!isOutdated) this.#checked = { startOffset, oldest }
+      monitor.clear('retention', this.#partition)
+      return isOutdated
+    } catch (error) {
+      reportFailure(this.#context, this.#leadership, 'retention', error)
+      return false
+    }
+  }
+
+  /**
+   * Applies total retention as far as it can be decided without the object store, so that expired
+   * records do not fill the disk during an outage.
+   */
+  async expireLocalSegments(): Promise<void> {
+    const { log, config, highWatermark } = this.#partition
+    if (config.tiering === undefined) return
+    const remote = this.#remote
+    const isTierExpired =
+      !hasRemoteRecords(remote) || remote.retentionTimestampMs < this.#expiry().cutoffWallMs
+    const { retentionMs, retentionBytes } = config.tiering
+    const limits = { retentionMs: isTierExpired ? retentionMs : -1, retentionBytes }
+    const localEnd = await expiredEndOffset(log, highWatermark, limits)
+    const offset = Math.max(localEnd ?? 0, isTierExpired ? remote.endOffset : 0)
+    const isUnchanged = this.#leadership.isCurrent() && this.#partition.config === config
+    if (isUnchanged && offset > this.#partition.logStartOffset) await this.#advanceTo(offset)
+  }
+
+  async #advanceTo(offset: Offset): Promise<void> {
+    const { brokerId, emit } = this.#context
+    const { logStartOffset } = this.#partition
+    const reason = this.#expiry().excessBytes > 0 ? 'size' : 'time'
+    await advanceStartOffset(this.#context, this.#leadership, offset)
+    const records = offset - Math.max(logStartOffset, this.#reportedOffset)
+    if (records <= 0) return
+    this.#reportedOffset = offset
+    const about = aboutReplica(brokerId, this.#partition)
+    // The objects are deleted later, by the sweeper.
+    emit({ kind: 'segments.deleted', about, facts: { reason, segments: 0, bytes: null, records } })
+  }
+}

@@ -1,0 +1,23 @@
+import type { LeaderEpoch } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import type { TierContext } from '../context.ts'
+import { isOperational } from '../operational-error.ts'
+
+/** A partition's leader, for one leader epoch. */
+export interface Leadership {
+  readonly log: PartitionLog
+  readonly leaderEpoch: LeaderEpoch
+  readonly isCurrent: () => boolean
+  /** Rejects unless this cluster owns the tier. */
+  readonly verifyOwnership: () => Promise<void>
+}
+
+/** Operational failures after the loss of leadership are expected, and are not reported. */
+export function reportFailure(
+  { monitor }: TierContext,
+  { log, isCurrent }: Leadership,
+  operation: 'upload' | 'retention',
+  error: unknown,
+): void {
+  if (isCurrent() || !isOperational(error)) monitor.fail(operation, log, error)
+}
