@@ -1,5 +1,5 @@
 /** Selects batches from a verified chunk by their headers. */
-import { emptyBytes, type Offset } from '@trimaran/common'
+import { emptyBytes, lend, type Offset } from '@trimaran/common'
 import { type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
 import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import type { Chunk } from '../format/chunk.ts'
@@ -29,7 +29,7 @@ export function seekBatch(
   return { position, emptyBatch }
 }
 
-/** Returns a view of the batches from `position` that fit. `nextOffset` is −1 if none does. */
+/** Lends a view of the batches from `position` that fit. `nextOffset` is −1 if none does. */
 export function takeBatches(
   { records, aborted }: Chunk,
   position: number,
@@ -54,5 +54,8 @@ export function takeBatches(
           .filter(range => range.lastOffset >= baseOffset && range.firstOffset < nextOffset)
           .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
       : null
-  return { fetched: { records: records.subarray(position, end), abortedTransactions }, nextOffset }
+  return {
+    fetched: { records: lend(records.subarray(position, end)), abortedTransactions },
+    nextOffset,
+  }
 }

@@ -1,5 +1,6 @@
-import { TokenBucket } from '@trimaran/common'
-import { type Chunk, readChunk } from '../format/chunk.ts'
+import { release, share, TokenBucket } from '@trimaran/common'
+import { type Chunk, decodeChunk } from '../format/chunk.ts'
+import { readObject } from '../format/document.ts'
 import { catalogShare, type ChunkLocation } from './catalog.ts'
 import { type Downloads, withSkipHint } from './downloads.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
@@ -32,6 +33,9 @@ interface CachedChunk {
 /**
  * Holds downloaded chunks. A download starts only when its memory is reserved and the fetch quota
  * allows it. A chunk that is larger than the cache is admitted alone.
+ *
+ * Eviction frees a chunk's buffer, because garbage chunks would trigger frequent full collections.
+ * Callers must use a chunk synchronously, and `lend` any view that they keep.
  */
 export class ChunkCache {
   readonly #context: ReadContext
@@ -40,6 +44,8 @@ export class ChunkCache {
   readonly #chunks = new Map<string, CachedChunk>()
   readonly #queue: { readonly location: ChunkLocation; readonly admit: (bytes: number) => void }[] =
     []
+  /** The chunks that `visit` is waiting for. If evicted, they are left to the garbage collector. */
+  readonly #visits = new Set<{ readonly key: string }>()
   #quota: TokenBucket | null = null
   #sizeBytes = 0
   #isAdmissionScheduled = false
@@ -79,24 +85,34 @@ export class ChunkCache {
     this.#downloads.start(location.key, source, () => this.#load(source, location))
   }
 
-  /** Returns a chunk for a single use. */
-  async readOnce(source: RemoteSource, location: ChunkLocation): Promise<Chunk> {
+  /** Calls `use` with the chunk, downloading it if necessary. */
+  async visit(
+    source: RemoteSource,
+    location: ChunkLocation,
+    use: (chunk: Chunk) => void,
+  ): Promise<void> {
     const load = async (): Promise<Chunk> => {
       const chunk = await this.#load(source, location)
       this.setConsumed(location.key, true)
       return chunk
     }
-    return this.get(location.key) ?? this.#downloads.run(location.key, source, load)
+    const visit = { key: location.key }
+    this.#visits.add(visit)
+    try {
+      use(this.get(location.key) ?? (await this.#downloads.run(location.key, source, load)))
+    } finally {
+      this.#visits.delete(visit)
+    }
   }
 
-  /** True if a download would start now, and leave at most `share` of the cache in use. */
-  canPrefetch(sizeBytes: number, share: number): boolean {
+  /** True if a download would start now, and leave at most `fraction` of the cache in use. */
+  canPrefetch(sizeBytes: number, fraction: number): boolean {
     if (this.#queue.length > 0 || !this.#downloads.hasIdleSlot || this.#isThrottled()) return false
     const nowMs = this.#context.clock.monotonicMs()
     let neededBytes = this.#sizeBytes + this.#chargeFor(sizeBytes)
     for (const cached of this.#chunks.values())
       if (isUnneeded(cached, nowMs)) neededBytes -= cached.sizeBytes
-    return neededBytes <= this.bytesMax * share
+    return neededBytes <= this.bytesMax * fraction
   }
 
   #chargeFor(sizeBytes: number): number {
@@ -106,13 +122,15 @@ export class ChunkCache {
   async #load(source: RemoteSource, location: ChunkLocation): Promise<Chunk> {
     const { key, entry } = location
     const { store, clock } = this.#context
+    const download = async (): Promise<Chunk> =>
+      decodeChunk(share(await readObject(store, key)), entry, store.location + key)
     const reservedBytes = await new Promise<number>(admit => {
       this.#queue.push({ location, admit })
       this.#admit()
     })
     try {
       const chunk = await this.#downloads.request(key, source, () =>
-        withSkipHint(entry, readChunk(store, key, entry)),
+        withSkipHint(entry, download()),
       )
       const sizeBytes = this.#chargeFor(entry.sizeBytes + chunk.aborted.length * abortedRangeBytes)
       const nowMs = clock.monotonicMs()
@@ -153,6 +171,7 @@ export class ChunkCache {
       if (!mayEvict(cached, nowMs)) continue
       this.#chunks.delete(key)
       this.#sizeBytes -= cached.sizeBytes
+      if (![...this.#visits].some(visit => visit.key === key)) release(cached.chunk.records)
     }
   }
 

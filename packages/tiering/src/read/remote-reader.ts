@@ -39,7 +39,7 @@ interface Exhausted {
 }
 
 export type RemoteRead =
-  /** The records are a view of a cached chunk. */
+  /** The records are a view of a cached chunk, and stay valid until the caller frees them. */
   | { readonly kind: 'records'; readonly fetched: Fetched }
   /** An object is not downloaded yet, possibly because of a transient failure. */
   | { readonly kind: 'pending' }

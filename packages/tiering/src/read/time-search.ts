@@ -55,7 +55,9 @@ export class TimeSearch {
     const index = await this.#catalog.index(this.#source, segment)
     for (const entry of this.#candidates(index)) {
       const key = chunkKey(segment.key, index.indexOf(entry))
-      this.#searchBatches((await this.#chunks.readOnce(this.#source, { key, entry })).records)
+      await this.#chunks.visit(this.#source, { key, entry }, ({ records }) =>
+        this.#searchBatches(records),
+      )
     }
   }
 

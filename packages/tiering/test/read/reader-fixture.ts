@@ -206,6 +206,8 @@ export class ReaderFixture {
     await pause(this.clock, this.latencyMs)
     this.#runningRequests--
     if (this.failure !== null) throw this.failure
-    return this.objects.has(key) ? { bytes: this.objects.get(key), version: '' } : null
+    return this.objects.has(key)
+      ? { bytes: new Uint8Array(this.objects.get(key)), version: '' }
+      : null
   }
 }

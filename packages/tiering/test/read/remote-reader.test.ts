@@ -1,3 +1,4 @@
+import { free } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -166,6 +167,20 @@ describe('caching', () => {
       0,
     )
     expect([fetched.records.length, fixture.peakBytes]).toEqual([batch.length, batch.length])
+  })
+
+  test('an evicted chunk is freed only after its responses and lookups are done', async () => {
+    const fixture = new ReaderFixture({ cacheBytes: 1 })
+    const batch = batchAt(0, [5], 10_000)
+    const sources = range(0, 3).map(() =>
+      fixture.addPartition([{ batches: [batch], endOffset: 1 }]),
+    )
+    const { records } = (await fixture.read(sources.pop(), 0)).fetched
+    const searches = Promise.all(sources.map(source => fixture.search(source, 5)))
+    expect(await fixture.finish(searches)).toMatchObject([{ offset: 0 }, { offset: 0 }])
+    expect(records).toHaveLength(batch.length)
+    free(records)
+    expect(records).toHaveLength(0)
   })
 
   test('a new manifest does not interrupt a consumer, but a new leader epoch reloads it', async () => {
