@@ -99,6 +99,18 @@ describe('the lease', () => {
     expect(world.keys('/owner')).toEqual([])
   })
 
+  test('is claimed although the store resets connections during the probe', async () => {
+    const world = new World()
+    const cluster = await world.createCluster()
+    let writes = 0
+    cluster.interceptStore((call, method, key) =>
+      method === 'putIf' && key.endsWith('/probe') && writes++ % 2 === 0 ? outage() : call(),
+    )
+    await cluster.start().world.run(0)
+    expect(cluster.problems).toBe('')
+    expect(coordinators(cluster)).toEqual([1])
+  })
+
   test('keeps a broker with the wrong bucket from uploading or taking over', async () => {
     const world = new World()
     const cluster = await world.startCluster()

@@ -63,8 +63,14 @@ export async function readOwner(store: ObjectStore, tierId: string): Promise<Sto
 export async function probeConditionalWrites(context: TierContext, tierId: string): Promise<void> {
   const { store, random } = context
   const key = `${tierId}/probe`
-  const write = (version: string | null): Promise<boolean> =>
+  const writeOnce = (version: string | null): Promise<boolean> =>
     store.putIf(key, encodeJson('probe', randomUuid(random)), version)
+  // MinIO sometimes resets a connection during the probe. Stores do not retry conditional writes.
+  const write = (version: string | null): Promise<boolean> =>
+    writeOnce(version).catch((error: unknown) => {
+      if (!(error instanceof ObjectStoreError) || error.reason !== 'unavailable') throw error
+      return writeOnce(version)
+    })
 
   // Only writes that must fail are checked, because another broker may be probing too.
   await write(null)
