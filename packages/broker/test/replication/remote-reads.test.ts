@@ -290,6 +290,16 @@ describe('ListOffsets', () => {
     expect(await lookUp(tiered, 41)).toMatchObject({ errorCode: 0, offset: -1 })
   })
 
+  test('shutdown completes a lookup that is waiting for the store', async () => {
+    await using tiered = await filledPartition()
+    delayReads(tiered, 60_000)
+    tiered.cluster.clock.after(100, () => void tiered.manager.shutdown())
+    expect(await lookUp(tiered, 0)).toMatchObject({
+      errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
+      elapsedMs: 100,
+    })
+  })
+
   test('fails or times out instead of returning a later, local record', async () => {
     const properties = { 'remote.list.offsets.request.timeout.ms': '700' }
     await using tiered = await filledPartition({ properties })

@@ -13,10 +13,16 @@ type LookupResult = RecordPosition | null | { readonly errorCode: number }
 export class RemoteLookups {
   readonly #context: TierContext
   readonly #reader: RemoteReader
+  readonly #pending = new Set<(result: LookupResult) => void>()
 
   constructor(context: TierContext, reader: RemoteReader) {
     this.#context = context
     this.#reader = reader
+  }
+
+  /** Completes the waiting lookups, because shutdown cancels their timeouts. */
+  stop(): void {
+    for (const resolve of this.#pending) resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   }
 
   /** A request without a timeout uses `remote.list.offsets.request.timeout.ms`. */
@@ -59,15 +65,20 @@ export class RemoteLookups {
       return localMatch
     const waitMs = deadlineMs - clock.monotonicMs()
     if (waitMs <= 0) return { errorCode: errorCodes.REQUEST_TIMED_OUT }
+    if (this.#context.isStopped()) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
+    const stopped = Promise.withResolvers<LookupResult>()
+    this.#pending.add(stopped.resolve)
     try {
       const query = { target, localStartOffset, localMatch }
       const search = this.#reader.search({ topicName, leaderEpoch, log }, query)
-      const found = await within(clock, waitMs, search)
+      const found = await within(clock, waitMs, Promise.race([search, stopped.promise]))
       return found === undefined ? { errorCode: errorCodes.REQUEST_TIMED_OUT } : found
     } catch (error) {
       // The reader has reported the cause.
       if (!(error instanceof ObjectStoreError)) throw error
       return { errorCode: errorCodes.KAFKA_STORAGE_ERROR }
+    } finally {
+      this.#pending.delete(stopped.resolve)
     }
   }
 }

@@ -108,6 +108,7 @@ export class Tiering {
 
   stop(): void {
     this.#isStopped = true
+    this.lookups.stop()
     for (const partition of this.#waiting) this.bootstrap.cancel(partition)
   }
 
