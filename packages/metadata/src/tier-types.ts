@@ -25,7 +25,7 @@ export interface RemoteLog {
   readonly retentionTimestampMs: number
   /** The leader epochs of the uploaded records, oldest first. */
   readonly epochs: readonly { readonly epoch: LeaderEpoch; readonly startOffset: Offset }[]
-  /** Of the transactions that are open at `endOffset`, those that a later marker aborts. */
+  /** The producers whose transaction is open at `endOffset`, and aborted by a later marker. */
   readonly abortedProducerIds: readonly ProducerId[]
 }
 
