@@ -17,7 +17,7 @@ export interface ObjectStore {
    * if the condition does not hold.
    */
   putIf(key: string, bytes: Uint8Array, version: string | null): Promise<boolean>
-  /** Resolves with null if the object does not exist. The caller must verify the bytes. */
+  /** Resolves with null if the object does not exist. The caller owns and verifies the bytes. */
   get(key: string): Promise<StoredObject | null>
   /**
    * Returns one page of the keys that start with `prefix`, in ascending order. A prefix must not end

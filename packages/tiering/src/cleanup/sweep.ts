@@ -33,7 +33,7 @@ export interface SweptPartition {
   readonly leaderEpoch: LeaderEpoch
   readonly ownTierId: string
   readonly tierIds: readonly string[]
-  /** Of the segments below this sequence number, only the oldest are listed. */
+  /** The sweep lists only the oldest of the segments below this sequence number. */
   readonly tailSequence: number
 }
 
