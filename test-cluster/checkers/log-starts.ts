@@ -135,7 +135,7 @@ export class Deletion {
       if (node === undefined || this.#incarnations.get(id) !== node.incarnation) continue
       const replica = node.replica(log.topicId, log.partition)
       if (replica === undefined || replica.failure !== null) continue
-      if (replica.log.logStartOffset >= lowWatermark) continue
+      if (replica.logStartOffset >= lowWatermark) continue
       violated(
         'P14',
         `${log.name} was deleted up to ${lowWatermark}, but ISR member ${id} starts at ${replica.logStartOffset}`,

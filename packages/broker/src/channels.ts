@@ -81,6 +81,8 @@ export interface ReplicaFetchPartition {
   readonly fetchOffset: Offset
   readonly lastFetchedEpoch: LeaderEpoch
   readonly logStartOffset: Offset
+  /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
+  readonly remoteOffsetCount: number
   /** True if the log start is due to missing segment files rather than retention. */
   readonly lacksPrefix: boolean
   /** The position of the replica's directory in the follower's `log.dirs`. */

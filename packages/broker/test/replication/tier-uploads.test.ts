@@ -253,3 +253,15 @@ describe('total retention', () => {
     expect((await tiered.uploaded()).ranges).toEqual(['5-10'])
   })
 })
+
+test('DeleteRecords waits for a follower that may still serve the records from the tier (P14)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.fill(2)
+  await tiered.append()
+  expect(await tiered.deleteRecords(1)).toEqual({ errorCode: 0, lowWatermark: 1 })
+  tiered.cluster.unreachable.add(2)
+  expect(await tiered.deleteRecords(3)).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT })
+  tiered.cluster.unreachable.clear()
+  await tiered.run(4000)
+  expect(await tiered.deleteRecords(3)).toEqual({ errorCode: 0, lowWatermark: 3 })
+})

@@ -28,6 +28,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   partitionEpoch: int(8),
   lacksPrefix: bool(9),
   logDirIndex: int(10),
+  remoteOffsetCount: int(11),
 }
 
 const fetchResult: FieldsOf<ReplicaFetchResult> = {

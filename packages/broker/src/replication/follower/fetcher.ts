@@ -348,6 +348,7 @@ export class ReplicaFetcher {
         ...requested,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
+        remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
         logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
         // A replica with a full disk would drop the records, but still needs the leader's log start

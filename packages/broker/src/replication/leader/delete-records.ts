@@ -103,10 +103,11 @@ export function settleDeletions(partition: Partition, image: Image): void {
   const deletions = partition.waiters?.deletions
   if (!deletions || !partition.leading) return
   let lowWatermark = partition.logStartOffset
-  for (const { brokerId, logStartOffset } of partition.leading.progress) {
+  for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading.progress) {
     const isAlive = image.brokers.get(brokerId)?.fenced === false
     const isOffline = isInOfflineLogDir(image, brokerId, partition.topicId, partition.partition)
-    if (isAlive && !isOffline) lowWatermark = Math.min(lowWatermark, logStartOffset)
+    if (isAlive && !isOffline)
+      lowWatermark = Math.min(lowWatermark, logStartOffset - remoteOffsetCount)
   }
   for (const { offset, settle } of deletions) {
     if (lowWatermark >= offset) settle({ errorCode: errorCodes.NONE, lowWatermark })

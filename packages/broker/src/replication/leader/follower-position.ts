@@ -83,6 +83,7 @@ export class FollowerPosition {
   fetchOffset: Offset
   lastFetchedEpoch: LeaderEpoch
   logStartOffset: Offset
+  remoteOffsetCount: number
   lacksPrefix: boolean
   logDirIndex: number
   maxBytes: number
@@ -112,6 +113,7 @@ export class FollowerPosition {
     this.fetchOffset = requested.fetchOffset
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
+    this.remoteOffsetCount = requested.remoteOffsetCount
     this.lacksPrefix = requested.lacksPrefix
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
@@ -128,6 +130,7 @@ export class FollowerPosition {
     this.fetchOffset = requested.fetchOffset
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
+    this.remoteOffsetCount = requested.remoteOffsetCount
     this.lacksPrefix = requested.lacksPrefix
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes

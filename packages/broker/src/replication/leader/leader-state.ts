@@ -20,6 +20,7 @@ export interface ReplicaProgress {
    */
   logEndOffset: Offset
   logStartOffset: Offset
+  remoteOffsetCount: number
   lacksPrefix: boolean
   /**
    * The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each
@@ -266,6 +267,7 @@ export class LeaderState {
       readonly partitionEpoch: PartitionEpoch
       readonly fetchOffset: Offset
       readonly logStartOffset: Offset
+      readonly remoteOffsetCount?: number
       readonly lacksPrefix?: boolean
       readonly isThrottled?: boolean
     },
@@ -290,6 +292,7 @@ export class LeaderState {
     replica.partitionEpoch = fetch.partitionEpoch
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
+    replica.remoteOffsetCount = fetch.remoteOffsetCount ?? 0
     replica.lacksPrefix = fetch.lacksPrefix === true
     replica.isThrottled = fetch.isThrottled === true
     if (isLost && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
@@ -552,6 +555,7 @@ const newProgress = (
   brokerId,
   logEndOffset: -1,
   logStartOffset: -1,
+  remoteOffsetCount: 0,
   lacksPrefix: false,
   brokerEpoch: -1,
   partitionEpoch: -1,

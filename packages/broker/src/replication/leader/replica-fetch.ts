@@ -71,6 +71,7 @@ export class ReplicaFetches {
       partitionEpoch,
       fetchOffset,
       logStartOffset,
+      remoteOffsetCount: position.remoteOffsetCount,
       lacksPrefix: position.lacksPrefix,
       isThrottled,
     }

@@ -142,8 +142,11 @@ export class Tiering {
       const remote = table.image.remoteLogs.get(key)
       const partition = remote && table.get(remote.topicId, remote.partition)
       if (remote === undefined || partition === undefined) continue
+      const { logStartOffset } = partition
       partition.remote = remote
       this.#applyRemoteLog(partition)
+      // DeleteRecords waits until the followers report the new start offset.
+      if (partition.logStartOffset !== logStartOffset) this.#hooks.refetch(partition)
       this.#hooks.wakeReaders(partition)
       settleDeletions(partition, table.image)
       this.#uploads.check(partition)
