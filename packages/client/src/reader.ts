@@ -35,6 +35,8 @@ const maxBytes = 8 * 1024 * 1024
 const partitionMaxBytes = 1024 * 1024
 const retryBackoffMs = 50
 
+const isBehind = ({ nextOffset, highWatermark }: Position): boolean => nextOffset < highWatermark
+
 /** Looks up offsets by timestamp, which may be `earliest` or `latest`, at the partition leaders. */
 export async function listOffsets(
   client: ClusterClient,
@@ -151,9 +153,13 @@ export class PartitionReader {
     }
     const positions = [...groups.values()].flat()
     // A poll waits for all leaders, so an idle leader must not delay it while another has records.
-    const isBehind = positions.some(each => each.nextOffset < each.highWatermark)
+    const idleWaitMs = positions.some(isBehind) ? 0 : waitMs
+    // A leader returns nothing while it downloads tiered records, which must not cause a busy loop.
+    const behindWaitMs = Math.min(waitMs, retryBackoffMs)
     const responses = await Promise.all(
-      [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)),
+      [...groups].map(([leaderId, group]) =>
+        this.#fetch(leaderId, group, group.some(isBehind) ? behindWaitMs : idleWaitMs),
+      ),
     )
     return this.#handleResponses(positions, responses.flat())
   }

@@ -83,3 +83,24 @@ test.each([1, 2])('a failed poll skips no record of another partition (%i nodes)
   expect(await reader.poll(0)).toMatchObject([{ partition: 0, offset: 0 }])
   await client.close()
 })
+
+test('a leader that withholds records, as during a download, is not polled in a busy loop', async () => {
+  const waitsMs = new Map<number, number>()
+  const client = {
+    topic: async () => ({ partitions: [0, 1].map(id => ({ partitionIndex: id, leaderId: id })) }),
+    broker: async (id: number) => ({
+      async request(_api, { maxWaitMs }) {
+        waitsMs.set(id, maxWaitMs)
+        return { errorCode: 0, responses: [] }
+      },
+    }),
+  }
+  const reader = new PartitionReader(client, { readCommitted: false })
+  reader.assign([
+    { topic: 'orders', partition: 0, nextOffset: 0, highWatermark: 5 },
+    { topic: 'orders', partition: 1, nextOffset: 5, highWatermark: 5 },
+  ])
+  await reader.poll()
+  expect(waitsMs.get(0)).toBeGreaterThan(0)
+  expect(waitsMs.get(1)).toBe(0)
+})
