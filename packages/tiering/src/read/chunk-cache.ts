@@ -14,6 +14,11 @@ const pinMs = 2000
 export const abandonedMs = 10_000
 /** Unused chunks are dropped after one to two such periods, to release their memory. */
 const expiryMs = 60_000
+/**
+ * A fetch that has local records returns before its download ends. The chunk must then last until
+ * the next fetch, which can take as long as the default `max.poll.interval.ms`.
+ */
+const unreadExpiryMs = 300_000
 /** How often queued downloads recheck pins and the quota, which is dynamic. */
 const admissionIntervalMs = 100
 /** Admission scans the cache, so small chunks are charged enough to limit their number. */
@@ -26,8 +31,8 @@ interface CachedChunk {
   readonly sizeBytes: number
   readonly loadedMs: number
   usedMs: number
-  /** The last read reached the end of the chunk. */
-  isConsumed: boolean
+  /** It is 'consumed' if the last read reached the end of the chunk. */
+  state: 'unread' | 'partlyRead' | 'consumed'
 }
 
 /**
@@ -76,7 +81,7 @@ export class ChunkCache {
 
   setConsumed(key: string, isConsumed: boolean): void {
     const cached = this.#chunks.get(key)
-    if (cached !== undefined) cached.isConsumed = isConsumed
+    if (cached !== undefined) cached.state = isConsumed ? 'consumed' : 'partlyRead'
     if (isConsumed) this.#admit()
   }
 
@@ -134,7 +139,7 @@ export class ChunkCache {
       )
       const sizeBytes = this.#chargeFor(entry.sizeBytes + chunk.aborted.length * abortedRangeBytes)
       const nowMs = clock.monotonicMs()
-      this.#chunks.set(key, { chunk, sizeBytes, loadedMs: nowMs, usedMs: nowMs, isConsumed: false })
+      this.#chunks.set(key, { chunk, sizeBytes, loadedMs: nowMs, usedMs: nowMs, state: 'unread' })
       this.#sizeBytes += sizeBytes
       this.#scheduleExpiry()
       return chunk
@@ -159,6 +164,8 @@ export class ChunkCache {
   /** Returns false if pinned chunks and running downloads leave too little memory. */
   #evictFor(sizeBytes: number): boolean {
     const targetBytes = Math.max(this.bytesMax - sizeBytes, 0)
+    // A slow consumer makes no progress if its chunks are always evicted before their first read.
+    this.#evict(targetBytes, (each, nowMs) => each.state !== 'unread' && isUnneeded(each, nowMs))
     this.#evict(targetBytes, isUnneeded)
     this.#evict(targetBytes, ({ loadedMs }, nowMs) => nowMs - loadedMs >= pinMs)
     return this.#sizeBytes <= targetBytes
@@ -199,11 +206,14 @@ export class ChunkCache {
     this.#isExpiryScheduled = true
     clock.wakeAt(clock.monotonicMs() + expiryMs, () => {
       this.#isExpiryScheduled = false
-      this.#evict(0, ({ usedMs }, nowMs) => nowMs - usedMs >= expiryMs)
+      this.#evict(0, isExpired)
       this.#scheduleExpiry()
     })
   }
 }
 
-const isUnneeded = ({ isConsumed, usedMs }: CachedChunk, nowMs: number): boolean =>
-  isConsumed || nowMs - usedMs >= abandonedMs
+const isUnneeded = ({ state, usedMs }: CachedChunk, nowMs: number): boolean =>
+  state === 'consumed' || nowMs - usedMs >= abandonedMs
+
+const isExpired = ({ state, usedMs }: CachedChunk, nowMs: number): boolean =>
+  nowMs - usedMs >= (state === 'unread' ? unreadExpiryMs : expiryMs)

@@ -158,6 +158,21 @@ describe('caching', () => {
     expect(fixture.reader.cachedBytes).toBe(0)
   })
 
+  // Its fetches do not wait for a download if they also have local records.
+  test.each([20_000, 290_000])(
+    'a consumer that fetches every %i ms finds its chunk, despite a fast consumer',
+    async pollMs => {
+      const fixture = new ReaderFixture()
+      const slow = [{ source: fixture.addPartition(denseChunks(1)), fetchOffset: 0 }]
+      while (fixture.chunkRequests.length === 0) {
+        fixture.attempt(slow)
+        await fixture.clock.run(pollMs)
+      }
+      await fixture.finish(fixture.consume([fixture.addPartition(denseChunks(60))]))
+      expect(fixture.attempt(slow)[0].kind).toBe('records')
+    },
+  )
+
   test('a batch larger than the cache is read, even if another consumer left a chunk', async () => {
     const fixture = new ReaderFixture()
     await fixture.read(fixture.addPartition(denseChunks(1)), 0)
