@@ -208,6 +208,23 @@ describe('Fetch', () => {
     expect(monitor.problems).toEqual([])
   })
 
+  test('offsets that are uploaded again after tiering was disabled stay readable', async () => {
+    await using tiered = await filledPartition({
+      properties: { 'test.remote.log.page.segments': '256' },
+    })
+    const { bucket, cluster, topic } = tiered
+    await tiered.configure({ 'local.retention.bytes': '-2' })
+    await tiered.fill(1)
+    expect(await consume(tiered)).toEqual(range(0, 16))
+    await tiered.configure({ 'remote.storage.enable': 'false' })
+    cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: topic.id }])
+    for (const key of bucket.objects.keys())
+      if (key.includes('/topics/')) bucket.objects.delete(key)
+    await tiered.configure({ 'remote.storage.enable': 'true', 'local.retention.bytes': '0' })
+    expect(tiered.localStarts).toEqual([16, 16, 16])
+    expect(await consume(tiered, 10)).toEqual(range(10, 16))
+  })
+
   test('lost offsets are skipped only after their gap is committed', async () => {
     await using tiered = await tieredPartition({ replicas: [1] })
     await tiered.fill(1)

@@ -9,6 +9,8 @@ export interface RemoteSource {
   readonly topicName: string
   readonly leaderEpoch: LeaderEpoch
   readonly log: RemoteLog
+  /** Changes if the remote log may have been reset. Lookups by time do not need it. */
+  readonly generation?: number
   /**
    * Called when a download has ended or may be retried. Pass the same function with every read of
    * the partition, so that it is registered only once.
@@ -17,8 +19,8 @@ export interface RemoteSource {
 }
 
 /**
- * The key for state that is cached by offset, and so outlives a manifest. An offset can be uploaded
- * with other records only if tiering was disabled during an election, which changes the epoch.
+ * The key for state that is cached by offset, and so outlives a manifest. An offset is uploaded
+ * again after a reset of the remote log, and possibly with other records after an election.
  */
-export const sourceKey = ({ log, leaderEpoch }: RemoteSource): string =>
-  `${partitionKey(log.topicId, log.partition)}/${leaderEpoch}`
+export const sourceKey = ({ log, leaderEpoch, generation = 0 }: RemoteSource): string =>
+  `${partitionKey(log.topicId, log.partition)}/${leaderEpoch}/${generation}`

@@ -1,8 +1,13 @@
 import { emptyBytes, markOwned, type Offset } from '@trimaran/common'
 import { batchesWithin, type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
+import type { RemoteLog } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
-import type { RemotePosition, RemoteReader } from '@trimaran/tiering/read/remote-reader'
+import type {
+  RemotePosition,
+  RemoteReader,
+  RemoteSource,
+} from '@trimaran/tiering/read/remote-reader'
 import { type ConsumerReads, copyIfSparse } from '../consumer/consumer-reads.ts'
 import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
@@ -16,7 +21,7 @@ export class RemoteFetches {
   readonly #table: PartitionTable
   readonly #reader: RemoteReader
   readonly #wakeReaders: (partition: Partition) => void
-  readonly #wakeCallbacks = new WeakMap<Partition, () => void>()
+  readonly #readStates = new WeakMap<Partition, Pick<RemoteSource, 'wake' | 'generation'>>()
 
   constructor(
     { context, reader }: { readonly context: TierContext; readonly reader: RemoteReader },
@@ -27,6 +32,15 @@ export class RemoteFetches {
     this.#table = table
     this.#reader = reader
     this.#wakeReaders = wakeReaders
+  }
+
+  /**
+   * After a reset, the cached segments refer to deleted objects. A broker that applies several
+   * commits at once may not see the reset itself.
+   */
+  beforeRemoteLogChange(partition: Partition, next: RemoteLog): void {
+    const hasSkippedCommits = next.sequence > (partition.remote?.sequence ?? 0) + 1
+    if (next.manifestKey === null || hasSkippedCommits) this.#readStates.delete(partition)
   }
 
   /** Applies `remote.fetch.max.wait.ms`, unless that could delay a local partition. */
@@ -112,12 +126,12 @@ export class RemoteFetches {
     const localStartOffset = partition.log.logStartOffset
     if (log === null || fetchOffset >= localStartOffset || fetchOffset < partition.logStartOffset)
       return null
-    let wake = this.#wakeCallbacks.get(partition)
-    if (wake === undefined) {
-      wake = () => this.#wakeReaders(partition)
-      this.#wakeCallbacks.set(partition, wake)
+    let state = this.#readStates.get(partition)
+    if (state === undefined) {
+      state = { wake: () => this.#wakeReaders(partition), generation: log.sequence }
+      this.#readStates.set(partition, state)
     }
-    return { source: { topicName, leaderEpoch, log, wake }, fetchOffset, localStartOffset }
+    return { source: { topicName, leaderEpoch, log, ...state }, fetchOffset, localStartOffset }
   }
 }
 

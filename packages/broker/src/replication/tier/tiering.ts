@@ -143,6 +143,7 @@ export class Tiering {
       const partition = remote && table.get(remote.topicId, remote.partition)
       if (remote === undefined || partition === undefined) continue
       const { logStartOffset } = partition
+      this.fetches.beforeRemoteLogChange(partition, remote)
       partition.remote = remote
       this.#applyRemoteLog(partition)
       // DeleteRecords waits until the followers report the new start offset.
