@@ -37,6 +37,10 @@ const retryBackoffMs = 50
 
 const isBehind = ({ nextOffset, highWatermark }: Position): boolean => nextOffset < highWatermark
 
+/** The leader could not read its disk or tiered storage. */
+const isStorageFailure = (errorCode: number): boolean =>
+  errorCode === errorCodes.KAFKA_STORAGE_ERROR || errorCode === errorCodes.REQUEST_TIMED_OUT
+
 /** Looks up offsets by timestamp, which may be `earliest` or `latest`, at the partition leaders. */
 export async function listOffsets(
   client: ClusterClient,
@@ -57,6 +61,10 @@ export async function listOffsets(
       const results = await requestOffsets(leader, requested, timestamp, { readCommitted })
       for (const { partition, errorCode, offset } of results) {
         if (errorCode === errorCodes.NONE) found.set(partition, offset)
+        else if (isStorageFailure(errorCode))
+          throw new ConnectionError(
+            `the offset lookup in ${topic}-${partition} failed with ${errorInfo(errorCode).name}`,
+          )
         else if (!errorInfo(errorCode).retriable)
           throw withDetails(
             new ClientError(`${topic}-${partition}: ${outcomeText(errorCode, null, { topic })}`),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
 import { ClusterClient, listOffsets, PartitionReader, Producer } from '../src/index.ts'
 
@@ -104,3 +104,16 @@ test('a leader that withholds records, as during a download, is not polled in a 
   expect(waitsMs.get(0)).toBeGreaterThan(0)
   expect(waitsMs.get(1)).toBe(0)
 })
+
+test.each(['KAFKA_STORAGE_ERROR', 'REQUEST_TIMED_OUT'])(
+  'a lookup that fails with %s does not report a missing leader',
+  async name => {
+    const partitions = [{ partitionIndex: 0, leaderId: 1, errorCode: errorCodes[name] }]
+    const client = {
+      retry: attempt => attempt(),
+      topic: async () => ({ partitions }),
+      broker: async () => ({ request: async () => ({ topics: [{ name: 'orders', partitions }] }) }),
+    }
+    await expect(listOffsets(client, 'orders', [0], 1000)).rejects.toThrow(name)
+  },
+)
