@@ -68,6 +68,8 @@ test(
     writeFileSync(chunk, intact.toReversed())
     const second = await start(bucket, 3)
     await second.run('topics create state --partitions 2')
+    // This starts a group coordinator on an empty offsets topic, which the restore must replace.
+    await second.attempt('groups describe audit')
     const restoring = second.attempt('restore')
     const problem = () => second.brokers()[0].replicas.tier?.restores.progress().problem
     await expect.poll(problem, patiently).toMatch(/fails its checksum/)
@@ -81,7 +83,7 @@ test(
     writeFileSync(chunk, intact)
     expect(await restoring).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining('empty topics: state'),
+      stderr: expect.stringMatching(/empty topics: .*__consumer_offsets/),
     })
     for (const line of [work, audit]) expect(await second.run(line)).toBe('two\n')
     await second.run('produce state --key b', 'second')
