@@ -64,28 +64,24 @@ async function untilRecovered({ cluster, volumes }) {
   await cluster.whenHealed()
 }
 
-/** The leader is down for the middle third of the writes. */
+/** Kills the leader during writes, and also writes while it is down and while it restarts. */
 async function killLeader({ cluster, load }, partition, sizeBytes = 150 * megabyte) {
-  const startBytes = load.committedBytes
-  const untilWritten = share =>
-    waitUntil('transactions commit', () => load.committedBytes >= startBytes + share * sizeBytes)
+  const leader = cluster.node(await cluster.leaderOf(topic, partition))
+  const crashBytes = load.committedBytes + sizeBytes / 8
   const crash = async () => {
-    await untilWritten(1 / 3)
-    const leader = await waitUntil('the partition has a leader', async () => {
-      const nodeId = await cluster.leaderOf(topic, partition)
-      return nodeId > 0 && cluster.node(nodeId)
-    })
+    await waitUntil('transactions commit', () => load.committedBytes >= crashBytes)
     await leader.kill()
-    await untilWritten(2 / 3)
-    leader.start()
   }
-  await Promise.all([load.write(sizeBytes), crash()])
+  await Promise.all([load.write(sizeBytes / 2), crash()])
+  await load.write(sizeBytes / 4)
+  leader.start()
+  await load.write(sizeBytes / 4)
 }
 
 /** Produce, failover and startup must not need the store while the volumes have space (S8). */
 async function killLeaderDuringOutage(scene, partition) {
   await scene.server.pause()
-  await killLeader(scene, partition, 40 * megabyte)
+  await killLeader(scene, partition, 30 * megabyte)
   await scene.cluster.whenHealed()
   await scene.server.resume()
 }

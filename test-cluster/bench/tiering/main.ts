@@ -92,6 +92,7 @@ export async function runTiering(args: string[]): Promise<number> {
   process.once('exit', () => rmSync(testbed.directory, { recursive: true, maxRetries: 5 }))
   log('Building…')
   await testbed.prepare(release, false)
+  await testbed.loadProgram()
   const rows = ['| Measurement | Result | Baseline | Ratio | Target |', '|---|---:|---:|---:|---|']
   let exitCode = 0
   for (const [name, measure] of measurements) {

@@ -202,7 +202,7 @@ function isEnabledOn(directory: string, node: number, key: string): boolean {
   try {
     const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))
     const lines = decodeTextFile(settings).matchAll(/^\s*([\w.]+)\s*[=:]\s*true\s*$/gm)
-    return lines.some(([, name]) => name === key)
+    return [...lines].some(([, name]) => name === key)
   } catch {
     return false
   }
