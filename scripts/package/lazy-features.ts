@@ -23,6 +23,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   transactions: ['coordinator/src/transaction/!(config|ports|requests).ts'],
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
   'object-store-config': ['config/src/object-store-config.ts'],
+  compaction: ['log/src/compaction/compaction.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',
@@ -49,7 +50,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
 
 /** The packages that run in a node. Tools import the features' modules directly. */
 const lazyImporter =
-  /packages[\\/](broker|config|controller|coordinator|listener|server|testkit|transport)[\\/]src/
+  /packages[\\/](broker|config|controller|coordinator|listener|log|server|testkit|transport)[\\/]src/
 
 function findModules(globs: readonly string[]): string[] {
   const cwd = join(root, 'packages')

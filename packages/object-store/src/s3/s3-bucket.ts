@@ -162,6 +162,9 @@ export class S3Bucket {
   async #list(prefix: string, options: ListOptions, abortSignal: AbortSignal): Promise<ObjectPage> {
     const { Bucket, Key: Prefix } = this.#address(prefix)
     const { page = null, startAfter, isShallow } = options
+    // No key can match, but SeaweedFS would return keys from outside the prefix.
+    if (startAfter !== undefined && startAfter > prefix && !startAfter.startsWith(prefix))
+      return { keys: [], nextPage: null }
     const command = new ListObjectsV2Command({
       Bucket,
       Prefix,
@@ -253,7 +256,11 @@ async function readBody(body: Readable, sizeBytes: number): Promise<Payload> {
     )
   const bytes = Buffer.allocUnsafeSlow(sizeBytes)
   let at = 0
-  body.on('data', (piece: Buffer) => (at += piece.copy(bytes, at)))
+  body.on('data', (piece: Buffer<ArrayBuffer>) => {
+    at += piece.copy(bytes, at)
+    // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
+    if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
+  })
   await finished(body)
   if (at !== sizeBytes) throw invalidResponse()
   return bytes

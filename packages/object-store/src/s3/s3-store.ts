@@ -19,6 +19,8 @@ const mebibyte = 1024 * 1024
 const spareBytesMax = 20 * mebibyte
 /** A worker that crashes at startup must not be restarted in a loop. */
 const restartBackoffMs = 1000
+/** Frequent scavenges free the socket's buffers, which would otherwise trigger full collections. */
+const resourceLimits = { maxYoungGenerationSizeMb: 3 }
 
 /**
  * An S3 bucket. The AWS SDK runs in a worker thread, so that loading it, TLS, checksums and XML
@@ -133,7 +135,12 @@ export class S3Store implements ObjectStore {
 
   #startWorker(): Worker {
     const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
-    const worker = new Worker(url, { name: 's3', execArgv: [], workerData: this.#config })
+    const worker = new Worker(url, {
+      name: 's3',
+      execArgv: [],
+      workerData: this.#config,
+      resourceLimits,
+    })
     let failure = workerFailure('it exited')
     worker.on('message', (message: FromWorker) => {
       this.#pending.get(message.id)?.(message)

@@ -78,6 +78,7 @@ export function objectStoreSuite(getStore) {
         'a',
         'list/1/b',
         'list/1/b.0',
+        'list/1/',
         'list/10/a',
         'list/a',
         'z',
