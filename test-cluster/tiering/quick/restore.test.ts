@@ -97,6 +97,7 @@ test(
     )
     expect(await third.run('consume jobs --from-beginning -e')).toBe('one\ntwo\nthree\n')
     expect(await third.run('consume state --from-beginning -e')).toBe('first\nsecond\n')
+    expect((await third.attempt('restore')).stderr).toContain('has already been restored')
     expect(await third.run(work)).toBe('three\n')
   },
 )

@@ -67,7 +67,13 @@ export async function restore(options: RestoreOptions): Promise<void> {
   await withClient(options, async client => {
     const broker = await client.anyBroker()
     const isDryRun = options.dryRun === true
-    const mustBegin = !isDryRun && (await readProgress(broker)).state !== 'restoring'
+    const state = isDryRun ? null : (await readProgress(broker)).state
+    if (state === 'restored')
+      throw new CliError(
+        'This cluster has already been restored, recovered or forked, and no restore is in ' +
+          'progress. Nothing was changed. See: trimaran tier status',
+      )
+    const mustBegin = state === 'new'
     if (mustBegin) await requireEmptyTopics(client)
     const { tierId, report } = (await send(broker, 'plan', {
       tierId: options.tier ?? null,
