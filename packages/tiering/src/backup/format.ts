@@ -1,5 +1,5 @@
 /** The objects under `TIER_ID/backups/`. See docs/internals/tiered-storage.md. */
-import type { LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
+import type { BrokerId, LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { listKeys, readJson } from '../format/document.ts'
@@ -62,8 +62,14 @@ export interface StaticConfig {
 export function retentionDefaults(
   image: Image,
   { properties }: StaticConfig,
+  brokerId: BrokerId | null = null,
 ): Record<string, string> {
-  const { cleanupPolicy, retentionMs, retentionBytes } = effectiveTopicConfig(image, properties, '')
+  const { cleanupPolicy, retentionMs, retentionBytes } = effectiveTopicConfig(
+    image,
+    properties,
+    '',
+    brokerId,
+  )
   const limit = (value: number): string => String(Number.isSafeInteger(value) ? value : -1)
   return {
     'cleanup.policy': cleanupPolicy.join(','),
@@ -104,11 +110,14 @@ export interface PartitionBackup {
   readonly nextOffset: Offset
   readonly lastEpoch: LeaderEpoch
   readonly chunks: readonly (ChunkEntry & { readonly key: string })[]
-  /** Backups up to this key have records that the log has lost, so they are not pruned yet. */
+  /**
+   * Backups up to this key have records that the log has lost, so they are not pruned yet. The key
+   * may belong to an inherited tier.
+   */
   readonly hold: { readonly key: string; readonly untilWallMs: number } | null
 }
 
-export const backupSizeBytes = ({ chunks }: PartitionBackup): number =>
+export const backupSizeBytes = ({ chunks }: Pick<PartitionBackup, 'chunks'>): number =>
   chunks.reduce((sum, chunk) => sum + chunk.sizeBytes, 0)
 
 export const readMetadataBackup = (store: ObjectStore, key: string): Promise<MetadataBackup> =>

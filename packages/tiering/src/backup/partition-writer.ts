@@ -35,6 +35,8 @@ export interface BackupSource {
 }
 
 type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch' | 'writtenWallMs'>
+/** A backup, or the part of one that was uploaded before a failure. */
+type Base = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
 
 /** Backs up one partition during one leadership, incrementally where that is safe. */
 export class PartitionBackupWriter {
@@ -42,8 +44,8 @@ export class PartitionBackupWriter {
   readonly tier: Tier
   readonly #context: TierContext
   readonly #prefix: string
-  /** The backup that the next one may extend. Undefined until the bucket has been listed. */
-  #base: PartitionBackup | null | undefined
+  /** What the next backup may extend. Undefined until the bucket has been listed. */
+  #base: Base | null | undefined
   #written: Position | null = null
   #hold: PartitionBackup['hold'] = null
   #sequence = 0
@@ -111,15 +113,19 @@ export class PartitionBackupWriter {
     this.#upToDateAtMs = startedMs
   }
 
-  async #findBase(): Promise<PartitionBackup | null> {
+  async #findBase(): Promise<Base | null> {
     const { store, clock, logEvent } = this.#context
-    const key = await findNewestBackup(store, this.#prefix)
+    const ownKey = await findNewestBackup(store, this.#prefix)
+    const key = ownKey ?? (await this.#findInheritedBackup())
     if (key === null) return null
-    this.#sequence = parseBackupKey(key)?.sequence ?? 0
+    const isOwn = ownKey !== null
+    if (isOwn) this.#sequence = parseBackupKey(key)?.sequence ?? 0
     try {
       const base = await readPartitionBackup(store, key)
       this.#hold = base.hold
-      if (!this.source.isLeader() || !this.#hasLostRecordsOf(base)) return base
+      if (!this.source.isLeader()) return null
+      // An inherited backup is never extended, because its owner may prune it.
+      if (!this.#hasLostRecordsOf(base, isOwn)) return isOwn ? base : null
       this.#hold = { key, untilWallMs: clock.wallMs() + holdMs }
       const { topicName: topic, partition } = this.source.log
       logEvent('warn', 'log lacks records of its backup, which is kept for 7 days', {
@@ -135,13 +141,27 @@ export class PartitionBackupWriter {
     }
   }
 
-  #hasLostRecordsOf({ nextOffset, lastEpoch }: PartitionBackup): boolean {
-    const { log } = this.source
-    if (nextOffset <= log.logStartOffset) return false
-    return nextOffset > log.logEndOffset || log.leaderEpochAt(nextOffset - 1) !== lastEpoch
+  async #findInheritedBackup(): Promise<string | null> {
+    const { topicId, partition } = this.source.log
+    for (const { id } of this.tier.inherited.toReversed()) {
+      const prefix = partitionBackupsPrefix(id, topicId, partition)
+      const key = await findNewestBackup(this.#context.store, prefix)
+      if (key !== null) return key
+    }
+    return null
   }
 
-  #canExtend(base: PartitionBackup): boolean {
+  #hasLostRecordsOf({ nextOffset, lastEpoch, chunks }: PartitionBackup, isOwn: boolean): boolean {
+    const { log } = this.source
+    // A restored log lacks the markers and aborted batches that followed the last chunk.
+    const endOffset = isOwn ? nextOffset : (chunks.at(-1)?.endOffset ?? 0)
+    if (endOffset <= log.logStartOffset) return false
+    if (endOffset > log.logEndOffset) return true
+    const epoch = log.leaderEpochAt(endOffset - 1)
+    return isOwn ? epoch !== lastEpoch : epoch > lastEpoch
+  }
+
+  #canExtend(base: Base): boolean {
     const { log } = this.source
     const { nextOffset } = base
     const nowWallMs = this.#context.clock.wallMs()
@@ -179,14 +199,19 @@ export class PartitionBackupWriter {
     }
   }
 
-  /** Uploads one chunk at a time. Returns null if the leadership ends first. */
+  /**
+   * Uploads one chunk at a time, and records its progress so that a retry continues from there.
+   * Returns null if the leadership ends first.
+   */
   async #copy(
     name: string,
-    base: PartitionBackup | null,
+    base: Base | null,
   ): Promise<(Position & Pick<PartitionBackup, 'chunks'>) | null> {
     const context = this.#context
     const { log } = this.source
     const chunks = [...(base?.chunks ?? [])]
+    const nowWallMs = context.clock.wallMs()
+    const { writtenWallMs = nowWallMs, fullCopyWallMs = nowWallMs } = base ?? {}
     let target = this.#position()
     let { version } = log
     let offset = Math.max(base?.nextOffset ?? 0, log.logStartOffset)
@@ -218,8 +243,10 @@ export class PartitionBackupWriter {
         await context.store.put(key, parts)
         chunks.push({ ...entry, key })
       }
-      if (this.#position() === null) return null
       offset = offsetAfter(fetched.records, offset)
+      const { startOffset } = target
+      this.#base = { startOffset, nextOffset: offset, chunks, writtenWallMs, fullCopyWallMs }
+      if (this.#position() === null) return null
     }
     if (target === null) return null
     const { startOffset } = target

@@ -1,8 +1,10 @@
 import type { TopicId } from '@trimaran/common'
-import type { ObjectStore } from '@trimaran/common/object-store'
+import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { type Image, partitionOf, type Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
+import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
+import { isInTier, topicsPrefix } from '../format/keys.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { activeTier } from '../ownership/tier-updates.ts'
 import {
@@ -11,6 +13,7 @@ import {
   isBackupKey,
   metadataPrefix,
   parseBackupKey,
+  type PartitionBackup,
   partitionBackupsPrefix,
   readMetadataBackup,
   readPartitionBackup,
@@ -28,6 +31,13 @@ interface Garbage {
   readonly keys: readonly string[]
   /** Checked after the wait for the permit, when the image is newer than the listing. */
   readonly isConfirmedBy?: (image: Image) => boolean
+  /** Why a partition was skipped. It is reported after the others have been pruned. */
+  readonly error?: ObjectStoreError
+}
+
+function skipIfCorrupt(error: unknown): Garbage {
+  if (error instanceof ObjectStoreError && error.reason === 'corrupt') return { keys: [], error }
+  throw error
 }
 
 interface StoredPartition {
@@ -79,7 +89,9 @@ export class BackupPruner {
     const tier = activeTier(this.#context)
     const found: Garbage[] = []
     let keyCount = 0
+    let error: ObjectStoreError | undefined
     for await (const garbage of this.#findGarbage(tier)) {
+      error ??= garbage.error
       if (garbage.keys.length > 0) found.push(garbage)
       keyCount += garbage.keys.length
       if (keyCount >= keysPerRoundMax) break
@@ -92,6 +104,7 @@ export class BackupPruner {
       for (const key of keys) if (isBackupKey(key)) await permit.delete(key)
       for (const key of keys) if (!isBackupKey(key)) await permit.delete(key)
     }
+    if (error !== undefined) throw error
   }
 
   async *#findGarbage(tier: Tier): AsyncGenerator<Garbage> {
@@ -106,13 +119,14 @@ export class BackupPruner {
     yield { keys: await collect(listKeys(store, restorePrefix(tier.id))) }
     const pruned = new Map<string, number>()
     for await (const stored of listPartitions(store, tier.id))
-      yield await this.#replacedKeys(stored, pruned)
+      yield await this.#replacedKeys(tier.id, stored, pruned).catch(skipIfCorrupt)
     this.#pruned = pruned
     for (const { id, isTakenOver } of tier.inherited)
       if (isTakenOver) yield* this.#takenOverKeys(id, tier)
   }
 
   async #replacedKeys(
+    tierId: string,
     { topicId, partition, keys }: StoredPartition,
     pruned: Map<string, number>,
   ): Promise<Garbage> {
@@ -125,29 +139,52 @@ export class BackupPruner {
       pruned.set(newest, older.length)
       return { keys: [] }
     }
-    const { chunks, hold } = await readPartitionBackup(this.#context.store, newest)
-    const referenced = new Set(chunks.map(({ key }) => key))
+    const backup = await readPartitionBackup(this.#context.store, newest)
+    const referenced = new Set(backup.chunks.map(({ key }) => key))
     const unreferenced = older.filter(key => !referenced.has(key))
     if (unreferenced.length === 0) pruned.set(newest, older.length)
-    const isHeld = hold !== null && this.#context.clock.wallMs() < hold.untilWallMs
+    const heldKey = this.#heldKey(backup)
+    const isHeld = heldKey !== null && isInTier(heldKey, tierId)
     return {
-      keys: isHeld ? unreferenced.filter(key => key > hold.key) : unreferenced,
+      keys: isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced,
       // If its writer was already deposed, the next leader may be extending an older backup.
       isConfirmedBy: image =>
         partitionOf(image, topicId, partition)?.leaderEpoch === parseBackupKey(newest)?.epoch,
     }
   }
 
-  /** Keeps the partitions that the cluster has not backed up itself, which may be the last copy. */
+  #heldKey({ hold }: PartitionBackup): string | null {
+    return hold !== null && this.#context.clock.wallMs() < hold.untilWallMs ? hold.key : null
+  }
+
   async *#takenOverKeys(tierId: string, own: Tier): AsyncGenerator<Garbage> {
     const { store } = this.#context
-    yield { keys: await listMetadataKeys(store, tierId) }
-    for await (const { topicId, partition, keys } of listPartitions(store, tierId)) {
-      const replacement = await findNewestBackup(
-        store,
-        partitionBackupsPrefix(own.id, topicId, partition),
-      )
-      if (replacement !== null) yield { keys }
+    const keys = await listMetadataKeys(store, tierId)
+    // The objects of unknown topics are kept, and a restore needs a metadata backup to read them.
+    if (keys.length > 0 && !(await this.#hasUnknownTopics(tierId))) yield { keys }
+    for await (const stored of listPartitions(store, tierId))
+      yield await this.#replacedInheritedKeys(own, stored).catch(skipIfCorrupt)
+  }
+
+  async #hasUnknownTopics(tierId: string): Promise<boolean> {
+    const { store, image } = this.#context
+    for (const prefix of [topicsPrefix(tierId), topicBackupsPrefix(tierId)]) {
+      for await (const id of listDirectories(store, prefix)) {
+        const isKnown = image().topicsById.has(id) || image().deletedTieredTopics.has(id)
+        if (!isKnown && (await hasObjects(store, `${prefix}${id}/`))) return true
+      }
     }
+    return false
+  }
+
+  /** An inherited backup may be the last copy, unless the cluster's own one has its records. */
+  async #replacedInheritedKeys(
+    own: Tier,
+    { topicId, partition, keys }: StoredPartition,
+  ): Promise<Garbage> {
+    const { store } = this.#context
+    const key = await findNewestBackup(store, partitionBackupsPrefix(own.id, topicId, partition))
+    const isReplaced = key !== null && this.#heldKey(await readPartitionBackup(store, key)) === null
+    return { keys: isReplaced ? keys : [] }
   }
 }

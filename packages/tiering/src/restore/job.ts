@@ -1,7 +1,7 @@
 /** Fits a plan to the cluster that will execute it. */
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RestoreReport } from '@trimaran/common/restore-report'
-import { type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
+import { configKey, type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
 import {
   type MetadataBackup,
   restorePrefix,
@@ -42,10 +42,12 @@ export function createJob(
   options: JobOptions,
 ): RestoreJob {
   const { backup, image } = plan
-  const defaults = retentionDefaults(image, staticConfig)
+  const defaults = defaultsAfterRestore(image, context.image(), staticConfig)
+  const otherDefault = (key: string): string | undefined =>
+    defaults.map(each => each[key]).find(value => value !== backup.retentionDefaults[key])
   // Other broker defaults could delete restored records at once.
   const pinned = Object.entries(backup.retentionDefaults).filter(
-    ([key, value]) => defaults[key] !== value,
+    ([key]) => otherDefault(key) !== undefined,
   )
   const topics = plan.topics.map(topic => ({
     ...topic,
@@ -71,7 +73,7 @@ export function createJob(
       ...plan.warnings,
       ...pinned.map(
         ([key, value]) =>
-          `The default of ${key} was ${value}, but is ${defaults[key]} here. Restored topics keep the old value as an override.`,
+          `The default of ${key} was ${value}, but is ${otherDefault(key)} here. Restored topics keep the old value as an override.`,
       ),
       ...metadataWarnings(image, context.image()),
     ],
@@ -81,6 +83,18 @@ export function createJob(
     nextProducerId: image.nextProducerId + producerIdMargin,
     createdWallMs: context.clock.wallMs(),
   }
+}
+
+/** Returns each broker's defaults. A restore adds to the new cluster's own dynamic configs. */
+function defaultsAfterRestore(
+  source: Image,
+  target: Image,
+  staticConfig: StaticConfig,
+): Record<string, string>[] {
+  const key = configKey('broker', '')
+  const clusterWide = [target, source].flatMap(({ configs }) => [...(configs.get(key) ?? [])])
+  const merged = { ...target, configs: new Map(target.configs).set(key, new Map(clusterWide)) }
+  return Array.from(target.brokers.keys(), id => retentionDefaults(merged, staticConfig, id))
 }
 
 /** Brokers may still be starting, so the replication factor is never lowered implicitly. */
