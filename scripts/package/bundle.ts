@@ -72,8 +72,8 @@ const awsSdkAsEsm: Plugin = {
 const workerLibraries = /node_modules[\\/](?:@aws-sdk|@smithy|node-forge)[\\/]/
 
 /**
- * Reduces the installed size. Functions and classes keep their names for stack traces, and a comment
- * names each library for the startup tests.
+ * Reduces the installed size. Functions and classes keep their names for stack traces, and a
+ * comment names each library for the startup tests.
  */
 const minifyWorkerLibraries: Plugin = {
   name: 'minify-worker-libraries',

@@ -1,5 +1,6 @@
 /**
- * The port for the bucket of tiered storage. Keys use `/` and are relative to the configured prefix.
+ * The port for the bucket of tiered storage. Keys use `/` and are relative to the configured
+ * prefix.
  *
  * Every call settles within a bounded time, and rejects only with `ObjectStoreError`. A write that
  * was rejected may still take effect, even later.
@@ -20,8 +21,9 @@ export interface ObjectStore {
   /** Resolves with null if the object does not exist. The caller owns and verifies the bytes. */
   get(key: string): Promise<StoredObject | null>
   /**
-   * Returns one page of the keys that start with `prefix`, in ascending order. A prefix must not end
-   * within the name of a directory, because SeaweedFS then omits keys when it resumes a listing.
+   * Returns one page of the keys that start with `prefix`, in ascending order. A prefix must not
+   * end within the name of a directory, because SeaweedFS then omits keys when it resumes a
+   * listing.
    */
   list(prefix: string, options?: ListOptions): Promise<ObjectPage>
   /** Succeeds if the object does not exist. */

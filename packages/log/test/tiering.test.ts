@@ -5,7 +5,9 @@ import { Bench, crashAt, tenBatches } from './support.ts'
 const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
 const modes = ['process', 'lose-all']
 
-/** Crashes `work` at each of its disk operations. Returns the reopened logs that start at `offset`. */
+/**
+ * Crashes `work` at each of its disk operations. Returns the reopened logs that start at `offset`.
+ */
 async function logsAfterCrashes(mode, offset, create, work) {
   const logs = []
   for (let stopAt = 0, wasKilled = true; wasKilled; stopAt++) {

@@ -89,7 +89,9 @@ export const tierCalls = {
     request: { ...broker, topicId: text<TopicId>(3) },
     response: outcome,
   },
-  /** Gives a new cluster a tier in state 'restoring'. Fails with POLICY_VIOLATION if it is not new. */
+  /**
+   * Gives a new cluster a tier in state 'restoring'. Fails with POLICY_VIOLATION if it is not new.
+   */
   beginRestore: {
     number: 56,
     request: {

@@ -1,6 +1,6 @@
 /**
- * RestoreCluster v0, a private API: plans, starts and monitors `trimaran restore`. It needs ALTER on
- * the cluster, which also allows creating any ACL.
+ * RestoreCluster v0, a private API: plans, starts and monitors `trimaran restore`. It needs ALTER
+ * on the cluster, which also allows creating any ACL.
  */
 import { emptyBytes } from '@trimaran/common'
 import { privateApis } from '@trimaran/protocol'

@@ -119,7 +119,9 @@ async function servedTopics(client: ClusterClient) {
   return topics
 }
 
-/** Returns the names by ID. Clients and the schema registry create topics without writing to them. */
+/**
+ * Returns the names by ID. Clients and the schema registry create topics without writing to them.
+ */
 async function requireEmptyTopics(client: ClusterClient): Promise<Map<string, string>> {
   const names = new Map<string, string>()
   for (const { name, topicId, hasRecords } of await servedTopics(client)) {

@@ -129,7 +129,9 @@ export class DirectoryStore implements ObjectStore {
     })
   }
 
-  /** The root is never created, because a mistyped or unmounted path would receive the last copy. */
+  /**
+   * The root is never created, because a mistyped or unmounted path would receive the last copy.
+   */
   async #requireRoot(): Promise<void> {
     if ((await unlessMissing(fs.stat(this.#root)))?.isDirectory() === true) return
     throw new ObjectStoreError(

@@ -1,4 +1,6 @@
-/** Each PUT has one checksum. The payload is not signed, which would be a second pass with SHA-256. */
+/**
+ * Each PUT has one checksum. The payload is not signed, which would be a second pass with SHA-256.
+ */
 import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { PutObjectCommand, type PutObjectCommandInput } from '@aws-sdk/client-s3'

@@ -83,7 +83,9 @@ export class S3Bucket {
     this.#client = new S3Client({ ...this.#clientConfig })
   }
 
-  /** A client caches credentials until their stated expiry, and waits forever for a hung refresh. */
+  /**
+   * A client caches credentials until their stated expiry, and waits forever for a hung refresh.
+   */
   reloadCredentials(): void {
     if (this.#config.credentials !== null || performance.now() < this.#reloadAtMs) return
     this.#reloadAtMs = performance.now() + credentialsReloadIntervalMs
@@ -198,8 +200,8 @@ export class S3Bucket {
   }
 
   /**
-   * A store may create a missing bucket on PUT, or report it as a missing object. Unlike HeadBucket,
-   * a listing works with a policy that is limited to the prefix.
+   * A store may create a missing bucket on PUT, or report it as a missing object. Unlike
+   * HeadBucket, a listing works with a policy that is limited to the prefix.
    */
   async #confirmBucket(signal: AbortSignal): Promise<void> {
     await this.#list('bucket-probe', {}, signal)

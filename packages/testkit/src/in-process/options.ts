@@ -35,8 +35,8 @@ export interface StartClusterOptions {
   /** Serves the schema registry on a free loopback port of each node. See `registryUrl`. */
   readonly registry?: boolean
   /**
-   * Enables tiered storage, for topics with `remote.storage.enable`. With `true`, the objects are in
-   * memory, or under `directory` with `inMemory: false`. With `{ directory }`, they are files in
+   * Enables tiered storage, for topics with `remote.storage.enable`. With `true`, the objects are
+   * in memory, or under `directory` with `inMemory: false`. With `{ directory }`, they are files in
    * that directory, from which another cluster can be restored.
    */
   readonly tieredStorage?: boolean | { readonly directory: string }

@@ -71,7 +71,9 @@ export class PartitionBackupWriter {
     return nowMs - this.#upToDateAtMs
   }
 
-  /** A new leader cannot know how old its predecessor's pending changes are, so it does not wait. */
+  /**
+   * A new leader cannot know how old its predecessor's pending changes are, so it does not wait.
+   */
   isDue(): boolean {
     if (this.source.stableOffset() === null) return false
     return (

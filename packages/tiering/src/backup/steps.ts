@@ -1,6 +1,8 @@
 import { type Clock, inSlices, pause, type Steps } from '@trimaran/common'
 
-/** A step handles one record or small batch in at most 20 µs, so a slice takes a few milliseconds. */
+/**
+ * A step handles one record or small batch in at most 20 µs, so a slice takes a few milliseconds.
+ */
 const stepsPerSlice = 250
 
 /** Runs a long computation without blocking the event loop. */

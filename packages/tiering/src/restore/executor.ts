@@ -29,7 +29,9 @@ const concurrentLoadsMax = 8
 /** Returns null until the broker has created the replica, and while it is offline. */
 export type FindReplica = (topicId: TopicId, partition: number) => IdleReplica | null
 
-/** It includes the broker epoch, because a broker may come back from a restart with an empty disk. */
+/**
+ * It includes the broker epoch, because a broker may come back from a restart with an empty disk.
+ */
 const loadedKey = (tierId: string, id: BrokerId, epoch: BrokerEpoch): string =>
   `${restorePrefix(tierId)}loaded-${id}-${epoch}`
 

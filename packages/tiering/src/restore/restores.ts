@@ -72,7 +72,9 @@ export class Restores {
       planned && clock.wakeAt(clock.monotonicMs() + planLifetimeMs, () => this.#remember(null))
   }
 
-  /** Starts the latest plan. The cluster must have no topics but `emptyTopicIds`, which it deletes. */
+  /**
+   * Starts the latest plan. The cluster must have no topics but `emptyTopicIds`, which it deletes.
+   */
   async begin(tierId: string, emptyTopicIds: readonly TopicId[]): Promise<void> {
     const context = this.#context
     if (context.image().tier?.id === tierId) return
