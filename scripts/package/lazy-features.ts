@@ -23,7 +23,11 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   transactions: ['coordinator/src/transaction/!(config|ports|requests).ts'],
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
   'object-store-config': ['config/src/object-store-config.ts'],
-  compaction: ['log/src/compaction/compaction.ts'],
+  compaction: [
+    'log/src/compaction/compaction.ts',
+    'broker/src/replication/maintenance/on-demand.ts',
+  ],
+  salvage: ['log/src/recovery/salvage.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',

@@ -166,6 +166,11 @@ test.each([
   expect(bytes.equals(mock.bucket.objects.get(`${trailers}/a`))).toBe(true)
 })
 
+test('the connection of a rejected conditional PUT is not reused', async () => {
+  for (let count = 0; count < 3; count++) await store.putIf('a', bytesOf('b'), null)
+  expect(new Set(mock.requests.map(({ socket }) => socket)).size).toBe(3)
+})
+
 test('a conditional PUT whose response is lost fails instead of reporting a conflict', async () => {
   mock.faults.push((response, serve) => {
     response.destroy()

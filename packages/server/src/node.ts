@@ -174,10 +174,7 @@ export class ClusterNode {
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: broker,
-            ports: {
-              ...this.#ports,
-              ...(options.objectStore && { objectStore: options.objectStore }),
-            },
+            ports: { ...this.#ports, objectStore: options.objectStore },
             logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),

@@ -38,7 +38,14 @@ export class MemoryObjectStore implements ObjectStore {
 
   async get(key: string): Promise<StoredObject | null> {
     const bytes = this.objects.get(key)
-    return bytes === undefined ? null : { bytes: new Uint8Array(bytes), version: versionOf(bytes) }
+    if (bytes === undefined) return null
+    return {
+      bytes: new Uint8Array(bytes),
+      // Computed on demand, because readers of large objects do not need it.
+      get version() {
+        return versionOf(bytes)
+      },
+    }
   }
 
   async list(prefix: string, options: ListOptions = {}): Promise<ObjectPage> {

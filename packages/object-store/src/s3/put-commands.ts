@@ -27,7 +27,11 @@ function withHeaders(
 export const putWithMd5 = (input: PutObjectCommandInput, bytes: Uint8Array): PutObjectCommand =>
   withHeaders(
     { ...input, Body: bytes, ContentMD5: createHash('md5').update(bytes).digest('base64') },
-    { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' },
+    {
+      'x-amz-content-sha256': 'UNSIGNED-PAYLOAD',
+      // MinIO may drop the connection after a 412, which would fail the next request that uses it.
+      ...((input.IfMatch ?? input.IfNoneMatch) !== undefined && { connection: 'close' }),
+    },
   )
 
 /**
