@@ -67,6 +67,8 @@ const isolated = (swarm: Swarm): Swarm => ({
   ]),
   topics: swarm.topics.map(topic => ({ ...topic, partitionCount: 3 })),
   pauseMaxMs: 150,
+  hasAdmin: false,
+  hasReassignments: false,
   members: 0,
   network: calmNetwork,
   disk: { ...swarm.disk, syncMaxUs: Math.min(swarm.disk.syncMaxUs, 3_000), stallOneIn: 0 },

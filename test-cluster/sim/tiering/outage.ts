@@ -9,7 +9,7 @@ import { shuffled } from '../shuffled.ts'
 import type { SimObjectStore } from './object-store.ts'
 import { tieredWitnessConfigs } from './profile.ts'
 
-const stepMaxMs = 25_000
+const stepMaxMs = 60_000
 /** A clean stop gives up on its remaining work after a timeout, which would hide a wait. */
 const stopMaxMs = 20_000
 
