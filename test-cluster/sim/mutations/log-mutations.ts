@@ -161,6 +161,6 @@ export const logMutations = {
   retainsTooBriefly: {
     row: null,
     rule: 'segments expire after half of retention.ms',
-    edits: [retention('> config.retentionMs', '> config.retentionMs / 2')],
+    edits: [retention('> limits.retentionMs', '> limits.retentionMs / 2')],
   },
 } as const satisfies Record<string, Mutation>

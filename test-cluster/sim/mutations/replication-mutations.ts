@@ -289,9 +289,7 @@ export const replicationMutations = {
   deletionNotAwaited: {
     row: null,
     rule: 'DeleteRecords is acknowledged without waiting for followers',
-    edits: [
-      deleteRecords('if (isAlive && !isOffline) lowWatermark', 'if (brokerId < 0) lowWatermark'),
-    ],
+    edits: [deleteRecords('if (isAlive && !isOffline)', 'if (brokerId < 0)')],
   },
   elrReturns: {
     row: null,
