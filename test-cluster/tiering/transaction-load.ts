@@ -2,7 +2,6 @@ import { randomBytes } from 'node:crypto'
 import { createInterface } from 'node:readline'
 import { type ClusterClient, TransactionalProducer } from '@trimaran/client'
 import { must } from '@trimaran/common'
-import { expect } from 'vitest'
 import type { Running } from '../support/run.ts'
 
 const valueBytes = 10_000
@@ -85,7 +84,8 @@ export class TransactionLoad {
     }
     const finished = Promise.all([consumer.outcome(clientTimeoutMs), compare()])
     const [{ code, stderr }] = await finished.finally(() => consumer.kill())
-    expect({ code, count }, stderr).toEqual({ code: 0, count: expected.length })
+    if (code !== 0 || count !== expected.length)
+      throw new Error(`exit code ${code} after ${count} of ${expected.length} records:\n${stderr}`)
   }
 
   async #writeTransaction(producer: TransactionalProducer): Promise<void> {
