@@ -11,6 +11,7 @@ import { chosenPartitions } from './chosen-partitions.ts'
 import type { ConfirmOptions } from './strays.ts'
 
 interface TruncateOptions extends ClientCommandOptions, ConfirmOptions {
+  readonly before?: number
   readonly partition: readonly number[]
 }
 
@@ -31,10 +32,11 @@ export async function truncate(named: readonly string[], options: TruncateOption
   const topics = [...new Set(named)]
   if (options.partition.length > 0 && topics.length > 1)
     throw new UsageError('--partition requires exactly one topic.')
+  if (options.before !== undefined && options.partition.length !== 1)
+    throw new UsageError('--before requires exactly one --partition.')
   await withClient(options, async client => {
     const truncations: Truncation[] = []
-    for (const topic of topics)
-      truncations.push(...(await planTruncations(client, topic, options.partition)))
+    for (const topic of topics) truncations.push(...(await planTruncations(client, topic, options)))
     if (options.dryRun === true) {
       if (options.json === true) printJson({ isDone: false, partitions: truncations })
       else printLine(`This would delete ${truncationSummary(truncations)}.`)
@@ -63,7 +65,11 @@ export async function truncate(named: readonly string[], options: TruncateOption
   })
 }
 
-async function planTruncations(client: ClusterClient, topic: string, named: readonly number[]) {
+async function planTruncations(
+  client: ClusterClient,
+  topic: string,
+  { partition: named, before }: TruncateOptions,
+) {
   const metadata = await client.topic(topic)
   const partitions =
     named.length === 0
@@ -71,12 +77,15 @@ async function planTruncations(client: ClusterClient, topic: string, named: read
       : [...new Set(named)].flatMap(each => chosenPartitions(metadata, each))
   const starts = await listOffsets(client, topic, partitions, earliest)
   const ends = await listOffsets(client, topic, partitions, latest)
-  return partitions.map((partition): Truncation => ({
-    topic,
-    partition,
-    fromOffset: starts.get(partition) ?? 0,
-    toOffset: ends.get(partition) ?? 0,
-  }))
+  return partitions.map((partition): Truncation => {
+    const fromOffset = starts.get(partition) ?? 0
+    const endOffset = ends.get(partition) ?? 0
+    if (before !== undefined && before > endOffset)
+      throw new CliError(
+        `${topic}-${partition} ends at offset ${endOffset}. Choose a lower --before.`,
+      )
+    return { topic, partition, fromOffset, toOffset: Math.max(fromOffset, before ?? endOffset) }
+  })
 }
 
 /** Counts offsets, so the result includes compacted records and transaction markers. */

@@ -74,6 +74,7 @@ export const topics = commandGroup(
       arguments: ['<topic...>'],
       options: {
         '-p, --partition <number>': wholeNumbers('only this partition', 0),
+        '--before <offset>': wholeNumber('only the records before this offset; needs -p', 0),
         '--dry-run': 'show what would be deleted without deleting it',
         '-y, --yes': 'skip the confirmation prompt',
         ...clientOptions,
