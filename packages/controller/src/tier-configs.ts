@@ -55,7 +55,7 @@ function checkAvailable(cluster: Cluster): CallOutcome {
   if (settings.boolean('remote.log.storage.system.enable')) return checkTierFormat(cluster)
   return failure(
     'INVALID_CONFIG',
-    'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Set remote.log.storage.system.enable=true and configure an object store on every broker.',
+    'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage. Set remote.log.storage.system.enable=true and configure an object store on every broker. If you have, search the log for "tiered storage is disabled", which gives the reason.',
   )
 }
 

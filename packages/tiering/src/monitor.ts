@@ -111,6 +111,8 @@ export class TierMonitor {
       isPersistent:
         known?.isPersistent === true ||
         needsOperator(operation, reason) ||
+        // The store has already retried for its whole call timeout.
+        reason === 'timeout' ||
         lastMs - firstMs >= persistentAfterMs,
       firstMs,
       lastMs,

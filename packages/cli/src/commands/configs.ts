@@ -155,8 +155,15 @@ function printChanges(
     else if (!old.isSensitive)
       revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
-  if (revertFlags.length > 0)
+  if (isTiered(before) && !isTiered(after))
+    printNotice('The remote records are permanently deleted.')
+  else if (!isTiered(before) && isTiered(after))
+    printNotice('To stop uploads and keep the remote records, set remote.log.copy.disable=true.')
+  else if (revertFlags.length > 0)
     printNotice(
       `To revert: trimaran configs alter ${kind} ${printableWord(name)} ${revertFlags.join(' ')}`,
     )
 }
+
+const isTiered = (configs: readonly Config[]): boolean =>
+  configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')

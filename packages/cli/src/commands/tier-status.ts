@@ -42,7 +42,7 @@ function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
       : 'No broker responded in time. See: trimaran why'
   return [...nodes.values()].some(({ node }) => node === null)
     ? 'This command needs DESCRIBE on the cluster.'
-    : 'Tiered storage is disabled. Set remote.log.storage.system.enable=true and configure a bucket on every broker.'
+    : 'Tiered storage is disabled. Set remote.log.storage.system.enable=true and configure a bucket on every broker. If you have, search the log for "tiered storage is disabled", which gives the reason.'
 }
 
 function printReport(report: TierReport, listsPartitions: boolean): void {

@@ -92,8 +92,9 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
 /** A broker without a store in a tiered cluster behaves as during an outage, and loses nothing. */
 function unconfiguredStore(brokerId: number): ObjectStore {
   const message =
-    `The cluster uses tiered storage, but node ${brokerId} has no object store. Give it the ` +
-    'same remote.log.storage.system.enable and rsm.config.* settings as the other nodes.'
+    `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
+    'remote.log.storage.system.enable=true and the rsm.config.* keys. If you have, search its ' +
+    'log for "tiered storage is disabled", which gives the reason.'
   const reject = (): Promise<never> =>
     Promise.reject(new ObjectStoreError('misconfigured', message))
   const close = (): Promise<void> => Promise.resolve()
