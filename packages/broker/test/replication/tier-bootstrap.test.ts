@@ -96,3 +96,16 @@ test('during adoption, an untiered log waits only if its oldest records may be i
   await tiered.run()
   expect(tiered.leader.role).toBe('leader')
 })
+
+test('a cleanly elected leader that ends below the tier reports a loss (H2)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1, 2] })
+  await tiered.append()
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ leader: 1, isr: [1] })
+  await tiered.fill(1)
+  await tiered.change({ leader: 2, isr: [2] })
+  expect(tiered.cluster.events).toContainEqual({
+    phrase: 'partition continues without its missing records',
+    fields: expect.objectContaining({ logEndOffset: 1, tieredEndOffset: 6 }),
+  })
+})

@@ -5,6 +5,7 @@ import { encodeMarkerBatch } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
 import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
 import type { ReplicationContext } from '../context.ts'
+import { aboutReplica } from '../replica-events.ts'
 import { FollowerState } from '../follower/follower-state.ts'
 import { LogTruncator, type TruncationRequest } from '../follower/log-truncator.ts'
 import type { Partition } from '../partition.ts'
@@ -104,10 +105,27 @@ export class ReplicaBootstrap {
       const restart: TruncationRequest | null = hasRemoteRecords(remote)
         ? this.planRestart(partition, offset)
         : { kind: 'restart', offset, leaderLogStartOffset: offset }
+      const { logEndOffset } = log
       if (restart === null || !this.#restart(partition, restart)) return false
+      // A restored log is empty, and the controller reports an unclean election.
+      if (logEndOffset > 0 && !partition.image.recovering) this.#reportLoss(partition, logEndOffset)
     }
     partition.raiseHighWatermark(Math.max(offset, partition.highWatermark))
     return true
+  }
+
+  /** A log that lost tiered records has also lost any that were committed after them (H2). */
+  #reportLoss(partition: Partition, logEndOffset: Offset): void {
+    this.#context.emit({
+      kind: 'replica.salvaged',
+      about: aboutReplica(this.#context.brokerId, partition),
+      facts: { reason: 'missing' },
+      details: {
+        directory: partition.log.directory,
+        logEndOffset,
+        tieredEndOffset: partition.logEndOffset,
+      },
+    })
   }
 
   /** The replica no longer waits to lead. */
