@@ -2,7 +2,6 @@ import { randomBytes, randomUUID } from 'node:crypto'
 import http from 'node:http'
 import https from 'node:https'
 import type { Readable } from 'node:stream'
-import { finished } from 'node:stream/promises'
 import {
   DeleteObjectCommand,
   GetObjectCommand,
@@ -18,6 +17,7 @@ import type {
 import { crc32c } from '@node-rs/crc32'
 import type { ListOptions, ObjectPage } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
+import { DownloadBuffers } from './download-buffers.ts'
 import { putWithCrc32c, putWithMd5 } from './put-commands.ts'
 import {
   checksumMismatch,
@@ -72,6 +72,7 @@ function clientConfig(config: S3StoreConfig): S3ClientConfig & { readonly ignore
 export class S3Bucket {
   readonly #config: S3StoreConfig
   readonly #clientConfig: S3ClientConfig
+  readonly #buffers = new DownloadBuffers()
   #client: S3Client
   #reloadAtMs = 0
   #isBucketConfirmed = false
@@ -153,7 +154,10 @@ export class S3Bucket {
       const command = new GetObjectCommand(this.#address(key))
       const { Body, ContentLength, ETag } = await this.#client.send(command, { abortSignal })
       if (ETag === undefined || ContentLength === undefined) throw invalidResponse()
-      return { bytes: await readBody(Body as Readable, ContentLength), version: ETag }
+      return {
+        bytes: await readBody(this.#buffers, Body as Readable, ContentLength),
+        version: ETag,
+      }
     } catch (error) {
       if (codeOf(error) !== 'NoSuchKey') throw error
       await this.#confirmBucket(abortSignal)
@@ -249,21 +253,18 @@ export class S3Bucket {
   }
 }
 
-async function readBody(body: Readable, sizeBytes: number): Promise<Payload> {
+async function readBody(
+  buffers: DownloadBuffers,
+  body: Readable,
+  sizeBytes: number,
+): Promise<Payload> {
   if (sizeBytes > objectBytesMax)
     throw new S3Failure(
       'corrupt',
       `the object's ${sizeBytes} bytes exceed the limit of 1 GiB`,
       'never',
     )
-  const bytes = Buffer.allocUnsafeSlow(sizeBytes)
-  let at = 0
-  body.on('data', (piece: Buffer<ArrayBuffer>) => {
-    at += piece.copy(bytes, at)
-    // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
-    if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
-  })
-  await finished(body)
-  if (at !== sizeBytes) throw invalidResponse()
+  const bytes = await buffers.receive(body, sizeBytes)
+  if (bytes === null) throw invalidResponse()
   return bytes
 }
