@@ -203,7 +203,7 @@ test('stalled requests are aborted, and a PUT that completes after its timeout i
   await vi.waitFor(() => impatient.put('large', [large]), 20_000)
 })
 
-test('requests resume when a credentials file appears, and use its rotated key', async () => {
+test('requests resume when a credentials file appears or is rotated (Redpanda 8386)', async () => {
   const rotating = open({ credentials: null })
   await expect(rotating.get('a')).rejects.toThrow('no credentials could be loaded')
   for (const id of ['first', 'second']) {

@@ -54,6 +54,13 @@ test.each([
   expect(events).toMatchObject([{ facts: { operation, reason: error.reason } }])
 })
 
+test('the first timeout is persistent', () => {
+  const { monitor, events } = setUp()
+  monitor.fail('upload', orders(), new ObjectStoreError('timeout', 'PUT timed out'))
+  expect(monitor.problems).toMatchObject([{ isPersistent: true }])
+  expect(events).toMatchObject([{ kind: 'tier.failing', facts: { reason: 'timeout' } }])
+})
+
 test('a read problem expires after five minutes, and an upload problem when it is obsolete', () => {
   const { monitor, clock } = setUp()
   for (const operation of ['read', 'upload']) monitor.fail(operation, orders(), outage)

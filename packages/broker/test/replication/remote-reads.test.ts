@@ -105,6 +105,20 @@ describe('Fetch', () => {
     expect(abortedTransactions).toMatchObject([{ producerId: 7, firstOffset: 0 }])
   })
 
+  test('a new replica serves old records and their aborts (KAFKA-15695, Redpanda 5381)', async () => {
+    await using tiered = await tieredPartition({ replicas: [1] })
+    await tiered.beginTransaction(7)
+    await tiered.endTransaction(7, false)
+    await tiered.fill(1)
+    await tiered.append()
+    await tiered.change({ replicas: [1, 2] })
+    expect(tiered.replica(2).log.logStartOffset).toBe(7)
+    await tiered.change({ leader: 2, isr: [1, 2] })
+    expect(await consume(tiered)).toEqual(range(0, 8))
+    const { abortedTransactions } = await fetchAt(tiered, 0, { isolationLevel: 1 })
+    expect(abortedTransactions).toMatchObject([{ producerId: 7, firstOffset: 0 }])
+  })
+
   test('a store that is slower than the wait still makes progress (Aiven 404)', async () => {
     await using tiered = await filledPartition()
     delayReads(tiered, 700)
