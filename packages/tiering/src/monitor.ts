@@ -111,7 +111,7 @@ export class TierMonitor {
       isPersistent:
         known?.isPersistent === true ||
         needsOperator(operation, reason) ||
-        // The store has already retried for its whole call timeout.
+        // Waiting for a second timeout would hide an unresponsive store for twice as long.
         reason === 'timeout' ||
         lastMs - firstMs >= persistentAfterMs,
       firstMs,

@@ -5,7 +5,7 @@ type Configs = Swarm['topics'][number]['configs']
 
 export interface TieringProfile {
   readonly delayMaxUs: number
-  /** The share of requests that fail throughout the fault phase. 0 means none. */
+  /** One in this many requests fails throughout the fault phase. 0 means none. */
   readonly failureOneIn: number
   readonly keysPerPage: number
   /** An administrator disables and enables tiering and copying, and changes local retention. */
