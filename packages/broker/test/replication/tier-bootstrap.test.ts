@@ -109,3 +109,11 @@ test('a cleanly elected leader that ends below the tier reports a loss (H2)', as
     fields: expect.objectContaining({ logEndOffset: 1, tieredEndOffset: 6 }),
   })
 })
+
+test('a cleanly elected leader with an empty log reports that records may be lost (H2)', async () => {
+  await using tiered = await tieredPartition({ replicas: [1] })
+  await tiered.fill(1)
+  await tiered.change({ replicas: [2], isr: [2], leader: 2 })
+  expect(tiered.leader.logEndOffset).toBe(5)
+  expect(tiered.cluster.told.map(({ kind }) => kind)).toContain('replica.salvaged')
+})

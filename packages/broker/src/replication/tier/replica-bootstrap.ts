@@ -3,6 +3,7 @@ import { restoreProducers } from '@trimaran/log/tiering'
 import { deletableOffset, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
 import { encodeMarkerBatch } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
+import { isInTier } from '@trimaran/tiering/format/keys'
 import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
 import type { ReplicationContext } from '../context.ts'
 import { aboutReplica } from '../replica-events.ts'
@@ -107,8 +108,10 @@ export class ReplicaBootstrap {
         : { kind: 'restart', offset, leaderLogStartOffset: offset }
       const { logEndOffset } = log
       if (restart === null || !this.#restart(partition, restart)) return false
-      // A restored log is empty, and the controller reports an unclean election.
-      if (logEndOffset > 0 && !partition.image.recovering) this.#reportLoss(partition, logEndOffset)
+      const isOwnUpload = isInTier(remote.manifestKey ?? '', this.#context.image().tier?.id ?? '')
+      const isRestored = logEndOffset === 0 && !isOwnUpload
+      // The controller reports an unclean election.
+      if (!isRestored && !partition.image.recovering) this.#reportLoss(partition, logEndOffset)
     }
     partition.raiseHighWatermark(Math.max(offset, partition.highWatermark))
     return true
