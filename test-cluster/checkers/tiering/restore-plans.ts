@@ -29,7 +29,7 @@ export class RestorePlans {
   async check(image: Image): Promise<void> {
     const prefix = metadataPrefix(image.tier?.id ?? '')
     const isBackup = (key: string): boolean => key.startsWith(prefix) && key.endsWith('.backup')
-    if (this.latest === null && !this.#bucket.objects.keys().some(isBackup)) return
+    if (this.latest === null && ![...this.#bucket.objects.keys()].some(isBackup)) return
     this.latest = await planRestore(this.#bucket).catch((error: unknown) => {
       if (!(error instanceof RestoreError)) throw error
       return violated('S10', `the bucket cannot be restored: ${error.message}`)

@@ -188,13 +188,21 @@ export class TierChecker {
     this.#isBeyondBudget = true
   }
 
-  /** Returns the committed chunks, or all chunks once commits are no longer tracked. */
+  /** Returns the committed chunks, or those with a manifest once commits are no longer tracked. */
   chunks(): Uint8Array[] {
     const { objects } = this.#options
     const keys = this.#isBeyondBudget
-      ? this.#writes.keys()
-      : this.#referenced.values().flatMap(each => each)
-    return [...keys].flatMap(key => (key.endsWith('.chunk') && objects.get(key)) || [])
+      ? this.#keysWithManifest()
+      : [...this.#referenced.values()].flatMap(each => Array.from(each))
+    return keys.flatMap(key => (key.endsWith('.chunk') && objects.get(key)) || [])
+  }
+
+  /** Nothing can find the chunks of an upload that never wrote its manifest. */
+  #keysWithManifest(): string[] {
+    const keys = [...this.#writes.keys()]
+    const uploadOf = (key: string): string => key.replace(/\w+\/(\d+-\d+)-[^/]*$/, '$1')
+    const complete = new Set(keys.filter(key => key.includes('/manifests/')).map(uploadOf))
+    return keys.filter(key => complete.has(uploadOf(key)))
   }
 
   writing(nodeId: NodeId, key: string, bytes: Uint8Array): void {

@@ -48,6 +48,7 @@ export function restoreCluster(
     victim.crash('process')
     victim.start()
   }
+  stage.runFor(400)
   store.faults.clear()
   waitUntilActive(stage, 1)
   for (const { id, name, partitions } of report.topics) {
