@@ -77,7 +77,7 @@ export const purePackages =
   'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,tiering,diagnostics,broker}/test/**/*'
 const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
 const morePackages =
-  'packages/{chaos,console,kafka-import,object-store,transport,zero-copy}/test/**/*'
+  'packages/{chaos,console,kafka-import,object-store,registry,server,testkit,transport,zero-copy}/test/**/*'
 const slowServer =
   'packages/{runtime,server}/test/{run-node,dashboards,jolokia,logger,relocation,zookeeper-absent,registry/*}'
 const slowLibrary =
@@ -197,6 +197,7 @@ export const stages: readonly Stage[] = [
     name: 'more-packages',
     about: 'the package tests that do not fit in the first tier',
     files: [morePackages],
+    except: [slowServer, slowLibrary, measuring],
     workers: 3,
   },
   {
