@@ -261,13 +261,23 @@ test('a node loads features after its package is deleted, and without free descr
   cpSync(generated, copy, { recursive: true, filter: file => !file.endsWith('.map') })
   cpSync(join(root, 'package.json'), join(directory, 'package.json'))
   symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
-  const { client, http } = await startNode(copy)
+  // A checkpoint that cannot open its file halts the node, so none may be due below.
+  const { client, http } = await startNode(
+    copy,
+    'replica.high.watermark.checkpoint.interval.ms=3600000',
+  )
   rmSync(copy, { recursive: true })
 
   const metrics = await (await fetch(`${http}/metrics`)).text()
   expect(metrics).toContain('trimaran_health_status')
   expect(metrics).not.toContain('The health rules failed')
 
+  const { metadataOffset } = await (await fetch(`${http}/status`)).json()
+  const checkpoint = () =>
+    JSON.parse(readFileSync(join(directory, 'data/.trimaran_quorum'), 'utf8'))
+  await expect
+    .poll(() => checkpoint().committedOffset, eventually)
+    .toBeGreaterThanOrEqual(metadataOffset)
   expect(await probe('exhaustDescriptors')).toBe('EMFILE')
   const request = { groupIds: [''], includeAuthorizedOperations: false }
   expect(await client.request(apis.shareGroupDescribe, 1, request)).toMatchObject({
