@@ -304,7 +304,7 @@ export const requiredCoveragePoints: readonly string[] = [
   'LSO: held by a marker above it',
   'fetch: aborted data skipped',
   'compaction: marker removed',
-  'offsets: pending at fail-over',
+  'offsets: pending at failover',
   'offsets: UNSTABLE_OFFSET_COMMIT',
   'offsets: a later plain commit stands',
   'offsets: old generation refused',

@@ -139,7 +139,7 @@ export class Oracle {
       'elected: from the last known ELR': electionsFromLastKnownElr,
       'reassignment: done': reassignmentsDone,
       'retention: batches deleted': this.logs.starts.retained,
-      'offsets: pending at fail-over': this.pendingOffsetsLoaded,
+      'offsets: pending at failover': this.pendingOffsetsLoaded,
       ...this.compactionMarks,
       ...Object.fromEntries([...this.#replicationQuorum.marks].map(state => [state, 1])),
     }

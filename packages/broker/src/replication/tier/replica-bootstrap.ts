@@ -131,7 +131,7 @@ export class ReplicaBootstrap {
     })
   }
 
-  /** The replica no longer waits to lead. */
+  /** Cancels the pending log restart of an elected replica. */
   cancel(partition: Partition): void {
     this.#truncator.cancel(partition)
   }

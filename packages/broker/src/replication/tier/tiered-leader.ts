@@ -105,8 +105,10 @@ export class TieredLeader {
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
       this.#isCommitted = false
       this.#isCommitted = (await update?.run()) === true
-      if (!this.#isCommitted) this.#update = null
-      if (!this.#isCommitted) this.#retryAtMs = clock.monotonicMs() + retryFirstMs
+      if (!this.#isCommitted) {
+        this.#update = null
+        this.#retryAtMs = clock.monotonicMs() + retryFirstMs
+      }
       this.#failures = 0
       monitor.clear('upload', this.#partition)
     } catch (error) {
