@@ -186,7 +186,7 @@ class TopicPlanner {
     }))
     if (topic.coverage !== 'excluded')
       for (const { planned } of found) partitions[planned.partition] = planned
-    // A topic without metadata gets as many replicas as any other has.
+    // A topic without metadata gets the highest replication factor of the other topics.
     const models =
       known.length > 0
         ? known
