@@ -10,15 +10,23 @@ const program = `
   import { collectGarbage, tuneHeapGrowth } from ${sourceUrl('heap-memory')}
   import { allowYoungGenerationGrowth } from ${sourceUrl('young-generation')}
 
-  async function capacityAfterLoadMiB() {
-    const live = []
-    for (let round = 0; round < 1_000; round++) {
-      live[round % 50] = new Array(10_000).fill(round)
-      await setImmediate()
-    }
+  function capacityMiB() {
     const space = getHeapSpaceStatistics().find(each => each.space_name === 'new_space')
     // space_size counts only committed pages, and Node 26 commits them on demand.
     return Math.round((space.space_used_size + space.space_available_size) / 2 ** 20)
+  }
+
+  // While V8 marks the old generation, it postpones scavenges and lets the semi-space exceed its
+  // capacity. A single sample can fall into such a phase, so this returns a median.
+  async function capacityAfterLoadMiB() {
+    const live = []
+    const samples = []
+    for (let round = 0; round < 1_000; round++) {
+      live[round % 50] = new Array(10_000).fill(round)
+      await setImmediate()
+      if (round >= 600) samples.push(capacityMiB())
+    }
+    return samples.sort((a, b) => a - b)[200]
   }
   tuneHeapGrowth()
   await collectGarbage('last-resort')
