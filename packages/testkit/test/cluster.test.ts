@@ -23,6 +23,26 @@ test('three nodes start, and each lists all three in its metadata', async () => 
   }
 })
 
+test.each([1, 3])(
+  '%i killed nodes advertise their new ports as soon as they have started',
+  async nodes => {
+    const options = { nodes, inMemory: false, directory: join(scratch, `killed-${nodes}`) }
+    const killed = await start(options)
+    await killed.createTopic({ name: 'orders' })
+    await Promise.all(killed.nodeIds.map(nodeId => killed.kill(nodeId)))
+    await killed.stop()
+    const cluster = await start(options)
+    for (const nodeId of cluster.nodeIds) {
+      const { image, broker } = cluster.node(nodeId)
+      expect(broker.isRegisteredAndUnfenced).toBe(true)
+      const addresses = [...image.brokers.values()].map(
+        ({ endpoints: [{ host, port }] }) => `${host}:${port}`,
+      )
+      expect(addresses.toSorted()).toEqual(cluster.brokers.toSorted())
+    }
+  },
+)
+
 test('what is produced to the leader with acks=all is consumed from it', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })

@@ -49,12 +49,19 @@ export class Admin {
     )
   }
 
-  /** Resolves when every live node sees all brokers as unfenced. */
+  /**
+   * Resolves when every live node sees all brokers as unfenced. Stored metadata can still show the
+   * previous registration of a restarted broker, so the epochs are compared too.
+   */
   awaitAllUnfenced(description: string): Promise<unknown> {
     const { members } = this
     const brokerCount = members.ids.length
-    const isComplete = (image: Image): boolean =>
-      [...image.brokers.values()].filter(({ fenced }) => !fenced).length >= brokerCount
+    const isComplete = ({ brokers }: Image): boolean =>
+      [...brokers.values()].filter(({ fenced }) => !fenced).length >= brokerCount &&
+      members.all.every(
+        ({ nodeId, node }) =>
+          node?.broker == null || brokers.get(nodeId)?.epoch === node.broker.brokerEpoch,
+      )
     const waits = members.live.map(node => members.of(node).abortOnStop(node.whenImage(isComplete)))
     return this.waits.for(Promise.all(waits), description)
   }
