@@ -10,6 +10,7 @@ import { ProducerStates } from './producers/producer-state.ts'
 import { writeDurableSnapshot } from './producers/snapshots.ts'
 import { removableCount, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
+import { corrupt } from './segment/batch-scan.ts'
 import type { Reading } from './segment/reading.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
 
@@ -76,32 +77,45 @@ export async function readForUpload(
     if (log.version !== version || from < log.logStartOffset || to > log.logEndOffset) return null
     const { records } = yield* readFetch(state, from, limits)
     if (from < log.logStartOffset) return null
-    const isCorrupt =
-      records.length === 0 ? yield* exceedsSegment(state, from) : hasOverlappingOffsets(records)
-    if (!isCorrupt) return records
-    const message = `${log.directory}: invalid base offset in a batch at or after offset ${from}`
-    const error = new ClusterError('CORRUPT', message)
-    state.context.events.corruptionDetected(log, error)
-    throw error
+    if (isContiguous(records, from)) return records
+    try {
+      yield* verifyOffsets(state, from, records.length === 0 ? to : offsetAfter(records, from))
+    } catch (error) {
+      if (error instanceof ClusterError && error.code === 'CORRUPT')
+        state.context.events.corruptionDetected(log, error)
+      throw error
+    }
+    return from < log.logStartOffset ? null : records
   })
 }
 
-function hasOverlappingOffsets(batches: Uint8Array): boolean {
-  let lastOffset = -1
+/** True if there are batches, and each starts at the offset after its predecessor. */
+function isContiguous(batches: Uint8Array, from: Offset): boolean {
+  let nextOffset = from
   for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
-    if (batchBaseOffset(batches, at) <= lastOffset) return true
-    lastOffset = readBatchHeader(batches, at).lastOffset
+    if (batchBaseOffset(batches, at) !== nextOffset) return false
+    nextOffset = readBatchHeader(batches, at).lastOffset + 1
   }
-  return false
+  return batches.length > 0
 }
 
-/** True if the first batch that reaches `offset` claims offsets beyond the end of its segment. */
-function* exceedsSegment(state: LogState, offset: Offset): Reading<boolean> {
+/**
+ * Distinguishes the gaps that compaction left in [from, to) from a wrong base offset, which
+ * overlaps a neighboring batch or the next segment. The scan rejects offsets that do not ascend.
+ */
+function* verifyOffsets(state: LogState, from: Offset, to: Offset): Reading<void> {
   const { segments } = state
-  const oneBatch = { endOffset: Infinity, maxBytes: 1, minOneBatch: true }
-  const batch = yield* segments.at(segments.floor(offset)).read(offset, oneBatch)
-  const endOffset = segments.endOffset(segments.floor(offset), state.logEndOffset)
-  return batch !== null && offsetAfter(batch, offset) > endOffset
+  for (const segment of segments.from(from)) {
+    if (segment.baseOffset >= to) return
+    // The first batch beyond `to` may belong in the range, which only its successor shows.
+    let beyondCount = 0
+    const start = yield* segment.positionOf(Math.max(from - 1, segment.baseOffset))
+    yield* segment.scan({ from: start }, ({ header: { lastOffset }, position }) => {
+      if (lastOffset >= segments.endOffset(segments.floor(segment.baseOffset), state.logEndOffset))
+        throw corrupt(segment.file.path, 'offset beyond the end of the segment', position)
+      return lastOffset < to || ++beyondCount < 2
+    })
+  }
 }
 
 /** Returns the aborted transactions that overlap [from, to), ascending by first offset. */

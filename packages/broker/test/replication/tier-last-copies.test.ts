@@ -101,27 +101,30 @@ test('an election does not commit an open transaction that starts in a gap', asy
   expect(tiered.remote).toMatchObject({ endOffset: 6, abortedProducerIds: [7] })
 })
 
-test.each([
-  ['beyond the segment', 2 ** 20],
-  ['too high', 4],
-  ['too low', 0],
-])('a corrupt base offset that is %s is not uploaded', async (_, baseOffset) => {
-  await using tiered = await tieredPartition({
-    replicas: [1],
-    properties: { 'remote.log.chunk.bytes': '1000' },
-  })
-  tiered.intercept = unavailable
-  await tiered.fill(1)
-  const { segments, tail } = tiered.leader.log.fileState
-  const { file } = segments.first
-  const bytes = Buffer.from(file.read(0, file.sizeBytes))
-  bytes.writeBigInt64BE(BigInt(baseOffset), 2 * 170)
-  file.readAsync = async (at, length) => bytes.subarray(at, at + length)
-  tail.clear()
-  await endOutage(tiered)
-  expect(tiered.remote).toBeUndefined()
-  expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
-})
+const wrongOffsets = [1, 2, 5].flatMap(chunkBatches =>
+  [1, 2, 4].flatMap(offset => [-2, -1, 1, 2, 2 ** 20].map(error => [offset, error, chunkBatches])),
+)
+
+test.each(wrongOffsets)(
+  'base offset %i is not uploaded if off by %i, with %i batches per chunk',
+  async (offset, error, chunkBatches) => {
+    await using tiered = await tieredPartition({
+      replicas: [1],
+      properties: { 'remote.log.chunk.bytes': String(170 * chunkBatches) },
+    })
+    tiered.intercept = unavailable
+    await tiered.fill(1)
+    const { segments, tail } = tiered.leader.log.fileState
+    const { file } = segments.first
+    const bytes = Buffer.from(file.read(0, file.sizeBytes))
+    bytes.writeBigInt64BE(BigInt(offset + error), offset * 170)
+    file.readAsync = async (at, length) => bytes.subarray(at, at + length)
+    tail.clear()
+    await endOutage(tiered)
+    expect(tiered.remote).toBeUndefined()
+    expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
+  },
+)
 
 test('local retention waits for adoption, which may find that the objects are gone', async () => {
   await using tiered = await tieredPartition({ configs: { 'local.retention.bytes': '-1' } })
