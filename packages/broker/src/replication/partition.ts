@@ -7,7 +7,12 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import type { EpochStart, PartitionLog, ProducerEntry } from '@trimaran/log'
-import { hasRemoteRecords, type PartitionImage, type RemoteLog } from '@trimaran/metadata'
+import {
+  emptyRemoteLog,
+  hasRemoteRecords,
+  type PartitionImage,
+  type RemoteLog,
+} from '@trimaran/metadata'
 import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
 import type { FollowerState } from './follower/follower-state.ts'
 import type { FollowerPosition } from './leader/follower-position.ts'
@@ -103,6 +108,10 @@ export class Partition implements HostedPartition {
   }
   get partition(): number {
     return this.log.partition
+  }
+
+  get remoteOrEmpty(): RemoteLog {
+    return this.remote ?? emptyRemoteLog(this.topicId, this.partition)
   }
 
   get role(): 'leader' | 'follower' | 'offline' {

@@ -48,6 +48,7 @@ test('an unclean leader continues at the tiered end, with the recorded outcomes 
   tiered.intercept = () => {}
   await tiered.run()
   expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 0, lastStableOffset: 4 })
+  await tiered.roll()
   const { ranges, aborted } = await tiered.uploaded()
   expect(ranges).toEqual(['0-2', '2-4'])
   expect(aborted[1]).toEqual([{ producerId: 7, firstOffset: 0, lastOffset: 2 }])
@@ -58,6 +59,7 @@ test.each(['leader', 'follower'])(
   async role => {
     await using tiered = await tieredPartition({ replicas: [1, 2] })
     await tiered.append()
+    await tiered.roll()
     tiered.cluster.unreachable.add(2)
     await tiered.change({ leader: 1, isr: [1] })
     await tiered.append()

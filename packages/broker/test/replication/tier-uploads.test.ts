@@ -148,10 +148,31 @@ describe('uploads', () => {
     expect(tiered.localStarts).toEqual([6])
   })
 
-  test('a failover does not postpone the upload of the active segment', async () => {
-    await using tiered = await tieredPartition()
+  test.each([
+    ['a failover', { leader: 2 }],
+    ['a new epoch of the same leader', { leader: 1 }],
+  ])('%s neither postpones nor advances the upload of the active segment', async (_, change) => {
+    const properties = { 'remote.log.recovery.point.ms': '20000' }
+    await using tiered = await tieredPartition({ properties })
     await tiered.append()
-    await tiered.change({ leader: 2 })
+    await tiered.run(5000)
+    await tiered.change(change)
+    expect(tiered.remote).toBeUndefined()
+    expect(tiered.manager.tier.statusOf(tiered.name).pendingAgeMs / 1000).toBeCloseTo(7, 0)
+    await tiered.run(4000)
+    expect(tiered.remote.endOffset).toBe(1)
+  })
+
+  test('a new leader uploads at once what it copied while it was out of sync', async () => {
+    await using tiered = await tieredPartition()
+    tiered.cluster.unreachable.add(2)
+    await tiered.change({ isr: [1, 3] })
+    await tiered.append()
+    const { overrides } = tiered.cluster.controller
+    overrides.alterPartition = () => new Promise(() => {})
+    tiered.cluster.unreachable.clear()
+    await tiered.run(4000)
+    await tiered.change({ leader: 2, isr: [1, 2, 3] })
     expect(tiered.remote.endOffset).toBe(1)
   })
 
@@ -229,6 +250,26 @@ describe('total retention', () => {
     await tiered.run(8000)
     expect(tiered.leader.logStartOffset).toBe(15)
     expect([1, 2, 3].map(id => tiered.replica(id).sizeBytes)).toEqual([0, 0, 0])
+  })
+
+  test('many expired partitions share a limited number of controller requests', async () => {
+    await using tiered = await tieredPartition()
+    const { cluster } = tiered
+    const { id: topicId } = await cluster.addTopic('wide', Array(100).fill([1]))
+    cluster.setTopicConfig('wide', 'remote.storage.enable', 'true')
+    await tiered.run()
+    for (const partition of upTo(100)) await tiered.append({}, { topicId, partition })
+    const { controller } = cluster
+    const { promise, reject } = Promise.withResolvers()
+    controller.overrides.advanceRemoteStart = () => promise
+    cluster.setTopicConfig('wide', 'retention.ms', '1')
+    await tiered.run()
+    expect(controller.count('advanceRemoteStart')).toBe(32)
+    delete controller.overrides.advanceRemoteStart
+    reject(new ClusterError('RPC_TIMEOUT', 'no response'))
+    await tiered.run()
+    const starts = upTo(100).map(at => tiered.manager.partition(topicId, at).logStartOffset)
+    expect(starts).toEqual(Array(100).fill(1))
   })
 
   test('the start offset is committed first, and survives a failover (KAFKA-15352)', async () => {

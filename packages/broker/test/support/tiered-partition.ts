@@ -94,17 +94,17 @@ class TieredPartition {
     await this.run()
   }
 
-  async #append(batch) {
-    const partitions = [{ ...this.name, batch, header: readBatchHeader(batch, 0) }]
+  async #append(batch, name = this.name) {
+    const partitions = [{ ...name, batch, header: readBatchHeader(batch, 0) }]
     const results = this.manager.produces.append({ acks: 1, timeoutMs: 100, partitions })
     await this.run(10)
     return (await results)[0]
   }
 
   /** Appends one record, in a batch of 170 bytes. */
-  append({ timestampMs = this.cluster.clock.wallMs(), ...options } = {}) {
+  append({ timestampMs = this.cluster.clock.wallMs(), ...options } = {}, name = this.name) {
     const records = [{ key: null, value: new Uint8Array(100), headers: [], timestampMs }]
-    return this.#append(encodeBatch({ records, ...options }))
+    return this.#append(encodeBatch({ records, ...options }), name)
   }
 
   beginTransaction(producerId) {

@@ -1,11 +1,6 @@
-import { backoffMs, ClusterError, type Offset } from '@trimaran/common'
+import { backoffMs, ClusterError, type Offset, type Slots } from '@trimaran/common'
 import { currentProducerSnapshot, isStableBelow, sealedEndAbove } from '@trimaran/log/tiering'
-import {
-  deletableOffset,
-  emptyRemoteLog,
-  hasRemoteRecords,
-  type RemoteLog,
-} from '@trimaran/metadata'
+import { hasRemoteRecords } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
 import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
@@ -14,11 +9,19 @@ import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
 import { TotalRetention } from './total-retention.ts'
+import type { UploadBacklog } from './upload-backlog.ts'
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
 /** Limits the rate of small uploads while a replica stays full. */
 const fullDiskDelayMs = 5_000
+
+/** What the tiered leaders of one broker share. */
+export interface LeaderServices {
+  readonly replication: ReplicationContext
+  readonly context: TierContext
+  readonly retentionCommits: Slots
+}
 
 /**
  * Decides what the leader of one tiered partition uploads, for one leader epoch. It
@@ -26,6 +29,7 @@ const fullDiskDelayMs = 5_000
  */
 export class TieredLeader {
   readonly leadership: Leadership
+  readonly backlog: UploadBacklog
   readonly retention: TotalRetention
   readonly #replication: ReplicationContext
   readonly #context: TierContext
@@ -35,57 +39,21 @@ export class TieredLeader {
   #isCommitted = false
   #failures = 0
   #retryAtMs = 0
-  /** Log end offsets that are not uploaded yet, with the time at which each was first seen. */
-  #pending: { readonly sinceMs: number; endOffset: Offset }[] = []
   /** A point in the active segment that waits for the last stable offset to reach it. */
   #checkpoint: Omit<UploadRange, 'baseOffset'> | null = null
 
   constructor(
-    replication: ReplicationContext,
-    context: TierContext,
+    { replication, context, retentionCommits }: LeaderServices,
     partition: Partition,
     leadership: Leadership,
+    backlog: UploadBacklog,
   ) {
     this.#replication = replication
     this.#context = context
     this.#partition = partition
     this.leadership = leadership
-    this.retention = new TotalRetention(context, partition, leadership)
-    // Records of earlier epochs may have waited already, so they are due at once. Otherwise each
-    // failover would postpone their upload.
-    const sinceMs = context.clock.monotonicMs() - context.config().recoveryPointMs / 2
-    this.#pending.push({ sinceMs, endOffset: partition.leading?.epochStartOffset ?? 0 })
-  }
-
-  get #remote(): RemoteLog {
-    const { remote, topicId, partition } = this.#partition
-    return remote ?? emptyRemoteLog(topicId, partition)
-  }
-
-  get #nextOffset(): Offset {
-    return Math.max(deletableOffset(this.#remote), this.#partition.logStartOffset)
-  }
-
-  /** The age of the oldest record that is not uploaded. After a failover it is an estimate. */
-  get pendingAgeMs(): number {
-    const next = this.#nextOffset
-    const oldest = this.#pending.find(({ endOffset }) => endOffset > next)
-    return oldest === undefined ? 0 : this.#context.clock.monotonicMs() - oldest.sinceMs
-  }
-
-  /** Notes when records arrive. Their timestamps are set by clients, and may be anything. */
-  trackAppends(): void {
-    const { clock, config } = this.#context
-    const { logEndOffset } = this.#partition
-    const next = this.#nextOffset
-    while ((this.#pending[0]?.endOffset ?? Infinity) <= next) this.#pending.shift()
-    const last = this.#pending.at(-1)
-    if (logEndOffset <= (last?.endOffset ?? next)) return
-    // The spacing grows with the backlog's age, so the list stays short during a long outage.
-    const spacingMs = Math.max(config().recoveryPointMs, this.pendingAgeMs) / 16
-    if (last !== undefined && clock.monotonicMs() - last.sinceMs < spacingMs)
-      last.endOffset = logEndOffset
-    else this.#pending.push({ sinceMs: clock.monotonicMs(), endOffset: logEndOffset })
+    this.backlog = backlog
+    this.retention = new TotalRetention(context, partition, leadership, retentionCommits)
   }
 
   get hasWork(): boolean {
@@ -125,14 +93,14 @@ export class TieredLeader {
     if (range !== null) this.#checkContinuity(range)
     return new ManifestUpdate(this.#context, this.leadership, {
       tierId: tier.id,
-      base: this.#remote,
+      base: this.#partition.remoteOrEmpty,
       range,
     })
   }
 
   #checkContinuity({ baseOffset }: UploadRange): void {
     const { log, topicName: topic, partition } = this.#partition
-    if (findDivergence(this.#remote, log) !== null) {
+    if (findDivergence(this.#partition.remoteOrEmpty, log) !== null) {
       const message = `${log.directory} differs from the uploaded records. Restart this node or elect another leader.`
       throw new ClusterError('CORRUPT', message)
     }
@@ -151,7 +119,7 @@ export class TieredLeader {
 
   #nextRange(): UploadRange | null {
     const { log, lastStableOffset, config } = this.#partition
-    const baseOffset = this.#nextOffset
+    const baseOffset = this.backlog.startOffset
     if (baseOffset < log.logStartOffset) return this.#gapFrom(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
     const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
@@ -179,15 +147,12 @@ export class TieredLeader {
   }
 
   get #isActiveSegmentDue(): boolean {
-    const { pendingAgeMs } = this
-    // The other half of the recovery point is for open transactions, the upload and retries.
-    if (pendingAgeMs >= this.#context.config().recoveryPointMs / 2) return true
+    const { isDue, ageMs } = this.backlog
+    if (isDue) return true
     // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
     const partition = this.#partition
     const { disks } = this.#replication
-    return (
-      pendingAgeMs >= fullDiskDelayMs && partition.replicas.some(id => disks.isFull(id, partition))
-    )
+    return ageMs >= fullDiskDelayMs && partition.replicas.some(id => disks.isFull(id, partition))
   }
 
   /**
@@ -195,8 +160,8 @@ export class TieredLeader {
    * the start of every follower's log, or a failover would leave a gap after it.
    */
   #highestFollowerStart(): Offset {
-    const { leading } = this.#partition
-    if (leading === null || hasRemoteRecords(this.#remote)) return 0
+    const { leading, remoteOrEmpty } = this.#partition
+    if (leading === null || hasRemoteRecords(remoteOrEmpty)) return 0
     let highest = 0
     for (const { brokerId, logStartOffset } of leading.progress) {
       if (logStartOffset < 0 && leading.isrState.isr.has(brokerId)) return Infinity

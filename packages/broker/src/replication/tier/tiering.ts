@@ -126,7 +126,7 @@ export class Tiering {
       pendingBytes: tail.bytes,
       lagBytes: tail.sealedBytes,
       lagSegments: tail.sealedSegments,
-      pendingAgeMs: this.#uploads.leaderOf(partition)?.pendingAgeMs ?? 0,
+      pendingAgeMs: this.#uploads.leaderOf(partition)?.backlog.ageMs ?? 0,
     }
   }
 

@@ -1,6 +1,6 @@
-import type { Offset } from '@trimaran/common'
+import type { Offset, Slots } from '@trimaran/common'
 import { expiredEndOffset, measureTail } from '@trimaran/log/tiering'
-import { emptyRemoteLog, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
+import { hasRemoteRecords } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isInTier } from '@trimaran/tiering/format/keys'
 import { readManifest, type SegmentEntry } from '@trimaran/tiering/format/manifest'
@@ -19,27 +19,24 @@ export class TotalRetention {
   readonly #context: TierContext
   readonly #partition: Partition
   readonly #leadership: Leadership
+  readonly #commits: Slots
   /** Two checks can expire the same records before the metadata shows the first result. */
   #reportedOffset: Offset = 0
   #retentionAtMs = 0
   /** What the last retention check found. While both still hold, a check reads no object. */
   #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
 
-  constructor(context: TierContext, partition: Partition, leadership: Leadership) {
+  constructor(context: TierContext, partition: Partition, leadership: Leadership, commits: Slots) {
     this.#context = context
     this.#partition = partition
     this.#leadership = leadership
-  }
-
-  get #remote(): RemoteLog {
-    const { remote, topicId, partition } = this.#partition
-    return remote ?? emptyRemoteLog(topicId, partition)
+    this.#commits = commits
   }
 
   #expiry(): Expiry {
     const { log, config } = this.#partition
     const { retentionMs = -1, retentionBytes = -1 } = config.tiering ?? {}
-    const remote = this.#remote
+    const remote = this.#partition.remoteOrEmpty
     const totalBytes = remote.sizeBytes + measureTail(log, remote.endOffset).bytesMin
     return {
       startOffset: remote.startOffset,
@@ -49,13 +46,13 @@ export class TotalRetention {
   }
 
   get #isInherited(): boolean {
-    const { manifestKey } = this.#remote
+    const { manifestKey } = this.#partition.remoteOrEmpty
     const { tier } = this.#context.image()
     return manifestKey !== null && tier !== null && !isInTier(manifestKey, tier.id)
   }
 
   get isRemoteCheckDue(): boolean {
-    const { manifestKey, startOffset, segmentCount } = this.#remote
+    const { manifestKey, startOffset, segmentCount } = this.#partition.remoteOrEmpty
     if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
       return false
     if (this.#checked?.startOffset !== startOffset || this.#isInherited) return true
@@ -69,7 +66,7 @@ export class TotalRetention {
    */
   async expireRemoteSegments(): Promise<boolean> {
     const { store, clock, config, monitor } = this.#context
-    const remote = this.#remote
+    const remote = this.#partition.remoteOrEmpty
     const { startOffset, manifestKey } = remote
     this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
     this.#checked = null
@@ -80,7 +77,8 @@ export class TotalRetention {
       const { tiering } = this.#partition.config
       const oldest = await findOldestRetained(store, manifest, this.#expiry())
       const isUnchanged =
-        this.#remote.sequence === remote.sequence && this.#partition.config.tiering === tiering
+        this.#partition.remoteOrEmpty.sequence === remote.sequence &&
+        this.#partition.config.tiering === tiering
       if (!this.#leadership.isCurrent() || !isUnchanged) return false
       const retainedFrom = oldest?.baseOffset ?? remote.endOffset
       const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
@@ -101,15 +99,18 @@ export class TotalRetention {
   async expireLocalSegments(): Promise<void> {
     const { log, config, highWatermark } = this.#partition
     if (config.tiering === undefined) return
-    const remote = this.#remote
+    const remote = this.#partition.remoteOrEmpty
     const isTierExpired =
       !hasRemoteRecords(remote) || remote.retentionTimestampMs < this.#expiry().cutoffWallMs
     const { retentionMs, retentionBytes } = config.tiering
     const limits = { retentionMs: isTierExpired ? retentionMs : -1, retentionBytes }
     const localEnd = await expiredEndOffset(log, highWatermark, limits)
     const offset = Math.max(localEnd ?? 0, isTierExpired ? remote.endOffset : 0)
-    const isUnchanged = this.#leadership.isCurrent() && this.#partition.config === config
-    if (isUnchanged && offset > this.#partition.logStartOffset) await this.#advanceTo(offset)
+    if (offset <= this.#partition.logStartOffset) return
+    await this.#commits.run(async () => {
+      const isUnchanged = this.#leadership.isCurrent() && this.#partition.config === config
+      if (isUnchanged && offset > this.#partition.logStartOffset) await this.#advanceTo(offset)
+    })
   }
 
   async #advanceTo(offset: Offset): Promise<void> {

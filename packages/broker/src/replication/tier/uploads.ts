@@ -1,13 +1,23 @@
+import { Slots } from '@trimaran/common'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
-import { TieredLeader } from './tiered-leader.ts'
+import { type LeaderServices, TieredLeader } from './tiered-leader.ts'
+import { UploadBacklog } from './upload-backlog.ts'
+
+/**
+ * A lower retention can expire records in thousands of partitions at once. Their commits must not
+ * fill the controller's queue, which elections and ISR changes also use.
+ */
+const retentionCommitsMax = 32
 
 /** Schedules the work of the tiered partitions that this broker leads, in round-robin order. */
 export class Uploads {
   readonly #replication: ReplicationContext
   readonly #context: TierContext
+  readonly #services: LeaderServices
   readonly #verifyOwnership: () => Promise<void>
+  readonly #backlogs = new Map<Partition, UploadBacklog>()
   readonly #leaders = new Map<Partition, TieredLeader>()
   readonly #queued = new Set<TieredLeader>()
   readonly #running = new Set<TieredLeader>()
@@ -19,6 +29,7 @@ export class Uploads {
   ) {
     this.#replication = replication
     this.#context = context
+    this.#services = { replication, context, retentionCommits: new Slots(retentionCommitsMax) }
     this.#verifyOwnership = verifyOwnership
   }
 
@@ -29,29 +40,40 @@ export class Uploads {
     if (known !== undefined) this.#forget(partition)
     const { leading, log } = partition
     if (leading === null || partition.config.tiering === undefined) return null
-    const leader: TieredLeader = new TieredLeader(this.#replication, this.#context, partition, {
+    const leadership = {
       log,
       leaderEpoch: leading.leaderEpoch,
-      isCurrent: () =>
+      isCurrent: (): boolean =>
         this.#leaders.get(partition) === leader &&
         partition.leading === leading &&
         partition.config.tiering !== undefined,
       verifyOwnership: this.#verifyOwnership,
-    })
+    }
+    const backlog = this.#backlogOf(partition)
+    const leader = new TieredLeader(this.#services, partition, leadership, backlog)
     this.#leaders.set(partition, leader)
     return leader
+  }
+
+  #backlogOf(partition: Partition): UploadBacklog {
+    const backlog = this.#backlogs.get(partition) ?? new UploadBacklog(this.#context, partition)
+    this.#backlogs.set(partition, backlog)
+    return backlog
   }
 
   forgetResigned(): void {
     for (const [partition, { leadership }] of this.#leaders)
       if (!leadership.isCurrent()) this.#forget(partition)
+    for (const partition of this.#backlogs.keys())
+      if (partition.log.isClosed || partition.config.tiering === undefined)
+        this.#backlogs.delete(partition)
   }
 
   /** Starts or queues the partition's work, if it has any. */
   check(partition: Partition): void {
+    if (partition.config.tiering !== undefined) this.#backlogOf(partition).trackAppends()
     const leader = this.leaderOf(partition)
     if (leader === null) return
-    leader.trackAppends()
     // Its reads would hang, and occupy the upload slots of the healthy log directories.
     if (this.#replication.stalledDirs?.isHung(partition.log) === true) return
     if (!this.#running.has(leader)) this.#enqueue(leader)
