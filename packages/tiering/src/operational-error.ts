@@ -5,3 +5,8 @@ import { TierError } from './monitor.ts'
 /** True for failures that a retry may overcome. Any other error is a bug, and must propagate. */
 export const isOperational = (error: unknown): boolean =>
   error instanceof ObjectStoreError || error instanceof TierError || error instanceof ClusterError
+
+/** True for failures of the object store that end without action by an operator. */
+export const isTransient = (error: unknown): boolean =>
+  error instanceof ObjectStoreError &&
+  ['unavailable', 'timeout', 'throttled'].includes(error.reason)

@@ -9,6 +9,7 @@ import { partitionOf, type RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
+import { isTransient } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { requireAccepted, sender } from '../ownership/tier-updates.ts'
@@ -35,10 +36,6 @@ interface Progress {
 }
 
 type Task = () => Promise<void>
-
-const isTransient = (error: unknown): boolean =>
-  error instanceof ObjectStoreError &&
-  ['unavailable', 'timeout', 'throttled'].includes(error.reason)
 
 export class Sweeper {
   readonly #context: TierContext

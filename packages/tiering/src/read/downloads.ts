@@ -12,10 +12,6 @@ const pendingDownloadsMax = 1024
 const problemBytes = 1024
 const allProblemsBytesMax = 1024 * problemBytes
 
-/** True if a retry may succeed without action by an operator. */
-export const isTransient = ({ reason }: ObjectStoreError): boolean =>
-  reason === 'unavailable' || reason === 'timeout' || reason === 'throttled'
-
 const isAboutObject = ({ reason }: ObjectStoreError): boolean =>
   reason === 'missing' || reason === 'corrupt'
 
