@@ -72,7 +72,8 @@ export function beginRestore(
 
 export function restoreMetadata(cluster: Cluster, request: RestoreRequest): Result {
   const { tier } = cluster.image
-  if (tier?.id !== request.tierId || tier.state !== 'restoring')
+  // An adoption uses this request to add lost partitions.
+  if (tier?.id !== request.tierId || tier.state === 'active')
     return failure('INVALID_UPDATE_VERSION', `Tier ${request.tierId} is not being restored.`)
   if (findDuplicates(request.topics.flatMap(({ name, topicId }) => [name, `/${topicId}`])).size > 0)
     return failure('INVALID_REQUEST', 'Duplicate topic.')

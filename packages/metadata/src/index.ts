@@ -58,4 +58,5 @@ export {
 } from './configs/dynamic-security.ts'
 export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'
+export * from './recovery-margins.ts'
 export * from './tier-types.ts'

@@ -1,10 +1,10 @@
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
-import { newTier } from '@trimaran/metadata'
+import { epochMargin, newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { findNewestManifest } from '../src/format/discovery.ts'
 import { chunkKey } from '../src/format/keys.ts'
 import { readManifest } from '../src/format/manifest.ts'
-import { forkTier } from '../src/ownership/takeover.ts'
+import { forkTier, takeOverTiers } from '../src/ownership/takeover.ts'
 import { changeTier } from '../src/ownership/tier-updates.ts'
 import {
   intervalMs,
@@ -46,6 +46,32 @@ describe('adoption', () => {
     stale.interceptStore(passThrough)
     await world.run(2 * twoRoundsMs)
     expect(world.keys()).toEqual(keys)
+  })
+
+  test('adds the partitions that the metadata predate, and a takeover keeps them', async () => {
+    const { world, cluster, stale } = await withStaleCopy()
+    const grow = (target, count) =>
+      target.metadata.ask('createPartitions', {
+        validateOnly: false,
+        topics: [{ name: 'orders', count, assignments: null }],
+      })
+    await grow(cluster, 30)
+    const uploaded = [2, 9, ...Array.from({ length: 18 }, (_, at) => 10 + at)]
+    for (const partition of uploaded) await cluster.upload({ partition })
+    await recover(cluster, stale)
+    expect(stale.metadata.image.topicsByName.get('orders').partitions).toHaveLength(28)
+    expect(stale.warnings).toContainEqual(expect.stringContaining('"partitionCount":28'))
+    for (const partition of uploaded) {
+      expect(stale.log('orders', partition)).toEqual(cluster.log('orders', partition))
+      const { replicas, leaderEpoch } = stale.metadata.partition('orders', partition)
+      expect(replicas).toHaveLength(3)
+      expect(leaderEpoch).toBeGreaterThanOrEqual(epochMargin)
+    }
+    await grow(stale, 30)
+    const takeover = takeOverTiers(stale.context, stale.tier.id)
+    await world.run(2 * twoRoundsMs)
+    await takeover
+    expect(world.keys()).toEqual(await cluster.liveKeys())
   })
 
   test('waits for the right bucket, and survives a second recovery meanwhile', async () => {

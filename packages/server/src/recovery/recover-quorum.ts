@@ -4,10 +4,12 @@ import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common
 import {
   Delta,
   encodeRecords,
+  epochMargin,
   type Image,
   MetadataLoader,
   type MetadataRecord,
   newTier,
+  producerIdMargin,
   snapshotRecords,
 } from '@trimaran/metadata'
 import {
@@ -22,15 +24,6 @@ import {
   type VoterSet,
 } from '@trimaran/raft'
 import type { StoredPartition } from '@trimaran/storage/quorum-store/survivor-files'
-
-/**
- * The lost voters may have started epochs that the survivor never saw, and other nodes may still
- * act in them. All epochs therefore jump by this margin, which equals hours of continuous
- * elections.
- */
-const epochMargin = 10_000
-/** The equivalent margin for producer IDs, which brokers get in blocks of 1,000. */
-const producerIdMargin = 10_000_000
 
 /**
  * The content of a surviving metadata log. All its entries are treated as committed, because they

@@ -18,6 +18,14 @@ export async function* listDirectories(store: ObjectStore, prefix: string): Asyn
     if (key.endsWith('/')) yield key.slice(prefix.length, -1)
 }
 
+/** Returns the partitions that have a directory below a topic's prefix. */
+export async function listPartitionNumbers(store: ObjectStore, prefix: string): Promise<number[]> {
+  const numbers: number[] = []
+  for await (const name of listDirectories(store, prefix))
+    if (/^\d{1,6}$/.test(name)) numbers.push(Number(name))
+  return numbers
+}
+
 /** Returns the last of the tiers that has any object. A tier has none until it is active. */
 export async function findLastWrittenTier(
   store: ObjectStore,

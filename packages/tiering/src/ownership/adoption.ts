@@ -3,7 +3,7 @@
  * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can
  * repeat it after a failure.
  */
-import { partitionKey } from '@trimaran/common'
+import { partitionKey, Slots } from '@trimaran/common'
 import {
   effectiveTopicConfig,
   emptyRemoteLog,
@@ -13,9 +13,10 @@ import {
   type TopicImage,
 } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { findNewestManifest, listDirectories } from '../format/discovery.ts'
+import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { findLineage, warnAboutSuccessors } from './lineage.ts'
+import { addLostPartitions } from './lost-partitions.ts'
 import { changeTier, requireAccepted, sender } from './tier-updates.ts'
 
 /** Partitions are offline meanwhile. At 50 ms per request, 10,000 of them take about a minute. */
@@ -56,14 +57,21 @@ export async function adopt(context: TierContext, tier: Tier): Promise<void> {
   context.logEvent('info', 'adopted the tiered data', { tier: tier.id, inheritedTier: sourceId })
 }
 
+/** Includes the partitions that only the bucket has, in ascending order within each topic. */
 async function listPartitions(context: TierContext, sourceId: string): Promise<Partition[]> {
   const { topicsById, remoteLogs } = context.image()
   const topicIds = new Set(Array.from(remoteLogs.values(), log => log.topicId))
   for await (const topicId of listDirectories(context.store, topicsPrefix(sourceId)))
     if (topicsById.has(topicId)) topicIds.add(topicId)
-  return [...topicsById.values()]
-    .filter(topic => topicIds.has(topic.id))
-    .flatMap(topic => topic.partitions.map(({ partition }) => ({ topic, partition })))
+  const slots = new Slots(partitionsPerBatch)
+  const partitionsOf = async (topic: TopicImage): Promise<Partition[]> => {
+    const prefix = `${topicsPrefix(sourceId)}${topic.id}/`
+    const stored = await slots.run(() => listPartitionNumbers(context.store, prefix))
+    const numbers = [...new Set([...topic.partitions.keys(), ...stored])]
+    return numbers.toSorted((a, b) => a - b).map(partition => ({ topic, partition }))
+  }
+  const topics = [...topicsById.values()].filter(topic => topicIds.has(topic.id))
+  return (await Promise.all(topics.map(partitionsOf))).flat()
 }
 
 async function findNewerLog(
@@ -87,11 +95,13 @@ async function findNewerLog(
 
 async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Promise<void> {
   if (logs.length === 0) return
-  // The config goes first, because a repeated adoption skips the logs that are already adopted.
-  for (const topicId of new Set(logs.map(log => log.topicId))) {
+  // The config goes first. A repeated adoption skips the logs that are already adopted, and an
+  // added partition would serve at once unless it is tiered.
+  for (const [topicId, logsOfTopic] of Map.groupBy(logs, log => log.topicId)) {
     const name = context.image().topicsById.get(topicId)?.name
     if (name !== undefined && !isTieredTopic(context.image(), name))
       await enableTiering(context, name)
+    await addLostPartitions(context, tier.id, topicId, logsOfTopic)
   }
   const request = { ...sender(context), tierId: tier.id, logs }
   requireAccepted(await context.controller.request('adoptRemoteLogs', request), 'adopt remote logs')

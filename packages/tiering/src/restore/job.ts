@@ -1,7 +1,13 @@
 /** Fits a plan to the cluster that will execute it. */
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RestoreReport } from '@trimaran/common/restore-report'
-import { configKey, type Image, isBrokerActive, isCordoned } from '@trimaran/metadata'
+import {
+  configKey,
+  type Image,
+  isBrokerActive,
+  isCordoned,
+  producerIdMargin,
+} from '@trimaran/metadata'
 import {
   type MetadataBackup,
   restorePrefix,
@@ -12,9 +18,6 @@ import type { TierContext } from '../context.ts'
 import { readJson } from '../format/document.ts'
 import type { PlannedTopic } from './plan-topics.ts'
 import type { RestorePlan } from './plan.ts'
-
-/** Exceeds the IDs allocated after the metadata backup. `quorum recover` uses the same margin. */
-const producerIdMargin = 10_000_000
 
 export interface JobOptions {
   readonly replicationFactorMax: number | null

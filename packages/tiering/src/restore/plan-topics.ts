@@ -5,6 +5,7 @@ import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-
 import {
   configKey,
   deletableOffset,
+  epochMargin,
   type Image,
   isTieredTopic,
   type PartitionImage,
@@ -21,15 +22,12 @@ import {
   topicBackupsPrefix,
   transactionsTopic,
 } from '../backup/format.ts'
-import { collect } from '../backup/steps.ts'
-import { findNewestManifest, listDirectories } from '../format/discovery.ts'
+import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readManifest } from '../format/manifest.ts'
 import { RestoreError, type Source } from './source.ts'
 
-/** Clients remember epochs that the bucket never saw. `quorum recover` uses the same margin. */
-const epochMargin = 10_000
 /** With two requests of 50 ms per partition, 10,000 partitions take about a minute. */
 const concurrentLookupsMax = 16
 
@@ -205,8 +203,7 @@ class TopicPlanner {
   }
 
   async #listPartitions(prefix: string): Promise<number[]> {
-    const names = await this.#lookUp(() => collect(listDirectories(this.#search.store, prefix)))
-    return (names ?? []).filter(name => /^\d{1,6}$/.test(name)).map(Number)
+    return (await this.#lookUp(() => listPartitionNumbers(this.#search.store, prefix))) ?? []
   }
 
   async #findRemoteLogs(id: TopicId): Promise<Found[]> {

@@ -1,0 +1,46 @@
+/** Adds the partitions that were created after the metadata that `quorum recover` started from. */
+import type { TopicId } from '@trimaran/common'
+import { encodeRecords, epochMargin, isCordoned, type RemoteLog } from '@trimaran/metadata'
+import type { TierContext } from '../context.ts'
+import { requireAccepted, sender } from './tier-updates.ts'
+
+/**
+ * Extends a topic so that it has a partition for each of the logs. Otherwise an operator would add
+ * them again as empty ones, and a takeover would then delete their records.
+ */
+export async function addLostPartitions(
+  context: TierContext,
+  tierId: string,
+  topicId: TopicId,
+  logs: readonly RemoteLog[],
+): Promise<void> {
+  const image = context.image()
+  const topic = image.topicsById.get(topicId)
+  const partitionCount = Math.max(...logs.map(({ partition }) => partition + 1))
+  const [model] = topic?.partitions ?? []
+  if (topic === undefined || model === undefined || partitionCount <= topic.partitions.length)
+    return
+  const brokerCount = [...image.brokers.keys()].filter(id => !isCordoned(image, id)).length
+  const replicaCount = model.replicas.length - model.removingReplicas.length
+  const extended = {
+    topicId,
+    name: topic.name,
+    partitionCount,
+    replicationFactor: Math.max(1, Math.min(replicaCount, brokerCount)),
+    leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + epochMargin,
+    configs: [],
+  }
+  const request = { ...sender(context), tierId, records: encodeRecords([]), topics: [extended] }
+  requireAccepted(
+    await context.controller.request('restoreMetadata', request),
+    `add partitions to topic ${topic.name}`,
+  )
+  context.logEvent(
+    'warn',
+    'added partitions found in the object store; check the partition count',
+    {
+      topic: topic.name,
+      partitionCount,
+    },
+  )
+}
