@@ -65,10 +65,9 @@ export async function changeTiering(
   topics: readonly string[],
 ): Promise<void> {
   const { random, shared } = client
-  for (;;) {
+  for (let topic = topics[0] ?? ''; ; topic = random.pick(topics)) {
     await client.sleep(random.between(300, 2_500))
     if (shared.isDraining) return
-    const topic = random.pick(topics)
     await admin.setConfig(client, topic, ...random.pick([disabled, disabled, readOnly]))
     await client.sleep(random.pick([0, 50, 800]))
     if (shared.isDraining) return

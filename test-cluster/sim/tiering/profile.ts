@@ -52,18 +52,22 @@ const drawProperties = (random: Prng): Configs =>
     ...(random.chance(1, 6) && { 'remote.log.manager.fetch.max.bytes.per.second': 200_000 }),
   })
 
-/** Adds a faulty object store, and tiers the first topic and half of the others. */
+/**
+ * Adds a faulty object store, and tiers the first topic and half of the others. If an administrator
+ * will tier the first topic, it may start compacted instead, which leaves gaps in its log.
+ */
 export function withTiering(swarm: Swarm, random: Prng): Swarm {
   const tiering = {
     delayMaxUs: random.pick([1_000, 5_000, 20_000]),
     failureOneIn: swarm.faults.length === 0 ? 0 : random.pick([0, 100, 30]),
     keysPerPage: random.pick([5, 1_000]),
-    changesConfigs: random.chance(1, 3),
+    changesConfigs: random.chance(swarm.compaction === null ? 1 : 2, 3),
     checksOutage: random.chance(1, 4),
     restores: random.chance(1, 3) && swarm.operators === null && swarm.logDirs === undefined,
   }
+  const startsCompacted = swarm.compaction !== null && tiering.changesConfigs && random.chance(2, 3)
   const topics = swarm.topics.map((topic, at) => {
-    if (at > 0 && random.chance(1, 2)) return topic
+    if (at === 0 ? startsCompacted : random.chance(1, 2)) return topic
     const added = drawTieredConfigs(random)
     const kept = topic.configs.filter(({ name }) => added.every(config => config.name !== name))
     return { ...topic, configs: [...kept, ...added] }
