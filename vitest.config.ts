@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os'
 import { defineConfig } from 'vitest/config'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /**
  * The tiers with a time budget let Node load the sources, which saves a quarter of the CPU time.
@@ -7,6 +8,16 @@ import { defineConfig } from 'vitest/config'
  */
 const hasTimeBudget = ['test', 'ci'].includes(process.env['TRIMARAN_TIER'] ?? '')
 const nativeSources = hasTimeBudget ? [/\/packages\/(?!web\/)[^/]+\/src\//] : []
+
+/** These take minutes. Started late, they would leave the other workers idle. */
+const longFiles = /\/(install\/package|upgrade\/rolling-upgrade)\.test\.ts$/
+
+class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (longFiles.test(moduleId) ? 0 : 1)
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b))
+  }
+}
 
 export default defineConfig({
   test: {
@@ -26,6 +37,7 @@ export default defineConfig({
       NODE_COMPILE_CACHE: `${tmpdir()}/node-compile-cache`,
     },
     server: { deps: { external: nativeSources } },
+    sequence: { sequencer: LongFilesFirst },
     testTimeout: 30_000,
     hookTimeout: 60_000,
     // Most integration tests are slow, and listing them would push the results off the screen.

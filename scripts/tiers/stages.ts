@@ -276,19 +276,13 @@ export const stages: readonly Stage[] = [
     files: [everyFault],
     usesBuiltPackage: true,
   },
-  // The installation tests keep one core busy for minutes, so other tests share their stage.
+  // The installation test and the rolling upgrades each occupy one worker for minutes.
   {
     tier: 'ci',
     name: 'install',
-    about: 'installation methods, earlier releases, the Compose file and the Helm chart',
-    files: [install, compose, 'test-cluster/kubernetes/chart'],
-    usesBuiltPackage: true,
-  },
-  {
-    tier: 'ci',
-    name: 'upgrade',
-    about: 'rolling upgrades under load, and data stored by earlier releases',
-    files: ['test-cluster/upgrade/*'],
+    alias: 'upgrade',
+    about: 'installation methods, upgrades from earlier releases, the Compose file and the chart',
+    files: [install, compose, 'test-cluster/kubernetes/chart', 'test-cluster/upgrade/*'],
     usesBuiltPackage: true,
   },
   {
