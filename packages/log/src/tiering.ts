@@ -89,14 +89,17 @@ export async function readForUpload(
   })
 }
 
-/** True if there are batches, and each starts at the offset after its predecessor. */
+/**
+ * True if each batch starts at the offset after its predecessor. A single batch proves nothing,
+ * because it may be an earlier one whose base offset is wrong.
+ */
 function isContiguous(batches: Uint8Array, from: Offset): boolean {
   let nextOffset = from
   for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
     if (batchBaseOffset(batches, at) !== nextOffset) return false
     nextOffset = readBatchHeader(batches, at).lastOffset + 1
   }
-  return batches.length > 0
+  return batches.length > 0 && batches.length > batchSizeBytes(batches, 0)
 }
 
 /**

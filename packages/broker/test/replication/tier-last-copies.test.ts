@@ -101,6 +101,16 @@ test('an election does not commit an open transaction that starts in a gap', asy
   expect(tiered.remote).toMatchObject({ endOffset: 6, abortedProducerIds: [7] })
 })
 
+/** Makes the disk return a wrong base offset for one batch of the leader's first segment. */
+function corruptBaseOffset(tiered, offset, wrongOffset) {
+  const { segments, tail } = tiered.leader.log.fileState
+  const { file } = segments.first
+  const bytes = Buffer.from(file.read(0, file.sizeBytes))
+  bytes.writeBigInt64BE(BigInt(wrongOffset), offset * 170)
+  file.readAsync = async (at, length) => bytes.subarray(at, at + length)
+  tail.clear()
+}
+
 const wrongOffsets = [1, 2, 5].flatMap(chunkBatches =>
   [1, 2, 4].flatMap(offset => [-2, -1, 1, 2, 2 ** 20].map(error => [offset, error, chunkBatches])),
 )
@@ -108,23 +118,28 @@ const wrongOffsets = [1, 2, 5].flatMap(chunkBatches =>
 test.each(wrongOffsets)(
   'base offset %i is not uploaded if off by %i, with %i batches per chunk',
   async (offset, error, chunkBatches) => {
-    await using tiered = await tieredPartition({
-      replicas: [1],
-      properties: { 'remote.log.chunk.bytes': String(170 * chunkBatches) },
-    })
+    const properties = { 'remote.log.chunk.bytes': String(170 * chunkBatches) }
+    await using tiered = await tieredPartition({ replicas: [1], properties })
     tiered.intercept = unavailable
     await tiered.fill(1)
-    const { segments, tail } = tiered.leader.log.fileState
-    const { file } = segments.first
-    const bytes = Buffer.from(file.read(0, file.sizeBytes))
-    bytes.writeBigInt64BE(BigInt(offset + error), offset * 170)
-    file.readAsync = async (at, length) => bytes.subarray(at, at + length)
-    tail.clear()
+    corruptBaseOffset(tiered, offset, offset + error)
     await endOutage(tiered)
     expect(tiered.remote).toBeUndefined()
     expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
   },
 )
+
+test('a batch whose wrong base offset is the start of the upload is not uploaded', async () => {
+  const configs = { 'remote.storage.enable': 'false' }
+  const properties = { 'remote.log.chunk.bytes': '170' }
+  await using tiered = await tieredPartition({ replicas: [1], configs, properties })
+  await tiered.fill(1)
+  await tiered.deleteRecords(3)
+  corruptBaseOffset(tiered, 1, 3)
+  await tiered.configure({ 'remote.storage.enable': 'true' })
+  expect(tiered.remote?.manifestKey ?? null).toBeNull()
+  expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
+})
 
 test('local retention waits for adoption, which may find that the objects are gone', async () => {
   await using tiered = await tieredPartition({ configs: { 'local.retention.bytes': '-1' } })
