@@ -163,17 +163,29 @@ describe('uploads', () => {
     expect(tiered.remote.endOffset).toBe(1)
   })
 
-  test('a new leader uploads at once what it copied while it was out of sync', async () => {
+  test('a new leader uploads at once what it copied just before it joined the ISR', async () => {
     await using tiered = await tieredPartition()
     tiered.cluster.unreachable.add(2)
     await tiered.change({ isr: [1, 3] })
     await tiered.append()
-    const { overrides } = tiered.cluster.controller
-    overrides.alterPartition = () => new Promise(() => {})
     tiered.cluster.unreachable.clear()
     await tiered.run(4000)
-    await tiered.change({ leader: 2, isr: [1, 2, 3] })
+    expect(tiered.image.isr).toContain(2)
+    await tiered.change({ leader: 2 })
     expect(tiered.remote.endOffset).toBe(1)
+  })
+
+  test('a follower that leaves the ISR during an outage still knows the age of its records', async () => {
+    const properties = { 'remote.log.recovery.point.ms': '4000' }
+    await using tiered = await tieredPartition({ properties })
+    tiered.intercept = unavailable
+    await tiered.append()
+    await tiered.run(20_000)
+    tiered.cluster.unreachable.add(2)
+    await tiered.change({ isr: [1, 3] })
+    tiered.cluster.unreachable.clear()
+    await tiered.change({ leader: 2, isr: [1, 2, 3] })
+    expect(tiered.manager.tier.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(23_000)
   })
 
   test('the copy quota limits uploads, and can be raised while they wait', async () => {
@@ -270,6 +282,17 @@ describe('total retention', () => {
     await tiered.run()
     const starts = upTo(100).map(at => tiered.manager.partition(topicId, at).logStartOffset)
     expect(starts).toEqual(Array(100).fill(1))
+  })
+
+  test('local retention continues while a commit of the start offset is outstanding', async () => {
+    const configs = { 'retention.ms': '-1', 'local.retention.bytes': '-1' }
+    await using tiered = await tieredPartition({ replicas: [1], configs })
+    await tiered.fill(2, { timestampMs: 1 })
+    tiered.cluster.controller.overrides.advanceRemoteStart = () => new Promise(() => {})
+    await tiered.configure({ 'retention.ms': '600000', 'local.retention.ms': '-1' })
+    expect(tiered.localStarts).toEqual([0])
+    await tiered.configure({ 'local.retention.bytes': '0' })
+    expect(tiered.localStarts).toEqual([10])
   })
 
   test('the start offset is committed first, and survives a failover (KAFKA-15352)', async () => {

@@ -270,7 +270,8 @@ export class Tiering {
     if (this.context.image().tier?.state !== 'active') return
     this.#retaining.add(partition)
     try {
-      await applyLocalRetention(partition)
+      // Local retention must not wait for the controller, which total retention needs.
+      await applyLocalRetention(partition).finally(() => this.#retaining.delete(partition))
       if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {
       if (!isOperational(err)) throw err
@@ -279,8 +280,6 @@ export class Tiering {
       if (!isUsable() || nowMs - this.#warnedMs < warningIntervalMs) return
       this.#warnedMs = nowMs
       this.context.logEvent('warn', 'retention failed and will be retried', fields)
-    } finally {
-      this.#retaining.delete(partition)
     }
   }
 }

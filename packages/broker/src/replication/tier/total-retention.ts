@@ -23,6 +23,7 @@ export class TotalRetention {
   /** Two checks can expire the same records before the metadata shows the first result. */
   #reportedOffset: Offset = 0
   #retentionAtMs = 0
+  #isExpiringLocally = false
   /** What the last retention check found. While both still hold, a check reads no object. */
   #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
 
@@ -97,6 +98,12 @@ export class TotalRetention {
    * records do not fill the disk during an outage.
    */
   async expireLocalSegments(): Promise<void> {
+    if (this.#isExpiringLocally) return
+    this.#isExpiringLocally = true
+    await this.#expireLocalSegments().finally(() => (this.#isExpiringLocally = false))
+  }
+
+  async #expireLocalSegments(): Promise<void> {
     const { log, config, highWatermark } = this.#partition
     if (config.tiering === undefined) return
     const remote = this.#partition.remoteOrEmpty

@@ -12,12 +12,15 @@ export class UploadBacklog {
   readonly #context: TierContext
   readonly #partition: Partition
   /** Log end offsets that are not uploaded yet, with the time at which each was first seen. */
-  #arrivals: { readonly sinceMs: number; endOffset: Offset }[] = []
+  readonly #arrivals: { readonly sinceMs: number; endOffset: Offset }[] = []
+  #wasInSync: boolean
 
   constructor(context: TierContext, partition: Partition) {
     this.#context = context
     this.#partition = partition
-    this.#markDue(partition.leading?.epochStartOffset ?? partition.logEndOffset)
+    this.#wasInSync = this.#isInSync
+    // The age of the existing records is unknown, so they are due at once.
+    this.#track(partition.leading?.epochStartOffset ?? partition.logEndOffset, this.#dueAgeMs)
   }
 
   /** The first offset that is neither uploaded nor deleted. */
@@ -43,25 +46,33 @@ export class UploadBacklog {
     return this.ageMs >= this.#dueAgeMs
   }
 
-  trackAppends(): void {
-    const { clock, config, brokerId } = this.#context
-    const { logEndOffset, leading, image } = this.#partition
-    const isTruncated = logEndOffset < (this.#arrivals.at(-1)?.endOffset ?? 0)
-    if (isTruncated || (leading === null && !image.isr.includes(brokerId)))
-      return this.#markDue(logEndOffset)
-    const { startOffset } = this
-    while ((this.#arrivals[0]?.endOffset ?? Infinity) <= startOffset) this.#arrivals.shift()
-    const last = this.#arrivals.at(-1)
-    if (logEndOffset <= (last?.endOffset ?? startOffset)) return
-    // The spacing grows with the backlog's age, so the list stays short during a long outage.
-    const spacingMs = Math.max(config().recoveryPointMs, this.ageMs) / 16
-    if (last !== undefined && clock.monotonicMs() - last.sinceMs < spacingMs)
-      last.endOffset = logEndOffset
-    else this.#arrivals.push({ sinceMs: clock.monotonicMs(), endOffset: logEndOffset })
+  get #isInSync(): boolean {
+    const { leading, image } = this.#partition
+    return leading !== null || image.isr.includes(this.#context.brokerId)
   }
 
-  /** Records of unknown age may have waited already, so they are due at once. */
-  #markDue(endOffset: Offset): void {
-    this.#arrivals = [{ sinceMs: this.#context.clock.monotonicMs() - this.#dueAgeMs, endOffset }]
+  /** Records that the replica copied while it was out of sync may be old, so they are due. */
+  trackAppends(): void {
+    const areNew = this.#wasInSync && this.#isInSync
+    this.#wasInSync = this.#isInSync
+    this.#track(this.#partition.logEndOffset, areNew ? 0 : this.#dueAgeMs)
+  }
+
+  /** Records that the log ends at `endOffset`, and that all its records have at least this age. */
+  #track(endOffset: Offset, ageMinMs: number): void {
+    const { clock, config } = this.#context
+    const { startOffset } = this
+    const sinceMs = clock.monotonicMs() - ageMinMs
+    const arrivals = this.#arrivals
+    while ((arrivals[0]?.endOffset ?? Infinity) <= startOffset) arrivals.shift()
+    while ((arrivals.at(-1)?.sinceMs ?? -Infinity) > sinceMs) arrivals.pop()
+    // A follower may have truncated its log.
+    for (const each of arrivals) each.endOffset = Math.min(each.endOffset, endOffset)
+    const last = arrivals.at(-1)
+    if (endOffset <= (last?.endOffset ?? startOffset)) return
+    // The spacing grows with the backlog's age, so the list stays short during a long outage.
+    const spacingMs = Math.max(config().recoveryPointMs, this.ageMs) / 16
+    if (last !== undefined && sinceMs - last.sinceMs < spacingMs) last.endOffset = endOffset
+    else arrivals.push({ sinceMs, endOffset })
   }
 }
