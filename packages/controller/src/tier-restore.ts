@@ -1,4 +1,7 @@
-/** The controller's part of `trimaran restore`. Every broker sends the same requests. */
+/**
+ * The controller's part of `trimaran restore`. Every broker sends the same requests. An adoption
+ * uses `restoreMetadata` too, but only to add partitions.
+ */
 import { ClusterError } from '@trimaran/common'
 import {
   type CallOutcome,
@@ -72,15 +75,22 @@ export function beginRestore(
 
 export function restoreMetadata(cluster: Cluster, request: RestoreRequest): Result {
   const { tier } = cluster.image
-  // An adoption uses this request to add lost partitions.
   if (tier?.id !== request.tierId || tier.state === 'active')
-    return failure('INVALID_UPDATE_VERSION', `Tier ${request.tierId} is not being restored.`)
+    return failure(
+      'INVALID_UPDATE_VERSION',
+      `Tier ${request.tierId} is not being restored or adopted.`,
+    )
   if (findDuplicates(request.topics.flatMap(({ name, topicId }) => [name, `/${topicId}`])).size > 0)
     return failure('INVALID_REQUEST', 'Duplicate topic.')
+  const isRestore = tier.state === 'restoring'
+  // Clients can delete topics during an adoption, and those must stay deleted.
+  const topics = request.topics.filter(
+    ({ topicId }) => isRestore || cluster.image.topicsById.has(topicId),
+  )
   const records: MetadataRecord[] = []
   for (const result of [
-    missingRecords(cluster, request.records),
-    ...request.topics.map(topic => topicRecords(cluster, topic)),
+    isRestore ? missingRecords(cluster, request.records) : [],
+    ...topics.map(topic => topicRecords(cluster, topic)),
   ]) {
     if (!Array.isArray(result)) return result
     records.push(...result)

@@ -1,9 +1,11 @@
 import { type BrokerId, type TopicId, randomUuid, zeroUuid } from '@trimaran/common'
-import type {
-  ControllerRequests,
-  MetadataRecord,
-  CallOutcome,
-  TopicImage,
+import {
+  type CallOutcome,
+  type ControllerRequests,
+  epochMargin,
+  type Image,
+  type MetadataRecord,
+  type TopicImage,
 } from '@trimaran/metadata'
 import {
   type Cluster,
@@ -228,6 +230,15 @@ function planNewPartitions(
   return planOnBrokers(cluster, { partitionCount: additional, replicationFactor, existing })
 }
 
+/**
+ * During an adoption, an added partition may turn out to have uploads from before `quorum recover`.
+ * It must start above their epochs, as the recovered partitions do.
+ */
+const firstLeaderEpoch = ({ tier }: Image, { partitions }: TopicImage): number =>
+  tier?.state === 'adopting'
+    ? partitions.reduce((highest, each) => Math.max(highest, each.leaderEpoch), epochMargin)
+    : 0
+
 export function createPartitions(
   cluster: Cluster,
   { topics, validateOnly }: CreatePartitions['request'],
@@ -251,9 +262,13 @@ export function createPartitions(
       const quotaOutcome = isFailure(planned) ? planned : chargeQuota(assignments.length)
       outcomes.set(name, quotaOutcome)
       if (isFailure(quotaOutcome)) continue
+      const leaderEpoch = firstLeaderEpoch(cluster.image, topic)
       for (const [at, replicas] of assignments.entries()) {
         const number = topic.partitions.length + at
-        records.push(newPartitionRecord(cluster.image, topic.id, number, replicas))
+        records.push({
+          ...newPartitionRecord(cluster.image, topic.id, number, replicas),
+          leaderEpoch,
+        })
       }
     }
   }

@@ -5,6 +5,7 @@ import {
   deltaBetween,
   effectiveTopicConfig,
   emptyRemoteLog,
+  encodeRecords,
   encodeSnapshot,
   newTier,
   remoteEpochsMax,
@@ -332,6 +333,31 @@ test('adoption starts a new leader epoch, so that the leader reconciles its log'
   await adopt(log(1), log(2))
   await adopt(log(2))
   expect(partition()).toMatchObject({ leader, leaderEpoch: leaderEpoch + 1 })
+})
+
+test.each([
+  ['active', 0],
+  ['adopting', 10_000],
+])('a partition that is added while the tier is %s starts in epoch %i', async (state, epoch) => {
+  const { cluster, log, update } = await withTieredTopic()
+  await update({ state })
+  const { name, partitions } = cluster.image.topicsById.get(log(1).topicId)
+  const topics = [{ name, count: partitions.length + 1, assignments: null }]
+  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  expect(cluster.image.topicsByName.get(name).partitions.at(-1).leaderEpoch).toBe(epoch)
+})
+
+test('an adoption does not bring back a deleted topic when it adds partitions', async () => {
+  const { cluster, log, update } = await withTieredTopic()
+  await update({ state: 'adopting' })
+  const { id: topicId, name } = cluster.image.topicsById.get(log(1).topicId)
+  await cluster.ask('deleteTopics', { topics: [{ name, topicId: null }] })
+  const topics = [
+    { topicId, name, partitionCount: 2, replicationFactor: 1, leaderEpoch: 0, configs: [] },
+  ]
+  const request = { tierId: cluster.image.tier.id, records: encodeRecords([]), topics }
+  expect(await call(cluster, 'restoreMetadata', request)).toBe('NONE')
+  expect(cluster.image.topicsByName.has(name)).toBe(false)
 })
 
 describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {

@@ -56,6 +56,8 @@ describe('adoption', () => {
         topics: [{ name: 'orders', count, assignments: null }],
       })
     await grow(cluster, 30)
+    cluster.metadata.kill(1)
+    await cluster.metadata.start(1)
     const uploaded = [2, 9, ...Array.from({ length: 18 }, (_, at) => 10 + at)]
     for (const partition of uploaded) await cluster.upload({ partition })
     await recover(cluster, stale)
@@ -64,8 +66,9 @@ describe('adoption', () => {
     for (const partition of uploaded) {
       expect(stale.log('orders', partition)).toEqual(cluster.log('orders', partition))
       const { replicas, leaderEpoch } = stale.metadata.partition('orders', partition)
+      const lastEpoch = cluster.log('orders', partition).epochs.at(-1).epoch
       expect(replicas).toHaveLength(3)
-      expect(leaderEpoch).toBeGreaterThanOrEqual(epochMargin)
+      expect(leaderEpoch).toBeGreaterThan(lastEpoch + epochMargin)
     }
     await grow(stale, 30)
     const takeover = takeOverTiers(stale.context, stale.tier.id)

@@ -35,12 +35,9 @@ export async function addLostPartitions(
     await context.controller.request('restoreMetadata', request),
     `add partitions to topic ${topic.name}`,
   )
-  context.logEvent(
-    'warn',
-    'added partitions found in the object store; check the partition count',
-    {
-      topic: topic.name,
-      partitionCount,
-    },
-  )
+  context.logEvent('warn', 'added partitions that end at their last upload', {
+    topic: topic.name,
+    partitionCount,
+    hint: 'check the partition count, and look for their later records with `trimaran strays list`',
+  })
 }

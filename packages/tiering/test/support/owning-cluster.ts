@@ -259,6 +259,7 @@ export class OwningCluster {
       manifestKey: newKey('manifests'),
       startOffset: Math.max(startOffset, base.startOffset),
       endOffset,
+      epochs: [{ epoch: leaderEpoch, startOffset: 0 }],
     }
     await store.put(log.manifestKey, [encodeJson('manifest', { topicName: topic, log, ...list })])
     const request = { ...sender(this.brokers[leader - 1].context), tierId, leaderEpoch, log }
