@@ -380,6 +380,34 @@ describe('the verdict', () => {
       expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 
+  test.each([
+    ['restarted', 0, 'unknown'],
+    ['fenced', 9 * second, 'unknown'],
+    ['fenced', 60 * second, 'healthy'],
+    ['rebalance', 0, 'healthy'],
+  ])(
+    'if the returning leader lost its role (%s) %i ms before the outage, it is %s',
+    (reason, outageMs, status) => {
+      const emit = journal()
+      const orders = of('orders')
+      const failover = emit('m', 0, 'partition.leader', orders, { from: [1], to: [3], reason })
+      const offline = emit('m', outageMs, 'partition.offline', orders, {
+        from: [3],
+        waitsFor: [1, 3],
+      })
+      const elected = { from: [], to: [1], rule: 'elr' }
+      const election = emit('m', outageMs + 1, 'partition.leader', orders, elected)
+      const facts = { reason: 'diverged', leader: 1, records: 5 }
+      const truncation = emit(2, outageMs + 2, 'log.truncated', { nodes: [2], ...orders }, facts, {
+        cause: election.id,
+      })
+      const all = [failover, offline, election, truncation]
+      const nowMs = outageMs + second
+      for (const events of [all, all.filter(lossEvidenceAt(nowMs).matches)])
+        expect(evaluateRunningCluster(viewOf({ nowMs }), events).status).toBe(status)
+    },
+  )
+
   test('it is unknown for an hour after a recovery election', () => {
     const election = journal()('m', 0, 'partition.leader', of('orders'), {
       from: [],

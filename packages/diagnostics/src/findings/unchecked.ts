@@ -47,9 +47,16 @@ export function listUnchecked(cluster: ClusterState): string[] {
 const isRecoveryElection = (event: HistoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 
+/** A successor that is already down is fenced within two session timeouts of its election. */
+const deadSuccessorWindowMs = 20_000
+
+const isFailover = ({ kind, facts }: HistoryEvent): boolean =>
+  kind === 'partition.leader' && (facts.reason === 'fenced' || facts.reason === 'restarted')
+
 /** The events that `unverifiedTruncations` relates to each other. */
 const isTruncationEvidence = (event: HistoryEvent): boolean =>
   event.kind === 'partition.offline' ||
+  isFailover(event) ||
   (event.kind === 'partition.leader' && event.facts.from.length === 0) ||
   (event.kind === 'log.truncated' && event.facts.records !== 0)
 
@@ -130,11 +137,28 @@ function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
 }
 
 /**
+ * Returns the nodes that may have led a partition last before its outage. If its replicas fail
+ * together, the controller first moves the leadership to one that is down too.
+ */
+const lastLeaders = (
+  outage: HistoryEvent,
+  { about }: HistoryEvent,
+  failovers: readonly HistoryEvent[],
+): NodeId[] =>
+  [...failovers, outage]
+    .filter(({ time }) => time <= outage.time && time > outage.time - deadSuccessorWindowMs)
+    .filter(each => sharesPartition(each.about, about))
+    .flatMap(({ kind, facts }) =>
+      kind === 'partition.leader' || kind === 'partition.offline' ? facts.from : [],
+    )
+
+/**
  * A leader that returns from an outage with less than its followers has lost writes. Followers that
  * restarted too have an old high watermark, and cannot tell whether those had been acknowledged.
  */
 function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
   const outages = history.events.filter(each => each.kind === 'partition.offline')
+  const failovers = history.events.filter(isFailover)
   const truncations = history.events.filter(each => {
     if (each.kind !== 'log.truncated' || nowMs - each.time >= dataLossReportWindowMs) return false
     const { leader, records } = each.facts
@@ -143,7 +167,9 @@ function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
     const election = history.find(each.cause)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
     return outages.some(
-      ({ about, facts }) => facts.from.includes(leader) && sharesPartition(about, each.about),
+      outage =>
+        sharesPartition(outage.about, each.about) &&
+        lastLeaders(outage, each, failovers).includes(leader),
     )
   })
   if (truncations.length === 0) return []
