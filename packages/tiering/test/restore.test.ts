@@ -10,7 +10,7 @@ import {
   recoveryPointMs,
   replace,
 } from './support/backed-up-cluster.ts'
-import { outage, passThrough, World } from './support/owning-cluster.ts'
+import { outage, passThrough, twoRoundsMs, World } from './support/owning-cluster.ts'
 
 const acl = {
   resourceType: 2,
@@ -78,6 +78,27 @@ describe('the plan', () => {
     await world.run(2000)
     expect(world.keys('.chunk')).toHaveLength(5)
     expect(reachOf(await planRestore(world.bucket))).toEqual(['orders none 0-0'])
+  })
+
+  test.each([
+    ['its manifest', key => key.includes('/manifests/')],
+    ['its last upload', key => key.includes('/000000000002-')],
+    ['the backup of a compacted topic', key => key.endsWith('.backup')],
+  ])('ignores a swept topic if a deposed leader writes %s late', async (_, isLate) => {
+    const { world, lost } = await start()
+    await lost.base.upload()
+    const late = [...world.bucket.objects].filter(
+      ([key]) => key.includes('/topics/') && isLate(key),
+    )
+    expect(late).not.toEqual([])
+    for (const name of ['orders', 'state']) await lost.base.deleteTopic(name)
+    await world.run(3 * twoRoundsMs)
+    expect(world.keys()).toEqual([])
+    // The next metadata backup no longer lists the deleted topics.
+    await lost.base.metadata.topic('local', [[1]])
+    await world.run(recoveryPointMs)
+    for (const [key, object] of late) world.bucket.objects.set(key, object)
+    expect(reachOf(await planRestore(world.bucket))).toEqual(['local none 0-0'])
   })
 
   test.each([

@@ -90,12 +90,24 @@ async function listCandidates(store: ObjectStore, prefix: string): Promise<strin
 }
 
 /** Checks the objects that were uploaded together with the manifest. */
-async function hasOwnObjects(store: ObjectStore, manifest: Manifest): Promise<boolean> {
-  const isOwn = ({ key }: SegmentEntry): boolean =>
-    parseKey(key)?.sequence === manifest.log.sequence
+const hasOwnObjects = (store: ObjectStore, manifest: Manifest): Promise<boolean> =>
+  hasObjectsOf(store, manifest, ({ key }) => parseKey(key)?.sequence === manifest.log.sequence)
+
+/** True if the manifest refers to deleted objects. A sweep deletes the oldest ones first. */
+export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<boolean> {
+  const oldest = manifest.pages[0] ?? manifest.segments[0]
+  const hasOldest = await hasObjectsOf(store, manifest, entry => entry === oldest)
+  return !hasOldest || !(await hasOwnObjects(store, manifest))
+}
+
+async function hasObjectsOf(
+  store: ObjectStore,
+  manifest: Manifest,
+  isChecked: (entry: SegmentEntry) => boolean,
+): Promise<boolean> {
   try {
-    for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)
-    for (const segment of manifest.segments.filter(isOwn)) {
+    for (const page of manifest.pages.filter(isChecked)) await readPage(store, page)
+    for (const segment of manifest.segments.filter(isChecked)) {
       const chunks = await readIndex(store, segment)
       const missing = new Set(chunks.map((_, number) => chunkKey(segment.key, number)))
       missing.add(snapshotKey(segment.key))

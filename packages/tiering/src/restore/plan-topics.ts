@@ -22,7 +22,12 @@ import {
   topicBackupsPrefix,
   transactionsTopic,
 } from '../backup/format.ts'
-import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
+import {
+  findNewestManifest,
+  isSwept,
+  listDirectories,
+  listPartitionNumbers,
+} from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readManifest } from '../format/manifest.ts'
@@ -158,6 +163,12 @@ class TopicPlanner {
       warnings.push(`The objects of an earlier topic named ${name} (${id}) are not restored.`)
       return null
     }
+    if (tiered.length > 0 && (await this.#areAllSwept(tiered))) {
+      warnings.push(
+        `Topic ${name} (${id}) is not restored. The metadata backup lacks it, and its objects are incomplete.`,
+      )
+      return null
+    }
     warnings.push(
       `Topic ${name} was created after the last metadata backup. It is restored with unlimited ` +
         'retention. Check its configs, ACLs and partition count.',
@@ -166,6 +177,18 @@ class TopicPlanner {
     const configs = tiered.length > 0 ? tieredConfigs : { ...keepForever, 'cleanup.policy': policy }
     const coverage = excluded.has(name) ? 'excluded' : tiered.length > 0 ? 'tiered' : 'backup'
     return this.#assemble({ id, name, configs, coverage }, found)
+  }
+
+  /** A deposed leader can write a manifest after its deleted topic was swept and forgotten. */
+  async #areAllSwept(found: readonly Found[]): Promise<boolean> {
+    const { store } = this.#search
+    for (const { planned } of found) {
+      const key = planned.remoteLog?.manifestKey ?? null
+      if (key === null) continue
+      const isGone = await this.#lookUp(async () => isSwept(store, await readManifest(store, key)))
+      if (isGone === false) return false
+    }
+    return true
   }
 
   #assemble(
@@ -275,6 +298,9 @@ async function findBackup(
   const backupKey = await findNewestBackup(store, prefix)
   if (backupKey === null) return null
   const backup = await readPartitionBackup(store, backupKey)
+  const isNewer = tierId === search.tierId && backup.metadataOffset > search.backup.metadataOffset
+  // The topic was deleted, so its chunks may be gone already.
+  if (!isNewer && !search.image.topicsById.has(topicId)) return null
   await requireChunks(store, prefix, backup)
   const { startOffset, topicName, partitionCount, leaderEpoch } = backup
   const endOffset = backup.chunks.at(-1)?.endOffset ?? startOffset
@@ -290,7 +316,7 @@ async function findBackup(
     topicName,
     partitionCount,
     leaderEpoch,
-    isNewer: tierId === search.tierId && backup.metadataOffset > search.backup.metadataOffset,
+    isNewer,
   }
 }
 
