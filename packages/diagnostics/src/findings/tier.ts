@@ -223,7 +223,7 @@ function lagCause(
         ]
       : [
           `${operation}s have not caught up`,
-          'If the lag does not fall, check the bandwidth to the object store, or raise remote.log.manager.copier.thread.pool.size.',
+          'If the lag does not fall, raise remote.log.manager.copier.thread.pool.size, or check the bandwidth and latency to the object store. With many partitions, raise remote.log.recovery.point.ms.',
         ]
   return { cause, remedies: [{ text, command: null }] }
 }
