@@ -9,6 +9,13 @@ import { gaveUpAtStop } from './volumes.ts'
 /** Nodes may log these after a power loss: reordered writes look like corruption. */
 const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
 
+/** A disk that was not mounted after a power loss shows its corruption on a later start. */
+const mayHaveLostWrites = ({ lostWrites, disks }: SimNode, directory: unknown): boolean =>
+  lostWrites ||
+  disks.secondaries.some(
+    each => each.isRecoveringFromPowerLoss && String(directory).startsWith(`${each.path}/`),
+  )
+
 /** After a power loss, a directory removal may be durable while its inventory update is not. */
 const isSelfRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
   phrase === 'directory of a replica is missing' &&
@@ -149,7 +156,8 @@ export class ExpectedErrors {
     if (node.wasHarmed && phrase === missingPrefix)
       this.#prefixErased.set(name, Math.max(erasedTo, Number(fields['logStartOffset'])))
     const isExpected =
-      ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
+      ((mayHaveLostWrites(node, directory) || this.#damaged.has(log)) &&
+        afterPowerLoss.has(phrase)) ||
       isSelfRemoval(node, phrase, directory) ||
       (fields['fromOffset'] !== undefined &&
         this.#prefixErased.has(name) &&

@@ -11,6 +11,9 @@ export class SecondaryDevice extends Device {
   /** The state in the node's current or last process. A failing disk has returned no error yet. */
   state: 'online' | 'failing' | 'failed' | 'missing' = 'online'
   backup: { readonly logs: SimDisk; readonly path: string } | null = null
+  /** True if the node's current or last process is the first to open it since it lost power. */
+  isRecoveringFromPowerLoss = false
+  #hasLostPower = false
   readonly #random: Prng
 
   constructor(options: DeviceOptions, path: string) {
@@ -46,12 +49,15 @@ export class SecondaryDevice extends Device {
     this.state = this.isMounted ? 'online' : 'missing'
     if (!this.isMounted)
       return { id, path, failure: new ClusterError('DISK_FAILED', `${path} is not mounted`) }
+    this.isRecoveringFromPowerLoss = this.#hasLostPower
+    this.#hasLostPower = false
     if (!disk.exists(probePath)) disk.writeFileAtomic(probePath, emptyBytes)
     return { id, path, disk, probePath }
   }
 
   override crash(mode: CrashMode): void {
     this.fails = noFault
+    if (mode !== 'process') this.#hasLostPower = true
     super.crash(mode)
   }
 }
