@@ -98,7 +98,36 @@ describe('the plan', () => {
     await lost.base.metadata.topic('local', [[1]])
     await world.run(recoveryPointMs)
     for (const [key, object] of late) world.bucket.objects.set(key, object)
-    expect(reachOf(await planRestore(world.bucket))).toEqual(['local none 0-0'])
+    const plan = await planRestore(world.bucket)
+    expect(reachOf(plan)).toEqual(['local none 0-0'])
+    const hasManifest = late.some(([key]) => key.includes('/manifests/'))
+    expect(/Topic orders .* is not restored/.test(plan.warnings.join())).toBe(hasManifest)
+  })
+
+  test.each([
+    ['its first index is missing', /\/0\/segments\/0+1-.*index/, null],
+    ['its last chunk is missing', /\/0\/segments\/0+3-.*chunk/, null],
+    ['its indexes are corrupt', /index$/, new Uint8Array()],
+  ])('keeps a topic that is newer than the metadata backup if %s', async (_, pattern, bytes) => {
+    const { world, lost } = await start()
+    lost.base.interceptStore(failWritesTo('/metadata/'))
+    await lost.base.createTopic('late')
+    for (let count = 0; count < 3; count++) await lost.base.upload({ topic: 'late' })
+    const keys = world.keys(lost.base.log('late').topicId).filter(key => pattern.test(key))
+    expect(keys).not.toEqual([])
+    for (const key of keys)
+      await (bytes === null ? world.bucket.delete(key) : world.bucket.put(key, [bytes]))
+    expect(reachOf(await planRestore(world.bucket))).toContain('late tiered 0-30')
+  })
+
+  test('keeps a new topic if only one of its partitions has lost all its records', async () => {
+    const { world, lost } = await start()
+    lost.base.interceptStore(failWritesTo('/metadata/'))
+    await lost.base.createTopic('late', 2)
+    for (const partition of [0, 1]) await lost.base.upload({ topic: 'late', partition })
+    for (const key of world.keys(`${lost.base.log('late').topicId}/0/segments/`))
+      await world.bucket.delete(key)
+    expect(reachOf(await planRestore(world.bucket))).toContain('late tiered 0-10,0-10')
   })
 
   test.each([

@@ -2,7 +2,14 @@
 import type { TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { listKeys } from './document.ts'
-import { chunkKey, manifestsPrefix, parseKey, partitionPrefix, snapshotKey } from './keys.ts'
+import {
+  chunkKey,
+  indexKey,
+  manifestsPrefix,
+  parseKey,
+  partitionPrefix,
+  snapshotKey,
+} from './keys.ts'
 import { type Manifest, readIndex, readManifest, readPage, type SegmentEntry } from './manifest.ts'
 
 export async function hasObjects(store: ObjectStore, prefix: string): Promise<boolean> {
@@ -89,25 +96,39 @@ async function listCandidates(store: ObjectStore, prefix: string): Promise<strin
   return keys
 }
 
-/** Checks the objects that were uploaded together with the manifest. */
-const hasOwnObjects = (store: ObjectStore, manifest: Manifest): Promise<boolean> =>
-  hasObjectsOf(store, manifest, ({ key }) => parseKey(key)?.sequence === manifest.log.sequence)
+const isUploadedWith =
+  ({ log }: Manifest) =>
+  ({ key }: SegmentEntry): boolean =>
+    parseKey(key)?.sequence === log.sequence
 
-/** True if the manifest refers to deleted objects. A sweep deletes the oldest ones first. */
+/**
+ * True if the manifest was written after its partition had been swept. Nothing from earlier uploads
+ * is left then, which distinguishes it from a live partition that has lost an object.
+ */
 export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<boolean> {
-  const oldest = manifest.pages[0] ?? manifest.segments[0]
-  const hasOldest = await hasObjectsOf(store, manifest, entry => entry === oldest)
-  return !hasOldest || !(await hasOwnObjects(store, manifest))
+  const isOwn = isUploadedWith(manifest)
+  try {
+    const segments = [...manifest.segments]
+    for (const page of manifest.pages.filter(isOwn)) segments.push(...(await readPage(store, page)))
+    const earlierKeys = [
+      ...manifest.pages.filter(page => !isOwn(page)).map(({ key }) => key),
+      ...segments.filter(segment => !isOwn(segment)).map(({ key }) => indexKey(key)),
+    ]
+    for (const key of earlierKeys) if ((await store.get(key)) !== null) return false
+    return earlierKeys.length > 0 || !(await hasOwnObjects(store, manifest))
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError)) throw error
+    if (error.reason !== 'missing' && error.reason !== 'corrupt') throw error
+    return error.reason === 'missing'
+  }
 }
 
-async function hasObjectsOf(
-  store: ObjectStore,
-  manifest: Manifest,
-  isChecked: (entry: SegmentEntry) => boolean,
-): Promise<boolean> {
+/** Checks the objects that were uploaded together with the manifest. */
+async function hasOwnObjects(store: ObjectStore, manifest: Manifest): Promise<boolean> {
+  const isOwn = isUploadedWith(manifest)
   try {
-    for (const page of manifest.pages.filter(isChecked)) await readPage(store, page)
-    for (const segment of manifest.segments.filter(isChecked)) {
+    for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)
+    for (const segment of manifest.segments.filter(isOwn)) {
       const chunks = await readIndex(store, segment)
       const missing = new Set(chunks.map((_, number) => chunkKey(segment.key, number)))
       missing.add(snapshotKey(segment.key))

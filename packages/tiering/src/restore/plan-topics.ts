@@ -165,7 +165,7 @@ class TopicPlanner {
     }
     if (tiered.length > 0 && (await this.#areAllSwept(tiered))) {
       warnings.push(
-        `Topic ${name} (${id}) is not restored. The metadata backup lacks it, and its objects are incomplete.`,
+        `Topic ${name} (${id}) is not restored. The metadata backup lacks it, and its records have been deleted.`,
       )
       return null
     }
@@ -299,7 +299,7 @@ async function findBackup(
   if (backupKey === null) return null
   const backup = await readPartitionBackup(store, backupKey)
   const isNewer = tierId === search.tierId && backup.metadataOffset > search.backup.metadataOffset
-  // The topic was deleted, so its chunks may be gone already.
+  // A metadata backup that is at least as new lacks the topic, so it was deleted with its chunks.
   if (!isNewer && !search.image.topicsById.has(topicId)) return null
   await requireChunks(store, prefix, backup)
   const { startOffset, topicName, partitionCount, leaderEpoch } = backup
