@@ -347,6 +347,26 @@ test.each([
   expect(cluster.image.topicsByName.get(name).partitions.at(-1).leaderEpoch).toBe(epoch)
 })
 
+test('a partition that is added during an adoption starts in the highest epoch of its topic', async () => {
+  const { cluster, update } = await withTieredTopic()
+  await update({ state: 'adopting' })
+  const { id: topicId, name, partitions } = cluster.image.topicsByName.get('orders')
+  const partitionCount = partitions.length + 1
+  const extended = {
+    topicId,
+    name,
+    partitionCount,
+    replicationFactor: 1,
+    leaderEpoch: 30_000,
+    configs: [],
+  }
+  const restored = { tierId: cluster.image.tier.id, records: encodeRecords([]), topics: [extended] }
+  await call(cluster, 'restoreMetadata', restored)
+  const topics = [{ name, count: partitionCount + 1, assignments: null }]
+  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  expect(cluster.image.topicsByName.get(name).partitions[partitionCount].leaderEpoch).toBe(30_000)
+})
+
 test('an adoption does not bring back a deleted topic when it adds partitions', async () => {
   const { cluster, log, update } = await withTieredTopic()
   await update({ state: 'adopting' })

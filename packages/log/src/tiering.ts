@@ -77,7 +77,9 @@ export async function readForUpload(
     if (log.version !== version || from < log.logStartOffset || to > log.logEndOffset) return null
     const { records } = yield* readFetch(state, from, limits)
     if (from < log.logStartOffset) return null
-    if (isContiguous(records, from)) return records
+    // A single batch proves nothing, because it may be an earlier one whose base offset is wrong.
+    const hasSeveralBatches = records.length > 0 && records.length > batchSizeBytes(records, 0)
+    if (hasSeveralBatches && isContiguous(records, from)) return records
     try {
       yield* verifyOffsets(state, from, records.length === 0 ? to : offsetAfter(records, from))
     } catch (error) {
@@ -89,17 +91,14 @@ export async function readForUpload(
   })
 }
 
-/**
- * True if each batch starts at the offset after its predecessor. A single batch proves nothing,
- * because it may be an earlier one whose base offset is wrong.
- */
+/** True if each batch starts at the offset after its predecessor. */
 function isContiguous(batches: Uint8Array, from: Offset): boolean {
   let nextOffset = from
   for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
     if (batchBaseOffset(batches, at) !== nextOffset) return false
     nextOffset = readBatchHeader(batches, at).lastOffset + 1
   }
-  return batches.length > 0 && batches.length > batchSizeBytes(batches, 0)
+  return true
 }
 
 /**

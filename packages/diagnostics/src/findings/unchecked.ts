@@ -47,7 +47,10 @@ export function listUnchecked(cluster: ClusterState): string[] {
 const isRecoveryElection = (event: HistoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 
-/** A successor that is already down is fenced within two session timeouts of its election. */
+/**
+ * A successor that is already down is fenced within two default session timeouts of its election.
+ * One that served briefly counts too, which errs on the side of a warning.
+ */
 const deadSuccessorWindowMs = 20_000
 
 const isFailover = ({ kind, facts }: HistoryEvent): boolean =>

@@ -58,7 +58,7 @@ export class UploadBacklog {
     this.#track(this.#partition.logEndOffset, areNew ? 0 : this.#dueAgeMs)
   }
 
-  /** Records that the log ends at `endOffset`, and that all its records have at least this age. */
+  /** Notes that the log ends at `endOffset`, and that all its records have at least this age. */
   #track(endOffset: Offset, ageMinMs: number): void {
     const { clock, config } = this.#context
     const { startOffset } = this
