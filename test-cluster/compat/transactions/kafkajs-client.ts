@@ -17,8 +17,9 @@ export function kafkaJsClient(brokers: readonly string[]): TransactionalClient {
       producers.set(name, producer)
       await producer.connect()
       transactions.set(name, await producer.transaction())
-      const messages = values.map((value, partition) => ({ value, partition }))
-      await transactionOf(name).send({ topic, messages })
+      // If one broker makes kafkajs retry, it sends its pending requests to the others twice.
+      for (const [partition, value] of values.entries())
+        await transactionOf(name).send({ topic, messages: [{ value, partition }] })
     },
     end: ({ producer, isCommit }) => transactionOf(producer)[isCommit ? 'commit' : 'abort'](),
     async copy({ id, source, topic, isCommit }) {
