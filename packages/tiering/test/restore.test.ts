@@ -94,7 +94,7 @@ describe('the plan', () => {
     for (const name of ['orders', 'state']) await lost.base.deleteTopic(name)
     await world.run(3 * twoRoundsMs)
     expect(world.keys()).toEqual([])
-    // The next metadata backup no longer lists the deleted topics.
+    // Creating a topic triggers a metadata backup, which omits the swept topics.
     await lost.base.metadata.topic('local', [[1]])
     await world.run(recoveryPointMs)
     for (const [key, object] of late) world.bucket.objects.set(key, object)

@@ -13,8 +13,6 @@ const retentionCommitsMax = 32
 
 /** Schedules the work of the tiered partitions that this broker leads, in round-robin order. */
 export class Uploads {
-  readonly #replication: ReplicationContext
-  readonly #context: TierContext
   readonly #services: LeaderServices
   readonly #verifyOwnership: () => Promise<void>
   readonly #backlogs = new Map<Partition, UploadBacklog>()
@@ -27,8 +25,6 @@ export class Uploads {
     context: TierContext,
     verifyOwnership: () => Promise<void>,
   ) {
-    this.#replication = replication
-    this.#context = context
     this.#services = { replication, context, retentionCommits: new Slots(retentionCommitsMax) }
     this.#verifyOwnership = verifyOwnership
   }
@@ -56,7 +52,8 @@ export class Uploads {
   }
 
   #backlogOf(partition: Partition): UploadBacklog {
-    const backlog = this.#backlogs.get(partition) ?? new UploadBacklog(this.#context, partition)
+    const backlog =
+      this.#backlogs.get(partition) ?? new UploadBacklog(this.#services.context, partition)
     this.#backlogs.set(partition, backlog)
     return backlog
   }
@@ -75,14 +72,14 @@ export class Uploads {
     const leader = this.leaderOf(partition)
     if (leader === null) return
     // Its reads would hang, and occupy the upload slots of the healthy log directories.
-    if (this.#replication.stalledDirs?.isHung(partition.log) === true) return
+    if (this.#services.replication.stalledDirs?.isHung(partition.log) === true) return
     if (!this.#running.has(leader)) this.#enqueue(leader)
   }
 
   #enqueue(leader: TieredLeader): void {
     if (leader.leadership.isCurrent() && leader.hasWork) this.#queued.add(leader)
     for (const next of this.#queued) {
-      if (this.#running.size >= this.#context.config().uploadsMax) return
+      if (this.#running.size >= this.#services.context.config().uploadsMax) return
       this.#queued.delete(next)
       if (next.leadership.isCurrent()) void this.#run(next)
     }
@@ -99,7 +96,7 @@ export class Uploads {
     // Free its slot, because its read may hang on a failed disk.
     this.#running.delete(this.#leaders.get(partition) as TieredLeader)
     this.#leaders.delete(partition)
-    this.#context.monitor.clear('upload', partition)
-    this.#context.monitor.clear('retention', partition)
+    this.#services.context.monitor.clear('upload', partition)
+    this.#services.context.monitor.clear('retention', partition)
   }
 }
