@@ -166,11 +166,15 @@ export class GroupCoordinator {
   ): Promise<R> {
     return this.#runInMailbox(groupId, errorResponse, (shard, group, reply) => {
       const { modern } = group.stored
-      const members = modern?.isEmpty === false ? typeNamed(modern.type).classicMembers : undefined
-      if (modern === null || members === undefined) inClassic(shard, group, reply)
-      else {
+      const members = modern === null ? undefined : typeNamed(modern.type).classicMembers
+      const reject = (code: number) => reply(errorResponse(code))
+      if (modern === null || members === undefined) {
+        inClassic(shard, group, reply)
+      } else if (modern.isEmpty) {
+        runWhenCommitted(shard, groupId, () => inClassic(shard, group, reply), reject)
+      } else {
         const decision = inModern(members, shard.decisions, modern)
-        shard.decisions.execute(groupId, decision, reply, code => reply(errorResponse(code)))
+        shard.decisions.execute(groupId, decision, reply, reject)
       }
     })
   }
@@ -183,9 +187,10 @@ export class GroupCoordinator {
       groupId,
       code => joinError(code, memberId),
       (shard, group, reply) => {
+        const reject = (code: number) => reply(joinError(code, memberId))
         const code = convertToClassic(shard, group, memberId)
-        if (code !== errorCodes.NONE) reply(joinError(code, memberId))
-        else join(shard, group, request, reply)
+        if (code !== errorCodes.NONE) reject(code)
+        else runWhenCommitted(shard, groupId, () => join(shard, group, request, reply), reject)
       },
       (members, context, group) => members.join(context, group, request),
     )
@@ -450,6 +455,33 @@ export class GroupCoordinator {
     }
     return { groups, loadingPartitions, partitions: this.#shards.size }
   }
+}
+
+/**
+ * A classic group responds without waiting for the log, so its operations must not see the
+ * uncommitted records of a consumer group. Blocks the group until there are none.
+ */
+function runWhenCommitted(
+  shard: GroupShard,
+  groupId: string,
+  operate: () => void,
+  reject: (errorCode: number) => void,
+): void {
+  if (!shard.hasUncommittedWrites(groupId)) {
+    operate()
+    return
+  }
+  let hasTimedOut = false
+  shard.holdUntilCommitted(groupId, {
+    stalled: errorCode => {
+      hasTimedOut = true
+      reject(errorCode)
+    },
+    settled: errorCode => {
+      if (errorCode !== errorCodes.NONE) reject(errorCode)
+      else if (!hasTimedOut) operate()
+    },
+  })
 }
 
 /**
