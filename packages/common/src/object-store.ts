@@ -78,3 +78,9 @@ export class ObjectStoreError extends Error {
     this.reason = reason
   }
 }
+
+/** True if the error concerns one object, not the whole store, so that retrying will not help. */
+export const isMissingOrCorrupt = (
+  error: unknown,
+): error is ObjectStoreError & { readonly reason: 'missing' | 'corrupt' } =>
+  error instanceof ObjectStoreError && (error.reason === 'missing' || error.reason === 'corrupt')

@@ -1,10 +1,10 @@
 import type { BrokerId } from '@trimaran/common'
-import type {
-  ControllerRequests,
-  MetadataRecord,
-  CallOutcome,
-  PartitionChangeRecord,
-  PartitionImage,
+import {
+  type ControllerRequests,
+  type MetadataRecord,
+  type CallOutcome,
+  type PartitionChangeRecord,
+  targetReplicationFactor,
 } from '@trimaran/metadata'
 import {
   type Cluster,
@@ -36,10 +36,6 @@ interface PartitionDecision {
 
 const reject = (outcome: CallOutcome): PartitionDecision => ({ record: null, outcome })
 
-/** The replication factor after any ongoing reassignment completes. */
-const replicationFactorOf = ({ replicas, removingReplicas }: PartitionImage): number =>
-  replicas.filter(id => !removingReplicas.includes(id)).length
-
 function startReassignment(
   cluster: Cluster,
   { topicId, topicName, partition }: NamedPartition,
@@ -48,7 +44,7 @@ function startReassignment(
 ): PartitionDecision {
   const valid = checkReplicas(cluster.image, partition.partition, replicas, null)
   if (isFailure(valid)) return reject(valid)
-  const factor = replicationFactorOf(partition)
+  const factor = targetReplicationFactor(partition)
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`
     return reject(failure('INVALID_REPLICATION_FACTOR', message))

@@ -75,6 +75,10 @@ export const partitionOf = (
   partition: number,
 ): PartitionImage | undefined => image.topicsById.get(topicId)?.partitions[partition]
 
+/** The replication factor after any ongoing reassignment completes. */
+export const targetReplicationFactor = ({ replicas, removingReplicas }: PartitionImage): number =>
+  replicas.filter(id => !removingReplicas.includes(id)).length
+
 /** Converts to a PersistentMap. Only images built by hand, as in tests, have other maps. */
 const persistent = <K extends MapKey, V>(map: ImageMap<K, V>): PersistentMap<K, V> =>
   map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)

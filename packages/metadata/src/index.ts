@@ -15,6 +15,7 @@ export {
   isTieredTopic,
   noConfigs,
   partitionOf,
+  targetReplicationFactor,
 } from './image.ts'
 export * from './loader.ts'
 export * from './partition-states.ts'

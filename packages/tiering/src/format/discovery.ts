@@ -1,6 +1,10 @@
 /** Finds a partition's state in the bucket when the metadata are stale or lost. */
 import type { TopicId } from '@trimaran/common'
-import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import {
+  isMissingOrCorrupt,
+  type ObjectStore,
+  ObjectStoreError,
+} from '@trimaran/common/object-store'
 import { listKeys } from './document.ts'
 import {
   chunkKey,
@@ -117,8 +121,7 @@ export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<b
     for (const key of earlierKeys) if ((await store.get(key)) !== null) return false
     return earlierKeys.length > 0 || !(await hasOwnObjects(store, manifest))
   } catch (error) {
-    if (!(error instanceof ObjectStoreError)) throw error
-    if (error.reason !== 'missing' && error.reason !== 'corrupt') throw error
+    if (!isMissingOrCorrupt(error)) throw error
     return error.reason === 'missing'
   }
 }

@@ -1,6 +1,12 @@
 /** Adds the partitions that were created after the metadata that `quorum recover` started from. */
 import type { TopicId } from '@trimaran/common'
-import { encodeRecords, epochMargin, isCordoned, type RemoteLog } from '@trimaran/metadata'
+import {
+  encodeRecords,
+  epochMargin,
+  isCordoned,
+  type RemoteLog,
+  targetReplicationFactor,
+} from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { requireAccepted, sender } from './tier-updates.ts'
 
@@ -21,12 +27,11 @@ export async function addLostPartitions(
   if (topic === undefined || model === undefined || partitionCount <= topic.partitions.length)
     return
   const brokerCount = [...image.brokers.keys()].filter(id => !isCordoned(image, id)).length
-  const replicaCount = model.replicas.length - model.removingReplicas.length
   const extended = {
     topicId,
     name: topic.name,
     partitionCount,
-    replicationFactor: Math.max(1, Math.min(replicaCount, brokerCount)),
+    replicationFactor: Math.max(1, Math.min(targetReplicationFactor(model), brokerCount)),
     leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + epochMargin,
     configs: [],
   }

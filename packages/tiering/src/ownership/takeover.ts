@@ -1,6 +1,6 @@
 /** The operations behind `trimaran tier fork` and `trimaran tier take-over`. */
 import { randomUuid } from '@trimaran/common'
-import { ObjectStoreError } from '@trimaran/common/object-store'
+import { isMissingOrCorrupt, ObjectStoreError } from '@trimaran/common/object-store'
 import { newTier, type Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
@@ -19,9 +19,6 @@ export interface TakeoverTarget {
   /** Topics that this cluster does not know. Their objects are kept. */
   readonly unknownTopicCount: number
 }
-
-const isMissingOrCorrupt = (error: unknown): boolean =>
-  error instanceof ObjectStoreError && (error.reason === 'missing' || error.reason === 'corrupt')
 
 /** The operator confirmed a plan for one tier, and a retried request must not fork twice. */
 function requireTier({ id }: Tier, expectedId: string): void {

@@ -1,5 +1,5 @@
 import { type Offset, pause } from '@trimaran/common'
-import { ObjectStoreError } from '@trimaran/common/object-store'
+import { isMissingOrCorrupt, ObjectStoreError } from '@trimaran/common/object-store'
 import type { Extent } from '../format/manifest.ts'
 import { BoundedMap } from './bounded-map.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
@@ -12,15 +12,12 @@ const pendingDownloadsMax = 1024
 const problemBytes = 1024
 const allProblemsBytesMax = 1024 * problemBytes
 
-const isAboutObject = ({ reason }: ObjectStoreError): boolean =>
-  reason === 'missing' || reason === 'corrupt'
-
 /** Adds to the error for a missing or corrupt object how to get past the offsets that it covers. */
 export async function withSkipHint<T>({ endOffset }: Extent, read: Promise<T>): Promise<T> {
   try {
     return await read
   } catch (error) {
-    if (!(error instanceof ObjectStoreError) || !isAboutObject(error)) throw error
+    if (!isMissingOrCorrupt(error)) throw error
     const hint = `If it cannot be recovered, delete the records before offset ${endOffset}.`
     throw new ObjectStoreError(error.reason, `${error.message} ${hint}`)
   }
@@ -121,7 +118,7 @@ export class Downloads {
     if (problem === undefined) return
     // Reading another object does not show that a missing or corrupt one has been repaired.
     if (
-      isAboutObject(problem.error) &&
+      isMissingOrCorrupt(problem.error) &&
       key !== problem.key &&
       source.log.startOffset <= problem.startOffset
     )

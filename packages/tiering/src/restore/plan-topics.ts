@@ -1,6 +1,10 @@
 /** Combines the metadata backup with the manifests and partition backups, which may be newer. */
 import { type LeaderEpoch, partitionKey, Slots, type TopicId, uuidPattern } from '@trimaran/common'
-import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
+import {
+  isMissingOrCorrupt,
+  type ObjectStore,
+  ObjectStoreError,
+} from '@trimaran/common/object-store'
 import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-report'
 import {
   configKey,
@@ -8,8 +12,8 @@ import {
   epochMargin,
   type Image,
   isTieredTopic,
-  type PartitionImage,
   type RemoteLog,
+  targetReplicationFactor,
 } from '@trimaran/metadata'
 import {
   backupSizeBytes,
@@ -73,8 +77,6 @@ const tieredConfigs = {
 }
 
 const highest = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b), 0)
-const targetReplicaCount = ({ replicas, removingReplicas }: PartitionImage): number =>
-  replicas.length - removingReplicas.length
 
 export async function planTopics(search: Search): Promise<PlannedTopic[]> {
   const { store, image, tierId, warnings } = search
@@ -118,8 +120,7 @@ class TopicPlanner {
       return await (name === undefined ? this.#planUnknown(id) : this.#planKnown(id, name))
     } catch (error) {
       this.#hasFailed = true
-      if (!(error instanceof ObjectStoreError) || !['missing', 'corrupt'].includes(error.reason))
-        throw error
+      if (!isMissingOrCorrupt(error)) throw error
       throw new RestoreError(
         `${error.message} To restore without the records of this topic, add --exclude-topic ${name ?? id}.`,
       )
@@ -214,7 +215,7 @@ class TopicPlanner {
         : [...image.topicsById.values()].flatMap(each => each.partitions[0] ?? [])
     return {
       ...topic,
-      replicationFactor: Math.max(1, highest(models.map(targetReplicaCount))),
+      replicationFactor: Math.max(1, highest(models.map(targetReplicationFactor))),
       leaderEpoch: highest([...known, ...found].map(each => each.leaderEpoch)) + epochMargin,
       partitions,
     }
