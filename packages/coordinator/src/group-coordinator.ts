@@ -21,6 +21,7 @@ import {
   groupTombstones,
 } from './group/offsets.ts'
 import { joinError, syncError } from './group/rebalance.ts'
+import type { GroupMetadata } from './group/records.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -187,10 +188,9 @@ export class GroupCoordinator {
       groupId,
       code => joinError(code, memberId),
       (shard, group, reply) => {
-        const reject = (code: number) => reply(joinError(code, memberId))
         const code = convertToClassic(shard, group, memberId)
-        if (code !== errorCodes.NONE) reject(code)
-        else runWhenCommitted(shard, groupId, () => join(shard, group, request, reply), reject)
+        if (code !== errorCodes.NONE) reply(joinError(code, memberId))
+        else join(shard, group, request, reply)
       },
       (members, context, group) => members.join(context, group, request),
     )
@@ -458,8 +458,9 @@ export class GroupCoordinator {
 }
 
 /**
- * A classic group responds without waiting for the log, so its operations must not see the
- * uncommitted records of a consumer group. Blocks the group until there are none.
+ * Classic requests are answered without waiting for the log, so they must not see a member's
+ * uncommitted removal from a consumer group. Blocks the group until its writes are committed. If
+ * they time out, the request is rejected and `operate` never runs.
  */
 function runWhenCommitted(
   shard: GroupShard,
@@ -497,7 +498,17 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (memberId !== '' && (modern !== null || group.isVacant)) return errorCodes.UNKNOWN_MEMBER_ID
   if (modern === null) return errorCodes.NONE
-  const errorCode = shard.decisions.apply(groupId, modern.tombstones())
+  // Offset retention counts from this timestamp. Without it, old offsets would expire at once if
+  // the join did not complete.
+  const value: GroupMetadata = {
+    protocolType: '',
+    generation: 0,
+    protocolName: null,
+    leader: null,
+    currentStateTimestampMs: shard.wallMs(),
+    members: [],
+  }
+  const errorCode = shard.decisions.apply(groupId, [{ kind: 'group', groupId, value }])
   if (errorCode === errorCodes.NONE)
     shard.logEvent('info', 'group converted', { groupId, direction: 'empty', type: 'classic' })
   return errorCode

@@ -137,6 +137,28 @@ test('an empty group changes its type under any policy, and keeps its offsets', 
   expect([...world.coordinator.committed()][0].offsets.get('orders').get(0).offset).toBe(5)
 })
 
+test.each([
+  ['is abandoned', async () => {}],
+  ['is interrupted by a failover', world => world.failOver()],
+])('offsets outlive the conversion of an empty group if its join %s', async (_what, interrupt) => {
+  const config = { offsetsRetentionMs: 60_000, offsetsRetentionCheckIntervalMs: 1000 }
+  const world = await start({ config, sessionTimeoutMs: 600_000 })
+  const offsetCount = () => [...world.coordinator.committed()][0]?.offsets.size ?? 0
+  const a = await world.joined('a')
+  expect(await a.commit(0)).toBe(NONE)
+  // The topic is idle, so the last commit is older than the retention time.
+  await world.clock.run(100_000)
+  await a.beat({ memberEpoch: -1 })
+  const { errorCode } = await world.join({ sessionTimeoutMs: 6000 })
+  expect(errorCode).toBe(errorCodes.MEMBER_ID_REQUIRED)
+  await world.clock.run(10)
+  await interrupt(world)
+  await world.clock.run(55_000)
+  expect([world.summary, offsetCount()]).toEqual(['classic Empty 0', 1])
+  await world.clock.run(10_000)
+  expect(offsetCount()).toBe(0)
+})
+
 test('without downgrades, classic members stay in the consumer group and follow its topics', async () => {
   const { world, a, old } = await mixed({ migrationPolicy: 'upgrade' })
   await a.beat({ memberEpoch: -1 })

@@ -6,7 +6,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { ClassicConsumer, start } from './support.ts'
 
-const { NONE, COORDINATOR_NOT_AVAILABLE, UNKNOWN_MEMBER_ID } = errorCodes
+const { NONE, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, UNKNOWN_MEMBER_ID } = errorCodes
 
 /** Replication stops, and then the session of the group's only member, a classic one, expires. */
 async function expiredWithoutReplication() {
@@ -38,11 +38,11 @@ const requests = {
 
 describe.each([
   ['is empty', false],
-  ['is being converted by a classic join', true],
-])('while the group %s', (_situation, isConverting) => {
+  ['has a classic join waiting', true],
+])('while the group %s', (_situation, hasJoinWaiting) => {
   async function arrange() {
     const scene = await expiredWithoutReplication()
-    if (isConverting) void new ClassicConsumer(scene.world).sendJoin()
+    if (hasJoinWaiting) void new ClassicConsumer(scene.world).sendJoin()
     return scene
   }
 
@@ -54,7 +54,7 @@ describe.each([
     expect(await member.heartbeat()).toBe(NONE)
   })
 
-  test.each(Object.keys(requests))('%s fences the member once that is committed', async name => {
+  test.each(Object.keys(requests))('%s fences the member after the commit', async name => {
     const { world, member } = await arrange()
     world.log.faults.delayMs = () => 0
     world.clock.wakeAt(world.clock.monotonicMs() + 1000, () => world.log.replicate())
@@ -62,17 +62,17 @@ describe.each([
   })
 })
 
-test('a classic join waits until the conversion of an empty group is committed', async () => {
-  const world = await start()
-  await (await world.joined('a')).beat({ memberEpoch: -1 })
-  world.log.faults.delayMs = () => null
-  const timedOut = await world.join({ groupInstanceId: 'one', requireKnownMemberId: false })
-  expect(timedOut.errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
-  world.log.faults.delayMs = () => 0
+test('a waiting request gets NOT_COORDINATOR in a failover', async () => {
+  const { world, member, committedEnd } = await expiredWithoutReplication()
+  const joined = member.sendJoin()
+  await world.failOver({ keepTo: committedEnd })
+  expect((await joined).errorCode).toBe(NOT_COORDINATOR)
+})
+
+test('a join that timed out while waiting does not convert the group later', async () => {
+  const { world } = await expiredWithoutReplication()
+  expect((await world.join({ groupInstanceId: 'one' })).errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
   world.log.replicate()
   await world.clock.run(10)
-  // The join that timed out must not add a member that the next rebalance would wait for.
-  expect(world.coordinator.describeGroup('g').members).toEqual([])
-  expect(await new ClassicConsumer(world).rejoin()).toBe(NONE)
-  expect(world.summary).toBe('classic Stable 1')
+  expect(world.summary).toBe('consumer Empty 0')
 })
