@@ -32,10 +32,16 @@ export function writeScripts(directory: string): void {
 }
 
 function writeSamples(directory: string): void {
-  mkdirSync(directory, { recursive: true })
-  for (const [name, text] of Object.entries(sampleFiles)) {
-    const path = join(directory, name)
-    if (!existsSync(path)) writeFileSync(path, text)
+  try {
+    mkdirSync(directory, { recursive: true })
+    for (const [name, text] of Object.entries(sampleFiles)) {
+      const path = join(directory, name)
+      if (!existsSync(path)) writeFileSync(path, text)
+    }
+  } catch (error) {
+    throw new CliError(
+      `The sample configs cannot be written to ${directory}: ${(error as Error).message}`,
+    )
   }
   printLine(`Sample configs are in ${directory}.`)
 }
