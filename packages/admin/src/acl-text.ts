@@ -106,6 +106,7 @@ export function aclText(acl: Acl): string {
 export function decisionText(decision: AccessDecision): string {
   if (decision.rule === 'acl') return `by the ACL "${aclText(decision.acl)}"`
   if (decision.rule === 'superUser') return 'the user is in super.users'
-  if (decision.rule === 'noAclMatches') return 'none of its ACLs allows that'
-  return `it has no ACL, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
+  if (decision.rule === 'noAclMatches')
+    return "none of the resource's ACLs allows this operation for the user"
+  return `the resource has no ACLs, and allow.everyone.if.no.acl.found is ${decision.isAllowed}`
 }

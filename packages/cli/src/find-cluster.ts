@@ -120,7 +120,7 @@ export async function requireAnyCluster(
     if (cluster !== null) return cluster
     if (!env[bootstrapVariable] && !env[contextVariable]) {
       throw new UsageError(
-        `There is no cluster in ${resolve(defaultDirectory)}. Use --bootstrap-server to connect to another. ${howToStart()}`,
+        `There is no cluster in ${resolve(defaultDirectory)}. To connect to a cluster that runs elsewhere, use --bootstrap-server. ${howToStart()}`,
       )
     }
   }

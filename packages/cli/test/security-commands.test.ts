@@ -18,7 +18,7 @@ describe('acls', () => {
       ['ann describe --topic orders-1', 0, '"allow User:ann read on topic orders-*"'],
       ['ann write --topic orders-audit', 1, '"deny User:* write on topic orders-audit"'],
       ['ann read --group billing', 0, '"allow User:ann read on group billing"'],
-      ['eve read --topic orders-1', 1, 'none of its ACLs allows that'],
+      ['eve read --topic orders-1', 1, "none of the resource's ACLs allows"],
       ['ann read --topic other', 1, 'allow.everyone.if.no.acl.found is false'],
       ['root alter --cluster', 0, 'super.users'],
     ]

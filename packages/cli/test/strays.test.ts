@@ -125,7 +125,7 @@ test('restore reports the tails that it skips, which may hold acknowledged recor
   const folder = setAside(data, name, [batch('b=2 c=3'), batch('d=4')], tail)
   const skipped = await restore(data)
   expect(skipped.code).toBe(0)
-  expect(skipped.stderr).toContain('Skipped 3 records in 1 folder')
+  expect(skipped.stderr).toContain('Skipped 3 records in 1 directory')
   expect(skipped.stderr).toContain(`${folder}: 3 records, expires 2026-01-08T12:00:00Z`)
   expect(skipped.stderr).toMatch(/may have been acknowledged[^]*again with --all/)
   expect(await contentOf('lagging')).toBe('a=1')
@@ -194,7 +194,7 @@ test('a corrupt folder without stray.json or a topic id restores intact batches,
   const segment = join(folder, `${'0'.repeat(20)}.log`)
   const bytes = readFileSync(segment)
   writeFileSync(segment, bytes.fill(7, (bytes.length / 4) * 3 - 4, (bytes.length / 4) * 3))
-  expect((await restore(data)).stdout).toContain('No folder is marked as data loss')
+  expect((await restore(data)).stdout).toContain('No directory is marked as data loss')
   expect((await restore(data, '--all')).stdout).toMatch(
     /1 record below the log start[^]*1 corrupt range/,
   )
@@ -235,7 +235,7 @@ test('delete removes only the specified folders', async () => {
   expect((await trimaran('strays', 'delete', data)).code).toBe(2)
   await trimaran('strays', 'delete', data, '--all', '--dry-run')
   const { stderr } = await trimaran('strays', 'delete', data, '--topic', 'one')
-  expect(stderr).toContain('1 folder has committed records')
+  expect(stderr).toContain('1 directory has committed records')
   expect([existsSync(one), existsSync(two)]).toEqual([false, true])
 })
 

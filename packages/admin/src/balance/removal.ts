@@ -40,7 +40,7 @@ export function planDecommission(
       leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
       `${toPartitionName(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
-        'Start that node and repeat this command. To lose the records stored only there instead, first run:' +
+        'Start that node and repeat this command. To remove it anyway and lose the records stored only there, first run:' +
         leaderless
           .slice(0, remediesMax)
           .flatMap(partition => uncleanElectionCommands(partition, layout, ids))

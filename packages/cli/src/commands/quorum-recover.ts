@@ -184,7 +184,7 @@ async function queryLeaderId(
   })
   const unverifiedError = (reason: string): CliError =>
     new CliError(
-      `Nothing was changed, because node ${nodeId} is running and may be in a working quorum. ${reason} Pass client properties with --command-config, or add --force.`,
+      `Nothing was changed, because node ${nodeId} is running and may be in a working quorum. ${reason} Pass client properties with --command-config so that this can be checked, or add --force to recover anyway and abandon any such quorum.`,
     )
   const response = await client
     .request(apis.describeQuorum, {
@@ -252,7 +252,7 @@ function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
       ? 'Tier:   this metadata has no tier. The brokers will search the bucket for the objects of its topics.'
       : `Tier:   the cluster gets a new tier ID and inherits the objects of ${tier.id}.`,
     '        Tiered partitions are unavailable until their newest manifests have been read from the bucket.',
-    '        No inherited object is deleted until you run: trimaran tier take-over',
+    '        No inherited object is deleted until you make this cluster their only owner: trimaran tier take-over',
     tier?.state === 'restoring' &&
       '        A restore was in progress and cannot be resumed. Unless it had finished, restore into a new cluster.',
   ]
@@ -269,16 +269,16 @@ function planText(plan: RecoveryPlan): string {
     problem !== null && `The rest of its log is corrupt: ${problem}.`,
     `Keeps:  ${countedNames(topics, 'topic')}, ${countedNames(rest.users, 'user')}, ${count(rest.aclCount, 'ACL')}, and the records on every disk.`,
     rebuiltTopics.length > 0 &&
-      `        Rebuilt from partition directories: ${nameList(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and add any trailing partitions that were empty.`,
+      `        Rebuilt from partition directories: ${nameList(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and check their partition counts: if the highest-numbered partitions were empty or had no replica on this node, they are not recovered and must be added again.`,
     `Loses:  topics, configs, users, ACLs, quotas, delegation tokens and reassignments known only to other nodes${knownOffset > endOffset ? `, including ${count(knownOffset - endOffset, 'entry', 'entries')} that this node previously had` : ''}. The data of lost topics is quarantined: trimaran strays list`,
     lastEpoch > 0 &&
       '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
     otherVoters.length > 0 &&
-      '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Check within a week: trimaran strays restore --all --dry-run',
+      '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Those can expire after a week. To check for them: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     ...tierLines(plan),
     elsewhere.length > 0 &&
-      `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) until other nodes return, or until you run: trimaran elect --type unclean`,
+      `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(
       each => `Disk:   some replicas are offline. ${missingLogDirText(each)}`,
     ),

@@ -98,7 +98,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     if (options.json === true) return printJson({ isDone: true, ...report })
     printLine(`Restored ${count(report.topics.length, 'topic')}.`)
     printLine(
-      "Retention frees none of the old cluster's objects until you run: trimaran tier take-over",
+      "Retention deletes none of the old cluster's objects until this cluster is their only owner. Once the old cluster is permanently shut down, run: trimaran tier take-over",
     )
   })
 }

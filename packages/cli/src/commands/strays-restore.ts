@@ -92,7 +92,7 @@ export async function restore(
   await waitUntilUnreported(found, done)
   if (done.length > 0)
     print(
-      `Marked ${count(done.length, 'folder')} as restored. The nodes delete restored folders within a week.`,
+      `Marked ${count(done.length, 'directory', 'directories')} as restored. The nodes delete restored directories within a week.`,
     )
   for (const topic of new Set(chosen.filter(isInternal).map(({ metadata }) => metadata.topic)))
     process.stderr.write(`${internalAdvice(topic)}\n`)
@@ -101,7 +101,7 @@ export async function restore(
   if (warning !== null) printWarning(warning)
   const leftCount = selected.size - done.length
   if (leftCount === 0 || options.dryRun === true) return
-  const left = count(leftCount, 'folder still contains', 'folders still contain')
+  const left = count(leftCount, 'directory still contains', 'directories still contain')
   process.stderr.write(
     `${left} records that were not restored. To discard them: trimaran strays delete\n`,
   )
@@ -109,14 +109,14 @@ export async function restore(
 }
 
 const nothingSelectedMessage =
-  'No folder is marked as data loss. To restore other folders (see trimaran strays list), specify their paths or use --all.'
+  'No directory is marked as data loss. To restore other stray directories (see trimaran strays list), specify their paths or use --all.'
 
 const originWarning = ({ path, metadata, isNamed }: Folder): string =>
   `${path} existed before ${metadata.topic}-${metadata.partition} was created on its node, so its records may belong to another partition or topic.` +
   (isNamed ? '' : ' It is skipped. To restore it, specify its path or use --to.')
 
 const internalAdvice = (topic: string): string =>
-  `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log FOLDER --print-data. ` +
+  `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log DIRECTORY --print-data. ` +
   coordinatorTopics.get(topic)
 
 function isSelected({ metadata, isNamed }: Folder, { all }: RestoreOptions): boolean {

@@ -42,9 +42,9 @@ export async function remove(
   const found = await findFolders(paths, options)
   const { folders } = found
   if (options.all !== true && options.topic === undefined && folders.some(each => !each.isNamed))
-    throw new UsageError('Specify the folders to delete, or use --topic or --all.')
+    throw new UsageError('Specify the directories to delete, or use --topic or --all.')
   const losses = folders.filter(({ metadata }) => isLoss(metadata)).length
-  const warning = `${count(losses, 'folder has', 'folders have')} committed records that may not exist anywhere else.`
+  const warning = `${count(losses, 'directory has', 'directories have')} committed records that may not exist anywhere else.`
   if (options.json === true) printJson(folders.map(toStrayJson))
   else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
   if (losses > 0) process.stderr.write(`${warning}\n`)
@@ -53,15 +53,16 @@ export async function remove(
   ).length
   if (unverified > 0) {
     printWarning(
-      `${count(unverified, 'folder')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
+      `${count(unverified, 'directory', 'directories')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
     )
   }
   if (options.dryRun === true || folders.length === 0) return
-  const question = `This permanently deletes ${count(folders.length, 'folder')}.`
+  const question = `This permanently deletes ${count(folders.length, 'directory', 'directories')}.`
   if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
   for (const { path } of folders) rmSync(path, { recursive: true, force: true })
   await waitUntilUnreported(found, folders)
-  if (options.json !== true) printLine(`Deleted ${count(folders.length, 'folder')}.`)
+  if (options.json !== true)
+    printLine(`Deleted ${count(folders.length, 'directory', 'directories')}.`)
 }
 
 const toStrayJson = ({ path, metadata }: Folder) => ({
@@ -81,7 +82,7 @@ function formatStrayState(metadata: StrayNote): Cell {
 export function foldersTable(folders: readonly Folder[]): string {
   const nowMs = Date.now()
   return table(
-    ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'FOLDER'],
+    ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'DIRECTORY'],
     folders.map(({ path, metadata }) => [
       metadata.topic,
       metadata.partition,

@@ -2,7 +2,9 @@ import { defineCommand, repeatable } from './define-command.ts'
 
 export const importCommand = defineCommand('import', {
   description: "copy a stopped Kafka node's data into this node's empty log.dirs",
-  arguments: [['<directory...>', "all of Kafka's log.dirs and its metadata.log.dir; only read"]],
+  arguments: [
+    ['<directory...>', "all of Kafka's log.dirs and its metadata.log.dir; they are not modified"],
+  ],
   options: {
     '-c, --config <file>': 'the server.properties that the node will start with',
     '-o, --override <key=value>': repeatable('override a setting from the file'),

@@ -4,7 +4,7 @@ import { clientOptions } from './options.ts'
 export const restore = defineCommand('restore', {
   description: 'restore a lost cluster from its tiered storage bucket into a new, empty cluster',
   options: {
-    '--dry-run': 'show how far each partition reaches and which topics are not covered',
+    '--dry-run': 'show the offsets that would be restored, and which topics would have no records',
     '--tier <id>': 'the tier to restore, if the bucket has several clusters',
     '--exclude-topic <name>': repeatable('create this topic without its records'),
     '--max-replication-factor <count>': wholeNumber('use fewer replicas in a smaller cluster', 1),

@@ -3,9 +3,9 @@ import { commandGroup, defineCommand } from './define-command.ts'
 
 const paths = [
   '[path...]',
-  'stray folders (*-stray) or data directories (default: those of the local cluster)',
+  'stray directories (*-stray) or data directories (default: those of the local cluster)',
 ] as const
-const topicOption = { '-t, --topic <topic>': 'only the folders of this topic' }
+const topicOption = { '-t, --topic <topic>': 'only the directories of this topic' }
 const confirmOptions = {
   '--dry-run': 'show what would happen without changing anything',
   '-y, --yes': 'skip the confirmation prompt',
@@ -17,7 +17,7 @@ const ignoredWithPaths = (_: unknown, operands: readonly string[]) => ({
 
 export const strays = commandGroup('strays', 'list, restore and delete quarantined records', [
   defineCommand('list|ls', {
-    description: 'list stray folders with their offsets and the reason for the quarantine',
+    description: 'list stray directories with their offsets and the reason for the quarantine',
     arguments: [paths],
     options: { ...topicOption, ...clusterOptions },
     noEffect: ignoredWithPaths,
@@ -31,10 +31,10 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     options: {
       ...topicOption,
       '--all':
-        'include folders that are not marked as data loss, such as log tails truncated after a failover',
+        'include directories that are not marked as data loss, such as log tails truncated after a failover',
       '--to <topic>': 'write to this topic instead',
       '--with-open-transactions':
-        'include records of transactions with no commit or abort marker in the folder',
+        'include records of transactions with no commit or abort marker in the stray directory',
       '--with-deleted': "include records below the partition's log start offset",
       ...confirmOptions,
       ...bootstrapOptionWithoutDir,
@@ -48,11 +48,11 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     load: async () => (await import('../commands/strays-restore.ts')).restore,
   }),
   defineCommand('delete|rm', {
-    description: 'permanently delete stray folders',
+    description: 'permanently delete stray directories',
     arguments: [paths],
     options: {
       ...topicOption,
-      '--all': 'delete all stray folders in the data directories',
+      '--all': 'delete all stray directories in the data directories',
       ...confirmOptions,
       ...clusterOptions,
     },

@@ -105,12 +105,12 @@ export function foldersOfNode(nodePath: string): Folder[] {
 
 function foldersAt(path: string): Folder[] {
   if (!attempt(path, () => statSync(path)).isDirectory())
-    throw new UsageError(`${path} is a file. Specify a *-stray folder or a data directory.`)
+    throw new UsageError(`${path} is a file. Specify a *-stray directory or a data directory.`)
   if (parseStrayName(basename(resolve(path))) !== null) return folderAt(path, true)
   const names = attempt(path, () => readdirSync(path)).toSorted()
   const strays = names.filter(name => parseStrayName(name) !== null)
   if (strays.length === 0 && !names.includes('meta.properties'))
-    throw new UsageError(`${path} is neither a *-stray folder nor the data directory of a node.`)
+    throw new UsageError(`${path} is neither a *-stray directory nor the data directory of a node.`)
   return strays.flatMap(name => folderAt(join(path, name), false))
 }
 

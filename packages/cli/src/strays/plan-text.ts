@@ -51,15 +51,15 @@ export function planLines(plans: readonly Plan[]): string[] {
     ],
     [
       corruptRanges,
-      `Lost: the records in ${count(corruptRanges, 'corrupt range')}. For details: trimaran dump-log FOLDER`,
+      `Lost: the records in ${count(corruptRanges, 'corrupt range')}. For details: trimaran dump-log DIRECTORY`,
     ],
     [
       pastRetention,
-      `Retention will soon delete ${records(pastRetention)} again, so their folders are kept. Increase retention.ms first, or use --to.`,
+      `Retention will soon delete ${records(pastRetention)} again, so their directories are kept. Increase retention.ms first, or restore into another topic with --to.`,
     ],
   ]
   return [
-    table(['TOPIC', 'PARTITION', 'FOLDERS', 'TO RESTORE', 'ALREADY PRESENT'], rows),
+    table(['TOPIC', 'PARTITION', 'DIRECTORIES', 'TO RESTORE', 'ALREADY PRESENT'], rows),
     '',
     ...notes.filter(([amount]) => amount > 0).map(([, text]) => text),
     ...[...Map.groupBy(plans, ({ target }) => target).values()].flatMap(topicLines),

@@ -18,13 +18,13 @@ export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   if (tails.length === 0) return null
   const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)
   return [
-    `Skipped ${count(total, 'record')} in ${count(tails.length, 'folder')}:`,
+    `Skipped ${count(total, 'record')} in ${count(tails.length, 'directory', 'directories')}:`,
     ...tails.map(
       ({ folder, recordCount }) =>
         `  ${folder.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(folder)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
-    'A folder can expire after only one day if its node is low on disk space or has many strays.',
+    'A directory can expire after only one day if its node is low on disk space or has many strays.',
     'To restore the records, run this command again with --all (add --dry-run to preview).',
   ].join('\n')
 }

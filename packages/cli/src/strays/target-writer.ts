@@ -77,7 +77,7 @@ export class TargetWriter {
     if (this.#failure === null) return
     throw new CliError(
       `${target.name}-${partition} rejected the records: ${this.#failure}\n` +
-        'Their folders are unchanged. Rerun the command to continue; it does not write duplicates.',
+        'Their stray directories are unchanged. Rerun the command to continue; it does not write duplicates.',
     )
   }
 }
